@@ -23,13 +23,15 @@ export interface ReconfigurationParts {
   readonly learnerSilentMs: number;
   /** Resolves when this node could run the algorithm of the change; rejects with the reason why not. */
   readonly tryAlgorithm: (change: EpochChange) => Promise<unknown>;
-  /**
-   * Calls `judge` when it is certain that this replica led when `asker` came, and it has applied everything that its log
-   * held then. If that cannot be confirmed, it refuses the asker.
-   */
-  readonly whenCertain: (asker: Asker, judge: () => void) => void;
-  /** Proposes the STOP. From then on the protocol serves no lease reads and takes no other proposals. */
-  readonly propose: (asker: Asker, next: NextEpoch) => void;
+  readonly replica: {
+    /**
+     * Calls `judge` when it is certain that this replica led when `asker` came, and it has applied everything that its log
+     * held then. If that cannot be confirmed, it refuses the asker.
+     */
+    whenCertain(asker: Asker, judge: () => void): void;
+    /** Proposes the STOP. From then on the protocol serves no lease reads and takes no other proposals. */
+    proposeStop(asker: Asker, next: NextEpoch): void;
+  };
 }
 
 interface Pending {
@@ -218,7 +220,9 @@ export class Reconfiguration {
     if (!isStillOut && isSameEpoch(epoch, { ...change, renewed: [] })) {
       if (this.#pending !== undefined) return refuseForAnother(asker);
       if (!isCertain)
-        return this.#parts.whenCertain(asker, () => this.#answerNeedless(asker, change, { isCertain: true }));
+        return this.#parts.replica.whenCertain(asker, () =>
+          this.#answerNeedless(asker, change, { isCertain: true }),
+        );
       const index = this.#parts.state.appliedIndex;
       return answer(asker, { type: 'reconfigured', request, index, epoch: epoch.number });
     }
@@ -247,7 +251,7 @@ export class Reconfiguration {
     const joiners = this.#joiners(change);
     if (!joiners.every((node) => this.#mayJoin(node, change))) return;
     pending.proposed = this.#next(change, joiners);
-    this.#parts.propose(pending.asker, pending.proposed);
+    this.#parts.replica.proposeStop(pending.asker, pending.proposed);
   }
 
   #next(change: EpochChange, joiners: readonly NodeId[]): NextEpoch {

@@ -20,7 +20,7 @@ import type { ProtocolStatus, Role } from '../protocol.ts';
 import { ApplyQueue, mayListen } from './apply-queue.ts';
 import { type Asker, HandledRequests, refuse, StatusWatchers, WaitingClients } from './clients.ts';
 import { DivergenceWatch } from './divergence.ts';
-import type { Epoch } from './epoch.ts';
+import type { Epoch, NextEpoch } from './epoch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
 import type { Epochs, EpochsReplica } from './epochs.ts';
 import { LeadTransfer } from './lead-transfer.ts';
@@ -109,12 +109,7 @@ export class Replica implements EpochsReplica {
       // After twice this time the other nodes would take this one for dead.
       standstillMsMax: electionTimeoutMs[0] / 2,
       waitMsMax: 100 * electionTimeoutMs[1],
-      holdUntil: (drawn) => this.applyQueue.holdUntil(drawn),
-      taken: () => this.exchange.taken(),
-      compacted: ({ epoch, index }) => {
-        epochs.runOf(epoch)?.input({ type: 'compacted', index });
-        epochs.forgetPreviousEpochs(epoch);
-      },
+      replica: this,
       warn,
     });
     this.applyQueue = new ApplyQueue({
@@ -134,8 +129,7 @@ export class Replica implements EpochsReplica {
       firstTransfer: random.below(2 ** 32) * 2 ** 20,
       chunkBytes: tuning.snapshotChunkBytes,
       retryAfterMs: 4 * tuning.heartbeatMs,
-      send,
-      skipTo: (offer) => this.#skipTo(offer),
+      replica: this,
       warn,
     });
     this.reads = new Reads({
@@ -156,15 +150,7 @@ export class Replica implements EpochsReplica {
       clock,
       learnerSilentMs: electionTimeoutMs[1],
       tryAlgorithm: parts.tryAlgorithm,
-      whenCertain: (asker, judge) =>
-        this.reads.judgeWhenCertain(asker, () => {
-          if (this.#takesOrders(asker)) judge();
-        }),
-      propose: (asker, next) => {
-        epochs.run.input({ type: 'seal' });
-        const nonce = `${random.next()} ${random.next()}`;
-        this.proposals.proposeStop(asker, nonce, encodeStop(next, nonce));
-      },
+      replica: this,
     });
     this.proposals = new Proposals({
       node,
@@ -391,6 +377,19 @@ export class Replica implements EpochsReplica {
 
   // --- epochs -----------------------------------------------------------------------------------
 
+  whenCertain(asker: Asker, judge: () => void): void {
+    this.reads.judgeWhenCertain(asker, () => {
+      if (this.#takesOrders(asker)) judge();
+    });
+  }
+
+  proposeStop(asker: Asker, next: NextEpoch): void {
+    const { random } = this.#parts;
+    this.#epochs.run.input({ type: 'seal' });
+    const nonce = `${random.next()} ${random.next()}`;
+    this.proposals.proposeStop(asker, nonce, encodeStop(next, nonce));
+  }
+
   /** The STOP of the present epoch is in the state. */
   sealed(next: Epoch): void {
     const { run } = this.#epochs;
@@ -438,8 +437,13 @@ export class Replica implements EpochsReplica {
 
   // --- snapshots --------------------------------------------------------------------------------
 
+  compacted({ epoch, index }: SnapshotPlace): void {
+    this.#epochs.runOf(epoch)?.input({ type: 'compacted', index });
+    this.#epochs.forgetPreviousEpochs(epoch);
+  }
+
   /** Enters a later epoch with a snapshot that replaces the state. */
-  #skipTo({ epoch, last, reign }: SnapshotOffer): void {
+  skipTo({ epoch, last, reign }: SnapshotOffer): void {
     if (this.#isStopped) return;
     const place = { epoch, ...last };
     this.#epochs.leave();

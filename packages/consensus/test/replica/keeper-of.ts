@@ -33,9 +33,11 @@ export async function keeperOf(
     pauseMs: 0,
     standstillMsMax: 75,
     waitMsMax: 1_200,
-    holdUntil: () => undefined,
-    taken: () => seen.push(`taken ${snapshots.latest(0)?.index}`),
-    compacted: ({ index }) => seen.push(`forgets up to ${index}`),
+    replica: {
+      applyQueue: { holdUntil: () => undefined },
+      exchange: { taken: () => seen.push(`taken ${snapshots.latest(0)?.index}`) },
+      compacted: ({ index }) => seen.push(`forgets up to ${index}`),
+    },
     warn: (message) => seen.push(message),
     ...options,
   });

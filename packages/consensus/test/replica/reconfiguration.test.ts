@@ -52,8 +52,10 @@ function setUp(epoch: Epoch = firstEpoch) {
       if (algorithm === 'broken')
         throw new CodedError('ERR_MODULE_INVALID', `it is broken ${'so '.repeat(5_000)}`, {});
     },
-    whenCertain: (_, judge) => void uncertain.push(judge),
-    propose: (asker, next) => void proposed.push({ asker, next }),
+    replica: {
+      whenCertain: (_, judge) => void uncertain.push(judge),
+      proposeStop: (asker, next) => void proposed.push({ asker, next }),
+    },
   });
   const client = recordingClient();
   const order = async (request: number, wanted: EpochChange): Promise<void> => {

@@ -103,12 +103,14 @@ async function start(disk: StrickenDisk) {
     standsAt,
     everyBytes: snapshotEveryBytes,
     clock: stillClock,
-    holdUntil: () => undefined,
     pauseMs: 0,
     standstillMsMax: 75,
     waitMsMax: 1_200,
-    taken: () => undefined,
-    compacted: () => undefined,
+    replica: {
+      applyQueue: { holdUntil: () => undefined },
+      exchange: { taken: () => undefined },
+      compacted: () => undefined,
+    },
     warn,
   });
   const apply = (entry: Entry): void => {

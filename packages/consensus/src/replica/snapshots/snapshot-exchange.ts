@@ -23,9 +23,11 @@ export interface SnapshotExchangeParts {
   readonly firstTransfer: number;
   readonly chunkBytes: number;
   readonly retryAfterMs: number;
-  readonly send: (to: NodeId, message: ReplicaMessage) => void;
-  /** Replaces the state by a received snapshot of a later epoch. */
-  readonly skipTo: (offer: SnapshotOffer) => void;
+  readonly replica: {
+    send(to: NodeId, message: ReplicaMessage): void;
+    /** Replaces the state by a received snapshot of a later epoch. */
+    skipTo(offer: SnapshotOffer): void;
+  };
   readonly warn: (message: string, error: unknown) => void;
 }
 
@@ -38,7 +40,8 @@ export class SnapshotExchange {
 
   constructor(parts: SnapshotExchangeParts) {
     this.#parts = parts;
-    const { group, clock, snapshots, firstTransfer, chunkBytes, retryAfterMs, send, epochs } = parts;
+    const { group, clock, snapshots, firstTransfer, chunkBytes, retryAfterMs, replica, epochs } = parts;
+    const send = replica.send.bind(replica);
     this.#sender = new SnapshotSender({
       group,
       clock,
@@ -90,7 +93,7 @@ export class SnapshotExchange {
     // All of it is committed here already, so there is nothing to transfer.
     this.#received(from, offer);
     const { transfer, sizeBytes } = offer;
-    this.#parts.send(from, { type: 'snapshot-progress', transfer, nextOffset: sizeBytes });
+    this.#parts.replica.send(from, { type: 'snapshot-progress', transfer, nextOffset: sizeBytes });
   }
 
   chunk(from: NodeId, { transfer, offset, chunk }: ReplicaMessage & { type: 'snapshot-chunk' }): void {
@@ -135,7 +138,7 @@ export class SnapshotExchange {
     const { reign, leads, last } = offer;
     // A snapshot taken at the STOP before this epoch helps only a newcomer that has nothing of this epoch yet.
     const leadsHere = offer.epoch < run.epoch.number && last.index > run.status().commitIndex;
-    if (offer.brings > run.epoch.number || leadsHere) return this.#parts.skipTo(offer);
+    if (offer.brings > run.epoch.number || leadsHere) return this.#parts.replica.skipTo(offer);
     if (offer.epoch < run.epoch.number) return;
     run.input({ type: 'snapshot-received', from, reign, leads, last });
   }

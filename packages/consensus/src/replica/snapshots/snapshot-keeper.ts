@@ -27,12 +27,13 @@ export interface SnapshotKeeperOptions {
   readonly standstillMsMax: number;
   /** How long commands may wait for a state that comes in parts. The node does everything else meanwhile. */
   readonly waitMsMax: number;
-  /** Nothing may be applied before `drawn` resolves. */
-  readonly holdUntil: (drawn: Promise<unknown>) => void;
-  /** A snapshot of the own state is durable and named in the log. */
-  readonly taken: () => void;
-  /** The log may drop the entries up to `place`, in its epoch and all earlier ones. */
-  readonly compacted: (place: SnapshotPlace) => void;
+  readonly replica: {
+    readonly applyQueue: { holdUntil(drawn: Promise<unknown>): void };
+    /** Told when a snapshot of the own state is durable and named in the log. */
+    readonly exchange: { taken(): void };
+    /** The log may drop the entries up to `place`, in its epoch and all earlier ones. */
+    compacted(place: SnapshotPlace): void;
+  };
   readonly warn: (message: string, error: unknown) => void;
 }
 
@@ -124,27 +125,27 @@ export class SnapshotKeeper {
   }
 
   async #write(place: SnapshotPlace): Promise<void> {
-    const { group, snapshots, log, taken, compacted } = this.#options;
+    const { group, snapshots, log, replica } = this.#options;
     const { epoch, index, reign } = place;
     await saveSnapshot(snapshots, { group, epoch, index, reign }, this.#draw());
     const previous = this.#countsFrom;
     // A snapshot that was received meanwhile holds more, and the log names that one.
     if (this.#isStopped || index < (previous?.index ?? 0)) return;
-    if (index === previous?.index) return taken();
+    if (index === previous?.index) return replica.exchange.taken();
     this.#countsFrom = place;
     log.append([{ type: 'snapshot', group, epoch, index, reign, replaces: 'earlier-snapshot' }], () => {
-      taken();
+      replica.exchange.taken();
       // The previous snapshot stays, with the entries since: they give the same state if the new file is damaged, and a
       // follower that lacks only a few entries can be sent those.
       if (previous === undefined) return;
-      compacted(previous);
+      replica.compacted(previous);
       this.prune(previous);
     });
   }
 
   /** The present state, as bytes. */
   #draw(): AsyncIterable<Uint8Array> {
-    const { clock, state, standstillMsMax, waitMsMax, holdUntil, warn } = this.#options;
+    const { clock, state, standstillMsMax, waitMsMax, replica, warn } = this.#options;
     const beganMs = clock.nowMs();
     const chunks = state.snapshot();
     const tookMs = Math.round(clock.nowMs() - beganMs);
@@ -155,7 +156,7 @@ export class SnapshotKeeper {
       );
     if (chunks.isFixed) return chunks;
     const ahead = new SnapshotAhead(chunks, clock, waitMsMax);
-    holdUntil(ahead.drawn);
+    replica.applyQueue.holdUntil(ahead.drawn);
     void ahead.drawn.then((pace) => {
       const waitedMs = Math.round(clock.nowMs() - beganMs);
       if (pace === 'in time' && waitedMs <= standstillMsMax) return;
