@@ -5,7 +5,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   storage: ['core'],
   consensus: ['core', 'storage'],
   simulation: ['core', 'storage', 'consensus'],
-  bench: ['core', 'storage', 'consensus', 'simulation'],
+  services: ['core', 'consensus'],
+  bench: ['core', 'storage', 'consensus', 'simulation', 'services'],
 };
 
 /** Names under which code hides that has no name yet. */

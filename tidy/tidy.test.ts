@@ -161,7 +161,9 @@ describe('protocols are pure', () => {
 test('the clock alone uses the timers and the time of the system: a test of the app may have put fakes there', () => {
   const global =
     /(?<![.\w])(setTimeout|setInterval|setImmediate|queueMicrotask|Date\.now|performance\.now|process\.nextTick)\b/;
-  const embedded = ['core', 'storage', 'consensus', 'simulation'].map((name) => `packages/${name}/src/`);
+  const embedded = ['core', 'storage', 'consensus', 'simulation', 'services'].map(
+    (name) => `packages/${name}/src/`,
+  );
   const wrong = sources.filter(({ path }) => embedded.some((folder) => path.startsWith(folder)));
   expect(wrong.filter(({ code }) => global.test(code)).map(({ path }) => path)).toEqual([
     'packages/core/src/clock.ts',

@@ -28,9 +28,14 @@ export const errorCodes = {
   ERR_THREAD_REFUSED: 'the system, or the flags of the process, allow no further thread',
   ERR_MODULE_INVALID: 'a module could not be loaded or does not export what it must',
   ERR_HISTORY_INVALID: 'a history holds a line that is not an event, or contradicts an earlier one',
-  ERR_ASK_TIMEOUT: 'no answer came before the deadline of an ask',
+  ERR_ASK_TIMEOUT: 'no answer came before the deadline of an ask, or of a query that waits',
   ERR_ACTOR_FAILED: 'the actor threw while it handled the message',
   ERR_DEAD_LETTER: 'no actor lives at the address',
+  ERR_CONFLICT: 'the state is not as the call expected, such as another revision; nothing was changed',
+  ERR_LEASE_EXPIRED: 'the lease or lock is no longer held; nothing was changed',
+  ERR_LOCK_HELD: 'the lock was not granted in time, and the caller leaves its queue',
+  ERR_COMPACTED: 'the changes after this cursor are no longer kept',
+  ERR_NOT_FOUND: 'nothing has this name',
 } as const;
 
 /** One of {@link errorCodes}. */

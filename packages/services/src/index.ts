@@ -1,0 +1,2 @@
+/** The public surface of `@quorate/services`. */
+export { Fence } from './lock/fence.ts';
