@@ -13,6 +13,8 @@ export { EpochControl } from './cluster/epoch-control.ts';
 export type { EpochOrder } from './cluster/epoch-order.ts';
 export type { ClusterFaults, LinkFault } from './cluster/faults.ts';
 export type { Group } from './cluster/group.ts';
+export type { GroupSource, OpenGroupOptions } from './cluster/group-source.ts';
+export { registerStateMachine } from './cluster/machine-modules.ts';
 export { nodeArgument } from './cluster/node-argument.ts';
 export { NodeLifecycle } from './cluster/node-lifecycle.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
