@@ -21,7 +21,7 @@ export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { QueryOptions } from './cluster/queries.ts';
 export { Session } from './cluster/session.ts';
 export { defaultSessionLimitsOfClient, type SessionLimitsOfClient } from './cluster/session-limits.ts';
-export type { CallOptions } from './cluster/waiting-call.ts';
+export { type CallOptions, timeoutMsOf } from './cluster/waiting-call.ts';
 export { multiPaxos } from './multi-paxos/multi-paxos.ts';
 export type * from './protocol.ts';
 export { isMajority, majorityReached, majoritySize } from './quorum/majority.ts';
@@ -43,13 +43,17 @@ export { SnapshotMap } from './snapshot-map.ts';
 export {
   type AnswerOf,
   type ApplyContext,
+  type CommandContext,
   type CommandOf,
   type Digest,
   defineStateMachine,
+  NotYet,
   type QueryOf,
   type ResultOf,
   type SnapshotBytes,
   type StateMachine,
   type StateMachineDefinition,
   type StateMachineOptions,
+  type Topic,
+  type WakeContext,
 } from './state-machine.ts';

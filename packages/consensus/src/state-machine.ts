@@ -5,7 +5,19 @@
  * function of the command, the context and the state alone: no clock, no randomness, no I/O. What it
  * needs of time and chance, the context gives, the same on every replica.
  */
-import { CodedError, invariant, type Random, seededRandom } from '@quorate/core';
+import { CodedError, invariant, optionInvalid, type Random, seededRandom } from '@quorate/core';
+
+/** What `wake` may know and do. The object is reused: read it during the call only. */
+export interface WakeContext {
+  /**
+   * Whole milliseconds for deadlines of leases; no date. It never goes back, never runs ahead of the leaders' monotonic
+   * clocks, and stands still while there is no leader. It may also stand still while `wakeAtMs` names no time, and is
+   * always 0 for a machine without `wake`.
+   */
+  readonly leaseTimeMs: number;
+  /** Has the queries asked again that wait for this topic: see {@link NotYet}. */
+  notify(topic: string): void;
+}
 
 /** What `apply` may know besides the command. The object is reused: read it during the call only. */
 export interface ApplyContext {
@@ -15,6 +27,37 @@ export interface ApplyContext {
   readonly timeMs: number;
   /** A float in [0, 1), drawn from a stream that `position` seeds: equal on every replica. */
   random(): number;
+}
+
+/** All that a replica gives to `apply`. A test of a machine that needs no more may give it an {@link ApplyContext}. */
+export interface CommandContext extends ApplyContext, WakeContext {}
+
+/** What a query waits for: one topic, or every topic that begins with a prefix. */
+export type Topic = string | { readonly prefix: string };
+
+/** A mark and not the class, of which a bundle may hold a second copy. */
+const notYetMark: unique symbol = Symbol.for('quorate.not-yet');
+
+/**
+ * What `query` returns while it has no answer. A caller that said `{ wait: true }` goes on waiting, and the query is asked
+ * again after `apply` or `wake` has notified one of the topics.
+ */
+export class NotYet {
+  readonly [notYetMark] = true;
+  readonly topics: readonly Topic[];
+
+  /** @throws CodedError `ERR_OPTION_INVALID` */
+  constructor(topic: Topic, ...further: readonly Topic[]) {
+    this.topics = [topic, ...further];
+    for (const one of this.topics) {
+      if (typeof one !== 'string' && typeof one?.prefix !== 'string')
+        throw optionInvalid('topic', one, 'a string, or { prefix } with a string');
+    }
+  }
+}
+
+export function isNotYet(answer: unknown): answer is NotYet {
+  return typeof answer === 'object' && answer !== null && notYetMark in answer;
 }
 
 /**
@@ -28,15 +71,28 @@ export type SnapshotBytes = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
  * The instance inside one replica. Commands, results, queries and answers are MessagePack values: null,
  * booleans, numbers, strings, `Uint8Array`s, arrays and plain objects. `undefined` arrives as `null`.
  */
-export interface StateMachine<Command, Query, Result, Answer> {
+export interface StateMachine<Command, Query, Result, Answer, Context = ApplyContext> {
   /**
    * Applies one command, and returns its result: one that is async is refused. A throw is a result: the proposer gets
    * `ERR_COMMAND_FAILED`, every replica goes on. The `code` of what was thrown, and its `details` up to 16 KiB as far as
    * MessagePack can carry them, stand in the `details` of that error.
    */
-  apply(command: Command, context: ApplyContext): Result;
-  /** Answers without changing anything. A throw gives the asker `ERR_COMMAND_FAILED`, as with `apply`. */
+  apply(command: Command, context: Context): Result;
+  /**
+   * Answers without changing anything, or returns a {@link NotYet}. A throw gives the asker `ERR_COMMAND_FAILED`, as with
+   * `apply`.
+   */
   query(query: Query): Answer;
+  /**
+   * The lease time at which `wake` is to be called; undefined for never. It depends on the state alone and changes nothing.
+   * Called for every log entry, so it has to be cheap.
+   */
+  wakeAtMs?(): number | undefined;
+  /**
+   * Does what is due, as deterministically as `apply`. Called on every replica at the same place of the log, before the
+   * commands of the first entry whose lease time has reached `wakeAtMs`. If no command comes, the leader makes such an entry.
+   */
+  wake?(context: WakeContext): void;
   /**
    * The state as of now: a MessagePack value, encoded before the next command is applied, or bytes. What would not come
    * back as it was is not saved: `undefined` for the whole, an array with holes, a getter, an object of a class or without
@@ -88,7 +144,7 @@ export interface StateMachineDefinition<
  */
 export function defineStateMachine<Command, Query = never, Result = void, Answer = Result>(
   options: StateMachineOptions,
-  create: () => StateMachine<Command, Query, Result, Answer>,
+  create: () => StateMachine<Command, Query, Result, Answer | NotYet, CommandContext>,
 ): StateMachineDefinition<Command, Query, Result, Answer> {
   if (!Number.isSafeInteger(options.version) || options.version < 1) {
     throw new CodedError(
@@ -97,7 +153,12 @@ export function defineStateMachine<Command, Query = never, Result = void, Answer
       { option: 'version', value: String(options.version), allowed: 'a whole number >= 1' },
     );
   }
-  return { kind: definitionMark, version: options.version, create };
+  // No caller ever gets a `NotYet`, so it is no part of the definition's type.
+  return {
+    kind: definitionMark,
+    version: options.version,
+    create: create as () => StateMachine<Command, Query, Result, Answer>,
+  };
 }
 
 /** Checks what a module exported. @throws CodedError ERR_MODULE_INVALID */
@@ -123,12 +184,27 @@ export type ResultOf<D> = D extends StateMachineDefinition<infer _C, infer _Q, i
 /** What `query` returns. */
 export type AnswerOf<D> = D extends StateMachineDefinition<infer _C, infer _Q, infer _R, infer A> ? A : never;
 
+/** Who is told that answers may have changed. */
+export interface TopicListener {
+  notify(topic: string): void;
+  notifyAll(): void;
+}
+
 /** The one context object of a replica, moved on from command to command. */
-export class ReplicaApplyContext implements ApplyContext {
+export class ReplicaApplyContext implements CommandContext {
   position = 0;
   timeMs = 0;
+  leaseTimeMs = 0;
+  listener: TopicListener | undefined;
   #random: Random | undefined;
   #randomPosition = -1;
+
+  /** A field, so that `apply(command, { notify })` works. */
+  readonly notify = (topic: string): void => {
+    // Checked here, so that a wrong topic fails alike on replicas where queries wait and where none do.
+    if (typeof topic !== 'string') throw optionInvalid('topic', topic, 'a string');
+    this.listener?.notify(topic);
+  };
 
   /** Moves to the next command. @param stampMs the leader's stamp; a smaller one than before is raised */
   advance(stampMs: number): void {

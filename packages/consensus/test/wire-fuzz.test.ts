@@ -127,6 +127,7 @@ const replicaMessages: Samples<ReplicaMessage> = {
   reconfigure: [{ request: 6, withinMs: 5_000, change }],
   propose: [{ request: 7, payload }],
   read: [{ request: 8, consistency: 'session', isLocal: true, atLeast: 70, queries: payload }],
+  'cancel-read': [{ read: 7 }],
   'watch-status': [{}],
 };
 
@@ -150,6 +151,7 @@ const clientMessages: Samples<ClientMessage> = {
   opened: [{ request: 7, index: 90, session: 12 }],
   reconfigured: [{ request: 7, index: 90, epoch: 3 }],
   transferred: [{ request: 7 }],
+  waiting: [{ request: 7 }],
   closed: [{ request: 7 }],
   answers: [{ request: 7, index: 90, answers: payload }],
   refused: [{ request: 7, code: 'ERR_NOT_LEADER', message: 'no', leader: 'c', isFinal: false }],

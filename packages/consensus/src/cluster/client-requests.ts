@@ -16,17 +16,20 @@ import {
   type Random,
   type Timer,
 } from '@quorate/core';
-import type { ClientMessage, ReplicaMessage } from '../replica/message.ts';
+import { type ClientMessage, type ReplicaMessage, waitRenewalMs } from '../replica/message.ts';
 import { encodeReplicaMessage } from '../replica/message-codec.ts';
 import type { LeaderView } from './leader-view.ts';
 
 type Refusal = ClientMessage & { readonly type: 'refused' };
 type ResultsPart = ClientMessage & { readonly type: 'results-part' };
-export type Answer = Exclude<ClientMessage, Refusal | ResultsPart | { readonly type: 'status' }>;
+type Waiting = ClientMessage & { readonly type: 'waiting' };
+export type Answer = Exclude<ClientMessage, Waiting | Refusal | ResultsPart | { readonly type: 'status' }>;
 
 export interface ClientRequest {
   /** `leader`: only the leader can answer. `any`: every replica can. Otherwise the one node that has to answer. */
   readonly target: 'leader' | 'any' | NodeId;
+  /** For a query that a replica may keep: its deadline, before which it then needs no `tick`. */
+  readonly waitsUntilMs?: number | undefined;
   message(requestId: number): ReplicaMessage;
   answered(answer: Answer): void;
   /** For answers that may come in parts. @returns whether this was the last part missing */
@@ -45,6 +48,8 @@ export interface RequestProgress {
   /** Some attempt was not refused, so it may still take effect. */
   readonly mayHappen: boolean;
   readonly lastRefusal: ErrorCode | undefined;
+  /** A replica keeps the query, because the state machine has no answer yet. */
+  readonly isKept?: boolean;
   /** Nodes that cannot answer, and why, such as `a is down (killed)`. */
   readonly outages: () => readonly string[];
 }
@@ -57,6 +62,7 @@ interface Running {
   mayHappen: boolean;
   target: NodeId | undefined;
   retryAtMs: number;
+  isKept: boolean;
   refusals: number;
   lastRefusal: ErrorCode | undefined;
 }
@@ -81,6 +87,8 @@ const tickMs = 10;
 export class ClientRequests {
   readonly #options: ClientRequestsOptions;
   readonly #running = new Set<Running>();
+  /** The queries that a replica keeps. They get no ticks, so that waiting costs nothing; a timer makes them run again. */
+  readonly #kept = new Map<Running, Timer>();
   readonly #byId = new Map<number, Running>();
   #nextId: number;
   #timer: Timer | undefined;
@@ -99,24 +107,33 @@ export class ClientRequests {
     return this.#options.view.nodes;
   }
 
-  start(request: ClientRequest): void {
+  /** @returns a function that gives the request up */
+  start(request: ClientRequest): () => void {
     const running: Running = {
       request,
       attempts: new Map(),
       mayHappen: false,
       target: undefined,
       retryAtMs: this.#options.clock.nowMs() + this.#options.backOffMs,
+      isKept: false,
       refusals: 0,
       lastRefusal: undefined,
     };
     this.#running.add(running);
     this.#sendIfPossible(running);
     this.#schedule();
+    return () => {
+      if (this.#running.has(running) || this.#kept.has(running)) this.#end(running);
+    };
   }
 
   /** Handles a replica's answer; one to a request that has ended is ignored. */
-  received(message: Answer | ResultsPart | Refusal, from: NodeId): void {
+  received(message: Answer | Waiting | ResultsPart | Refusal, from: NodeId): void {
     const running = this.#byId.get(message.request);
+    if (message.type === 'waiting')
+      return running === undefined
+        ? this.#cancelRead(message.request, from)
+        : this.#keep(running, message.request, from);
     if (running === undefined) return;
     if (message.type === 'results-part') {
       // Parts are still arriving, so it is too early to send the request again.
@@ -140,6 +157,7 @@ export class ClientRequests {
   /** Sends the requests for the leader to the new one at once. */
   leaderChanged(): void {
     const { view } = this.#options;
+    this.#askAnew(({ request, target }) => request.target === 'leader' && target !== view.leader);
     for (const running of this.#running) {
       if (running.request.target === 'leader' && running.target !== view.leader)
         this.#sendIfPossible(running);
@@ -148,6 +166,7 @@ export class ClientRequests {
 
   /** The thread of `node` has ended: it will answer nothing, but what it was sent may have taken effect. */
   nodeDown(node: NodeId): void {
+    this.nodeChanged(node);
     for (const running of this.#running) {
       for (const [requestId, target] of running.attempts) {
         if (target !== node) continue;
@@ -161,12 +180,17 @@ export class ClientRequests {
     }
   }
 
+  /** The node has ended, restarted or left, so it keeps no query any more. */
+  nodeChanged(node: NodeId): void {
+    this.#askAnew(({ target }) => target === node);
+  }
+
   /** Ends all requests, because none of them will be answered. */
   rejectAll(error: CodedError): void {
     this.#timer?.cancel();
     this.#timer = undefined;
     const { code, message } = error;
-    for (const running of [...this.#running]) {
+    for (const running of [...this.#running, ...this.#kept.keys()]) {
       this.#end(running);
       const refusal = {
         type: 'refused',
@@ -180,8 +204,58 @@ export class ClientRequests {
     }
   }
 
+  #keep(running: Running, requestId: number, node: NodeId): void {
+    // It has been sent to another node since, which is more likely to learn of further entries.
+    if (node !== running.target || !this.#running.delete(running)) return;
+    const { clock } = this.#options;
+    this.#dropAttempts(running, requestId);
+    running.isKept = true;
+    running.refusals = 0;
+    running.retryAtMs = clock.nowMs() + waitRenewalMs;
+    const untilMs = Math.min(running.retryAtMs, running.request.waitsUntilMs ?? 0);
+    this.#kept.set(
+      running,
+      clock.after(Math.max(0, untilMs - clock.nowMs()), () => this.#runAgain(running)),
+    );
+  }
+
+  #runAgain(running: Running): void {
+    this.#kept.get(running)?.cancel();
+    this.#kept.delete(running);
+    this.#running.add(running);
+    this.#schedule();
+  }
+
+  /** Has those of the kept queries sent again whose replica may never answer. */
+  #askAnew(isLost: (running: Running) => boolean): void {
+    for (const running of this.#kept.keys()) {
+      if (!isLost(running)) continue;
+      running.isKept = false;
+      running.retryAtMs = 0;
+      this.#runAgain(running);
+    }
+  }
+
+  #cancelRead(read: number, node: NodeId): void {
+    const { view, replica } = this.#options;
+    if (!view.isDown(node)) replica(node).tell(encodeReplicaMessage({ type: 'cancel-read', read }));
+  }
+
+  /** Stops listening for the answers to all attempts but one. */
+  #dropAttempts(running: Running, except?: number): void {
+    for (const [requestId, node] of running.attempts) {
+      if (requestId === except) continue;
+      this.#byId.delete(requestId);
+      if (running.request.waitsUntilMs === undefined) continue;
+      running.attempts.delete(requestId);
+      this.#cancelRead(requestId, node);
+    }
+  }
+
   #refused(running: Running, refusal: Refusal, from: NodeId): void {
     const { clock, view, backOffMs, random } = this.#options;
+    this.#runAgain(running);
+    running.isKept = false;
     running.lastRefusal = refusal.code;
     running.refusals += 1;
     if (refusal.code === 'ERR_OUTCOME_UNKNOWN') running.mayHappen = true;
@@ -241,13 +315,14 @@ export class ClientRequests {
   }
 
   #end(running: Running): void {
-    const wasRunning = this.#running.delete(running);
+    this.#kept.get(running)?.cancel();
+    const wasRunning = this.#running.delete(running) || this.#kept.delete(running);
     invariant(wasRunning, 'a request ends once');
-    for (const requestId of running.attempts.keys()) this.#byId.delete(requestId);
+    this.#dropAttempts(running);
   }
 
-  #progressOf({ attempts, mayHappen, lastRefusal }: Running): RequestProgress {
+  #progressOf({ attempts, mayHappen, lastRefusal, isKept }: Running): RequestProgress {
     const { outages = () => [] } = this.#options;
-    return { mayHappen: mayHappen || attempts.size > 0, lastRefusal, outages };
+    return { mayHappen: mayHappen || attempts.size > 0, lastRefusal, isKept, outages };
   }
 }

@@ -309,11 +309,13 @@ export class Client {
   /** The node has left the cluster. */
   nodeRemoved(node: NodeId): void {
     this.#view.forget(node);
+    this.#requests.nodeChanged(node);
     this.#replicas.delete(node);
   }
 
   nodeUp(node: NodeId): void {
     this.#view.cameUp(node);
+    this.#requests.nodeChanged(node);
     this.#failure = this.#majorityFailure();
     this.watch(node);
   }

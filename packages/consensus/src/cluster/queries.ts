@@ -31,15 +31,21 @@ export interface QueryOptions extends CallOptions {
    * leader for `linearizable` and `lease`, any node for the weaker levels.
    */
   readonly node?: string;
+  /**
+   * Whether to wait while the state machine answers `NotYet`. Such a call has no deadline unless `timeoutMs` gives one, and
+   * goes to the leader at every level unless `node` is given.
+   */
+  readonly wait?: boolean;
 }
 
 /** The names of {@link QueryOptions}. */
-export const queryOptionNames: readonly string[] = [...callOptionNames, 'consistency', 'node'];
+export const queryOptionNames: readonly string[] = [...callOptionNames, 'consistency', 'node', 'wait'];
 
 /** How a read is sent; without a node, to any that can answer it. */
 export interface ReadRoute {
   readonly consistency: Consistency;
   readonly node: NodeId | undefined;
+  readonly waits: boolean;
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */
@@ -52,7 +58,9 @@ export function routeOf(options: QueryOptions, nodes: readonly NodeId[]): ReadRo
   if (options.node !== undefined && node === undefined) {
     throw optionInvalid('node', options.node, nodes.join(', '));
   }
-  return { consistency, node };
+  const { wait = false } = options;
+  if (typeof wait !== 'boolean') throw optionInvalid('wait', wait, 'true, false');
+  return { consistency, node, waits: wait };
 }
 
 export class Queries {
@@ -62,6 +70,8 @@ export class Queries {
   /** The queries of this turn, by route. */
   readonly #waiting = new Map<string, { readonly route: ReadRoute; readonly calls: WaitingCall[] }>();
   readonly #all = new WeakSet<WaitingCall>();
+  /** Ends the request of a query that waits. */
+  readonly #giveUp = new WeakMap<WaitingCall, () => void>();
   #averageAnswerBytes = 16;
   #seen = 0 as LogIndex;
 
@@ -82,7 +92,7 @@ export class Queries {
 
   add(call: WaitingCall, route: ReadRoute): void {
     this.#all.add(call);
-    const key = `${route.consistency} ${route.node ?? ''}`;
+    const key = `${route.consistency}${route.waits ? '+' : ' '}${route.node ?? ''}`;
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) this.#waiting.set(key, { route, calls: [call] });
     else waiting.calls.push(call);
@@ -95,8 +105,17 @@ export class Queries {
 
   /** Sends the queries of this turn. */
   send(): void {
-    for (const { route, calls } of this.#waiting.values()) this.#ask(route, calls);
+    for (const { route, calls } of this.#waiting.values()) {
+      // Each query that waits is answered at its own time, so it is a request of its own.
+      if (route.waits) for (const call of calls) this.#ask(route, [call]);
+      else this.#ask(route, calls);
+    }
     this.#waiting.clear();
+  }
+
+  /** The call was aborted: no replica has to keep its query. */
+  giveUp(call: WaitingCall): void {
+    this.#giveUp.get(call)?.();
   }
 
   /** Rejects the queries that were not sent yet. */
@@ -110,7 +129,11 @@ export class Queries {
     let waiting = calls.filter((call) => !call.isSettled);
     while (waiting.length > 0) {
       const together = this.#encodeSome(waiting);
-      if (together !== undefined) return this.#requests.start(this.#request(route, waiting, together));
+      if (together !== undefined) {
+        const giveUp = this.#requests.start(this.#request(route, waiting, together));
+        if (route.waits) this.#giveUp.set(waiting[0] as WaitingCall, giveUp);
+        return;
+      }
       waiting = waiting.filter((call) => !call.isSettled);
     }
   }
@@ -135,14 +158,24 @@ export class Queries {
   }
 
   #request(route: ReadRoute, waiting: readonly WaitingCall[], { asked, queries }: Together): ClientRequest {
-    const { consistency, node } = route;
+    const { consistency, node, waits } = route;
     const isWeak = consistency === 'session' || consistency === 'eventual';
     const isLocal = node !== undefined;
     const atLeast = this.#seen;
     let earliestMs = 0;
     return {
-      target: node ?? (isWeak ? 'any' : 'leader'),
-      message: (requestId) => ({ type: 'read', request: requestId, consistency, isLocal, atLeast, queries }),
+      // A follower that is cut off would keep a query and never have its answer; a leader notices that.
+      target: node ?? (isWeak && !waits ? 'any' : 'leader'),
+      waitsUntilMs: waits ? waiting[0]?.deadlineMs : undefined,
+      message: (requestId) => ({
+        type: 'read',
+        request: requestId,
+        consistency,
+        isLocal,
+        atLeast,
+        queries,
+        waits,
+      }),
       answered: (answer: Answer) => {
         invariant(answer.type === 'answers', 'a read is answered by answers');
         this.saw(answer.index);
@@ -158,7 +191,7 @@ export class Queries {
         if (nowMs < earliestMs) return true;
         // An unanswered read has changed nothing.
         earliestMs = expire(waiting, nowMs, { ...progress, mayHappen: false });
-        return earliestMs !== Number.POSITIVE_INFINITY;
+        return waiting.some((call) => !call.isSettled);
       },
     };
   }

@@ -122,6 +122,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * @throws CodedError
    * - `ERR_COMMAND_FAILED`: `query` threw.
    * - `ERR_NO_QUORUM`: no answer before the deadline; possibly only the node that had to answer is down.
+   * - `ERR_ASK_TIMEOUT`: with `wait`, the state machine said `NotYet` until the deadline.
    * - `ERR_OVERLOADED`: the answer is larger than 32 MiB.
    * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`; and as with {@link propose} when a majority has failed.
    */
@@ -129,6 +130,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     const { clock, requests } = this.#parts;
     const enqueue = (call: WaitingCall): void => {
       const route = routeOf(options, requests.nodes);
+      if (route.waits && options.timeoutMs === undefined) call.deadlineMs = Number.POSITIVE_INFINITY;
       this.#admit(call);
       this.#queries.add(call, route);
       this.#flushLater();
@@ -210,6 +212,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       ? 'aborted after it was sent; it may yet take effect'
       : 'aborted; it has no effect';
     fail(call, new CodedError(code, message, {}, { cause: abortReasonOf(call.signal) }));
+    this.#queries.giveUp(call);
   }
 
   #flushLater(): void {

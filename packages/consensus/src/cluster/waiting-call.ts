@@ -56,7 +56,7 @@ export function timeoutMsOf(options: CallOptions, names = callOptionNames): numb
 export interface WaitingCall {
   /** The command or the query. */
   readonly input: unknown;
-  readonly deadlineMs: number;
+  deadlineMs: number;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
   readonly signal: AbortSignal | undefined;
@@ -186,7 +186,9 @@ export function expire(calls: readonly WaitingCall[], nowMs: number, progress: R
 }
 
 /** The error for a call whose deadline has passed. */
-export function deadlineError({ mayHappen, lastRefusal, outages }: RequestProgress): CodedError {
+export function deadlineError({ mayHappen, lastRefusal, isKept, outages }: RequestProgress): CodedError {
+  if (isKept === true)
+    return new CodedError('ERR_ASK_TIMEOUT', 'the state machine had no answer until the deadline', {});
   if (!mayHappen && lastRefusal === 'ERR_OVERLOADED') {
     return new CodedError(
       'ERR_OVERLOADED',

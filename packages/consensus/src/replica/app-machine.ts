@@ -24,7 +24,11 @@ export function createMachine(definition: StateMachineDefinition): Machine {
     if (typeof (machine as Partial<Machine> | null | undefined)?.[method] === 'function') continue;
     throw machineInvalid(method, `the state machine has no method ${method}`);
   }
-  for (const method of ['apply', 'query', 'digest'] as const) {
+  const wakes = typeof machine.wakeAtMs === 'function';
+  if (wakes && typeof machine.wake !== 'function')
+    throw machineInvalid('wake', 'the state machine has wakeAtMs, and no method wake');
+  const waking = wakes ? (['wake', 'wakeAtMs'] as const) : [];
+  for (const method of ['apply', 'query', 'digest', ...waking] as const) {
     const kind = unusualKindOf(machine[method]);
     if (kind === undefined) continue;
     const why = `${method}() of the state machine is ${kind}: it has to return its result, since nobody waits for it`;
@@ -110,7 +114,7 @@ export function thrownBy(method: string, error: unknown, owner = 'the state mach
 }
 
 /** Called when the state machine has thrown, on the node where that happened. */
-export type ThrowListener = (method: 'apply' | 'query', error: unknown) => void;
+export type ThrowListener = (method: 'apply' | 'query' | 'wake' | 'wakeAtMs', error: unknown) => void;
 
 /** Places that each replica remembers. */
 const placesMax = 1_000;
@@ -140,6 +144,7 @@ export function tellingOfThrows(clock: Pick<Clock, 'nowMs'>, tell: (line: string
       .slice(0, stackLengthMax)
       .split('\n');
     const stack = lines.filter((line) => !line.includes(ownFolder)).join('\n');
-    tell(`${method}() of the state machine threw, and its caller was told: ${stack}`);
+    const told = method === 'apply' || method === 'query' ? ', and its caller was told' : '';
+    tell(`${method}() of the state machine threw${told}: ${stack}`);
   };
 }

@@ -9,6 +9,7 @@ import type { Entry } from '../protocol.ts';
 import type { WaitingClients } from './clients.ts';
 import type { DivergenceWatch } from './divergence.ts';
 import { type Epoch, isLastOfEpoch } from './epoch.ts';
+import { weightOf } from './payload.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import type { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import type { SnapshotPlace } from './snapshots/state-file.ts';
@@ -124,7 +125,7 @@ export class ApplyQueue {
       const outcome = state.apply(entry);
       this.#waitingBytes -= payload.byteLength;
       divergence.applied(index);
-      keeper.applied({ epoch, index, reign }, payload.byteLength);
+      keeper.applied({ epoch, index, reign }, weightOf(payload));
       clients.applied(outcome, index);
       if (outcome.type === 'sealed') replica.sealed(outcome.next);
       if (!isLastOfEpoch(outcome)) continue;

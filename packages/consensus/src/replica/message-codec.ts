@@ -42,6 +42,7 @@ const kinds = {
   transfer: 12,
   reconfigure: 13,
   'state-hash': 14,
+  'cancel-read': 15,
   results: 16,
   opened: 17,
   answers: 18,
@@ -51,6 +52,7 @@ const kinds = {
   transferred: 22,
   closed: 23,
   'results-part': 24,
+  waiting: 25,
 } as const satisfies Record<ReplicaMessage['type'] | ClientMessage['type'], number>;
 
 export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
@@ -93,7 +95,10 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
         message.isLocal,
         message.atLeast,
         message.queries,
+        message.waits === true,
       ];
+    case 'cancel-read':
+      return [kind, message.read];
     case 'watch-status':
       return [kind];
     default:
@@ -113,6 +118,7 @@ export function encodeClientMessage(message: ClientMessage): unknown[] {
     case 'reconfigured':
       return [kind, message.request, message.index, message.epoch];
     case 'transferred':
+    case 'waiting':
     case 'closed':
       return [kind, message.request];
     case 'answers':
@@ -181,11 +187,13 @@ const fields = {
   reconfigured: tuple(count, count, index, integer(1)),
   transferred: tuple(count, count),
   closed: tuple(count, count),
+  waiting: tuple(count, count),
+  cancelRead: tuple(count, count),
   offer: tuple(count, count, count, count, count, reign, flag, index, reign, count),
   chunk: tuple(count, count, count, blob),
   progress: tuple(count, count, integer(-1)),
   propose: tuple(count, count, blob),
-  read: tuple(count, count, integer(0, consistencies.length - 1), flag, index, blob),
+  read: tuple(count, count, integer(0, consistencies.length - 1), flag, index, blob, flag),
   bare: tuple(count),
   results: tuple(count, count, index, blob, optional(blob)),
   answers: tuple(count, count, index, blob),
@@ -285,9 +293,13 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
       return { type: 'propose', request, payload };
     }
     case kinds.read: {
-      const [, request, level, isLocal, atLeast, queries] = fields.read(wire, at);
+      const [, request, level, isLocal, atLeast, queries, waits] = fields.read(wire, at);
       const consistency = consistencies[level] ?? 'linearizable';
-      return { type: 'read', request, consistency, isLocal, atLeast, queries };
+      return { type: 'read', request, consistency, isLocal, atLeast, queries, ...(waits ? { waits } : {}) };
+    }
+    case kinds['cancel-read']: {
+      const [, read] = fields.cancelRead(wire, at);
+      return { type: 'cancel-read', read };
     }
     case kinds['watch-status']:
       fields.bare(wire, at);
@@ -320,6 +332,10 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
     case kinds.transferred: {
       const [, request] = fields.transferred(wire, at);
       return { type: 'transferred', request };
+    }
+    case kinds.waiting: {
+      const [, request] = fields.waiting(wire, at);
+      return { type: 'waiting', request };
     }
     case kinds.closed: {
       const [, request] = fields.closed(wire, at);

@@ -15,6 +15,9 @@ export const consistencies = ['linearizable', 'lease', 'session', 'eventual'] as
  */
 export type Consistency = (typeof consistencies)[number];
 
+/** A client asks a query that waits anew after this time, since the answer may have been lost. */
+export const waitRenewalMs = 10_000;
+
 /** The epoch that a client wants. It is described completely, so that a repeated request changes nothing more. */
 export interface EpochChange {
   /** The number of the epoch that is to be changed. If another change came first, this one is refused. */
@@ -83,7 +86,11 @@ export type ReplicaMessage =
       /** For `session`: the answer comes from a state that has applied at least this. */
       readonly atLeast: LogIndex;
       readonly queries: Uint8Array;
+      /** It is one query, and the replica keeps it while the state machine says `NotYet`. */
+      readonly waits?: boolean;
     }
+  /** Nobody waits for the answer to the request with the number `read` any more. */
+  | { readonly type: 'cancel-read'; readonly read: number }
   /** From now on the sender gets the status after every change of role, and now and then. */
   | { readonly type: 'watch-status' };
 
@@ -149,6 +156,8 @@ export type ClientMessage =
       readonly epoch: number;
     }
   | { readonly type: 'transferred'; readonly request: number }
+  /** The replica keeps the query, and answers when the state machine does. */
+  | { readonly type: 'waiting'; readonly request: number }
   /** The session is closed. */
   | { readonly type: 'closed'; readonly request: number }
   /** Answers to the queries, from the first on. Those that have none here have to be asked again. */

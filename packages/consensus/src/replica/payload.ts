@@ -1,6 +1,6 @@
 /**
  * The payload of a log entry: a batch of commands of one session, the opening or closing of a session, the STOP that ends an
- * epoch, or the first entry of an epoch.
+ * epoch, or the first entry of an epoch. For a state machine that has `wake`, the leader puts its lease time in front.
  *
  * The client encodes a batch once. Leader, log and followers pass these bytes on, and each replica decodes them when it
  * applies the entry. The header has a fixed form, so that a leader can read it without decoding the commands.
@@ -11,6 +11,7 @@
  * stop:  | kind=3 u8 | MessagePack [next epoch, nonce] |
  * begun: | kind=4 u8 |
  * close: | kind=5 u8 | MessagePack [session] |
+ * stamp: | kind=6 u8 | reign f64 | lease time f64 | a client's payload, or nothing |
  * ```
  */
 import {
@@ -27,12 +28,15 @@ import {
   tuple,
 } from '@quorate/core';
 import { decodeNextEpoch, encodeNextEpoch, type NextEpoch } from './epoch.ts';
+import type { LeaseStamp } from './lease-time.ts';
 
 const kindBatch = 1;
 const kindOpen = 2;
 const kindStop = 3;
 const kindBegun = 4;
 const kindClose = 5;
+const kindStamped = 6;
+const stampBytes = 1 + 2 * 8;
 const batchHeaderBytes = 1 + 3 * 8;
 
 /**
@@ -55,7 +59,9 @@ export type Payload =
   | { readonly type: 'open'; readonly name: string | undefined; readonly nonce: string }
   | { readonly type: 'close'; readonly session: number }
   | { readonly type: 'stop'; readonly next: NextEpoch; readonly nonce: string }
-  | { readonly type: 'begun' };
+  | { readonly type: 'begun' }
+  /** A stamp alone. */
+  | { readonly type: 'wake' };
 
 export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): Uint8Array {
   const body = encodeWithin(limitsAround(1), commands);
@@ -88,6 +94,32 @@ export function encodeStop(next: NextEpoch, nonce: string): Uint8Array {
 /** An entry without effect. When it is committed, a quorum of the members has entered the epoch. */
 export function encodeBegun(): Uint8Array {
   return Uint8Array.of(kindBegun);
+}
+
+export function encodeStamped({ reign, timeMs }: LeaseStamp, payload: Uint8Array): Uint8Array {
+  const stamped = new Uint8Array(stampBytes + payload.byteLength);
+  const view = new DataView(stamped.buffer);
+  view.setUint8(0, kindStamped);
+  view.setFloat64(1, reign);
+  view.setFloat64(9, timeMs);
+  stamped.set(payload, stampBytes);
+  return stamped;
+}
+
+/** Undefined for a payload without a valid stamp. */
+export function stampOf(payload: Uint8Array): LeaseStamp | undefined {
+  if (payload[0] !== kindStamped || payload.byteLength < stampBytes) return undefined;
+  const view = new DataView(payload.buffer, payload.byteOffset, stampBytes);
+  const stamp = { reign: view.getFloat64(1), timeMs: view.getFloat64(9) };
+  return Number.isSafeInteger(stamp.reign) && Number.isSafeInteger(stamp.timeMs) ? stamp : undefined;
+}
+
+/**
+ * How much an entry counts towards the next snapshot. Stamps and renewals come as long as a lease is held, also in an idle
+ * group, and take far more memory as entries than their few bytes.
+ */
+export function weightOf(payload: Uint8Array): number {
+  return payload[0] === kindStamped ? Math.max(payload.byteLength, 512) : payload.byteLength;
 }
 
 function withKind(kind: number, value: unknown): Uint8Array {
@@ -129,8 +161,13 @@ export function payloadIdentity(
   return { nonce };
 }
 
-/** Decodes a whole payload. @throws CodedError ERR_FRAME_INVALID */
+/** Decodes a whole payload, but for its stamp. @throws CodedError ERR_FRAME_INVALID */
 export function decodePayload(payload: Uint8Array): Payload {
+  if (stampOf(payload) === undefined) return decodeUnstamped(payload);
+  return payload.byteLength === stampBytes ? { type: 'wake' } : decodeUnstamped(payload.subarray(stampBytes));
+}
+
+function decodeUnstamped(payload: Uint8Array): Payload {
   switch (payload[0]) {
     case kindBatch: {
       const header = readBatchHeader(payload);

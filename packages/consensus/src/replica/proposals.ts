@@ -19,6 +19,7 @@ import {
   type WaitingClients,
 } from './clients.ts';
 import type { Epochs } from './epochs.ts';
+import type { LeaseClock } from './lease-clock.ts';
 import { payloadBytesMax, payloadIdentity } from './payload.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { ReplicatedState } from './replicated-state.ts';
@@ -28,6 +29,7 @@ export interface ProposalsParts {
   readonly state: ReplicatedState;
   readonly clients: WaitingClients;
   readonly logTime: Pick<LogTime, 'stampMs'>;
+  readonly leaseClock: Pick<LeaseClock, 'stamped'>;
   readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
@@ -76,6 +78,12 @@ export class Proposals {
   /** Proposes something for which no client waits. */
   proposeOwn(payload: Uint8Array): void {
     this.#propose(payload, undefined);
+  }
+
+  /** Proposes an entry that holds only the lease time; this replica leads. */
+  proposeWake(): void {
+    const { reconfiguration, leaseClock } = this.#parts;
+    if (!reconfiguration.isSealing) this.proposeOwn(leaseClock.stamped(new Uint8Array(0)));
   }
 
   accepted(index: LogIndex): void {
@@ -128,7 +136,7 @@ export class Proposals {
       clients.forget(key);
       return refuse(asker, 'ERR_OVERLOADED', 'too many bytes wait to be applied', undefined);
     }
-    this.#propose(payload, { key, held, isStop: false });
+    this.#propose(this.#parts.leaseClock.stamped(payload), { key, held, isStop: false });
   }
 
   #propose(payload: Uint8Array, proposal: Proposing | undefined): void {

@@ -13,6 +13,7 @@ import { type Epoch, mayServeRead } from './epoch.ts';
 import type { Epochs } from './epochs.ts';
 import type { ReplicaMessage } from './message.ts';
 import type { ReplicatedState } from './replicated-state.ts';
+import type { WaitingReads } from './waiting-reads.ts';
 
 export interface ReadsParts {
   readonly node: NodeId;
@@ -21,6 +22,7 @@ export interface ReadsParts {
   readonly state: ReplicatedState;
   readonly epochs: Epochs;
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
+  readonly waitingReads: Pick<WaitingReads, 'ask'>;
   readonly send: (to: NodeId, message: ReplicaMessage) => void;
   /** A read that is not confirmed by then is refused: the message that would have confirmed it may be lost. */
   readonly retryAfterMs: number;
@@ -49,9 +51,9 @@ export class Reads {
   read(asker: Asker, message: Read): void {
     const queries = decodeQueries(message.queries);
     if (queries === undefined) return reject(asker, 'ERR_FRAME_INVALID', 'queries are an array of values');
-    const { consistency } = message;
+    const { consistency, waits = false } = message;
     const nowMs = this.#parts.clock.nowMs();
-    const read = { type: 'client', asker, queries, mayUseLease: consistency === 'lease' } as const;
+    const read = { type: 'client', asker, queries, waits, mayUseLease: consistency === 'lease' } as const;
     switch (consistency) {
       case 'eventual':
         this.#reads.serveFrom(read, 0 as LogIndex, nowMs);
@@ -150,7 +152,7 @@ export class Reads {
 
   /** Answers what the state may answer by now. */
   serve(): void {
-    const { state, applyQueue } = this.#parts;
+    const { state, applyQueue, waitingReads } = this.#parts;
     if (!applyQueue.isReadable) return;
     const { appliedIndex: index } = state;
     for (const read of this.#reads.due(index)) {
@@ -159,7 +161,8 @@ export class Reads {
         continue;
       }
       const { asker, queries } = read;
-      answer(asker, { type: 'answers', request: asker.request, index, answers: state.query(queries) });
+      if (read.waits === true) waitingReads.ask(asker, queries[0]);
+      else answer(asker, { type: 'answers', request: asker.request, index, answers: state.query(queries) });
     }
   }
 
@@ -199,6 +202,8 @@ export interface ClientRead {
   readonly type: 'client';
   readonly asker: Asker;
   readonly queries: readonly unknown[];
+  /** It is one query, which may wait for its answer. */
+  readonly waits?: boolean;
   readonly mayUseLease: boolean;
 }
 

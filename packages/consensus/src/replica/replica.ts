@@ -24,6 +24,7 @@ import type { Epoch, NextEpoch } from './epoch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
 import type { Epochs, EpochsReplica } from './epochs.ts';
 import { LeadTransfer } from './lead-transfer.ts';
+import { LeaseClock } from './lease-clock.ts';
 import type { EpochChange, ReplicaMessage, ReplicaStatus, SnapshotOffer } from './message.ts';
 import { decodeReplicaMessage, encodeReplicaMessage } from './message-codec.ts';
 import { encodeStop } from './payload.ts';
@@ -35,6 +36,7 @@ import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
 import { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import { restoreSnapshot, type SnapshotPlace } from './snapshots/state-file.ts';
 import type { ReplicaTuning } from './tuning.ts';
+import { WaitingReads } from './waiting-reads.ts';
 
 export interface ReplicaParts {
   readonly node: NodeId;
@@ -70,6 +72,8 @@ export class Replica implements EpochsReplica {
   readonly #clients = new WaitingClients();
   readonly #watchers = new StatusWatchers(() => this.status());
   readonly #logTime: LogTime;
+  readonly #leaseClock: LeaseClock;
+  readonly #waitingReads: WaitingReads;
   readonly #divergence: DivergenceWatch;
   readonly #keeper: SnapshotKeeper;
   readonly #transfer: LeadTransfer;
@@ -132,7 +136,11 @@ export class Replica implements EpochsReplica {
       replica: this,
       warn,
     });
+    this.#leaseClock = new LeaseClock({ clock, state, epochs, applyQueue: this.applyQueue, replica: this });
+    this.#waitingReads = new WaitingReads({ clock, state, applyQueue: this.applyQueue });
+    state.listenToTopics(this.#waitingReads);
     this.reads = new Reads({
+      waitingReads: this.#waitingReads,
       firstRead: 1 + random.below(2 ** 32) * 2 ** 20,
       node,
       group,
@@ -157,6 +165,7 @@ export class Replica implements EpochsReplica {
       state,
       clients: this.#clients,
       logTime: this.#logTime,
+      leaseClock: this.#leaseClock,
       epochs,
       applyQueue: this.applyQueue,
       reconfiguration: this.reconfiguration,
@@ -218,6 +227,7 @@ export class Replica implements EpochsReplica {
     this.exchange.tick();
     this.reconfiguration.tick();
     this.reads.tick();
+    this.#waitingReads.tick();
   }
 
   /** The thread of `peer` has ended. */
@@ -265,6 +275,7 @@ export class Replica implements EpochsReplica {
     this.proposals.orphan();
     this.proposals.release();
     this.reads.refuseAll();
+    this.#waitingReads.refuseAll();
     this.publish();
     this.#parts.failed(error);
   }
@@ -281,6 +292,7 @@ export class Replica implements EpochsReplica {
     this.reconfiguration.ended();
     this.exchange.stopSending();
     this.#keeper.stop();
+    this.#leaseClock.stop();
     this.applyQueue.stop();
   }
 
@@ -316,6 +328,8 @@ export class Replica implements EpochsReplica {
         return this.proposals.receive({ client: from, request: message.request }, message.payload);
       case 'read':
         return this.reads.read({ client: from, request: message.request }, message);
+      case 'cancel-read':
+        return this.#waitingReads.cancel({ client: from, request: message.read });
       case 'transfer':
         return this.#transferTo({ client: from, request: message.request }, message.to);
       case 'reconfigure':
@@ -358,11 +372,13 @@ export class Replica implements EpochsReplica {
     if (this.#leads && !leads) {
       this.reconfiguration.deposed('ERR_NOT_LEADER', leader);
       this.proposals.orphan();
+      this.#waitingReads.refuseAll();
       // Only transfers that it began as the leader: a Paxos acceptor that never led goes on sending to a candidate.
       this.exchange.stopSending();
     }
     if (!leads && !this.#epochs.isMoving) this.reads.refuseAll();
     this.#leads = leads;
+    this.#leaseClock.review();
     if (leader !== undefined) {
       this.#transfer.ended(leader);
       this.proposals.release();
@@ -406,6 +422,7 @@ export class Replica implements EpochsReplica {
   /** The next epoch has begun on this replica. */
   entered(run: EpochRun): void {
     this.#leads = run.status().role === 'leader';
+    this.#leaseClock.review();
     this.reads.entered();
     this.proposals.release();
     this.publish();
@@ -420,7 +437,9 @@ export class Replica implements EpochsReplica {
   /** Entries were applied, and the state may be read. */
   readable(): void {
     this.#logTime.reached(this.#parts.state.timeMs);
+    this.#leaseClock.review();
     this.reads.serve();
+    this.#waitingReads.serve();
     this.#keeper.takeIfDue();
   }
 

@@ -22,11 +22,19 @@ import {
   tuple,
 } from '@quorate/core';
 import type { Entry, LogIndex } from '../protocol.ts';
-import { ReplicaApplyContext, type StateMachine, type StateMachineDefinition } from '../state-machine.ts';
+import {
+  isNotYet,
+  ReplicaApplyContext,
+  type StateMachine,
+  type StateMachineDefinition,
+  type Topic,
+  type TopicListener,
+} from '../state-machine.ts';
 import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
 import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from './epoch.ts';
+import { type LeaseStamp, LeaseTime, noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
 import { type Applied, answerSome, applyAll } from './outcomes.ts';
-import { type BatchHeader, decodePayload, type Payload } from './payload.ts';
+import { type BatchHeader, decodePayload, type Payload, stampOf } from './payload.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
 import {
   joined,
@@ -37,11 +45,17 @@ import {
 } from './snapshots/state-bytes.ts';
 import { type HashValue, hashValueSchema, StateHash, savedStateHashSchema } from './state-hash.ts';
 
-const formatVersion = 5;
-/** The format before: its sessions do not hold the codes and details of errors. */
-const formatWithoutCarried = 4;
-/** The one before that: it does not hold the origin either. */
-const formatWithoutOrigin = 3;
+const formatVersion = 6;
+/**
+ * The formats that can be read, each with what its header lacks at the end: 3 the origin, 3 to 5 the lease time. The
+ * sessions of 3 and 4 do not hold the codes and details of errors.
+ */
+const lackedByFormat = new Map<unknown, readonly unknown[]>([
+  [3, [null, noLeaseTime]],
+  [4, [noLeaseTime]],
+  [5, [noLeaseTime]],
+  [formatVersion, []],
+]);
 
 export class ReplicatedState {
   readonly #definition: StateMachineDefinition;
@@ -49,6 +63,7 @@ export class ReplicatedState {
   readonly #sessions: SessionTable;
   readonly #context = new ReplicaApplyContext();
   readonly #hash = new StateHash();
+  readonly #leaseTime = new LeaseTime();
   #appliedIndex = 0 as LogIndex;
   #origin: NodeId | undefined;
   /** The last index of the snapshot that was restored; entries after it were applied here. */
@@ -81,6 +96,32 @@ export class ReplicatedState {
   /** The latest stamp that was applied. */
   get timeMs(): number {
     return this.#context.timeMs;
+  }
+
+  /** Whether the machine wants its entries stamped with lease time. */
+  get hasLeaseTime(): boolean {
+    return typeof this.#machine.wakeAtMs === 'function';
+  }
+
+  get leaseTimeMs(): number {
+    return this.#leaseTime.timeMs;
+  }
+
+  /** See `LeaseTime.reign`. */
+  get leaseReign(): number {
+    return this.#leaseTime.reign;
+  }
+
+  /** The lease time at which the machine wants to be woken; infinite for never. */
+  wakeAtMs(): number {
+    try {
+      const atMs = this.#machine.wakeAtMs?.() ?? Number.POSITIVE_INFINITY;
+      if (typeof atMs === 'number' && !Number.isNaN(atMs)) return atMs;
+      throw new TypeError(`it gave ${String(atMs)}; allowed: a number, or undefined`);
+    } catch (error) {
+      this.#tellOfThrow('wakeAtMs', error);
+      return Number.POSITIVE_INFINITY;
+    }
   }
 
   /** The epoch that the next entry belongs to. */
@@ -128,6 +169,10 @@ export class ReplicatedState {
     this.#onThrow = listener;
   }
 
+  listenToTopics(listener: TopicListener): void {
+    this.#context.listener = listener;
+  }
+
   /** Applies the next entry. Entries come in order, each once, without a gap. */
   apply(entry: Entry): Applied {
     invariant(
@@ -136,6 +181,8 @@ export class ReplicatedState {
     );
     this.#appliedIndex = entry.index;
     this.#changes += 1;
+    const stamp = stampOf(entry.payload);
+    if (stamp !== undefined) this.#applyStamp(stamp);
     const applied = this.#applyPayload(entry);
     this.#hash.applied(applied);
     return applied;
@@ -155,11 +202,24 @@ export class ReplicatedState {
    * asked again.
    */
   query(queries: readonly unknown[]): Uint8Array {
-    const { refusal } = this;
     return answerSome(queries, (query) => {
-      if (refusal !== undefined) throw refusal;
-      return this.#answerOne(query);
+      const answer = this.#answerOne(query);
+      if (isNotYet(answer))
+        throw new Error('the query has no answer yet: ask with { wait: true } to wait for one');
+      return answer;
     });
+  }
+
+  /** The answer to one query, encoded as by `query`; or what it has to wait for. */
+  answerOrTopics(query: unknown): Uint8Array | readonly Topic[] {
+    let topics: readonly Topic[] | undefined;
+    const encoded = answerSome([query], () => {
+      const answer = this.#answerOne(query);
+      if (!isNotYet(answer)) return answer;
+      topics = answer.topics;
+      return null;
+    });
+    return topics ?? encoded;
   }
 
   /** One answer that is not encoded, for checks in the same thread. */
@@ -189,6 +249,7 @@ export class ReplicatedState {
       this.#hash.save(),
       this.stateHash(),
       this.#origin ?? null,
+      this.#leaseTime.save(),
     ]);
     const chunks = joined(header, body);
     return { isFixed: body.isFixed, [Symbol.asyncIterator]: () => chunks };
@@ -203,7 +264,7 @@ export class ReplicatedState {
     const headerBytes = new DataView((await reader.take(4)).buffer).getUint32(0);
     if (headerBytes > 2 ** 31) throw new CodedError('ERR_FRAME_INVALID', 'snapshot: header too long', {});
     const header = decodeValue(await reader.take(headerBytes));
-    const isWithoutOrigin = Array.isArray(header) && header[0] === formatWithoutOrigin;
+    const completed = Array.isArray(header) ? [...header, ...(lackedByFormat.get(header[0]) ?? [])] : header;
     const [
       format,
       version,
@@ -217,9 +278,9 @@ export class ReplicatedState {
       hash,
       stateHash,
       origin,
-    ] = headerSchema(isWithoutOrigin ? [...header, null] : header, 'snapshot');
-    const isKnown = [formatVersion, formatWithoutCarried, formatWithoutOrigin].includes(format);
-    if (!isKnown || version !== this.#definition.version) {
+      leaseTime,
+    ] = headerSchema(completed, 'snapshot');
+    if (!lackedByFormat.has(format) || version !== this.#definition.version) {
       throw new CodedError(
         'ERR_FOREIGN_DATA',
         `snapshot of state machine version ${version}, form ${format}; this is version ${this.#definition.version}, form ${formatVersion}`,
@@ -236,6 +297,9 @@ export class ReplicatedState {
     }
     this.#sessions.restore(sessions);
     this.#context.restore({ position, timeMs });
+    this.#leaseTime.restore(leaseTime);
+    this.#context.leaseTimeMs = this.#leaseTime.timeMs;
+    this.#context.listener?.notifyAll();
     this.#hash.restore(hash);
     this.#appliedIndex = index as LogIndex;
     this.#restoredIndex = index as LogIndex;
@@ -255,6 +319,17 @@ export class ReplicatedState {
     );
   }
 
+  #applyStamp(stamp: LeaseStamp): void {
+    this.#leaseTime.apply(stamp);
+    this.#context.leaseTimeMs = this.#leaseTime.timeMs;
+    if (this.wakeAtMs() > this.#leaseTime.timeMs) return;
+    try {
+      this.#machine.wake?.(this.#context);
+    } catch (error) {
+      this.#tellOfThrow('wake', error);
+    }
+  }
+
   #applyOne(command: unknown): unknown {
     try {
       const result = this.#machine.apply(command, this.#context);
@@ -267,6 +342,7 @@ export class ReplicatedState {
   }
 
   #answerOne(query: unknown): unknown {
+    if (this.#hasGivenPromise) throw this.refusal;
     try {
       return this.#machine.query(query);
     } catch (error) {
@@ -275,7 +351,7 @@ export class ReplicatedState {
     }
   }
 
-  #tellOfThrow(method: 'apply' | 'query', error: unknown): void {
+  #tellOfThrow(...[method, error]: Parameters<ThrowListener>): void {
     try {
       this.#onThrow?.(method, error);
     } catch {
@@ -308,8 +384,10 @@ export class ReplicatedState {
         // A second STOP, or one for an epoch that has ended already, has no effect.
         if (!endsEpoch(this.#epoch, payload.next)) return { type: 'nothing' };
         this.#epoch = epochAfter(this.#epoch, payload.next, entry.index);
+        this.#leaseTime.epochEnded();
         return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };
       case 'begun':
+      case 'wake':
         return { type: 'nothing' };
       case 'batch':
         return this.#applyBatch(payload, payload.commands, entry.timeMs);
@@ -353,4 +431,5 @@ const headerSchema = tuple(
   savedStateHashSchema,
   hashValueSchema,
   optional(text<NodeId>(128)),
+  savedLeaseTimeSchema,
 );

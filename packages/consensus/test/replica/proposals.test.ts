@@ -43,6 +43,7 @@ function setUp() {
     node: 'a' as NodeId,
     state,
     clients,
+    leaseClock: { stamped: (payload) => payload },
     logTime: { stampMs: () => 5 },
     epochs: {
       run,
