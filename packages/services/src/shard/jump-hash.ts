@@ -1,0 +1,30 @@
+/** Jump consistent hash [JumpHash]: even shares without any state, for buckets that come and go at the end only. */
+import { hash } from 'node:crypto';
+import { checkName, checkWhole, invalid } from '../limits.ts';
+
+/** Of the paper's linear congruential generator. */
+const multiplier = 2_862_933_555_777_941_757n;
+
+/**
+ * The bucket of a key, from 0 to `buckets - 1`. Apps place data by it, so the answer for a key never changes.
+ * @param key 64 bits without a sign; or a string, which counts as the first 8 bytes of its SHA-256, big-endian
+ * @throws CodedError `ERR_OPTION_INVALID`
+ */
+export function jumpHash(key: bigint | string, buckets: number): number {
+  checkWhole('buckets', buckets, 1, 2 ** 31 - 1);
+  let state = seedOf(key);
+  let bucket = 0;
+  for (;;) {
+    state = BigInt.asUintN(64, state * multiplier + 1n);
+    const next = Math.floor((bucket + 1) * (2 ** 31 / (Number(state >> 33n) + 1)));
+    if (next >= buckets) return bucket;
+    bucket = next;
+  }
+}
+
+function seedOf(key: bigint | string): bigint {
+  if (typeof key === 'bigint' && key === BigInt.asUintN(64, key)) return key;
+  if (typeof key !== 'string') throw invalid('key', key, 'a string, or a bigint in 0..2^64-1');
+  checkName('key', key);
+  return hash('sha256', key, 'buffer').readBigUInt64BE(0);
+}

@@ -1,0 +1,14 @@
+/** The check of a list of nodes among which keys or requests are spread. */
+import { checkName, invalid } from '../limits.ts';
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function checkNodes(nodes: readonly string[], countMin: 0 | 1): void {
+  if (!Array.isArray(nodes) || nodes.length < countMin)
+    throw invalid('nodes', nodes, countMin === 0 ? 'an array of names' : 'an array of at least one name');
+  const seen = new Set<string>();
+  for (const node of nodes) {
+    checkName('nodes', node);
+    if (seen.has(node)) throw invalid('nodes', node, 'each name once');
+    seen.add(node);
+  }
+}
