@@ -20,6 +20,8 @@ export interface FaultInjectorPorts {
   readonly cluster: SimulatedCluster;
   readonly time: VirtualTime;
   readonly clients: readonly NodeId[];
+  /** The node that a strike on the leader hits. */
+  readonly leader: () => NodeId | undefined;
   /** The network conditions while no strike changes them. */
   readonly networkConditions: NetworkConditions;
   /** Starts a node that is down, and cancels a crash that has not happened yet. */
@@ -27,7 +29,8 @@ export interface FaultInjectorPorts {
   readonly restartClient: (client: NodeId) => void;
 }
 
-type Mend = () => void;
+/** Ends a fault. */
+export type Mend = () => void;
 
 /** The node that a strike affects, for how long, and its own random stream. */
 interface Target {
@@ -103,11 +106,16 @@ export class FaultInjector {
     });
   }
 
+  /** Schedules strikes, with their times counted from now. @returns in how many milliseconds the last one ends */
+  schedule(strikes: readonly Strike[]): number {
+    for (const strike of strikes) this.#ports.time.after(strike.atMs, () => this.strike(strike));
+    return Math.max(0, ...strikes.map(({ atMs, forMs }) => atMs + forMs));
+  }
+
   /** Begins a strike, and schedules its end. */
   strike({ kind, target, forMs, seed }: Strike): void {
-    const { cluster } = this.#ports;
     const member = this.#memberAt(target === 'leader' ? 0 : target);
-    const on = target === 'leader' ? (cluster.leader() ?? member) : member;
+    const on = target === 'leader' ? (this.#ports.leader() ?? member) : member;
     this.#carryOut(kind, { on, forMs, random: seededRandom(seed) });
   }
 
@@ -118,7 +126,7 @@ export class FaultInjector {
 
   #huntOn(hunt: Random, leader: NodeId): void {
     if (!this.#hunts.has(hunt)) return;
-    const { time, cluster } = this.#ports;
+    const { time } = this.#ports;
     const kind = huntedBy[hunt.below(huntedBy.length)] as StrikeKind;
     const target = { on: leader, forMs: 60 + hunt.next() * 600, random: hunt.fork(`${hunt.next()}`) };
     const delayMs = huntDelayMs.min * (huntDelayMs.max / huntDelayMs.min) ** hunt.next();
@@ -127,7 +135,7 @@ export class FaultInjector {
     });
     // A leader that still leads after that is struck again.
     time.after(delayMs + target.forMs + huntPauseMs, () => {
-      if (cluster.leader() === leader) this.#huntOn(hunt, leader);
+      if (this.#ports.leader() === leader) this.#huntOn(hunt, leader);
     });
   }
 
@@ -178,15 +186,15 @@ export class FaultInjector {
     const others = members.filter((name) => name !== on);
     switch (kind) {
       case 'crash':
-        return [this.#bringDown(on, () => cluster.crash(on))];
+        return [this.bringDown(on, () => cluster.crash(on))];
       case 'crash-all':
-        return members.map((name) => this.#bringDown(name, () => cluster.crash(name)));
+        return members.map((name) => this.bringDown(name, () => cluster.crash(name)));
       case 'crash-mid-write':
-        return [this.#bringDown(on, () => cluster.crashAtWrite(on))];
+        return [this.bringDown(on, () => cluster.crashAtWrite(on))];
       case 'kill':
-        return [this.#bringDown(on, () => cluster.kill(on))];
+        return [this.bringDown(on, () => cluster.kill(on))];
       case 'pause':
-        return [this.#pause(on, random.chance(0.5))];
+        return [this.pause(on, random.chance(0.5))];
       case 'isolate':
         return this.#cut([on], others, 'both');
       case 'deafen':
@@ -213,15 +221,15 @@ export class FaultInjector {
       case 'hunt-leaders':
         return [this.#hunt(random)];
       case 'hang-disk':
-        return [this.#disks.add(on, { hang: random.chance(0.5) ? true : ['datasync'] })];
+        return [this.impairDisk(on, { hang: random.chance(0.5) ? true : ['datasync'] })];
       case 'slow-disk':
-        return [this.#disks.add(on, { delayMs: 5 + random.next() * 120 })];
+        return [this.impairDisk(on, { delayMs: 5 + random.next() * 120 })];
       case 'fail-disk':
         return [
-          this.#disks.add(on, { fail: { errno: 'EIO', times: 1, rate: random.chance(0.5) ? 1 : 0.2 } }),
+          this.impairDisk(on, { fail: { errno: 'EIO', times: 1, rate: random.chance(0.5) ? 1 : 0.2 } }),
         ];
       case 'fill-disk':
-        return [this.#disks.add(on, { fail: { errno: 'ENOSPC', rate: random.chance(0.7) ? 1 : 0.3 } })];
+        return [this.impairDisk(on, { fail: { errno: 'ENOSPC', rate: random.chance(0.7) ? 1 : 0.3 } })];
       case 'jump-clock':
         cluster.node(on).jumpWallClock((random.chance(0.5) ? 1 : -1) * 10 * 2 ** (random.next() * 20));
         return [];
@@ -233,19 +241,28 @@ export class FaultInjector {
     }
   }
 
-  #bringDown(name: NodeId, act: () => void): Mend {
+  /** Keeps a node down. @param act ends its life, if it is up */
+  bringDown(name: NodeId, act: () => void): Mend {
     const isUp = this.#ports.cluster.node(name).runtime !== undefined;
     const mend = this.#down.add(name, true);
     if (isUp) act();
     return mend;
   }
 
-  #pause(name: NodeId, timersFirst: boolean): Mend {
+  pause(name: NodeId, timersFirst: boolean): Mend {
     const mend = this.#paused.add(name, true);
     return () => {
       this.#timersFirst = timersFirst;
       mend();
     };
+  }
+
+  cutLink(from: NodeId, to: NodeId): Mend {
+    return this.#cuts.add(linkOf(from, to), true);
+  }
+
+  impairDisk(name: NodeId, conditions: DiskConditions): Mend {
+    return this.#disks.add(name, conditions);
   }
 
   #partition(random: Random): readonly Mend[] {
@@ -280,7 +297,7 @@ export class FaultInjector {
     const client = clients[random.below(clients.length)] as NodeId;
     const unreachable = random.chance(0.5)
       ? cluster.members.filter(() => random.chance(0.6))
-      : [cluster.leader() ?? this.#memberAt(random.next())];
+      : [this.#ports.leader() ?? this.#memberAt(random.next())];
     const direction = random.below(3);
     if (direction === 0) return this.#cut([client], unreachable, 'both');
     return direction === 1
@@ -303,7 +320,7 @@ export class FaultInjector {
 
   #hunt(random: Random): Mend {
     this.#hunts.add(random);
-    const leader = this.#ports.cluster.leader();
+    const leader = this.#ports.leader();
     if (leader !== undefined) this.leaderSeen(leader);
     return () => this.#hunts.delete(random);
   }
@@ -311,8 +328,8 @@ export class FaultInjector {
   #cut(from: readonly NodeId[], to: readonly NodeId[], how: 'one' | 'both'): readonly Mend[] {
     return from.flatMap((one) =>
       to.flatMap((other) => [
-        this.#cuts.add(linkOf(one, other), true),
-        ...(how === 'both' ? [this.#cuts.add(linkOf(other, one), true)] : []),
+        this.cutLink(one, other),
+        ...(how === 'both' ? [this.cutLink(other, one)] : []),
       ]),
     );
   }

@@ -41,4 +41,13 @@ export { type SimulationOptions, type SimulationResult, simulate } from './simul
 export type { FaultCounts } from './simulated-cluster.ts';
 export type { NetworkCounts } from './simulated-network.ts';
 export type { CountsByLevel } from './simulated-workload.ts';
+export type { ClusterSimulationOptions } from './workload/options.ts';
+export type { ScriptedFaults } from './workload/scripted-faults.ts';
+export {
+  type ClusterSimulationResult,
+  SimulationFailure,
+  simulateCluster,
+} from './workload/simulate-cluster.ts';
+export type { WorkloadClient } from './workload/workload-client.ts';
+export type { WorkloadCluster } from './workload/workload-cluster.ts';
 export { checkInvariants, InvariantMemory, type NodeView, type SafetyProperty, safetyProperties };

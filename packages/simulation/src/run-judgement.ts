@@ -4,11 +4,12 @@ import type { RegisterAudit } from './registers.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import type { SimulatedWorkload } from './simulated-workload.ts';
 
-/** Whether all are in one epoch, and have applied everything that any of them knows of. */
-export function haveAllApplied(nodes: readonly SimulatedNode[]): boolean {
-  const statuses = nodes.map(({ opened }) => opened?.replica.status());
+/** Whether the replicas of a group are all in one epoch, and have applied everything that any of them knows of. */
+export function haveAllApplied(nodes: readonly SimulatedNode[], group: number): boolean {
+  const replicas = nodes.map((node) => node.openedOf(group));
+  const statuses = replicas.map((opened) => opened?.replica.status());
   const [first] = statuses;
-  return nodes.every(({ opened }, at) => {
+  return replicas.every((opened, at) => {
     const status = statuses[at];
     if (opened === undefined || status === undefined) return false;
     const { appliedIndex } = opened.state;

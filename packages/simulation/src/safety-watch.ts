@@ -1,4 +1,4 @@
-/** Checks a simulated cluster after every step: the safety properties of each epoch. Also records who led when. */
+/** Checks a simulated cluster after every step: the safety properties of each group and epoch. Also records who led when. */
 import type { OpenedReplica, Reign } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
 import { EpochInvariants, type EpochNodeView } from './epoch-invariants.ts';
@@ -16,16 +16,51 @@ type EpochRun = OpenedReplica['replica']['run'];
 
 export class SafetyWatch {
   readonly #cluster: SimulatedCluster;
+  readonly #groups = new Map<number, GroupWatch>();
+  readonly #led: (leader: SeenLeader, group: number) => void;
+
+  /** @param led called for each new leader of any group */
+  constructor(cluster: SimulatedCluster, led: (leader: SeenLeader, group: number) => void = () => undefined) {
+    this.#cluster = cluster;
+    this.#led = led;
+  }
+
+  /** What was seen of a group; by default of the one that clients talk to. */
+  of(group: number = this.#cluster.group): GroupWatch {
+    let watch = this.#groups.get(group);
+    if (watch === undefined) {
+      watch = new GroupWatch((leader) => this.#led(leader, group));
+      this.#groups.set(group, watch);
+    }
+    return watch;
+  }
+
+  /** To be called after every step. @returns which property is broken and how, or undefined */
+  check(): string | undefined {
+    for (const node of this.#cluster.nodes) {
+      if (!node.isTouched || node.opened === undefined) continue;
+      node.isTouched = false;
+      for (const opened of node.replicas) this.of(opened.group).note(node, opened);
+    }
+    for (const [group, watch] of this.#groups) {
+      const violation = watch.check();
+      if (violation !== undefined)
+        return this.#groups.size === 1 ? violation : `${violation} (group ${group})`;
+    }
+    return undefined;
+  }
+}
+
+class GroupWatch {
   readonly #invariants = new EpochInvariants();
   readonly #led: (leader: SeenLeader) => void;
+  readonly #changed: EpochNodeView[] = [];
   /** Every reign that any node was seen to have promised or begun, with its epoch. */
   readonly reigns = new Set<string>();
   /** Who led, in the order in which they were first seen to lead. */
   readonly leaders: SeenLeader[] = [];
 
-  /** @param led called for each new one of `leaders` */
-  constructor(cluster: SimulatedCluster, led: (leader: SeenLeader) => void = () => undefined) {
-    this.#cluster = cluster;
+  constructor(led: (leader: SeenLeader) => void) {
     this.#led = led;
   }
 
@@ -34,24 +69,27 @@ export class SafetyWatch {
     return this.#invariants.count;
   }
 
-  /** To be called after every step. @returns which property is broken and how, or undefined */
-  check(): string | undefined {
-    const changed: EpochNodeView[] = [];
-    for (const node of this.#cluster.nodes) {
-      if (!node.isTouched || node.opened === undefined) continue;
-      node.isTouched = false;
-      const { replica } = node.opened;
-      for (const run of replica.runs) {
-        // A learner does not vote, so no property depends on it. Its state is compared at the end of the run.
-        if (run.votingRole === 'learner') continue;
-        const view = viewOf(node, run, node.opened.state);
-        // Most steps change nothing that a property depends on.
-        if (this.#invariants.knows(view)) continue;
-        this.#noteElections(view);
-        changed.push(view);
-      }
+  /** How often another node took the lead. */
+  get leaderChanges(): number {
+    const { leaders } = this;
+    return leaders.filter(({ node }, at) => at > 0 && node !== leaders[at - 1]?.node).length;
+  }
+
+  note(node: SimulatedNode, opened: OpenedReplica): void {
+    for (const run of opened.replica.runs) {
+      // A learner does not vote, so no property depends on it. Its state is compared at the end of the run.
+      if (run.votingRole === 'learner') continue;
+      const view = viewOf(node, run, opened);
+      // Most steps change nothing that a property depends on.
+      if (this.#invariants.knows(view)) continue;
+      this.#noteElections(view);
+      this.#changed.push(view);
     }
-    return changed.length === 0 ? undefined : this.#invariants.check(changed);
+  }
+
+  /** Checks what was noted since the last call. */
+  check(): string | undefined {
+    return this.#changed.length === 0 ? undefined : this.#invariants.check(this.#changed.splice(0));
   }
 
   #noteElections({ node, epoch: { number: epoch }, role, reign, promisedReign }: EpochNodeView): void {
@@ -67,9 +105,9 @@ export class SafetyWatch {
 }
 
 function viewOf(
-  { name, life, opened }: SimulatedNode,
+  { name, life }: SimulatedNode,
   run: EpochRun,
-  state: { readonly appliedIndex: number; readonly epoch: { readonly number: number } },
+  { replica, state }: OpenedReplica,
 ): EpochNodeView {
   const { epoch, protocol, protocolState } = run;
   const inspection = protocol.inspect(protocolState);
@@ -78,7 +116,7 @@ function viewOf(
   // The state may belong to a later epoch already. Then all that is known to be committed in this one is applied.
   const isPast = state.epoch.number > epoch.number;
   const appliedIndex = isPast ? Math.min(state.appliedIndex, commitIndex) : state.appliedIndex;
-  const isPresent = run === opened?.replica.run;
+  const isPresent = run === replica.run;
   // Named one by one: this runs at every step, and copying whole objects is many times slower.
   return {
     node: name,

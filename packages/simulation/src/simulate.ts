@@ -18,9 +18,10 @@ import { noOrders, Operator, type OrderCounts } from './operator.ts';
 import { plant } from './planted-bugs.ts';
 import registers from './registers.ts';
 import { describeReplicas, haveAllApplied, stateViolation } from './run-judgement.ts';
+import { runPhase } from './run-phase.ts';
 import { SafetyWatch } from './safety-watch.ts';
 import { appName, SimulatedApp } from './simulated-app.ts';
-import { type FaultCounts, SimulatedCluster } from './simulated-cluster.ts';
+import { type FaultCounts, memberNames, SimulatedCluster } from './simulated-cluster.ts';
 import type { NetworkCounts } from './simulated-network.ts';
 import { type CountsByLevel, SimulatedWorkload } from './simulated-workload.ts';
 import { Trace } from './trace.ts';
@@ -172,8 +173,6 @@ interface ChosenPlan extends FaultPlan {
 }
 
 function chosenPlan(plan: FaultPlan, { nodes = plan.nodes, strikes }: SimulationOptions): ChosenPlan {
-  if (!Number.isSafeInteger(nodes) || nodes < 1 || nodes > 7)
-    throw optionInvalid('nodes', nodes, 'a whole number from 1 to 7');
   const planned = plan.strikes.length;
   for (const at of strikes ?? []) {
     if (plan.strikes[at] === undefined)
@@ -212,7 +211,7 @@ class SimulationRun {
   constructor(parts: RunParts) {
     const { options, plan, circumstances, random, time, trace } = parts;
     this.#parts = parts;
-    this.#members = Array.from({ length: plan.nodes }, (_, at) => String.fromCharCode(97 + at) as NodeId);
+    this.#members = memberNames(plan.nodes);
     this.workload = new SimulatedWorkload({
       time,
       trace,
@@ -231,13 +230,16 @@ class SimulationRun {
       trace,
       random: random.fork('resting groups'),
     });
-    this.#watch = new SafetyWatch(this.cluster, ({ node }) => this.faultInjector.leaderSeen(node));
+    this.#watch = new SafetyWatch(this.cluster, ({ node }, group) => {
+      if (group === this.cluster.group) this.faultInjector.leaderSeen(node);
+    });
     this.faultInjector = new FaultInjector({
       cluster: this.cluster,
       time,
       clients: clientNames,
+      leader: () => this.cluster.leader(),
       networkConditions: this.#networkConditions(),
-      revive: (name) => this.#revive(name),
+      revive: (name) => (this.#app ?? this.cluster).revive(name),
       restartClient: (name) => {
         this.workload.abandon(name);
         this.#startClient(name);
@@ -246,12 +248,11 @@ class SimulationRun {
   }
 
   get epochs(): number {
-    return this.#watch.epochs;
+    return this.#watch.of().epochs;
   }
 
   get leaderChanges(): number {
-    const { leaders } = this.#watch;
-    return leaders.filter(({ node }, at) => at > 0 && node !== leaders[at - 1]?.node).length;
+    return this.#watch.of().leaderChanges;
   }
 
   get orders(): OrderCounts {
@@ -300,15 +301,6 @@ class SimulationRun {
     });
   }
 
-  /** Starts a node that is down. */
-  #revive(name: NodeId): void {
-    const app = this.#app;
-    if (app === undefined) return this.cluster.revive(name);
-    if (!this.cluster.members.includes(name)) return;
-    this.cluster.node(name).strikeAtWrite(undefined);
-    if (!app.lifecycle.isUp(name)) app.lifecycle.restart(name).catch(() => undefined);
-  }
-
   /** Ends all faults, and checks that the cluster recovers. */
   async #recover(): Promise<string | undefined> {
     const { cluster, workload } = this;
@@ -331,7 +323,7 @@ class SimulationRun {
     const ordered = await this.#demandOrders();
     if (ordered !== undefined) return ordered;
     const agree = await this.#runUntil(
-      () => haveAllApplied(this.cluster.nodes),
+      () => haveAllApplied(cluster.nodes, cluster.group),
       catchUpMsMax,
       'the replicas did not catch up',
     );
@@ -362,18 +354,10 @@ class SimulationRun {
     return violation === undefined ? undefined : `${violation}: ${this.#describeNodes()}`;
   }
 
-  async #runUntil(isOver: () => boolean, withinMs: number, otherwise: string): Promise<string | undefined> {
-    const { time } = this.#parts;
-    const endMs = time.nowMs + withinMs;
-    let violation: string | undefined;
-    const wentOn = await time.runUntil(() => {
-      violation = this.#failure ?? this.#checkStep();
-      if (violation !== undefined || isOver()) return true;
-      if (time.nowMs > endMs)
-        violation = `${otherwise} within ${withinMs} ms of virtual time: ${this.#describeNodes()}`;
-      return violation !== undefined;
-    });
-    return wentOn ? violation : `nothing is left to happen, but ${otherwise}`;
+  #runUntil(isOver: () => boolean, withinMs: number, otherwise: string): Promise<string | undefined> {
+    const check = (): string | undefined => this.#failure ?? this.#checkStep();
+    const describe = (): string => this.#describeNodes();
+    return runPhase(this.#parts.time, { isOver, withinMs, otherwise, check, describe });
   }
 
   #checkStep(): string | undefined {
@@ -466,12 +450,7 @@ class SimulationRun {
 
   #scheduleStrikes(): void {
     const { plan, time } = this.#parts;
-    let endMs = 0;
-    for (const strike of plan.strikes) {
-      time.after(strike.atMs, () => this.faultInjector.strike(strike));
-      endMs = Math.max(endMs, strike.atMs + strike.forMs);
-    }
-    time.after(endMs, () => this.#afterThePlan());
+    time.after(this.faultInjector.schedule(plan.strikes), () => this.#afterThePlan());
   }
 
   /** Isolates leaders until the leader has changed often enough, where the plan did not bring that about. */

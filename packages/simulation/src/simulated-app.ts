@@ -64,6 +64,14 @@ export class SimulatedApp {
     return this.#process.client(group);
   }
 
+  /** Starts a node that is down, and cancels a crash that has not happened yet. */
+  revive(name: NodeId): void {
+    const { cluster } = this.#options;
+    if (!cluster.members.includes(name)) return;
+    cluster.node(name).strikeAtWrite(undefined);
+    if (!this.lifecycle.isUp(name)) this.lifecycle.restart(name).catch(() => undefined);
+  }
+
   /** Waits for `work` of the present process. @throws CodedError ERR_OUTCOME_UNKNOWN when that ends before */
   outcome<T>(work: Promise<T>): Promise<T> {
     return Promise.race([work, this.#process.ended]);

@@ -7,7 +7,7 @@ import {
   type OpenNodeOptions,
   replicaActorName,
 } from '@quorate/consensus';
-import { defineActor, invariant, type NodeId, NodeRuntime, type Random } from '@quorate/core';
+import { defineActor, invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedNetwork, type Sorter } from './simulated-network.ts';
 import { type DiskLatency, SimulatedNode, type SimulatedNodeOptions } from './simulated-node.ts';
@@ -49,12 +49,23 @@ export interface FaultCounts {
   writesTorn: number;
 }
 
-interface ClientNode {
+/** The process of a client. */
+export interface ClientNode {
+  readonly name: NodeId;
   readonly runtime: NodeRuntime;
   readonly clock: NodeClock;
-  readonly client: Client;
+  readonly random: Random;
+  /** By group. */
+  readonly clients: Map<number, Client>;
   /** Which life of a client of this name it is: 1 for the first. */
   readonly life: number;
+}
+
+/** `a`, `b`, `c` and so on. @throws CodedError ERR_OPTION_INVALID */
+export function memberNames(nodes: number): readonly NodeId[] {
+  if (!Number.isSafeInteger(nodes) || nodes < 1 || nodes > 7)
+    throw optionInvalid('nodes', nodes, 'a whole number from 1 to 7');
+  return Array.from({ length: nodes }, (_, at) => String.fromCharCode(97 + at) as NodeId);
 }
 
 export class SimulatedCluster {
@@ -106,11 +117,14 @@ export class SimulatedCluster {
       replica: { ...replica, epoch, clusterId: this.clusterId },
       group,
       // Asks again: what a client asked before the replica was open is lost.
-      opened: (node) => {
-        for (const { client } of this.#clients.values()) client.watch(node);
-      },
+      opened: (node) => this.#tellClients((client) => client.watch(node)),
       failed,
     });
+  }
+
+  /** The group that clients talk to, unless they name another. */
+  get group(): number {
+    return this.#options.group ?? 0;
   }
 
   /** Every node that runs or could be started, voter or learner. */
@@ -149,7 +163,7 @@ export class SimulatedCluster {
     node.strikeAtWrite(undefined);
     this.#nodes.delete(name);
     this.#former.set(name, node);
-    for (const { client } of this.#clients.values()) client.nodeRemoved(name);
+    this.#tellClients((client) => client.nodeRemoved(name));
   }
 
   get nodes(): readonly SimulatedNode[] {
@@ -179,9 +193,9 @@ export class SimulatedCluster {
       runtime.attachLink(other.name, this.network.connect(name, other.name), other.life);
       other.runtime.attachLink(name, this.network.connect(other.name, name), node.life);
     }
-    for (const [clientName, { client }] of this.#clients) {
-      this.#connect(clientName, node);
-      client.nodeUp(name);
+    for (const clientNode of this.#clients.values()) {
+      this.#connect(clientNode.name, node);
+      this.#tellClients((client) => client.nodeUp(name), [clientNode]);
     }
   }
 
@@ -255,10 +269,10 @@ export class SimulatedCluster {
   }
 
   /** The replica that believes to lead, under the highest reign of the newest epoch. */
-  leader(): NodeId | undefined {
+  leader(group: number = this.group): NodeId | undefined {
     let best: { name: NodeId; epoch: number; reign: number } | undefined;
-    for (const { name, opened } of this.#nodes.values()) {
-      const status = statusOf(opened);
+    for (const [name, node] of this.#nodes) {
+      const status = statusOf(node.openedOf(group));
       if (status?.role !== 'leader') continue;
       const { epoch, reign } = status;
       const isNewer =
@@ -268,38 +282,51 @@ export class SimulatedCluster {
     return best?.name;
   }
 
+  /** Adds the client of one group, on a node of its own: see {@link addClientNode}. */
+  addClient(name: NodeId, group: number = this.group): Promise<Client> {
+    return Promise.resolve(this.clientOf(this.addClientNode(name), group));
+  }
+
   /**
-   * Adds a client on a node of its own, linked to all members. A client of the same name ends, as if its process was
-   * killed: what it has sent may still arrive, but it gets no answers.
-   * @param group the group that it uses
+   * Adds a node for clients. One of the same name ends, as if its process was killed: what it has sent may still arrive,
+   * but it gets no answers.
    */
-  addClient(name: NodeId, group: number = this.#options.group ?? 0): Promise<Client> {
-    const { time, random, clientLimits } = this.#options;
+  addClientNode(name: NodeId): ClientNode {
     const former = this.#clients.get(name);
     former?.clock.end();
     const life = (former?.life ?? 0) + 1;
-    const clock = new NodeClock(time, { rate: this.#options.clockRateOf?.(name) ?? 1 });
-    const own = random.fork(life === 1 ? `client ${name}` : `client ${name} ${life}`);
-    const runtime = new NodeRuntime({ node: name, clock, random: own });
-    const [min, max] = this.#options.replica.tuning.electionTimeoutMs;
-    return new Promise((resolve) => {
-      const definition = defineActor<unknown, void>((context) => {
-        const client = new Client(context, {
-          nodes: this.members,
-          replica: (from, node) => from.actor(`${node}/${replicaActorName(group)}`),
-          nonce: () => `${name} ${own.next()} ${own.next()}`,
-          retryAfterMs: 2 * max,
-          backOffMs: min / 6,
-          ...(clientLimits === undefined ? {} : { limits: clientLimits }),
-        });
-        this.#clients.set(name, { runtime, clock, client, life });
-        for (const node of this.#nodes.values()) this.#connect(name, node);
-        for (const member of this.members) client.watch(member);
-        resolve(client);
-        return client.behavior();
+    const clock = new NodeClock(this.#options.time, { rate: this.#options.clockRateOf?.(name) ?? 1 });
+    const random = this.#options.random.fork(life === 1 ? `client ${name}` : `client ${name} ${life}`);
+    const runtime = new NodeRuntime({ node: name, clock, random });
+    const clientNode = { name, runtime, clock, random, clients: new Map(), life };
+    this.#clients.set(name, clientNode);
+    return clientNode;
+  }
+
+  /** The client of a group, started when it is first needed. The first one links its node to all members. */
+  clientOf({ name, runtime, random, clients }: ClientNode, group: number): Client {
+    const { clientLimits, replica } = this.#options;
+    const [min, max] = replica.tuning.electionTimeoutMs;
+    const isFirst = clients.size === 0;
+    const definition = defineActor<unknown, void>((context) => {
+      const client = new Client(context, {
+        nodes: this.members,
+        replica: (from, node) => from.actor(`${node}/${replicaActorName(group)}`),
+        nonce: () => `${name} ${random.next()} ${random.next()}`,
+        retryAfterMs: 2 * max,
+        backOffMs: min / 6,
+        ...(clientLimits === undefined ? {} : { limits: clientLimits }),
       });
-      runtime.spawn('client', definition, { mailbox: { capacity: 100_000 } });
+      clients.set(group, client);
+      if (isFirst) for (const node of this.#nodes.values()) this.#connect(name, node);
+      for (const member of this.members) client.watch(member);
+      return client.behavior();
     });
+    if (!clients.has(group))
+      runtime.spawn(isFirst ? 'client' : `client-${group}`, definition, { mailbox: { capacity: 100_000 } });
+    const client = clients.get(group);
+    invariant(client !== undefined, 'an actor begins its life when it is spawned');
+    return client;
   }
 
   /** Links the present life of a client with the present life of a node. */
@@ -327,9 +354,16 @@ export class SimulatedCluster {
   #tellOfExit(name: NodeId): void {
     if (!this.#options.tellsOfExits) return;
     for (const other of this.#nodes.values()) other.runtime?.peerEnded(name, 'its thread has ended');
-    for (const { runtime, client } of this.#clients.values()) {
-      runtime.peerEnded(name, 'its thread has ended');
-      client.nodeDown(name);
+    for (const clientNode of this.#clients.values()) {
+      clientNode.runtime.peerEnded(name, 'its thread has ended');
+      this.#tellClients((client) => client.nodeDown(name), [clientNode]);
+    }
+  }
+
+  /** A client that is paused is told when it resumes. */
+  #tellClients(tell: (client: Client) => void, on: Iterable<ClientNode> = this.#clients.values()): void {
+    for (const { clock, clients } of on) {
+      for (const client of clients.values()) clock.whenRunning(() => tell(client));
     }
   }
 }

@@ -139,6 +139,11 @@ export class SimulatedNode {
     return this.#opened.get(group);
   }
 
+  /** The replicas of this life that are open. */
+  get replicas(): Iterable<OpenedReplica> {
+    return this.#opened.values();
+  }
+
   get isPaused(): boolean {
     return this.#clock.isPaused;
   }
@@ -200,6 +205,7 @@ export class SimulatedNode {
           onFailure: (error) => this.#stopped(runtime, error),
           onOpened: (opened) => {
             if (this.#lives === life) this.#opened.set(opened.group, opened);
+            replica.onOpened?.(opened);
             if (opened.group !== group) return;
             this.#options.opened(this.name);
             void this.#noteDisk();

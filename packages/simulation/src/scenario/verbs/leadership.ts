@@ -110,14 +110,14 @@ export const leadershipVerbs: readonly Verb[] = [
   }),
   /** The expectations below count new leaders and reigns from here on. */
   verb('watch elections', (runner) => {
-    runner.seen = { leaders: runner.watch.leaders.length, reigns: runner.watch.reigns.size };
+    runner.seen = { leaders: runner.watch.of().leaders.length, reigns: runner.watch.of().reigns.size };
   }),
   verb('expect at most NUMBER new leaders', (runner, { NUMBER }) => {
-    const count = runner.watch.leaders.length - runner.seen.leaders;
+    const count = runner.watch.of().leaders.length - runner.seen.leaders;
     if (count > wholeNumber(NUMBER)) throw new ScenarioFailure(`there were ${count} new leaders`);
   }),
   verb('expect at most NUMBER new reigns', (runner, { NUMBER }) => {
-    const count = runner.watch.reigns.size - runner.seen.reigns;
+    const count = runner.watch.of().reigns.size - runner.seen.reigns;
     if (count > wholeNumber(NUMBER)) throw new ScenarioFailure(`there were ${count} new reigns`);
   }),
 ];

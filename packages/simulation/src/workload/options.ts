@@ -1,0 +1,93 @@
+/** The options of `simulateCluster`, and their checks. */
+import {
+  algorithms,
+  defaultTuning,
+  type ReplicaTuning,
+  type StateMachineDefinition,
+} from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
+import type { Calmable } from '../circumstances.ts';
+import { type StrikeKind, strikeKinds } from '../fault-plan.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
+export type AnyDefinition = StateMachineDefinition<any, any, any, any>;
+
+/** Equal options and an equal workload give equal runs, on every machine. */
+export interface ClusterSimulationOptions<D extends AnyDefinition = StateMachineDefinition> {
+  readonly seed: number;
+  /** `raft`, the default, or `multi-paxos`. */
+  readonly algorithm?: string;
+  /** Members, 1 to 7, named `a`, `b`, `c` and so on; default 3. */
+  readonly nodes?: number;
+  /** What `propose` and `query` of the cluster talk to. */
+  readonly stateMachine?: D;
+  /** What `openGroup` can open, by key. */
+  readonly stateMachines?: Readonly<Record<string, AnyDefinition>>;
+  /**
+   * The kinds of faults that the seed injects; default `true`, all. With `false` there are none, and all circumstances
+   * are calm.
+   */
+  readonly faults?: boolean | readonly StrikeKind[];
+  /** Circumstances to be made harmless: see `calmable`. */
+  readonly calm?: readonly Calmable[];
+  /** Timeouts and sizes of the replicas, instead of those that the seed draws. */
+  readonly tuning?: Partial<ReplicaTuning>;
+  /** The virtual time after which a workload counts as hung; default ten minutes. */
+  readonly virtualMsMax?: number;
+  /** Keeps the whole trace, not only its last lines. */
+  readonly keepTrace?: boolean;
+}
+
+const optionNames = Object.keys({
+  seed: true,
+  algorithm: true,
+  nodes: true,
+  stateMachine: true,
+  stateMachines: true,
+  faults: true,
+  calm: true,
+  tuning: true,
+  virtualMsMax: true,
+  keepTrace: true,
+} satisfies Record<keyof ClusterSimulationOptions, true>);
+
+/** Only the workload knows how to start one of its clients again. */
+export const workloadStrikeKinds: readonly StrikeKind[] = strikeKinds.filter(
+  (kind) => kind !== 'restart-client',
+);
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkOptions(options: ClusterSimulationOptions<AnyDefinition>): void {
+  const {
+    seed,
+    algorithm,
+    stateMachine,
+    stateMachines = {},
+    faults = true,
+    tuning = {},
+    virtualMsMax,
+  } = options;
+  checkAmong('options', Object.keys(options), optionNames);
+  checkAmong('tuning', Object.keys(tuning), Object.keys(defaultTuning));
+  if (!Number.isSafeInteger(seed)) throw optionInvalid('seed', seed, 'a whole number');
+  if (algorithm !== undefined) checkAmong('algorithm', [algorithm], algorithms);
+  if (Array.isArray(faults)) checkAmong('faults', faults, workloadStrikeKinds);
+  else if (typeof faults !== 'boolean')
+    throw optionInvalid('faults', faults, 'true, false or a list of kinds');
+  if (virtualMsMax !== undefined && !(virtualMsMax > 0))
+    throw optionInvalid('virtualMsMax', virtualMsMax, 'a number of milliseconds > 0');
+  if (stateMachine !== undefined) checkDefinition('stateMachine', stateMachine);
+  for (const [key, definition] of Object.entries(stateMachines))
+    checkDefinition(`stateMachines.${key}`, definition);
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkAmong(option: string, values: readonly string[], allowed: readonly string[]): void {
+  for (const value of values)
+    if (!allowed.includes(value)) throw optionInvalid(option, value, allowed.join(', '));
+}
+
+function checkDefinition(option: string, definition: AnyDefinition): void {
+  if (typeof definition?.create !== 'function')
+    throw optionInvalid(option, definition, 'what defineStateMachine returns; a simulation loads no modules');
+}

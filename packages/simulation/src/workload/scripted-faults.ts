@@ -1,0 +1,141 @@
+/** The faults that a workload injects itself. They add to those of the seed, and neither ends the other's. */
+import { type NodeId, optionInvalid } from '@quorate/core';
+import type { DiskConditions } from '@quorate/storage';
+import type { Mend } from '../fault-injector.ts';
+import { checkAmong } from './options.ts';
+import type { WorkloadRun } from './workload-run.ts';
+
+/** As `ClusterFaults`, for nodes and clients. Throws CodedError `ERR_OPTION_INVALID` for an unknown name. */
+export class ScriptedFaults {
+  readonly #run: WorkloadRun;
+  /** What ends each fault, by its description. */
+  readonly #mends = new Map<string, Mend>();
+
+  constructor(run: WorkloadRun) {
+    this.#run = run;
+  }
+
+  /** Ends the thread of a node, which keeps what it has written, or a client, whose calls then never settle. */
+  async kill(name: string): Promise<void> {
+    const { clients, cluster, injector } = this.#run;
+    const known = this.#known(name);
+    const client = clients.get(known);
+    if (client !== undefined) return client.clock.end();
+    this.#begin(`down ${name}`, () => injector.bringDown(known, () => cluster.kill(known)));
+  }
+
+  /** Cuts the power of a node: what it has not synced may be lost or torn. */
+  async crash(name: string): Promise<void> {
+    const { cluster, injector } = this.#run;
+    const node = this.#node(name);
+    this.#begin(`down ${node}`, () => injector.bringDown(node, () => cluster.crash(node)));
+  }
+
+  /** Starts a node anew on its data; resolves when it has recovered. */
+  async restart(name: string): Promise<void> {
+    const node = this.#node(name);
+    await this.kill(node);
+    this.#end(`down ${node}`);
+    await this.#run.waitFor(() => this.#run.cluster.node(node).opened);
+  }
+
+  /** Holds back the timers and messages of a node or client until `resume`. Its clock goes on. */
+  async pause(name: string): Promise<void> {
+    const known = this.#known(name);
+    const clock = this.#run.clients.get(known)?.clock;
+    if (clock?.isPaused) return;
+    this.#begin(`pause ${name}`, () => {
+      if (clock === undefined) return this.#run.injector.pause(known, false);
+      clock.pause();
+      return () => clock.resume();
+    });
+  }
+
+  async resume(name: string): Promise<void> {
+    this.#end(`pause ${this.#known(name)}`);
+  }
+
+  /** Cuts the links between nodes that share no set. Clients still reach every node. */
+  async partition(sets: readonly (readonly string[])[]): Promise<void> {
+    const { members } = this.#run.cluster;
+    checkAmong('node', sets.flat(), members);
+    for (const from of members) {
+      const reached = [from, ...sets.filter((set) => set.includes(from)).flat()];
+      for (const to of members) if (!reached.includes(to)) this.#cut(from, to);
+    }
+  }
+
+  /** Cuts a node or client off from all others: loses what it would receive (`in`), what it sends (`out`), or both. */
+  async isolate(name: string, direction: 'in' | 'out' | 'both' = 'both'): Promise<void> {
+    const known = this.#known(name);
+    checkAmong('direction', [direction], ['in', 'out', 'both']);
+    for (const other of this.#names().filter((one) => one !== known)) {
+      if (direction !== 'in') this.#cut(known, other);
+      if (direction !== 'out') this.#cut(other, known);
+    }
+  }
+
+  /** Cuts or restores one direction of one link. */
+  async link({ from, to, partitioned }: { from: string; to: string; partitioned: boolean }): Promise<void> {
+    const ends = [this.#known(from), this.#known(to)] as const;
+    if (partitioned) this.#cut(...ends);
+    else this.#end(`cut ${from}>${to}`);
+  }
+
+  /** Sets the faults of a node's disk, such as `{ hang: true }`; those that are left out are removed. */
+  disk(name: string, conditions: DiskConditions): void {
+    const node = this.#node(name);
+    this.#begin(`disk ${node}`, () => this.#run.injector.impairDisk(node, conditions));
+  }
+
+  /** Sets the wall clock of a node forwards or backwards. */
+  jumpClock(name: string, byMs: number): void {
+    if (!Number.isFinite(byMs)) throw optionInvalid('byMs', byMs, 'a number of milliseconds');
+    this.#run.cluster.node(this.#node(name)).jumpWallClock(byMs);
+  }
+
+  /** Ends the scripted cuts, pauses and faults of disks. Killed nodes stay down. */
+  async heal(): Promise<void> {
+    for (const fault of this.#mends.keys()) if (!fault.startsWith('down ')) this.#end(fault);
+  }
+
+  /** Ends all faults, those of the seed for good, and starts the nodes that are down. */
+  stop(): void {
+    for (const fault of this.#mends.keys()) this.#end(fault);
+    this.#run.stopSeededFaults();
+  }
+
+  #cut(from: NodeId, to: NodeId): void {
+    this.#begin(`cut ${from}>${to}`, () => this.#run.injector.cutLink(from, to));
+  }
+
+  #begin(fault: string, inject: () => Mend): void {
+    const { trace, time } = this.#run;
+    trace.add(time.nowMs, `scripted: ${fault}`);
+    // The new fault begins before the former one ends, so that a node that is killed twice does not start in between.
+    const former = this.#mends.get(fault);
+    this.#mends.set(fault, inject());
+    former?.();
+  }
+
+  #end(fault: string): void {
+    const { trace, time } = this.#run;
+    trace.add(time.nowMs, `ended: ${fault}`);
+    this.#mends.get(fault)?.();
+    this.#mends.delete(fault);
+  }
+
+  #names(): readonly NodeId[] {
+    return [...this.#run.cluster.members, ...this.#run.clients.keys()];
+  }
+
+  #known(name: string): NodeId {
+    checkAmong('name', [name], this.#names());
+    return name as NodeId;
+  }
+
+  #node(name: string): NodeId {
+    checkAmong('node', [name], this.#run.cluster.members);
+    return name as NodeId;
+  }
+}

@@ -1,0 +1,84 @@
+/** A client of a simulated cluster as a workload sees it: a process with its own clock and links. */
+import type {
+  AnswerOf,
+  CallOptions,
+  CommandOf,
+  Group,
+  GroupSource,
+  OpenGroupOptions,
+  QueryOf,
+  QueryOptions,
+  ResultOf,
+  StateMachineDefinition,
+} from '@quorate/consensus';
+import { type Clock, optionInvalid } from '@quorate/core';
+import type { ClientNode } from '../simulated-cluster.ts';
+import type { AnyDefinition } from './options.ts';
+import type { WorkloadRun } from './workload-run.ts';
+
+type GroupCalls<D extends AnyDefinition> = Pick<Group<D>, 'propose' | 'query' | 'session'>;
+
+/** A process that uses a simulated cluster. The faults of the cluster know it by its `name`. */
+export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> implements GroupSource {
+  readonly name: string;
+  /** Drifts as the seed says. Its timers wait while the client is paused, and end when it is killed. */
+  readonly clock: Clock;
+  readonly stopped: AbortSignal;
+  readonly #run: WorkloadRun;
+  readonly #node: ClientNode;
+  readonly #groups = new Map<number, GroupCalls<AnyDefinition>>();
+
+  constructor(run: WorkloadRun, name: string) {
+    const { node, stopped } = run.addClient(name);
+    this.name = name;
+    this.clock = node.clock;
+    this.stopped = stopped;
+    this.#run = run;
+    this.#node = node;
+  }
+
+  /** As `Cluster.propose`. */
+  propose(command: CommandOf<D>, options?: CallOptions): Promise<ResultOf<D>> {
+    return this.#group<D>(0).propose(command, options);
+  }
+
+  /** As `Cluster.query`. */
+  query(query: QueryOf<D>, options?: QueryOptions): Promise<AnswerOf<D>> {
+    return this.#group<D>(0).query(query, options);
+  }
+
+  /** As `Cluster.session`. */
+  session(name?: string): ReturnType<Group<D>['session']> {
+    return this.#group<D>(0).session(name);
+  }
+
+  /** As `Cluster.openGroup`, with the keys of the option `stateMachines`. */
+  async openGroup<G extends AnyDefinition = StateMachineDefinition>(
+    name: string,
+    options: OpenGroupOptions,
+  ): Promise<GroupCalls<G>> {
+    this.stopped.throwIfAborted();
+    return this.#group<G>(await this.#run.groups.open(name, options));
+  }
+
+  /** Resolves when so much time has passed on the clock of this client. */
+  async sleep(durationMs: number): Promise<void> {
+    if (!(durationMs >= 0)) throw optionInvalid('durationMs', durationMs, 'a number of milliseconds >= 0');
+    await new Promise<void>((resolve) => this.clock.after(durationMs, resolve));
+  }
+
+  #group<G extends AnyDefinition>(number: number): GroupCalls<G> {
+    let group = this.#groups.get(number);
+    if (group === undefined) {
+      const client = this.#run.cluster.clientOf(this.#node, number);
+      const session = client.lastingSession();
+      group = {
+        propose: (command, options) => session.propose(command, options),
+        query: (query, options) => session.query(query, options),
+        session: (name) => client.session(name),
+      };
+      this.#groups.set(number, group);
+    }
+    return group;
+  }
+}

@@ -1,0 +1,57 @@
+/** A simulated cluster as a workload sees it. */
+import {
+  algorithms,
+  type CallOptions,
+  type EpochOrder,
+  type StateMachineDefinition,
+} from '@quorate/consensus';
+import type { Random } from '@quorate/core';
+import { appName } from '../simulated-app.ts';
+import { type AnyDefinition, checkAmong } from './options.ts';
+import { ScriptedFaults } from './scripted-faults.ts';
+import { WorkloadClient } from './workload-client.ts';
+import type { WorkloadRun } from './workload-run.ts';
+
+/** What `simulateCluster` hands to a workload. It is itself the client `app`, whose clock does not drift. */
+export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> extends WorkloadClient<D> {
+  readonly faults: ScriptedFaults;
+  /** For the choices of the workload: drawn from the seed. */
+  readonly random: Random;
+  readonly #run: WorkloadRun;
+
+  constructor(run: WorkloadRun) {
+    super(run, appName);
+    this.faults = new ScriptedFaults(run);
+    this.random = run.random.fork('workload');
+    this.#run = run;
+  }
+
+  /** The names of the nodes, up or down. */
+  get nodes(): readonly string[] {
+    return this.#run.cluster.members;
+  }
+
+  /**
+   * Starts another client. One that had this name is killed.
+   * @throws CodedError ERR_OPTION_INVALID
+   */
+  addClient(name: string): WorkloadClient<D> {
+    return new WorkloadClient(this.#run, name);
+  }
+
+  /**
+   * Waits until a node leads. One that is paused or cut off counts until it steps down or another is elected.
+   * @param group the name of an opened group; by default the group of `stateMachine`
+   */
+  async leader(group?: string): Promise<string> {
+    const { cluster, groups } = this.#run;
+    if (group !== undefined) checkAmong('group', [group], [...groups.numbers.keys()]);
+    return this.#run.waitFor(() => cluster.leader(group === undefined ? 0 : groups.numbers.get(group)));
+  }
+
+  /** As `Cluster.reconfigure`, with the built-in algorithms. */
+  async reconfigure(order: EpochOrder, options: CallOptions = {}): Promise<number> {
+    if (order.algorithm !== undefined) checkAmong('algorithm', [String(order.algorithm)], algorithms);
+    return this.#run.app.orders.reconfigure(order, options);
+  }
+}

@@ -1,0 +1,229 @@
+/** The parts of one run of `simulateCluster`: the cluster, its clients, the faults of the seed and the checks. */
+import { setMaxListeners } from 'node:events';
+import { defaultTuning, loadProtocol, type ReplicaTuning } from '@quorate/consensus';
+import {
+  CodedError,
+  checkName,
+  errorToData,
+  invariant,
+  type NodeId,
+  optionInvalid,
+  type Random,
+  seededRandom,
+} from '@quorate/core';
+import { calmable, calmNetwork, drawCircumstances } from '../circumstances.ts';
+import { FaultInjector } from '../fault-injector.ts';
+import { drawFaultPlan, type StrikeKind } from '../fault-plan.ts';
+import { describeReplicas, haveAllApplied } from '../run-judgement.ts';
+import { runPhase } from '../run-phase.ts';
+import { SafetyWatch } from '../safety-watch.ts';
+import { appName, SimulatedApp } from '../simulated-app.ts';
+import { type ClientNode, memberNames, SimulatedCluster } from '../simulated-cluster.ts';
+import { Trace } from '../trace.ts';
+import { VirtualTime } from '../virtual-time.ts';
+import { LeaseTimeWatch } from './lease-time-watch.ts';
+import { NamedGroups } from './named-groups.ts';
+import { type AnyDefinition, type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
+
+/** The time without faults between two plans, in which a workload gets on. */
+const betweenPlansMs = 1_500;
+/** Virtual milliseconds within which the nodes have to start, and to catch up when all faults have ended. */
+const settleMsMax = 60_000;
+/** A nonce of 64 characters holds the name of its client and two random numbers. */
+const clientNameLengthMax = 16;
+
+export class WorkloadRun {
+  readonly time = new VirtualTime();
+  readonly algorithm: string;
+  readonly random: Random;
+  readonly trace: Trace;
+  readonly groups: NamedGroups;
+  readonly cluster: SimulatedCluster;
+  readonly injector: FaultInjector;
+  readonly clients = new Map<NodeId, ClientNode & { readonly stopping: AbortController }>();
+  readonly #clientNames: NodeId[] = [];
+  readonly #tuning: ReplicaTuning;
+  readonly #safety: SafetyWatch;
+  readonly #leaseTime: LeaseTimeWatch;
+  #strikeKinds: readonly StrikeKind[];
+  /** The group whose leader the present plan strikes. */
+  #struckGroup = 0;
+  #app: SimulatedApp | undefined;
+  #failure: string | undefined;
+
+  constructor(options: ClusterSimulationOptions<AnyDefinition>) {
+    const {
+      seed,
+      algorithm = 'raft',
+      nodes = 3,
+      faults = true,
+      calm = faults === false ? calmable : [],
+    } = options;
+    const { time } = this;
+    this.algorithm = algorithm;
+    this.random = seededRandom(seed);
+    this.trace = new Trace(options.keepTrace ?? false);
+    this.groups = new NamedGroups(options);
+    this.#strikeKinds = faults === true ? workloadStrikeKinds : faults || [];
+    const { tuning, clockRates, datasyncMs, tellsOfExits, networkConditions } = drawCircumstances(
+      this.random.fork('circumstances'),
+      calm,
+    );
+    // Limits that refuse commands stay as in production: the small ones of a seed suit only the smallest commands.
+    this.#tuning = { ...tuning, uncommittedBytesMax: defaultTuning.uncommittedBytesMax, ...options.tuning };
+    this.#leaseTime = new LeaseTimeWatch(time);
+    const clockRateOf = (name: NodeId): number =>
+      isOfApp(name) ? 1 : (clockRates[seededRandom(seed).fork(name).below(clockRates.length)] as number);
+    this.cluster = new SimulatedCluster({
+      time,
+      random: this.random.fork('cluster'),
+      trace: this.trace,
+      algorithm,
+      members: memberNames(nodes),
+      latency: { writeMs: [0.01, 0.1], datasyncMs, slowRate: 0.01 },
+      tellsOfExits,
+      clockRateOf,
+      failed: (node, error) => this.#failed(node, error),
+      replica: {
+        ...this.groups.ofNodes,
+        tuning: this.#tuning,
+        loadProtocol: async (name) => this.#leaseTime.observeStamps(await loadProtocol(name)),
+        onOpened: (opened) => this.#leaseTime.observeState(opened, clockRateOf(opened.replica.status().node)),
+      },
+    });
+    this.cluster.network.setNetworkConditions(networkConditions);
+    this.injector = new FaultInjector({
+      cluster: this.cluster,
+      time,
+      clients: this.#clientNames,
+      leader: () => this.cluster.leader(this.#struckGroup),
+      networkConditions,
+      revive: (node) => this.app.revive(node),
+      restartClient: () => invariant(false, 'the seed restarts no client of a workload'),
+    });
+    this.#safety = new SafetyWatch(this.cluster, ({ node }, group) => {
+      if (group === this.#struckGroup) this.injector.leaderSeen(node);
+    });
+  }
+
+  get app(): SimulatedApp {
+    invariant(this.#app !== undefined, 'the cluster has started');
+    return this.#app;
+  }
+
+  /** Over all groups. */
+  get leaderChanges(): number {
+    return this.#groupNumbers().reduce((sum, group) => sum + this.#safety.of(group).leaderChanges, 0);
+  }
+
+  /** Starts the nodes and waits for a leader, as `Cluster.start` does. */
+  async start(): Promise<void> {
+    const { cluster, time, trace, algorithm } = this;
+    const { members } = cluster;
+    const { groups } = this.groups.ofNodes;
+    const random = this.random.fork('threads');
+    void SimulatedApp.start({
+      cluster,
+      time,
+      trace,
+      algorithm,
+      members,
+      groups,
+      random,
+      tuning: this.#tuning,
+    }).then((app) => {
+      this.#app = app;
+    });
+    await this.runUntil(() => cluster.leader() !== undefined, settleMsMax, 'the cluster did not start');
+  }
+
+  /** Carries out one plan of faults after the other, until they are stopped. */
+  startSeededFaults(random: Random = this.random.fork('plans')): void {
+    if (this.#strikeKinds.length === 0) return;
+    const groups = this.#groupNumbers();
+    this.#struckGroup = groups[random.below(groups.length)] as number;
+    const strikes = drawFaultPlan(random).strikes.filter(({ kind }) => this.#strikeKinds.includes(kind));
+    this.time.after(this.injector.schedule(strikes) + betweenPlansMs, () => this.startSeededFaults(random));
+  }
+
+  stopSeededFaults(): void {
+    this.#strikeKinds = [];
+    this.injector.mendAll();
+    this.cluster.network.setNetworkConditions(calmNetwork);
+  }
+
+  /** @throws CodedError ERR_OPTION_INVALID */
+  addClient(given: string): { readonly node: ClientNode; readonly stopped: AbortSignal } {
+    const name = checkName('name', given) as NodeId;
+    const isTaken = this.cluster.members.includes(name) || (isOfApp(name) && this.clients.size > 0);
+    if (isTaken || name.length > clientNameLengthMax)
+      throw optionInvalid(
+        'name',
+        name,
+        `up to ${clientNameLengthMax} characters that name neither a node nor the app`,
+      );
+    if (!this.clients.has(name)) this.#clientNames.push(name);
+    const node = this.cluster.addClientNode(name);
+    const stopping = new AbortController();
+    setMaxListeners(0, stopping.signal);
+    this.clients.set(name, { ...node, stopping });
+    return { node, stopped: stopping.signal };
+  }
+
+  /** Resolves with the first thing found; looks once in each virtual millisecond. */
+  async waitFor<T>(find: () => T | undefined): Promise<T> {
+    for (;;) {
+      const found = find();
+      if (found !== undefined) return found;
+      await new Promise<void>((resolve) => this.time.after(1, resolve));
+    }
+  }
+
+  /** Stops the clients, and checks that the replicas of each group come to the same state. */
+  async finish(): Promise<void> {
+    for (const { clock, clients, stopping } of this.clients.values()) {
+      clock.whenRunning(() => {
+        stopping.abort(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
+        for (const client of clients.values()) client.stop();
+      });
+    }
+    const { cluster } = this;
+    for (const group of this.#groupNumbers()) {
+      const isLevel = (): boolean =>
+        cluster.leader(group) !== undefined && haveAllApplied(cluster.nodes, group);
+      await this.runUntil(isLevel, settleMsMax, `the replicas of group ${group} did not catch up`);
+      const hashes = new Set(cluster.nodes.map((node) => node.openedOf(group)?.state.stateHash()));
+      if (hashes.size > 1)
+        throw new Error(
+          `the replicas of group ${group} applied the same entries, and their results or states differ`,
+        );
+    }
+  }
+
+  /** Lets time pass. @throws what did not hold */
+  async runUntil(isOver: () => boolean, withinMs: number, otherwise: string): Promise<void> {
+    await this.time.settle();
+    const violation = await runPhase(this.time, {
+      isOver,
+      withinMs,
+      otherwise,
+      check: () => this.#failure ?? this.#safety.check() ?? this.#leaseTime.violation,
+      describe: () => describeReplicas(this.cluster.nodes, this.#groupNumbers().length),
+    });
+    if (violation !== undefined) throw new Error(violation);
+  }
+
+  #groupNumbers(): readonly number[] {
+    return [0, ...this.groups.numbers.values()];
+  }
+
+  #failed(node: NodeId, error: unknown): void {
+    if (this.injector.explains(node, error)) return;
+    const { code, message } = errorToData(error);
+    this.#failure ??= `${node} stopped with ${code}: ${message}`;
+  }
+}
+
+function isOfApp(name: NodeId): boolean {
+  return name === appName || name.startsWith(`${appName}-`);
+}
