@@ -1,11 +1,9 @@
 /** The public surface of `@quorate/consensus`. */
 export { algorithms, loadProtocol } from './cluster/algorithm.ts';
 export { Client, type ClientOptions } from './cluster/client.ts';
-export {
-  Cluster,
-  type ClusterEvents,
-} from './cluster/cluster.ts';
+export { Cluster } from './cluster/cluster.ts';
 export { openClusterDirectory } from './cluster/cluster-directory.ts';
+export type { ClusterEvents } from './cluster/cluster-events.ts';
 export { ClusterRecord } from './cluster/cluster-record.ts';
 export type { ClusterStatus, NodeStatus } from './cluster/cluster-status.ts';
 export { type DiskTraceLine, traceNowMs } from './cluster/disk-trace.ts';
@@ -13,8 +11,9 @@ export { EpochControl } from './cluster/epoch-control.ts';
 export type { EpochOrder } from './cluster/epoch-order.ts';
 export type { ClusterFaults, LinkFault } from './cluster/faults.ts';
 export type { Group } from './cluster/group.ts';
-export type { GroupSource, OpenGroupOptions } from './cluster/group-source.ts';
+export type { GroupSource } from './cluster/group-source.ts';
 export { registerStateMachine } from './cluster/machine-modules.ts';
+export { type GroupMachines, NamedGroups, type OpenGroupOptions } from './cluster/named-groups.ts';
 export { nodeArgument } from './cluster/node-argument.ts';
 export { NodeLifecycle } from './cluster/node-lifecycle.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';

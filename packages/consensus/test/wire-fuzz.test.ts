@@ -128,6 +128,7 @@ const replicaMessages: Samples<ReplicaMessage> = {
   propose: [{ request: 7, payload }],
   read: [{ request: 8, consistency: 'session', isLocal: true, atLeast: 70, queries: payload }],
   'cancel-read': [{ read: 7 }],
+  'list-groups': [{ request: 3 }],
   'watch-status': [{}],
 };
 
@@ -150,6 +151,7 @@ const clientMessages: Samples<ClientMessage> = {
   'results-part': [{ request: 7, index: 90, from: 300, results: payload }],
   opened: [{ request: 7, index: 90, session: 12 }],
   reconfigured: [{ request: 7, index: 90, epoch: 3 }],
+  groups: [{ request: 3, groups: [{ name: 'orders', key: 'ledger', version: 2, number: 4_096 }] }],
   transferred: [{ request: 7 }],
   waiting: [{ request: 7 }],
   closed: [{ request: 7 }],

@@ -125,6 +125,10 @@ export class WriteAheadLog {
   readonly #queue: Batch[] = [];
   readonly #spare: Batch[] = [];
   #inFlight: Batch | undefined;
+  /** The latest write to the segments. */
+  #writing: Promise<void> | undefined;
+  /** Set while `recoverHeld` reads the segments, or waits to. */
+  #reading: Promise<void> | undefined;
   #isWoken = false;
   #onIdle: (() => void) | undefined;
   #commitMs = 0;
@@ -208,16 +212,25 @@ export class WriteAheadLog {
 
   /**
    * The same as {@link WriteAheadLog.recovered} for one group, with all entries that the log holds. They are read from
-   * the disk, so call this before anything is appended for that group.
+   * the disk, so call this before anything is appended for that group. The commits of other groups wait meanwhile.
    * @throws ERR_LOG_CORRUPT, ERR_DISK_FAILED
    */
   recoverHeld(group: number): Promise<readonly RecoveredLog[]> {
-    return this.#recoverHeld(group);
+    // A commit would add to the segments that are being read, or remove them.
+    const read = Promise.allSettled([this.#writing, this.#reading]).then(() => this.#recoverHeld(group));
+    const reading = Promise.allSettled([read]).then(() => {
+      if (this.#reading === reading) this.#reading = undefined;
+    });
+    this.#reading = reading;
+    return read;
   }
 
-  /** Frees the recovered entries, which would otherwise stay in memory while the log is open. */
-  forgetRecovered(): void {
-    this.#recovered = [];
+  /**
+   * Frees the recovered entries, which would otherwise stay in memory while the log is open.
+   * @param isOfNoUse chooses the groups; default: all
+   */
+  forgetRecovered(isOfNoUse: (group: number) => boolean = () => true): void {
+    this.#recovered = this.#recovered.filter(({ group }) => !isOfNoUse(group));
   }
 
   /**
@@ -334,9 +347,10 @@ export class WriteAheadLog {
       'one commit at a time, never an empty one',
     );
     this.#inFlight = batch;
+    while (this.#reading !== undefined) await this.#reading;
     try {
-      if (batch.records.length === 0) await this.#mark();
-      else await this.#commit(batch);
+      this.#writing = batch.records.length === 0 ? this.#mark() : this.#commit(batch);
+      await this.#writing;
     } catch (error) {
       this.#fail(error);
       return;

@@ -228,19 +228,26 @@ export class AdminOperations {
   /**
    * Runs `task` when all earlier operations have ended. @throws CodedError see {@link givenUpError}; what `task` throws
    */
-  async inTurn<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
+  inTurn<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
+    return this.atOnce(options, (operation) => this.takeTurn(operation, () => task(operation)));
+  }
+
+  /** As {@link inTurn}, without waiting: `task` has to {@link takeTurn} for a step that changes the cluster. */
+  async atOnce<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
     const operation = new AdminOperation(options, this.#clock);
     if (this.#isStopped) operation.giveUp('stop');
     this.#open.add(operation);
+    return operation.outcome(task(operation).finally(() => this.#open.delete(operation)));
+  }
+
+  /** Runs `step` when the steps that came earlier have ended, unless the operation was given up by then. */
+  takeTurn<T>(operation: AdminOperation, step: () => Promise<T>): Promise<T> {
     const done = this.#last.then(() => {
       operation.begin();
-      return task(operation);
+      return step();
     });
-    this.#last = done.then(
-      () => this.#open.delete(operation),
-      () => this.#open.delete(operation),
-    );
-    return operation.outcome(done);
+    this.#last = done.catch(() => undefined);
+    return done;
   }
 
   /** Gives up all operations, also later ones. Resolves when none is running any more. */

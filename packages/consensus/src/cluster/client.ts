@@ -10,7 +10,6 @@ import {
   atDeadline,
   type Behavior,
   CodedError,
-  encodeValue,
   invariant,
   type NodeId,
   onAbort,
@@ -19,8 +18,10 @@ import {
 } from '@quorate/core';
 import type { LogIndex } from '../protocol.ts';
 import { majoritySize } from '../quorum/majority.ts';
+import type { NamedGroup, WantedGroup } from '../replica/group-catalog.ts';
 import type { EpochChange, ReplicaStatus } from '../replica/message.ts';
-import { decodeClientMessage, encodeReplicaMessage } from '../replica/message-codec.ts';
+import { decodeClientMessage, encodeReplicaMessage, noQueries } from '../replica/message-codec.ts';
+import { encodeCreateGroup } from '../replica/payload.ts';
 import { type ClientRequest, ClientRequests } from './client-requests.ts';
 import { type Elected, LeaderView, type PresentEpoch } from './leader-view.ts';
 import { Session } from './session.ts';
@@ -50,6 +51,8 @@ export interface ClientOptions {
   readonly onLeader?: (leader: Elected) => void;
   /** Why a whole node cannot answer, such as `is down (killed)`; undefined when that is not known. */
   readonly outageOf?: (node: NodeId) => string | undefined;
+  /** The replicas are opened some time after their nodes, as those of a named group are. Default false. */
+  readonly opensLate?: boolean;
 }
 
 /** How often replicas are asked again for status reports while a caller waits: the first message may have been lost. */
@@ -75,6 +78,8 @@ export class Client {
   /** Sessions with calls that were not sent yet. An idle session is not kept here, so it can be collected. */
   readonly #unsent = new Set<Pick<Session, 'rejectUnsent'>>();
   readonly #waiters = new Set<ReportWaiter>();
+  /** For the replicas that may not be open yet: see {@link watch}. */
+  readonly #watchTimers = new Map<NodeId, Timer>();
   /** Why there is no quorum, for as long as a majority of the replicas has failed. */
   #failure: CodedError | undefined;
   #announced = '';
@@ -161,6 +166,20 @@ export class Client {
     });
   }
 
+  /**
+   * Resolves when a leader is known.
+   * @throws CodedError why a majority of the replicas has failed; ERR_NO_QUORUM when `signal` was aborted
+   */
+  async serving(signal: AbortSignal): Promise<void> {
+    await this.#await({
+      isFulfilled: () => this.#isLedIn(0) || this.#majorityFailure() !== undefined,
+      timeoutError: () => unanswered('ERR_NO_QUORUM', 'no leader in time', this.#outages()),
+      deadlineMs: Number.POSITIVE_INFINITY,
+      signal,
+    });
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
   #await({
     deadlineMs,
     ...wanted
@@ -241,13 +260,42 @@ export class Client {
 
   /** Resolves when a quorum of the present epoch has confirmed its leader, as for a linearizable read. */
   barrier(options: CallOptions): Promise<void> {
-    const queries = encodeValue([]);
-    const read = { consistency: 'linearizable', isLocal: false, atLeast: 0 as LogIndex, queries } as const;
+    const read = {
+      consistency: 'linearizable',
+      isLocal: false,
+      atLeast: 0 as LogIndex,
+      queries: noQueries,
+    } as const;
     return this.#call(options, (_, answered) => ({
       target: 'leader',
       message: (requestId) => ({ type: 'read', request: requestId, ...read }),
       answered: () => answered(undefined),
     })) as Promise<void>;
+  }
+
+  /** For group 0: adds a group to the catalog unless its name is taken. Resolves with the group of that name. */
+  createGroup(wanted: WantedGroup, options: CallOptions): Promise<NamedGroup> {
+    const payload = encodeCreateGroup(wanted);
+    return this.#call(options, (_, answered) => ({
+      target: 'leader',
+      message: (requestId) => ({ type: 'propose', request: requestId, payload }),
+      answered: (answer) => {
+        invariant(answer.type === 'groups', 'the creation of a group is answered by the group');
+        answered(answer.groups[0]);
+      },
+    })) as Promise<NamedGroup>;
+  }
+
+  /** For group 0: the catalog, with every group whose creation was committed before the call. */
+  listGroups(options: CallOptions): Promise<readonly NamedGroup[]> {
+    return this.#call(options, (_, answered) => ({
+      target: 'leader',
+      message: (requestId) => ({ type: 'list-groups', request: requestId }),
+      answered: (answer) => {
+        invariant(answer.type === 'groups', 'a read of the catalog is answered by its groups');
+        answered(answer.groups);
+      },
+    })) as Promise<readonly NamedGroup[]>;
   }
 
   #call(
@@ -298,7 +346,19 @@ export class Client {
 
   /** Asks the replica of `node` for status reports; needed again after each start of the node. */
   watch(node: NodeId): void {
+    this.#watchUntilHeard(node, this.#options.backOffMs / 2);
+  }
+
+  /** A message to a replica that is not open yet is lost, so it is repeated at growing intervals. */
+  #watchUntilHeard(node: NodeId, pauseMs: number): void {
     this.#replica(node).tell(encodeReplicaMessage({ type: 'watch-status' }));
+    if (this.#options.opensLate !== true) return;
+    this.#watchTimers.get(node)?.cancel();
+    const timer = this.#context.timers.after(pauseMs, () => {
+      if (this.statuses.has(node) || this.#view.isDown(node)) return;
+      this.#watchUntilHeard(node, Math.min(1.5 * pauseMs, renewWatchMs));
+    });
+    this.#watchTimers.set(node, timer);
   }
 
   nodeDown(node: NodeId): void {
@@ -311,6 +371,8 @@ export class Client {
     this.#view.forget(node);
     this.#requests.nodeChanged(node);
     this.#replicas.delete(node);
+    this.#watchTimers.get(node)?.cancel();
+    this.#watchTimers.delete(node);
   }
 
   nodeUp(node: NodeId): void {

@@ -5,18 +5,16 @@
  * over a direct port to the leader's thread.
  */
 import { randomUUID } from 'node:crypto';
-import { EventEmitter } from 'node:events';
+import { EventEmitter, setMaxListeners } from 'node:events';
 import {
   ActorSystem,
-  callApart,
-  type ErrorCode,
-  type Log,
-  type LogFields,
+  type Clock,
+  CodedError,
+  inTime,
   messageOf,
   type NodeId,
   type NodeInspection,
   optionInvalid,
-  silentLog,
   systemClock,
 } from '@quorate/core';
 import { nodeFileSystem } from '@quorate/storage';
@@ -25,6 +23,7 @@ import { nodeActorName } from '../replica/open-node.ts';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf, StateMachineDefinition } from '../state-machine.ts';
 import type { Client } from './client.ts';
 import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
+import { type ClusterEvents, statusEvents, tellListeners, warningsOnly } from './cluster-events.ts';
 import { lockStorage, releaseAfter } from './cluster-lock.ts';
 import { ClusterRecord } from './cluster-record.ts';
 import { type ClusterStatus, statusOf } from './cluster-status.ts';
@@ -32,7 +31,10 @@ import { EpochControl } from './epoch-control.ts';
 import type { EpochOrder } from './epoch-order.ts';
 import { ClusterFaults } from './faults.ts';
 import { Group } from './group.ts';
-import { GroupClients, type GroupClientsParts } from './group-clients.ts';
+import { GroupClients } from './group-clients.ts';
+import type { GroupSource } from './group-source.ts';
+import { MachineModules } from './machine-modules.ts';
+import { NamedGroups, type OpenGroupOptions } from './named-groups.ts';
 import { beginsWithoutVote, nodeArgument } from './node-argument.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
 import { nonVotingWarning } from './non-voting.ts';
@@ -44,22 +46,6 @@ import type { CallOptions } from './waiting-call.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
 type AnyDefinition = StateMachineDefinition<any, any, any, any>;
-
-/** The events of {@link Cluster.on}. Listeners are called in the app's thread, a moment after the event. */
-export interface ClusterEvents {
-  /** A group has a new leader. Within one epoch of a group, a term has at most one. */
-  leader: [{ readonly node: string; readonly term: number; readonly epoch: number; readonly group: number }];
-  /** A node's thread has ended; it stays down until `faults.restart`. `error`: the error that ended it, if any. */
-  'node-down': [{ readonly node: string; readonly reason: string; readonly error: string | undefined }];
-  /** A node's thread was started. */
-  'node-up': [{ readonly node: string }];
-  /** A replica stopped for good because its disk failed or its state cannot be trusted; the others go on. */
-  'node-failed': [
-    { readonly node: string; readonly group: number; readonly code: ErrorCode; readonly message: string },
-  ];
-  /** Something the app should know; it need not act at once. */
-  warning: [{ readonly message: string }];
-}
 
 interface Parts {
   readonly system: ActorSystem;
@@ -76,12 +62,17 @@ const slowDiskMs = 5_000;
 const lettingGoMs = 1_000;
 
 /** A replicated state machine of type `D`, embedded in this process. */
-export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
+export class Cluster<D extends AnyDefinition = StateMachineDefinition> implements GroupSource {
+  /** The clock of the client, for libraries that also run in the simulation. */
+  readonly clock: Clock = systemClock;
   /** Injects faults: for tests, benchmarks and drills. */
   readonly faults: ClusterFaults;
   readonly #parts: Parts;
   readonly #clients: GroupClients;
-  readonly #groups = new Map<number, Group<D>>();
+  readonly #groups = new Map<number, Group<AnyDefinition>>();
+  readonly #modules: MachineModules;
+  readonly #named: NamedGroups;
+  readonly #stopped = new AbortController();
   readonly #events: EventEmitter;
   readonly #record: ClusterRecord;
   readonly #lifecycle: NodeLifecycle;
@@ -101,7 +92,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
       tuning,
       record: this.#record,
       outageOf: (node) => this.#lifecycle.outageOf(node),
-      ...statusEvents(events),
+      ...statusEvents(events, (group) => this.#named.nameOf(group)),
     });
     this.#lifecycle = new NodeLifecycle({
       system: parts.system,
@@ -111,7 +102,22 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
       nodeRemoved: (node) => this.#clients.nodeRemoved(node),
       warn,
     });
+    // Any number of libraries and calls may wait for the end.
+    setMaxListeners(0, this.stopped);
+    this.#modules = new MachineModules({
+      system: parts.system,
+      nodes: () => this.#lifecycle.nodes,
+      modules: parts.options.stateMachines,
+      retryAfterMs: 2 * tuning.electionTimeoutMs[1],
+      stopped: this.stopped,
+    });
+    this.#named = new NamedGroups({
+      client: (group) => this.#clients.of(group),
+      machines: this.#modules,
+      clock: systemClock,
+    });
     this.#epochs = new EpochControl({
+      named: this.#named,
       client: (group) => this.#clients.of(group),
       record: this.#record,
       lifecycle: this.#lifecycle,
@@ -150,7 +156,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
    * - `ERR_OPTION_INVALID`: names the option, its value, and what is allowed.
    * - `ERR_MODULE_INVALID`: the state machine or the protocol cannot be loaded, or the module exports none.
    * - `ERR_DIRECTORY_IN_USE`: another process uses the directory. `ERR_FOREIGN_DATA`: it belongs to another cluster,
-   *   node or version of the state machine.
+   *   node or version of the state machine, or has a state machine and the options name none.
    * - `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: this happened to so many nodes that no majority is left.
    *   `ERR_DISK_FAILED` also when no majority has opened its disks in time; it names the nodes that have not.
    * - `ERR_STOPPED`: a node's thread ended during the start. `ERR_THREAD_REFUSED`: the process may not start threads.
@@ -198,7 +204,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
       early = undefined;
       for (const message of [...warnings, ...failures, ...said])
         systemClock.defer(() => started.#emit('warning', { message }));
-      for (const node of identity.joining) void started.#warnOfNonVoting(node);
+      const named = started.#watchNamedGroups();
+      for (const node of identity.joining) void started.#warnOfNonVoting(node, named);
       return started;
     } catch (error) {
       await system?.stop();
@@ -215,8 +222,13 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
     }
   }
 
+  /** Aborted when the cluster stops. Its reason is a `CodedError` with the code `ERR_STOPPED`. */
+  get stopped(): AbortSignal {
+    return this.#stopped.signal;
+  }
+
   /**
-   * One of the groups; the calls of this object itself go to `group(0)`. All groups run the state machine of the
+   * One of the numbered groups; the calls of this object itself go to `group(0)`. They all run the state machine of the
    * `stateMachine` option. @throws CodedError `ERR_OPTION_INVALID`
    */
   group(number: number): Group<D> {
@@ -224,18 +236,43 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
     if (!Number.isInteger(number) || number < 0 || number >= groups) {
       throw optionInvalid('group', number, `a whole number in 0..${groups - 1}`);
     }
+    return this.#group(number);
+  }
+
+  /**
+   * Opens the group of this name, which has a state machine of its own, and creates it on all members if there is none.
+   * Resolves when it has a leader. The same name gives the same object, and the call may be repeated after any error.
+   *
+   * @param name 1 to 128 letters, digits and . _ : @ ~ + -
+   * @throws CodedError
+   * - `ERR_OPTION_INVALID`: a wrong name, an unknown key, a second module for one key, or a group beyond 4,096.
+   * - `ERR_MODULE_INVALID`: the module cannot be loaded, or has no state machine that could run. Nothing was created.
+   * - `ERR_FOREIGN_DATA`: the group was created with another key or version.
+   * - `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OVERLOADED` (a change of the cluster took until the deadline):
+   *   nothing was created. `ERR_OUTCOME_UNKNOWN`: the group may have been.
+   * - The error of its replicas, such as `ERR_LOG_CORRUPT`, when so many cannot be opened that no majority is left.
+   */
+  async openGroup<G extends AnyDefinition = StateMachineDefinition>(
+    name: string,
+    options: OpenGroupOptions,
+  ): Promise<Group<G>> {
+    return this.#group(await this.#named.open(name, options));
+  }
+
+  #group<G extends AnyDefinition>(number: number): Group<G> {
     let group = this.#groups.get(number);
     if (group === undefined) {
       const client = this.#clients.of(number);
-      group = new Group<D>({
+      group = new Group({
         number,
+        name: this.#named.nameOf(number),
         client,
         epochs: this.#epochs,
         status: () => this.#statusOf(client, number),
       });
       this.#groups.set(number, group);
     }
-    return group;
+    return group as Group<G>;
   }
 
   /** See {@link Group.propose}. */
@@ -285,7 +322,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
    * `timeoutMs` and `signal` count from the call, so they include the wait for earlier changes.
    *
    * @throws CodedError
-   * - `ERR_OPTION_INVALID`, `ERR_MODULE_INVALID`: the change is impossible. Nothing was changed.
+   * - `ERR_OPTION_INVALID`, `ERR_MODULE_INVALID`: the change is impossible, or this process lacks the state machine
+   *   of a named group. Nothing was changed.
    * - `ERR_OVERLOADED`: another change was under way until the deadline. Nothing was changed.
    * - `ERR_ABORTED`, `ERR_STOPPED`: the signal was aborted, or the cluster stopped, before a leader was asked. Nothing
    *   was changed, and what was prepared is undone.
@@ -348,6 +386,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
    */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
+    this.#stopped.abort(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
     return this.#stopping;
   }
 
@@ -375,7 +414,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
     const argument = nodeArgument(node, this.#record.identity, options, this.#clients.epochs());
     await this.#parts.system.spawn(`${node}/${nodeActorName}`, new URL('./node-actor.js', import.meta.url), {
       // Below the limit of the start, so that a module that does not load is reported as the cause.
-      argument: { ...argument, loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs },
+      argument: {
+        ...argument,
+        stateMachines: this.#modules.supplied,
+        loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
+      },
       mailbox: { capacity: 1_000_000 },
     });
     await this.#record.noteDisk(node);
@@ -415,12 +458,20 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
     return [...warnings, ...unopened];
   }
 
+  /** Starts the clients of the named groups that run, so that their events are told before the app opens them. */
+  async #watchNamedGroups(): Promise<readonly Client[]> {
+    // This fails only when the cluster stops or group 0 has failed, which has events of its own.
+    const groups = await this.#named.resolvable().catch(() => []);
+    return this.stopped.aborted ? [] : groups.map((group) => this.#clients.of(group));
+  }
+
   /** A node that is still joining may have no vote, if the process that added it ended in the middle. */
-  async #warnOfNonVoting(node: NodeId): Promise<void> {
+  async #warnOfNonVoting(node: NodeId, named: Promise<readonly Client[]>): Promise<void> {
     const groups = Array.from({ length: this.#record.identity.groups }, (_, group) =>
       this.#clients.of(group),
     );
     const deadlineMs = systemClock.nowMs() + this.#parts.options.startTimeoutMs;
+    groups.push(...(await inTime(systemClock, this.#parts.options.startTimeoutMs, named, () => [])));
     const message = await nonVotingWarning(node, groups, deadlineMs);
     // Deferred, so that the app can listen first, even when everything was known at the end of the start.
     systemClock.defer(() => {
@@ -442,41 +493,4 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> {
 
 function cannotServe(node: string, error: unknown): string {
   return `node ${node} cannot serve: ${messageOf(error)}`;
-}
-
-/** Turns the warnings of the nodes into the cluster's `warning` event. */
-function warningsOnly(tell: (node: string, message: string) => void): Log {
-  const warn = (line: string, { node, ...fields }: LogFields = {}): void => {
-    // The system's own lines have no node, and what they report has events of its own.
-    if (typeof node !== 'string') return;
-    const details = Object.entries(fields).map(([name, value]) => `${name}: ${messageOf(value)}`);
-    tell(node, [`${node}: ${line}`, ...details].join('; '));
-  };
-  return { ...silentLog, warn, error: warn };
-}
-
-function tellListeners<Name extends keyof ClusterEvents>(
-  events: EventEmitter,
-  name: Name,
-  ...event: ClusterEvents[Name]
-): void {
-  const listeners = events.listeners(name) as ((...event: ClusterEvents[Name]) => unknown)[];
-  for (const listener of listeners) callApart(listener, ...event);
-}
-
-/** Turns the status reports of replicas into events of the cluster. */
-function statusEvents(events: EventEmitter): Pick<GroupClientsParts, 'onStatus' | 'onLeader'> {
-  const failed = new Set<string>();
-  return {
-    onStatus(group, { node, failure }) {
-      const replica = `${node} ${group}`;
-      if (failure === undefined) failed.delete(replica);
-      else if (!failed.has(replica)) {
-        failed.add(replica);
-        tellListeners(events, 'node-failed', { node, group, ...failure });
-      }
-    },
-    onLeader: (group, { node, reign, epoch }) =>
-      tellListeners(events, 'leader', { node, term: reign, epoch, group }),
-  };
 }

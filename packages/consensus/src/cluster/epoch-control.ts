@@ -33,6 +33,7 @@ import {
   orderNames,
   type PresentForm,
 } from './epoch-order.ts';
+import type { NamedGroups } from './named-groups.ts';
 import { type NodeLifecycle, withoutKeys } from './node-lifecycle.ts';
 import {
   allServed,
@@ -62,6 +63,8 @@ export interface EpochControlParts {
   /** The longest one. */
   readonly electionTimeoutMs: number;
   readonly warn: (message: string) => void;
+  /** Needed if the cluster may have named groups. */
+  readonly named?: Pick<NamedGroups, 'operations' | 'requireAll' | 'nameOf'> | undefined;
 }
 
 /** How many election timeouts the others have to elect a leader without a member that is being replaced. */
@@ -82,10 +85,12 @@ interface Changes {
 export class EpochControl {
   readonly #parts: EpochControlParts;
   readonly #operations: AdminOperations;
+  /** The named groups that the operation under way has found in the catalog. */
+  #namedGroups: readonly number[] = [];
 
   constructor(parts: EpochControlParts) {
     this.#parts = parts;
-    this.#operations = new AdminOperations(parts.clock);
+    this.#operations = parts.named?.operations ?? new AdminOperations(parts.clock);
   }
 
   get identity(): ClusterIdentity {
@@ -138,14 +143,13 @@ export class EpochControl {
     const joiners = form.members.filter((node) => !this.nodes.includes(node));
     const { lifecycle } = this.#parts;
     await lifecycle.admit(joiners, operation);
+    const changeFor = (group: number, present: PresentForm) =>
+      this.#changeTo(formOf(order, present), { group, present }, operation);
     const epoch = await this.#changeAll(
-      {
-        groups: this.#groups(),
-        changeFor: (group, present) => this.#changeTo(formOf(order, present), { group, present }, operation),
-        undoPreparations: () => lifecycle.dismiss(joiners),
-      },
+      { groups: this.#groups(), changeFor, undoPreparations: () => lifecycle.dismiss(joiners) },
       operation,
     );
+    await this.#finish(epoch, () => this.#changeLateGroups(changeFor, operation));
     await this.#finish(epoch, () => this.#recordEpoch(joiners, operation));
     return epoch;
   }
@@ -166,16 +170,19 @@ export class EpochControl {
       await this.#awaitEarlierChanges(operation);
       await lifecycle.startBlank(node, operation, () => this.#requireOthers(node, operation));
     }
+    const groups = this.#groups();
     const changeFor = async (group: number, form: PresentForm): Promise<EpochChange | undefined> => {
       if (!form.members.includes(node)) {
         const { members } = await this.#present(0, operation);
         const next = formOf({ members, algorithm: undefined, acceptQuorum: undefined }, form);
         return this.#changeTo(next, { group, present: form }, operation);
       }
-      if (isResumed && (await this.#hasVote(node, group, operation))) return undefined;
+      const mayHaveVote = isResumed || !groups.includes(group);
+      if (mayHaveVote && (await this.#hasVote(node, group, operation))) return undefined;
       return changeTo(form, form, [node]);
     };
-    const epoch = await this.#changeAll({ groups: this.#groups(), changeFor }, operation);
+    const epoch = await this.#changeAll({ groups, changeFor }, operation);
+    await this.#finish(epoch, () => this.#changeLateGroups(changeFor, operation));
     await this.#finish(epoch, () => this.#recordEpoch([node], operation));
     return epoch;
   }
@@ -237,6 +244,21 @@ export class EpochControl {
     return epoch;
   }
 
+  /**
+   * Changes the groups that were created during the operation: by another client, or by a request that was given up.
+   * Group 0 has changed by now, so any group that is created later begins with the new members.
+   */
+  async #changeLateGroups(changeFor: Changes['changeFor'], operation: AdminOperation): Promise<void> {
+    const changed = new Set(this.#namedGroups);
+    await this.#findNamedGroups(operation);
+    const groups = this.#namedGroups.filter((group) => !changed.has(group));
+    if (groups.length > 0) await this.#changeAll({ groups, changeFor }, operation);
+  }
+
+  async #findNamedGroups(operation: AdminOperation): Promise<void> {
+    this.#namedGroups = (await this.#parts.named?.requireAll(operation)) ?? [];
+  }
+
   /** @throws ERR_OUTCOME_UNKNOWN when the change may have happened in some group, and else the first failure */
   async #changeFailed(
     outcomes: readonly PromiseSettledResult<number>[],
@@ -272,6 +294,7 @@ export class EpochControl {
 
   /** Waits until the present epoch of every group is known. @throws CodedError as {@link #present} */
   async #awaitEpochs(operation: AdminOperation): Promise<readonly PresentForm[]> {
+    await this.#findNamedGroups(operation);
     const located = await eachOf(this.#groups(), changesAtOnce, (group) => this.#present(group, operation));
     return located.map((outcome) => {
       if (outcome.status === 'rejected') throw outcome.reason;
@@ -441,7 +464,9 @@ export class EpochControl {
   /** The present epoch of a group; waits until the group has a leader. */
   async #present(group: number, operation: AdminOperation): Promise<PresentForm> {
     const client = this.#parts.client(group);
-    const unknown = () => new CodedError('ERR_NO_QUORUM', 'no leader is known', { group });
+    const name = this.#parts.named?.nameOf(group);
+    const line = name === undefined ? 'no leader is known' : `no leader of group ${name} is known`;
+    const unknown = () => new CodedError('ERR_NO_QUORUM', line, { group });
     await operation.wait(() => client.leaderIn(0, operation.deadlineMs, operation.signal), unknown);
     const present = client.epoch;
     if (present === undefined) throw unknown();
@@ -449,6 +474,6 @@ export class EpochControl {
   }
 
   #groups(): number[] {
-    return Array.from({ length: this.identity.groups }, (_, group) => group);
+    return [...Array.from({ length: this.identity.groups }, (_, group) => group), ...this.#namedGroups];
   }
 }

@@ -2,19 +2,10 @@
 import type { Clock } from '@quorate/core';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import type { Group } from './group.ts';
-import type { CallOptions } from './waiting-call.ts';
+import type { OpenGroupOptions } from './named-groups.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
 type AnyDefinition = StateMachineDefinition<any, any, any, any>;
-
-/** The options of `openGroup`. */
-export interface OpenGroupOptions extends CallOptions {
-  /**
-   * The key of a module in the option `stateMachines` or of `registerStateMachine`, or the URL of a module. The key of a
-   * URL is the name of the group.
-   */
-  readonly stateMachine: string | URL;
-}
 
 /** A `Cluster`, or a simulated one. */
 export interface GroupSource {

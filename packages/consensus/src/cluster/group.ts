@@ -19,12 +19,13 @@ type AnyDefinition = StateMachineDefinition<any, any, any, any>;
 
 export interface GroupParts {
   readonly number: number;
+  readonly name: string | undefined;
   readonly client: Client;
   readonly epochs: EpochControl;
   readonly status: () => ClusterStatus;
 }
 
-/** One of the groups of a cluster, see `Cluster.group`. */
+/** One of the groups of a cluster, see `Cluster.group` and `Cluster.openGroup`. */
 export class Group<D extends AnyDefinition = StateMachineDefinition> {
   readonly #parts: GroupParts;
   readonly #session: Session<CommandOf<D>, QueryOf<D>, ResultOf<D>, AnswerOf<D>>;
@@ -39,7 +40,12 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
     >;
   }
 
-  /** The number of the group; 0 is the first. */
+  /** The name that the group was opened by; undefined for one of the option `groups`. */
+  get name(): string | undefined {
+    return this.#parts.name;
+  }
+
+  /** The number of the group; 0 is the first. Named groups have numbers from 4,096 on. */
   get number(): number {
     return this.#parts.number;
   }

@@ -1,8 +1,142 @@
-/** Which module a key stands for in this process. The log holds only keys, because paths differ between machines. */
+/**
+ * Which module a key stands for in this process, and how its nodes come to know. The log holds only keys, because paths
+ * differ between machines. Modules are loaded by the nodes, and never in the app's thread.
+ */
+import {
+  type ActorSystem,
+  checkName,
+  hasCode,
+  type NodeId,
+  onAbort,
+  optionInvalid,
+  systemClock,
+} from '@quorate/core';
+import { nodeActorName } from '../replica/open-node.ts';
+import type { GroupMachine, GroupMachines } from './named-groups.ts';
+import type { MachineMessage } from './node-machines.ts';
+import { checkModule } from './options.ts';
 
-const registered = new Map<string, URL>();
+const registered = new Map<string, string>();
 
-/** For libraries: makes the state machine in `module` known under `key` to every cluster of this process. */
+/**
+ * For libraries: makes the state machine in `module` known under `key` to every cluster of this process. The option
+ * `stateMachines` of a cluster wins over it.
+ * @throws CodedError `ERR_OPTION_INVALID`, also when the key stands for another module already
+ */
 export function registerStateMachine(key: string, module: URL): void {
-  registered.set(key, module);
+  checkName('key', key);
+  const { href } = checkModule('module', module);
+  requireSameModule('module', key, { known: registered.get(key), href });
+  registered.set(key, href);
+}
+
+export interface MachineModulesParts {
+  readonly system: Pick<ActorSystem, 'local' | 'isUp'>;
+  readonly nodes: () => readonly NodeId[];
+  /** The option `stateMachines`. */
+  readonly modules: ReadonlyMap<string, string>;
+  readonly retryAfterMs: number;
+  readonly stopped: AbortSignal;
+}
+
+/** The errors of an ask that say nothing about the module. */
+const unansweredCodes = ['ERR_ASK_TIMEOUT', 'ERR_DEAD_LETTER', 'ERR_STOPPED', 'ERR_OVERLOADED'] as const;
+const pauseMs = 20;
+
+export class MachineModules implements GroupMachines {
+  readonly #parts: MachineModulesParts;
+  readonly #supplied: Map<string, string>;
+  /** By the URL of the module. */
+  readonly #versions = new Map<string, number>();
+
+  constructor(parts: MachineModulesParts) {
+    this.#parts = parts;
+    this.#supplied = new Map([...registered, ...parts.modules]);
+  }
+
+  /** The URLs by key, for a node that starts. A key keeps its module for as long as the cluster runs. */
+  get supplied(): ReadonlyMap<string, string> {
+    return this.#supplied;
+  }
+
+  keys(): readonly string[] {
+    return [...new Set([...this.#supplied.keys(), ...registered.keys()])];
+  }
+
+  resolve(key: string, module?: URL): GroupMachine | undefined {
+    const known = this.#supplied.get(key) ?? registered.get(key);
+    const href = module?.href ?? known;
+    if (href === undefined) return undefined;
+    requireSameModule('stateMachine', key, { known, href });
+    return { version: (signal) => this.#version(href, signal), supply: () => this.#supply(key, href) };
+  }
+
+  /** All nodes are asked, and the first answer counts: any of them may be down or paused. */
+  async #version(module: string, signal: AbortSignal): Promise<number> {
+    const known = this.#versions.get(module);
+    if (known !== undefined) return known;
+    let isAnswered = false;
+    const isWanted = (): boolean => !isAnswered && !signal.aborted;
+    const asked = this.#parts
+      .nodes()
+      .map((node) => this.#ask(node, { type: 'try-machine', module }, isWanted));
+    try {
+      const version = (await Promise.race(asked)) as number;
+      this.#versions.set(module, version);
+      return version;
+    } finally {
+      isAnswered = true;
+    }
+  }
+
+  #supply(key: string, module: string): void {
+    const { nodes, system } = this.#parts;
+    const known = this.#supplied.get(key);
+    requireSameModule('stateMachine', key, { known, href: module });
+    if (known !== undefined) return;
+    this.#supplied.set(key, module);
+    for (const node of nodes()) {
+      // A node that is down gets the module when it starts.
+      const isWanted = (): boolean => nodes().includes(node) && system.isUp(node);
+      this.#ask(node, { type: 'supply-machine', key, module }, isWanted).catch(() => undefined);
+    }
+  }
+
+  /** Asks until the node answers, because a link with faults loses messages. */
+  async #ask(node: NodeId, message: MachineMessage, isWanted: () => boolean): Promise<unknown> {
+    const { system, retryAfterMs, stopped } = this.#parts;
+    for (let waitMs = pauseMs; ; waitMs = Math.min(2 * waitMs, retryAfterMs)) {
+      try {
+        // Longer each time, or no answer would arrive over a link that is slower than the timeout.
+        return await system.local
+          .ref(`${node}/${nodeActorName}`)
+          .ask(message, { timeoutMs: retryAfterMs + 10 * waitMs });
+      } catch (error) {
+        if (!unansweredCodes.some((code) => hasCode(error, code)) || stopped.aborted || !isWanted())
+          throw error;
+      }
+      await pause(waitMs, stopped);
+    }
+  }
+}
+
+function pause(delayMs: number, stopped: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      unwatch();
+      resolve();
+    };
+    const timer = systemClock.after(delayMs, end);
+    const unwatch = onAbort(stopped, end);
+  });
+}
+
+function requireSameModule(
+  option: string,
+  key: string,
+  { known, href }: { readonly known: string | undefined; readonly href: string },
+): void {
+  if (known === undefined || known === href) return;
+  throw optionInvalid(option, href, `${known}, which the key ${key} stands for already`);
 }

@@ -5,7 +5,6 @@ import {
   CodedError,
   defineActor,
   type LoadOptions,
-  loadModule,
   outliveUnhandledRejections,
 } from '@quorate/core';
 import {
@@ -20,9 +19,9 @@ import {
 import { openNode } from '../replica/open-node.ts';
 import type { FirstEpoch } from '../replica/open-replica.ts';
 import type { ReplicaTuning } from '../replica/tuning.ts';
-import { asStateMachineDefinition } from '../state-machine.ts';
 import { loadProtocol } from './algorithm.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
+import { loadMachine, type MachineMessage, NodeMachines } from './node-machines.ts';
 import { ProtocolCode } from './protocol-code.ts';
 
 /** What the app's thread gives to a node's actor, as a structured clone. */
@@ -32,7 +31,9 @@ export interface NodeArgument {
   readonly directory: string | undefined;
   readonly traceFile: string | undefined;
   readonly diskId: string | undefined;
-  readonly stateMachine: string;
+  readonly stateMachine: string | undefined;
+  /** The modules of named groups, by key. */
+  readonly stateMachines?: ReadonlyMap<string, string>;
   /** When the import of the modules has to be done, in milliseconds since 1970. Default: no limit. */
   readonly loadUntilMs?: number;
   readonly groups: number;
@@ -64,13 +65,14 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const { stateMachine, loadUntilMs = Number.POSITIVE_INFINITY } = argument;
   let isOpen = false;
   const loadOptions = (): LoadOptions => (isOpen ? {} : { withinMs: loadUntilMs - context.clock.wallMs() });
-  const module = await loadModule(stateMachine, loadOptions());
+  const machines = new NodeMachines(argument.stateMachines);
   const behavior = await openNode(context, {
     clusterId: argument.clusterId,
     diskId: argument.diskId,
     fileSystem: disk,
     directory: argument.directory ?? `/${context.node}`,
-    machine: asStateMachineDefinition(module['default'], stateMachine),
+    machine: stateMachine === undefined ? undefined : await loadMachine(stateMachine, loadOptions()),
+    loadMachine: (key) => machines.load(key),
     groups: argument.groups,
     epoch: argument.epoch,
     joins: argument.joins,
@@ -84,10 +86,11 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   return {
     ...behavior,
     receive(message, from) {
-      if (!isDiskFault(message)) return behavior.receive(message, from);
+      if (!isOfApp(message)) return behavior.receive(message, from);
       if (!from.address.startsWith('app/'))
-        throw new CodedError('ERR_FRAME_INVALID', 'faults come from the app', {});
-      disk.set(message.conditions);
+        throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
+      if (message.type !== 'disk-conditions') return machines.receive(message);
+      return disk.set(message.conditions);
     },
   };
 });
@@ -106,8 +109,7 @@ function ownDisk(): FileSystem {
   return diskThread.fileSystem;
 }
 
-function isDiskFault(message: unknown): message is DiskFaultMessage {
-  return (
-    typeof message === 'object' && (message as Partial<DiskFaultMessage> | null)?.type === 'disk-conditions'
-  );
+function isOfApp(message: unknown): message is DiskFaultMessage | MachineMessage {
+  const type = (message as { readonly type?: unknown } | null | undefined)?.type;
+  return type === 'disk-conditions' || type === 'try-machine' || type === 'supply-machine';
 }

@@ -36,7 +36,7 @@ export function nodeArgument(
     clusterId,
     directory: directory === undefined ? undefined : join(directory, node),
     traceFile: traceDirectory === undefined ? undefined : join(traceDirectory, `${node}.trace.jsonl`),
-    stateMachine: stateMachine.href,
+    stateMachine: stateMachine?.href,
     diskId: disks?.[node],
     groups,
     // Always the first epoch, because groups may be in different ones: a group brings a node up from an earlier epoch,

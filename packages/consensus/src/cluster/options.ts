@@ -1,6 +1,6 @@
 /** The options of a cluster and their checks. */
 import { resolve } from 'node:path';
-import { isName, type NodeId, optionInvalid } from '@quorate/core';
+import { checkName, isName, type NodeId, optionInvalid } from '@quorate/core';
 import { defaultTuning, groupsMax, type ReplicaTuning } from '../replica/tuning.ts';
 import { checkAlgorithm } from './algorithm.ts';
 
@@ -39,8 +39,13 @@ export interface ClusterOptions {
    * files and links. Default 1. Fixed once the directory exists.
    */
   readonly groups?: number;
-  /** The module whose default export is the state machine; every node loads it. */
-  readonly stateMachine: URL;
+  /**
+   * The module whose default export is the state machine; every node loads it. An app that uses only named groups needs
+   * none. It can be added at a later start, but not left out again.
+   */
+  readonly stateMachine?: URL;
+  /** The modules of named groups, by key: see `Cluster.openGroup`. Groups with these keys run from the start. */
+  readonly stateMachines?: Readonly<Record<string, URL>>;
   /** With `memory`, a node whose thread ends has lost its data and comes back only by `replace`. */
   readonly storage: 'memory' | ClusterStorage;
   /**
@@ -78,7 +83,9 @@ export interface CheckedOptions {
   readonly acceptQuorum: number | undefined;
   readonly members: readonly NodeId[];
   readonly groups: number;
-  readonly stateMachine: URL;
+  readonly stateMachine: URL | undefined;
+  /** The URLs by key. */
+  readonly stateMachines: ReadonlyMap<string, string>;
   readonly storage: 'memory' | ClusterStorage;
   readonly tuning: ReplicaTuning;
   readonly startTimeoutMs: number;
@@ -92,6 +99,7 @@ const optionNames = new Set([
   'acceptQuorum',
   'groups',
   'stateMachine',
+  'stateMachines',
   'storage',
   'electionTimeoutMs',
   'heartbeatMs',
@@ -115,12 +123,16 @@ export function checkOptions(
   }
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const members = checkNodes('nodes', options.nodes ?? 3);
+  const groups = checkGroups(options.groups ?? 1);
+  // Further numbered groups would have nothing to run.
+  const hasMachine = options.stateMachine !== undefined || groups > 1;
   return {
     algorithm,
     acceptQuorum: checkAcceptQuorum(options.acceptQuorum, { algorithm, members }),
     members,
-    groups: checkGroups(options.groups ?? 1),
-    stateMachine: checkModule(options.stateMachine),
+    groups,
+    stateMachine: hasMachine ? checkModule('stateMachine', options.stateMachine) : undefined,
+    stateMachines: checkModules(options.stateMachines ?? {}),
     storage: checkStorage(options.storage, platform),
     tuning: checkTuning(options),
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
@@ -175,9 +187,21 @@ function nameOf(at: number): string {
   return at < 26 ? String.fromCharCode(97 + at) : `n${at + 1}`;
 }
 
-function checkModule(module: unknown): URL {
+function checkModules(modules: unknown): ReadonlyMap<string, string> {
+  if (Object.prototype.toString.call(modules) !== '[object Object]')
+    throw optionInvalid('stateMachines', modules, 'an object with a URL for each key');
+  return new Map(
+    Object.entries(modules as object).map(([key, module]) => [
+      checkName('stateMachines', key),
+      checkModule(`stateMachines.${key}`, module).href,
+    ]),
+  );
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkModule(option: string, module: unknown): URL {
   if (module instanceof URL) return new URL(module);
-  throw optionInvalid('stateMachine', module, "a URL, as from new URL('./machine.js', import.meta.url)");
+  throw optionInvalid(option, module, "a URL, as from new URL('./machine.js', import.meta.url)");
 }
 
 function checkStorage(storage: unknown, platform: NodeJS.Platform): 'memory' | ClusterStorage {

@@ -5,10 +5,11 @@
  */
 import { type ActorRef, assertNever, type ErrorCode, type NodeId } from '@quorate/core';
 import type { LogIndex } from '../protocol.ts';
-import type { ClientMessage, ReplicaStatus } from './message.ts';
+import type { ClientMessage, ReplicaMessage, ReplicaStatus } from './message.ts';
 import { encodeClientMessage } from './message-codec.ts';
 import type { Applied } from './outcomes.ts';
 import type { BatchHeader } from './payload.ts';
+import { namedGroupsMax } from './tuning.ts';
 
 /** A client, and the number of its request. */
 export interface Asker {
@@ -92,6 +93,10 @@ export function closeKey(session: number): string {
   return `close/${session}`;
 }
 
+export function groupKey(name: string): string {
+  return `group/${name}`;
+}
+
 export function stopKey(nonce: string): string {
   return `stop/${nonce}`;
 }
@@ -103,6 +108,8 @@ function keyOf(outcome: Exclude<Applied, { type: 'nothing' }>): string {
       return openKey(outcome.nonce);
     case 'closed':
       return closeKey(outcome.session);
+    case 'group':
+      return groupKey(outcome.name);
     case 'sealed':
       return stopKey(outcome.nonce);
     case 'batch':
@@ -125,6 +132,14 @@ export function refuse(asker: Asker, code: ErrorCode, message: string, leader: N
 /** Refuses for good. */
 export function reject(asker: Asker, code: ErrorCode, message: string): void {
   answer(asker, { type: 'refused', request: asker.request, code, message, leader: undefined, isFinal: true });
+}
+
+/** A stopped replica tells clients to ask elsewhere, and ignores its peers. */
+export function answerAsStopped(message: ReplicaMessage, from: ActorRef, watchers: StatusWatchers): void {
+  if (message.type === 'watch-status') return watchers.watch(from);
+  if (!('request' in message)) return;
+  const asker = { client: from, request: message.request };
+  refuse(asker, 'ERR_NOT_LEADER', 'the replica has stopped', undefined);
 }
 
 /** Tells a client of an applied batch or opening. Results that are too large for one message go as several. */
@@ -158,6 +173,16 @@ function toClient(
       };
     case 'closed':
       return { type: 'closed', request };
+    case 'group':
+      if (outcome.group !== undefined) return { type: 'groups', request, groups: [outcome.group] };
+      return {
+        type: 'refused',
+        request,
+        code: 'ERR_OPTION_INVALID',
+        message: `group ${outcome.name} was not created: a cluster has at most ${namedGroupsMax} named groups`,
+        leader: undefined,
+        isFinal: true,
+      };
     case 'sealed':
       return { type: 'reconfigured', request, index, epoch: outcome.next.number };
     case 'batch':

@@ -6,6 +6,7 @@
  * one, and others when these are done.
  */
 import type { NodeId } from '@quorate/core';
+import { groupsMax } from './tuning.ts';
 
 /** A replica, as far as it concerns its elections. */
 export interface Electing {
@@ -72,5 +73,6 @@ export function firstTurnMs(
 ): number {
   const { group, self, members } = member;
   const rank = (members.indexOf(self) + members.length - (group % members.length)) % members.length;
-  return minMs + group * electionMs + rank * maxMs;
+  // The numbers of named groups begin at `groupsMax`.
+  return minMs + (group % groupsMax) * electionMs + rank * maxMs;
 }

@@ -23,6 +23,7 @@ import {
 } from '@quorate/core';
 import type { LogRecord, RecoveredLog } from '@quorate/storage';
 import type { LogIndex, ProtocolStatus } from '../protocol.ts';
+import { noMachine } from './no-machine.ts';
 
 export interface Epoch {
   /** 1 for the first; each STOP adds one. */
@@ -39,7 +40,7 @@ export interface Epoch {
   readonly disks: ReadonlyMap<NodeId, string>;
   /** The index of the STOP that began this epoch, after which its log begins; 0 in the first epoch. */
   readonly base: LogIndex;
-  /** The first leader, which needs no election; undefined in the first epoch, which elects one. */
+  /** The first leader, which needs no election; undefined in the epoch with which a cluster begins. */
   readonly designatedLeader: NodeId | undefined;
 }
 
@@ -180,7 +181,7 @@ const recordSchema = tuple(
   integer<LogIndex>(),
   flag,
   list(tuple(integer(1), integer<LogIndex>()), 1 << 16),
-  integer(1),
+  integer(),
 );
 
 /** @throws CodedError ERR_LOG_CORRUPT when the record is no epoch record of ours */
@@ -228,10 +229,12 @@ export function epochLogRecord(group: number, epochRecord: EpochRecord): LogReco
 
 /** @throws CodedError ERR_FOREIGN_DATA when the log was written by another version of the state machine */
 export function requireMachineVersion(epochRecord: EpochRecord, version: number): void {
-  if (epochRecord.machineVersion === version) return;
+  if (epochRecord.machineVersion === version || epochRecord.machineVersion === noMachine.version) return;
+  const given =
+    version === noMachine.version ? 'the option stateMachine is missing' : `this is version ${version}`;
   throw new CodedError(
     'ERR_FOREIGN_DATA',
-    `the directory was written by version ${epochRecord.machineVersion} of the state machine; this is version ${version}`,
+    `the directory was written by version ${epochRecord.machineVersion} of the state machine; ${given}`,
     { found: epochRecord.machineVersion, expected: version },
   );
 }

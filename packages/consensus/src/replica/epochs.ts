@@ -391,11 +391,12 @@ export class Epochs {
 }
 
 /** The log of an epoch that this replica sees begin. */
-function beginOf({ base }: Epoch): Beginning {
+export function beginOf({ base }: Epoch): Beginning {
   return { snapshot: { index: base, reign: 0 as Reign }, reign: 0 as Reign };
 }
 
-function foundingHardState(
+/** The hard state with which a voter enters an epoch that has a designated leader. */
+export function foundingHardState(
   { members, designatedLeader, base }: Epoch,
   { reign }: Beginning,
   protocol: Protocol<unknown, unknown>,

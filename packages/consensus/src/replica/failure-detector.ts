@@ -6,7 +6,7 @@
  * A node that was itself suspended for a while has heard nobody, which says nothing about the others.
  */
 import { integer, list, type NodeId, tuple } from '@quorate/core';
-import { groupsMax } from './tuning.ts';
+import { groupsMax, namedGroupsMax } from './tuning.ts';
 
 export interface FailureDetectorOptions {
   /** How often a node says that it lives, and how often this one looks. */
@@ -92,13 +92,13 @@ export class FailureDetector {
 export interface AliveMessage {
   /** Another number after each start of the node. A node that has restarted leads none of the groups that it led before. */
   readonly life: number;
-  /** Groups whose replica has stopped for good, ascending. */
+  /** Groups whose replica has stopped for good. */
   readonly failedGroups: readonly number[];
 }
 
 const kind = 32;
 
-const schema = tuple(integer(kind, kind), integer(), list(integer(0, groupsMax - 1), groupsMax));
+const schema = tuple(integer(kind, kind), integer(), list(integer(), groupsMax + namedGroupsMax));
 
 export function encodeAlive({ life, failedGroups }: AliveMessage): unknown[] {
   return [kind, life, failedGroups];

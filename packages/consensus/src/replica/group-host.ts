@@ -47,7 +47,7 @@ export interface GroupHostParts {
   readonly tuning: Pick<ReplicaTuning, 'heartbeatMs' | 'electionTimeoutMs' | 'peerDownHints'>;
   /** Another number after each start of this node. */
   readonly life: number;
-  /** By the number of their group. */
+  /** Those that are open from the start, by the number of their group. */
   readonly replicas: readonly HostedReplica[];
   /** The actor of another node. */
   readonly nodeActor: (node: NodeId) => ActorRef;
@@ -74,6 +74,10 @@ const restTimeouts = 10;
 export class GroupHost {
   readonly #parts: GroupHostParts;
   readonly #watch: FailureDetector;
+  /** By the number of their group. */
+  readonly #replicas: Map<number, HostedReplica>;
+  /** Groups whose replica could not be opened. */
+  readonly #unopened: number[] = [];
   readonly #active: Set<HostedReplica>;
   readonly #elections: ElectionTurns;
   /** Peers of whose end this node will be told. */
@@ -92,6 +96,7 @@ export class GroupHost {
   #isTickSet = false;
   /** A replica here has stopped for good, and the other nodes were not told yet. */
   #hasNews = false;
+  #logFailure: unknown;
 
   constructor(parts: GroupHostParts) {
     const nowMs = parts.clock.nowMs();
@@ -102,6 +107,7 @@ export class GroupHost {
       silentAfterMs: electionTimeoutMs[0] + heartbeatMs,
       graceMs: heartbeatMs,
     });
+    this.#replicas = new Map(parts.replicas.entries());
     this.#active = new Set(parts.replicas);
     this.#elections = new ElectionTurns(2 * electionTimeoutMs[1]);
     this.#aliveDueMs = nowMs;
@@ -112,6 +118,18 @@ export class GroupHost {
   start(): void {
     this.#keepWatch();
     this.#tickSoon();
+  }
+
+  /** Takes in the replica of a group that was opened after the start. */
+  add(group: number, replica: HostedReplica): void {
+    this.#replicas.set(group, replica);
+    if (this.#logFailure !== undefined) replica.fail(this.#logFailure);
+    this.#wake(replica);
+  }
+
+  /** The replica of a group could not be opened. The other nodes are told, so that the group can quiesce without it. */
+  addFailed(group: number): void {
+    this.#unopened.push(group);
   }
 
   /** The behavior of the actor that belongs to one replica. */
@@ -142,13 +160,10 @@ export class GroupHost {
     this.#heard(node, this.#parts.clock.nowMs());
     const lifeBefore = this.#lives.get(node);
     this.#lives.set(node, life);
-    if (lifeBefore !== undefined && lifeBefore !== life) this.#peerSilent(node, this.#parts.replicas);
-    const { replicas } = this.#parts;
-    if (failedGroups.length === 0) return;
-    const failed = new Set(failedGroups);
+    if (lifeBefore !== undefined && lifeBefore !== life) this.#peerSilent(node);
     this.#peerSilent(
       node,
-      replicas.filter((_, group) => failed.has(group)),
+      failedGroups.flatMap((group) => this.#replicas.get(group) ?? []),
     );
   }
 
@@ -211,8 +226,8 @@ export class GroupHost {
     peer: NodeId,
     { ended, present }: { readonly ended: number; readonly present: number | undefined },
   ): void {
-    if (present !== undefined && present > ended) return this.#peerSilent(peer, this.#parts.replicas);
-    for (const replica of this.#parts.replicas) {
+    if (present !== undefined && present > ended) return this.#peerSilent(peer);
+    for (const replica of this.#replicas.values()) {
       this.#wake(replica);
       guarded(replica, () => replica.peerDown(peer));
     }
@@ -225,7 +240,8 @@ export class GroupHost {
 
   /** The log, which all groups share, has failed. */
   fail(error: unknown): void {
-    for (const replica of this.#parts.replicas) replica.fail(error);
+    this.#logFailure = error;
+    for (const replica of this.#replicas.values()) replica.fail(error);
   }
 
   #heard(peer: NodeId, atMs: number): void {
@@ -251,7 +267,7 @@ export class GroupHost {
 
   /** @param soonMs a node that will count as silent within this time does so already */
   #findSilent(soonMs: number): void {
-    const { clock, signsOfLife, replicas } = this.#parts;
+    const { clock, signsOfLife } = this.#parts;
     const nowMs = clock.nowMs();
     for (const peer of this.#peers) {
       const seen = this.#signsOfLife.get(peer);
@@ -265,7 +281,7 @@ export class GroupHost {
       this.#heard(peer, givenMs);
     }
     const silent = this.#watch.silent(nowMs, soonMs);
-    for (const peer of silent) this.#peerSilent(peer, replicas);
+    for (const peer of silent) this.#peerSilent(peer);
     // A replica whose leader is silent may stand for election at once.
     if (silent.length > 0) this.#tick();
   }
@@ -293,7 +309,7 @@ export class GroupHost {
   /** Wakes all replicas, so that a quiesced one does what it may have to do after all. */
   #review(nowMs: number): void {
     this.#reviewedMs = nowMs;
-    for (const replica of this.#parts.replicas) {
+    for (const replica of this.#replicas.values()) {
       this.#wake(replica);
       // While it waits for its turn to elect a leader, its reads and snapshots still need their ticks.
       if (this.#elections.isWaiting(replica)) guarded(replica, () => replica.tick(false));
@@ -315,12 +331,12 @@ export class GroupHost {
   }
 
   #aliveMessage(): AliveMessage {
-    const { life, replicas } = this.#parts;
-    const failedGroups = [...replicas.keys()].filter((group) => replicas[group]?.hasFailed === true);
-    return { life, failedGroups };
+    const failedGroups = [...this.#unopened];
+    for (const [group, { hasFailed }] of this.#replicas) if (hasFailed) failedGroups.push(group);
+    return { life: this.#parts.life, failedGroups };
   }
 
-  #peerSilent(peer: NodeId, replicas: readonly HostedReplica[]): void {
+  #peerSilent(peer: NodeId, replicas: Iterable<HostedReplica> = this.#replicas.values()): void {
     for (const replica of replicas) {
       guarded(replica, () => replica.peerSilent(peer));
       if (!replica.isIdle) this.#wake(replica);
@@ -332,7 +348,7 @@ export class GroupHost {
    * leader of each quiesced group sends a heartbeat to all.
    */
   #peerBack(): void {
-    for (const replica of this.#parts.replicas) {
+    for (const replica of this.#replicas.values()) {
       if (replica.hasFailed || replica.run.status().rests !== true) continue;
       guarded(replica, () => replica.run.input({ type: 'announce' }));
       this.#wake(replica);
@@ -341,7 +357,7 @@ export class GroupHost {
 
   #findPeers(): ReadonlySet<NodeId> {
     const peers = new Set<NodeId>();
-    for (const { runs } of this.#parts.replicas) {
+    for (const { runs } of this.#replicas.values()) {
       for (const { epoch } of runs) for (const member of epoch.members) peers.add(member);
     }
     peers.delete(this.#parts.node);

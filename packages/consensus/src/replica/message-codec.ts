@@ -9,6 +9,7 @@ import {
   CodedError,
   type ErrorCode,
   encodableText,
+  encodeValue,
   errorCodes,
   flag,
   integer,
@@ -20,8 +21,13 @@ import {
   tuple,
 } from '@quorate/core';
 import type { LogIndex, Reign } from '../protocol.ts';
+import { decodeNamedGroup, encodeNamedGroup } from './group-catalog.ts';
 import { type ClientMessage, consistencies, type ReplicaMessage, type ReplicaStatus } from './message.ts';
 import { hashValueSchema } from './state-hash.ts';
+import { namedGroupsMax } from './tuning.ts';
+
+/** The queries of a read that only confirms the leader. */
+export const noQueries = encodeValue([]);
 
 /** The length of an error's text, which may come from the app. */
 const messageLengthMax = 4_096;
@@ -53,6 +59,8 @@ const kinds = {
   closed: 23,
   'results-part': 24,
   waiting: 25,
+  'list-groups': 26,
+  groups: 27,
 } as const satisfies Record<ReplicaMessage['type'] | ClientMessage['type'], number>;
 
 export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
@@ -99,6 +107,8 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
       ];
     case 'cancel-read':
       return [kind, message.read];
+    case 'list-groups':
+      return [kind, message.request];
     case 'watch-status':
       return [kind];
     default:
@@ -121,6 +131,8 @@ export function encodeClientMessage(message: ClientMessage): unknown[] {
     case 'waiting':
     case 'closed':
       return [kind, message.request];
+    case 'groups':
+      return [kind, message.request, message.groups.map(encodeNamedGroup)];
     case 'answers':
       return [kind, message.request, message.index, message.answers];
     case 'refused':
@@ -194,6 +206,8 @@ const fields = {
   progress: tuple(count, count, integer(-1)),
   propose: tuple(count, count, blob),
   read: tuple(count, count, integer(0, consistencies.length - 1), flag, index, blob, flag),
+  listGroups: tuple(count, count),
+  groups: tuple(count, count, list(decodeNamedGroup, namedGroupsMax)),
   bare: tuple(count),
   results: tuple(count, count, index, blob, optional(blob)),
   answers: tuple(count, count, index, blob),
@@ -301,6 +315,10 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
       const [, read] = fields.cancelRead(wire, at);
       return { type: 'cancel-read', read };
     }
+    case kinds['list-groups']: {
+      const [, request] = fields.listGroups(wire, at);
+      return { type: 'list-groups', request };
+    }
     case kinds['watch-status']:
       fields.bare(wire, at);
       return { type: 'watch-status' };
@@ -340,6 +358,10 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
     case kinds.closed: {
       const [, request] = fields.closed(wire, at);
       return { type: 'closed', request };
+    }
+    case kinds.groups: {
+      const [, request, groups] = fields.groups(wire, at);
+      return { type: 'groups', request, groups };
     }
     case kinds.answers: {
       const [, request, applied, answers] = fields.answers(wire, at);

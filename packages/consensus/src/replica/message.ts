@@ -1,6 +1,7 @@
 /** The messages between replicas and clients, as plain data. `message-codec.ts` encodes them. */
 import type { ErrorCode, NodeId } from '@quorate/core';
 import type { LogIndex, Reign, Role } from '../protocol.ts';
+import type { NamedGroup } from './group-catalog.ts';
 import type { HashValue } from './state-hash.ts';
 
 /**
@@ -76,6 +77,8 @@ export type ReplicaMessage =
       readonly withinMs: number;
       readonly change: EpochChange;
     }
+  /** A linearizable read of the catalog of named groups. */
+  | { readonly type: 'list-groups'; readonly request: number }
   | { readonly type: 'propose'; readonly request: number; readonly payload: Uint8Array }
   | {
       readonly type: 'read';
@@ -155,6 +158,8 @@ export type ClientMessage =
       readonly index: LogIndex;
       readonly epoch: number;
     }
+  /** The whole catalog, or the one group that was to be created. */
+  | { readonly type: 'groups'; readonly request: number; readonly groups: readonly NamedGroup[] }
   | { readonly type: 'transferred'; readonly request: number }
   /** The replica keeps the query, and answers when the state machine does. */
   | { readonly type: 'waiting'; readonly request: number }

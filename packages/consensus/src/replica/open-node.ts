@@ -28,7 +28,16 @@ import {
 import type { Protocol } from '../protocol.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { GroupHost } from './group-host.ts';
-import { type FirstEpoch, type OpenedReplica, openReplica, replicaActorName } from './open-replica.ts';
+import { NamedReplicas } from './named-replicas.ts';
+import { noMachine } from './no-machine.ts';
+import {
+  type FirstEpoch,
+  firstEpochRecord,
+  type OpenedReplica,
+  openReplica,
+  replicaActorName,
+  replicaMailbox,
+} from './open-replica.ts';
 import type { SessionLimits } from './session-table.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
@@ -41,7 +50,13 @@ export interface OpenNodeOptions {
   readonly diskId?: string | undefined;
   /** How many groups, 1 or more; they are numbered from 0. Default 1. */
   readonly groups?: number;
-  readonly machine: StateMachineDefinition;
+  /** Of these groups. Without one, group 0 holds only the catalog of the named groups. */
+  readonly machine: StateMachineDefinition | undefined;
+  /**
+   * The state machine of a named group, by its key. The group stays closed for as long as the promise is pending, and
+   * without this option.
+   */
+  readonly loadMachine?: ((key: string) => Promise<StateMachineDefinition>) | undefined;
   /** The epoch that a blank directory begins with; later starts find theirs in the epoch records. */
   readonly epoch: FirstEpoch;
   /**
@@ -56,14 +71,12 @@ export interface OpenNodeOptions {
   readonly sessionLimits?: SessionLimits | undefined;
   /** Called when a replica stops for good because of `error`. */
   readonly onFailure?: (error: unknown) => void;
-  /** Lets a checker look inside; called for each group, when all are open. */
+  /** Lets a checker look inside; called for each numbered group when all are open, and later for each named one. */
   readonly onOpened?: (opened: OpenedReplica) => void;
 }
 
 /** The name that this actor has on every node. */
 export const nodeActorName = 'node';
-
-const mailbox = { capacity: 1_000_000 };
 
 /** @throws CodedError ERR_FOREIGN_DATA, ERR_LOG_CORRUPT, ERR_DISK_FULL, ERR_DISK_FAILED, ERR_MODULE_INVALID */
 export async function openNode(
@@ -87,25 +100,25 @@ export async function openNode(
     onFull: (error) => context.log.warn('the disk is full: writes wait for room', { error: error.message }),
   });
   if (store.log.torn !== undefined) warnOfTornTail(context.log, store.log.torn);
+  const { joins, epoch, machine = noMachine, loadMachine, loadProtocol, sessionLimits, onOpened } = options;
+  const failed = (error: unknown): void => {
+    host?.replicaFailed();
+    options.onFailure?.(error);
+  };
+  const shared = { store, loadProtocol, tuning, sessionLimits, failed };
+  const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
+  let named: NamedReplicas | undefined;
   try {
     const all = Array.from({ length: groups }, (_, group) =>
       spawnReplica(context, group, async (own, isOpen) => {
-        const { joins, epoch, machine, loadProtocol, sessionLimits } = options;
         const one = await openReplica(own, {
+          ...shared,
           group,
-          store,
           machine,
-          epoch: joins?.get(group) ?? epoch,
-          joins: joins !== undefined,
-          loadProtocol,
-          tuning,
+          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, machine.version),
           isOneOfMany: groups > 1,
-          sessionLimits,
-          failed: (error) => {
-            host?.replicaFailed();
-            options.onFailure?.(error);
-          },
+          onApplied: group === 0 ? () => named?.followCatalog() : undefined,
         });
         opened.push(one);
         isOpen();
@@ -116,7 +129,7 @@ export async function openNode(
     );
     // `opening.over` can only reject here: it resolves after all replicas are open.
     await Promise.race([Promise.all(all), opening.over]);
-    store.log.forgetRecovered();
+    store.log.forgetRecovered((group) => group < groups);
     await store.establish();
   } catch (error) {
     opening.fail(error);
@@ -137,8 +150,15 @@ export async function openNode(
     watch: (ref) => context.watch(ref),
   });
   opening.succeed();
-  for (const one of opened) options.onOpened?.(one);
-  return nodeBehavior(context, host, () => store.close());
+  for (const one of opened) onOpened?.(one);
+  const [first] = opened;
+  invariant(first !== undefined, 'a node has a first group');
+  named = loadMachine && new NamedReplicas({ context, host, first, shared, loadMachine, joins, onOpened });
+  named?.followCatalog();
+  return nodeBehavior(context, host, () => {
+    named?.stop();
+    return store.close();
+  });
 }
 
 /**
@@ -166,7 +186,7 @@ function spawnReplica(
         return { receive: () => undefined };
       }
     });
-    context.spawn(replicaActorName(group), definition, { mailbox });
+    context.spawn(replicaActorName(group), definition, { mailbox: replicaMailbox });
   });
 }
 

@@ -12,9 +12,9 @@ import {
   messageOf,
   type NodeId,
 } from '@quorate/core';
-import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
+import type { LogRecord, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { learnerOn } from '../learner/learner.ts';
-import type { LogIndex, Protocol, Reign } from '../protocol.ts';
+import type { LogIndex, Protocol, RecoveredState, Reign } from '../protocol.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { tellingOfThrows, thrownBy } from './app-machine.ts';
 import { leaseMsFor } from './clock-bound.ts';
@@ -26,8 +26,9 @@ import {
   type NextEpoch,
   recoverEpochRecord,
   requireMachineVersion,
+  type VotingRole,
 } from './epoch.ts';
-import { Epochs, type StartProtocolOptions } from './epochs.ts';
+import { beginOf, Epochs, foundingHardState, type StartProtocolOptions } from './epochs.ts';
 import type { EpochChange } from './message.ts';
 
 import { Replica } from './replica.ts';
@@ -39,22 +40,27 @@ import type { ReplicaTuning } from './tuning.ts';
 /** The epoch that a blank log begins with; later starts find theirs in the epoch record. */
 export type FirstEpoch = Pick<NextEpoch, 'number' | 'algorithm' | 'acceptQuorum' | 'members'>;
 
-export interface OpenReplicaOptions {
-  /** 0 for the first. */
-  readonly group: number;
+/** What all replicas of a node are opened with. */
+export interface SharedReplicaOptions {
   readonly store: { readonly diskId: string; readonly log: WriteAheadLog; readonly snapshots: SnapshotStore };
-  readonly machine: StateMachineDefinition;
-  readonly epoch: FirstEpoch;
-  /** Whether the group exists already, so that this node learns without a vote until an epoch names it. */
-  readonly joins: boolean;
   /** Loads the protocol that an epoch names. */
   readonly loadProtocol: (algorithm: string) => Promise<Protocol<unknown, unknown>>;
   readonly tuning: ReplicaTuning;
-  /** Whether other groups live on this node. */
-  readonly isOneOfMany: boolean;
   readonly sessionLimits: SessionLimits | undefined;
   /** Called when the replica stops for good because of `error`. */
   readonly failed: (error: unknown) => void;
+}
+
+export interface OpenReplicaOptions extends SharedReplicaOptions {
+  /** 0 for the first. */
+  readonly group: number;
+  readonly machine: StateMachineDefinition;
+  /** The record to begin with if the log has none. */
+  readonly firstRecord: EpochRecord;
+  /** Whether other groups live on this node. */
+  readonly isOneOfMany: boolean;
+  /** Called when entries or a snapshot were applied. */
+  readonly onApplied?: (() => void) | undefined;
 }
 
 /** A running replica, for tests and simulators that look inside. */
@@ -67,6 +73,9 @@ export interface OpenedReplica {
   readonly protocol: Protocol<unknown, unknown>;
   readonly protocolState: unknown;
 }
+
+/** The mailbox of a replica's actor. */
+export const replicaMailbox = { capacity: 1_000_000 };
 
 /** The name that the actor of a group's replica has on each node. */
 export function replicaActorName(group: number): string {
@@ -84,8 +93,9 @@ export async function openReplica(
   const warn = (message: string, error: unknown): void =>
     context.log.warn(message, error === undefined ? {} : { error: messageOf(error) });
   const found = recoverEpochRecord(log.recovered, group);
-  const epochRecord = found ?? firstEpochRecord(options);
-  requireMachineVersion(epochRecord, machine.version);
+  const latest = found ?? options.firstRecord;
+  requireMachineVersion(latest, machine.version);
+  const epochRecord = { ...latest, machineVersion: machine.version };
   const { epoch, votingRole } = epochRecord;
   const protocolFor = async (
     of: Epoch,
@@ -93,7 +103,7 @@ export async function openReplica(
   ): Promise<Protocol<unknown, unknown>> =>
     as === 'learner' ? learnerOn(diskId) : options.loadProtocol(of.algorithm);
   const protocol = await protocolFor(epoch, votingRole);
-  if (found === undefined) await written(log, group, epochRecord);
+  if (found === undefined) await written(log, epochLogRecord(group, epochRecord));
 
   const { state, restoredFrom, standsAt, recovered } = await recoverState({
     node,
@@ -105,14 +115,21 @@ export async function openReplica(
     sessionLimits: options.sessionLimits ?? defaultSessionLimits,
     warn,
   });
+  // The app has added a state machine. This is recorded only now that it is known to work, for it cannot be taken back.
+  if (latest.machineVersion !== machine.version) await written(log, epochLogRecord(group, epochRecord));
+  const isFounding = isFounder(epochRecord, recovered);
+  const hardState = isFounding ? foundingHardState(epoch, beginOf(epoch), protocol) : recovered.hardState;
+  if (isFounding && hardState !== undefined)
+    await written(log, { type: 'hard-state', group, epoch: epoch.number, state: hardState });
+  const isAppointed = isFounding && epoch.designatedLeader === node;
   const startProtocol = (start: StartProtocolOptions): unknown => startIn(context, options, start);
   const { members } = epoch;
-  const hasFirstTurn = options.isOneOfMany && members.includes(node);
+  const hasFirstTurn = options.isOneOfMany && members.includes(node) && !isFounding;
   const firstTurn = hasFirstTurn
     ? { firstTurnMs: firstTurnMs({ group, self: node, members }, tuning.electionTimeoutMs) }
     : {};
   const protocolState = begun(epoch.algorithm, () =>
-    startProtocol({ epoch, protocol, recovered, isAppointed: false, ...firstTurn }),
+    startProtocol({ epoch, protocol, recovered: { ...recovered, hardState }, isAppointed, ...firstTurn }),
   );
   const replica = new Replica({
     node,
@@ -129,6 +146,7 @@ export async function openReplica(
     peer: peersOf(context, group),
     warn,
     failed: options.failed,
+    onApplied: options.onApplied,
     epochs: (self) =>
       new Epochs(
         {
@@ -189,18 +207,32 @@ function peersOf(context: ActorContext, group: number): (node: NodeId) => ActorR
   };
 }
 
-function firstEpochRecord({ epoch, joins, machine }: OpenReplicaOptions): EpochRecord {
+/** The record with which a replica begins on a blank log. */
+export function firstEpochRecord(
+  epoch: FirstEpoch | Epoch,
+  votingRole: VotingRole,
+  machineVersion: number,
+): EpochRecord {
   return {
-    epoch: { ...epoch, disks: new Map(), base: 0 as LogIndex, designatedLeader: undefined },
-    votingRole: joins ? 'learner' : 'voter',
+    epoch: { disks: new Map(), base: 0 as LogIndex, designatedLeader: undefined, ...epoch },
+    votingRole,
     previousEpochs: [],
-    machineVersion: machine.version,
+    machineVersion,
   };
 }
 
-function written(log: WriteAheadLog, group: number, epochRecord: EpochRecord): Promise<void> {
+/**
+ * Whether this is the first start of a voter of a named group. Such a group begins as every later epoch does, with the
+ * votes for its designated leader in the first hard state, so that it serves without waiting for an election.
+ */
+function isFounder({ epoch, votingRole }: EpochRecord, { hardState }: RecoveredState): boolean {
+  const isNamed = epoch.number === 1 && epoch.designatedLeader !== undefined;
+  return isNamed && votingRole === 'voter' && hardState === undefined;
+}
+
+function written(log: WriteAheadLog, record: LogRecord): Promise<void> {
   return new Promise((resolve) => {
-    log.append([epochLogRecord(group, epochRecord)], resolve);
+    log.append([record], resolve);
   });
 }
 

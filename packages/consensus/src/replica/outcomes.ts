@@ -12,6 +12,7 @@ import {
   valueLimits,
 } from '@quorate/core';
 import type { Epoch } from './epoch.ts';
+import type { NamedGroup } from './group-catalog.ts';
 import type { BatchHeader } from './payload.ts';
 
 /** What an error says beside its message: its `code`, and its `details` encoded. */
@@ -130,6 +131,8 @@ export type Applied =
       readonly header: BatchHeader;
       readonly reason: 'expired' | 'beyond-window';
     }
+  /** The group that has this name now; undefined if the catalog is full. */
+  | { readonly type: 'group'; readonly name: string; readonly group: NamedGroup | undefined }
   | { readonly type: 'opened'; readonly nonce: string; readonly session: number }
   /** Another client has opened a session of this name since. */
   | { readonly type: 'open-refused'; readonly nonce: string }

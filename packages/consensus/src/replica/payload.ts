@@ -1,6 +1,7 @@
 /**
  * The payload of a log entry: a batch of commands of one session, the opening or closing of a session, the STOP that ends an
- * epoch, or the first entry of an epoch. For a state machine that has `wake`, the leader puts its lease time in front.
+ * epoch, the first entry of an epoch, or the creation of a named group. For a state machine that has `wake`, the leader
+ * puts its lease time in front.
  *
  * The client encodes a batch once. Leader, log and followers pass these bytes on, and each replica decodes them when it
  * applies the entry. The header has a fixed form, so that a leader can read it without decoding the commands.
@@ -12,6 +13,7 @@
  * begun: | kind=4 u8 |
  * close: | kind=5 u8 | MessagePack [session] |
  * stamp: | kind=6 u8 | reign f64 | lease time f64 | a client's payload, or nothing |
+ * group: | kind=7 u8 | MessagePack [[name, key, version], the present epoch; null until the leader has filled it in] |
  * ```
  */
 import {
@@ -28,6 +30,7 @@ import {
   tuple,
 } from '@quorate/core';
 import { decodeNextEpoch, encodeNextEpoch, type NextEpoch } from './epoch.ts';
+import { decodeWantedGroup, encodeWantedGroup, type WantedGroup } from './group-catalog.ts';
 import type { LeaseStamp } from './lease-time.ts';
 
 const kindBatch = 1;
@@ -36,6 +39,7 @@ const kindStop = 3;
 const kindBegun = 4;
 const kindClose = 5;
 const kindStamped = 6;
+const kindCreateGroup = 7;
 const stampBytes = 1 + 2 * 8;
 const batchHeaderBytes = 1 + 3 * 8;
 
@@ -60,6 +64,7 @@ export type Payload =
   | { readonly type: 'close'; readonly session: number }
   | { readonly type: 'stop'; readonly next: NextEpoch; readonly nonce: string }
   | { readonly type: 'begun' }
+  | { readonly type: 'create-group'; readonly wanted: WantedGroup; readonly epoch: NextEpoch | undefined }
   /** A stamp alone. */
   | { readonly type: 'wake' };
 
@@ -94,6 +99,27 @@ export function encodeStop(next: NextEpoch, nonce: string): Uint8Array {
 /** An entry without effect. When it is committed, a quorum of the members has entered the epoch. */
 export function encodeBegun(): Uint8Array {
   return Uint8Array.of(kindBegun);
+}
+
+/** Adds a group to the catalog. A client leaves `epoch` out: see {@link completedIn}. */
+export function encodeCreateGroup(wanted: WantedGroup, epoch?: NextEpoch): Uint8Array {
+  return withKind(kindCreateGroup, [
+    encodeWantedGroup(wanted),
+    epoch === undefined ? null : encodeNextEpoch(epoch),
+  ]);
+}
+
+/**
+ * A client's valid payload as the leader of `epoch` proposes it. The creation of a group has to name the epoch, because a
+ * replica that has joined later does not know the members of the first one.
+ */
+export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
+  return payload[0] === kindCreateGroup ? encodeCreateGroup(readCreateGroup(payload).wanted, epoch) : payload;
+}
+
+function readCreateGroup(payload: Uint8Array): Payload & { type: 'create-group' } {
+  const [wanted, epoch] = createGroupSchema(decodeValue(payload.subarray(1)), 'create-group');
+  return { type: 'create-group', wanted, epoch };
 }
 
 export function encodeStamped({ reign, timeMs }: LeaseStamp, payload: Uint8Array): Uint8Array {
@@ -154,7 +180,8 @@ function readBatchHeader(payload: Uint8Array): BatchHeader {
  */
 export function payloadIdentity(
   payload: Uint8Array,
-): BatchHeader | { readonly nonce: string } | { readonly closes: number } {
+): BatchHeader | { readonly nonce: string } | { readonly closes: number } | { readonly creates: string } {
+  if (payload[0] === kindCreateGroup) return { creates: readCreateGroup(payload).wanted.name };
   if (payload[0] === kindClose) return { closes: closeSchema(decodeValue(payload.subarray(1)), 'close')[0] };
   if (payload[0] !== kindOpen) return readBatchHeader(payload);
   const [, nonce] = openSchema(decodeValue(payload.subarray(1)), 'open');
@@ -187,6 +214,8 @@ function decodeUnstamped(payload: Uint8Array): Payload {
       const [next, nonce] = stopSchema(decodeValue(payload.subarray(1)), 'stop');
       return { type: 'stop', next: decodeNextEpoch(next, 'stop.next'), nonce };
     }
+    case kindCreateGroup:
+      return readCreateGroup(payload);
     case kindBegun:
       if (payload.byteLength !== 1) throw malformed('that an epoch has begun is said in one byte');
       return { type: 'begun' };
@@ -198,6 +227,7 @@ function decodeUnstamped(payload: Uint8Array): Payload {
 export const sessionNameLengthMax = 256;
 const nonceLengthMax = 64;
 const closeSchema = tuple(integer(1));
+const createGroupSchema = tuple(decodeWantedGroup, optional(decodeNextEpoch));
 const stopSchema = tuple(anything, text(nonceLengthMax));
 const openSchema = tuple(optional(text(sessionNameLengthMax)), text(nonceLengthMax));
 

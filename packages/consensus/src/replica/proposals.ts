@@ -12,6 +12,7 @@ import {
   answerApplied,
   batchKey,
   closeKey,
+  groupKey,
   openKey,
   refuse,
   reject,
@@ -20,7 +21,8 @@ import {
 } from './clients.ts';
 import type { Epochs } from './epochs.ts';
 import type { LeaseClock } from './lease-clock.ts';
-import { payloadBytesMax, payloadIdentity } from './payload.ts';
+import { noMachineMessage } from './no-machine.ts';
+import { completedIn, payloadBytesMax, payloadIdentity } from './payload.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
@@ -136,7 +138,11 @@ export class Proposals {
       clients.forget(key);
       return refuse(asker, 'ERR_OVERLOADED', 'too many bytes wait to be applied', undefined);
     }
-    this.#propose(this.#parts.leaseClock.stamped(payload), { key, held, isStop: false });
+    this.#propose(this.#parts.leaseClock.stamped(completedIn(run.epoch, payload)), {
+      key,
+      held,
+      isStop: false,
+    });
   }
 
   #propose(payload: Uint8Array, proposal: Proposing | undefined): void {
@@ -168,6 +174,11 @@ export class Proposals {
     const { state } = this.#parts;
     try {
       const header = payloadIdentity(payload);
+      if ('creates' in header) return groupKey(header.creates);
+      if (!state.hasMachine) {
+        reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
+        return undefined;
+      }
       if ('nonce' in header) return openKey(header.nonce);
       if ('closes' in header) return closeKey(header.closes);
       const verdict = state.sessions.judge(header);

@@ -18,7 +18,16 @@ import {
 import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import type { ProtocolStatus, Role } from '../protocol.ts';
 import { ApplyQueue, mayListen } from './apply-queue.ts';
-import { type Asker, HandledRequests, refuse, StatusWatchers, WaitingClients } from './clients.ts';
+import {
+  type Asker,
+  answer,
+  answerAsStopped,
+  HandledRequests,
+  refuse,
+  reject,
+  StatusWatchers,
+  WaitingClients,
+} from './clients.ts';
 import { DivergenceWatch } from './divergence.ts';
 import type { Epoch, NextEpoch } from './epoch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
@@ -26,7 +35,8 @@ import type { Epochs, EpochsReplica } from './epochs.ts';
 import { LeadTransfer } from './lead-transfer.ts';
 import { LeaseClock } from './lease-clock.ts';
 import type { EpochChange, ReplicaMessage, ReplicaStatus, SnapshotOffer } from './message.ts';
-import { decodeReplicaMessage, encodeReplicaMessage } from './message-codec.ts';
+import { decodeReplicaMessage, encodeReplicaMessage, noQueries } from './message-codec.ts';
+import { noMachineMessage } from './no-machine.ts';
 import { encodeStop } from './payload.ts';
 import { LogTime, Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
@@ -59,6 +69,8 @@ export interface ReplicaParts {
   readonly warn: (message: string, error?: unknown) => void;
   /** Called once when the replica stops for good; nothing is acknowledged after it. */
   readonly failed: (error: unknown) => void;
+  /** Called when entries or a snapshot were applied. */
+  readonly onApplied?: (() => void) | undefined;
   /** Makes the epochs of this replica from what was recovered. */
   readonly epochs: (replica: EpochsReplica) => Epochs;
   /** Resolves when this node could run the algorithm of the change; rejects with the reason why not. */
@@ -212,7 +224,7 @@ export class Replica implements EpochsReplica {
       // A second copy is dropped without an answer, even by a stopped replica: a refusal would be wrong if the first copy
       // takes effect.
       if ('request' in message && !this.#handled.isFirst(from.address, message.request)) return;
-      if (this.#isStopped) this.#answerStopped(message, from);
+      if (this.#isStopped) answerAsStopped(message, from, this.#watchers);
       else this.#dispatch(message, from, fromNode);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
@@ -327,13 +339,15 @@ export class Replica implements EpochsReplica {
       case 'propose':
         return this.proposals.receive({ client: from, request: message.request }, message.payload);
       case 'read':
-        return this.reads.read({ client: from, request: message.request }, message);
+        return this.#read({ client: from, request: message.request }, message);
       case 'cancel-read':
         return this.#waitingReads.cancel({ client: from, request: message.read });
       case 'transfer':
         return this.#transferTo({ client: from, request: message.request }, message.to);
       case 'reconfigure':
         return this.#reconfigure({ client: from, request: message.request }, message);
+      case 'list-groups':
+        return this.#listGroups({ client: from, request: message.request });
       case 'watch-status':
         return this.#watchers.watch(from);
       default:
@@ -341,12 +355,22 @@ export class Replica implements EpochsReplica {
     }
   }
 
-  /** A stopped replica tells clients to ask elsewhere, and ignores its peers. */
-  #answerStopped(message: ReplicaMessage, from: ActorRef): void {
-    if (message.type === 'watch-status') return this.#watchers.watch(from);
-    if (!('request' in message)) return;
-    const asker = { client: from, request: message.request };
-    refuse(asker, 'ERR_NOT_LEADER', 'the replica has stopped', undefined);
+  #read(asker: Asker, message: ReplicaMessage & { type: 'read' }): void {
+    // A read without queries only confirms the leader, which needs no state machine.
+    if (this.#parts.state.hasMachine || Buffer.compare(message.queries, noQueries) === 0)
+      this.reads.read(asker, message);
+    else reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
+  }
+
+  #listGroups(asker: Asker): void {
+    if (!this.#takesOrders(asker)) return;
+    this.whenCertain(asker, () => {
+      answer(asker, {
+        type: 'groups',
+        request: asker.request,
+        groups: [...this.#parts.state.catalog.entries()],
+      });
+    });
   }
 
   #reconfigure(asker: Asker, { change, withinMs }: ReplicaMessage & { type: 'reconfigure' }): void {
@@ -436,6 +460,7 @@ export class Replica implements EpochsReplica {
 
   /** Entries were applied, and the state may be read. */
   readable(): void {
+    this.#parts.onApplied?.();
     this.#logTime.reached(this.#parts.state.timeMs);
     this.#leaseClock.review();
     this.reads.serve();

@@ -1,5 +1,5 @@
 /**
- * The replicated state: the app's state machine, the session table and the applied index.
+ * The replicated state: the app's state machine, the session table, the catalog of groups and the applied index.
  *
  * It depends on the applied entries alone, so it is equal on all replicas that have applied the same ones. A snapshot holds
  * all of it. Only the origin, which says who computed the state, differs.
@@ -32,7 +32,9 @@ import {
 } from '../state-machine.ts';
 import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
 import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from './epoch.ts';
+import { GroupCatalog } from './group-catalog.ts';
 import { type LeaseStamp, LeaseTime, noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
+import { noMachine } from './no-machine.ts';
 import { type Applied, answerSome, applyAll } from './outcomes.ts';
 import { type BatchHeader, decodePayload, type Payload, stampOf } from './payload.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
@@ -47,13 +49,13 @@ import { type HashValue, hashValueSchema, StateHash, savedStateHashSchema } from
 
 const formatVersion = 6;
 /**
- * The formats that can be read, each with what its header lacks at the end: 3 the origin, 3 to 5 the lease time. The
- * sessions of 3 and 4 do not hold the codes and details of errors.
+ * The formats that can be read, each with what its header lacks at the end: 3 the origin, 3 to 5 the lease time and
+ * the catalog. The sessions of 3 and 4 do not hold the codes and details of errors.
  */
 const lackedByFormat = new Map<unknown, readonly unknown[]>([
-  [3, [null, noLeaseTime]],
-  [4, [noLeaseTime]],
-  [5, [noLeaseTime]],
+  [3, [null, noLeaseTime, null]],
+  [4, [noLeaseTime, null]],
+  [5, [noLeaseTime, null]],
   [formatVersion, []],
 ]);
 
@@ -64,6 +66,7 @@ export class ReplicatedState {
   readonly #context = new ReplicaApplyContext();
   readonly #hash = new StateHash();
   readonly #leaseTime = new LeaseTime();
+  readonly #catalog = new GroupCatalog();
   #appliedIndex = 0 as LogIndex;
   #origin: NodeId | undefined;
   /** The last index of the snapshot that was restored; entries after it were applied here. */
@@ -140,6 +143,16 @@ export class ReplicatedState {
       'apply() of the state machine gave a promise: it has to return its result. No command is taken until it is mended',
       { method: 'apply' },
     );
+  }
+
+  /** False for group 0 of a cluster that was started without a state machine. */
+  get hasMachine(): boolean {
+    return this.#definition !== noMachine;
+  }
+
+  /** The named groups; only group 0 has any. */
+  get catalog(): Pick<GroupCatalog, 'nextNumber' | 'entries'> {
+    return this.#catalog;
   }
 
   get sessions(): Pick<SessionTable, 'judge' | 'size'> {
@@ -250,6 +263,7 @@ export class ReplicatedState {
       this.stateHash(),
       this.#origin ?? null,
       this.#leaseTime.save(),
+      this.#catalog.save(),
     ]);
     const chunks = joined(header, body);
     return { isFixed: body.isFixed, [Symbol.asyncIterator]: () => chunks };
@@ -279,8 +293,11 @@ export class ReplicatedState {
       stateHash,
       origin,
       leaseTime,
+      catalog,
     ] = headerSchema(completed, 'snapshot');
-    if (!lackedByFormat.has(format) || version !== this.#definition.version) {
+    // No command precedes a snapshot from before the app had a state machine, so the machine stays as it was created.
+    const holdsMachine = version !== noMachine.version;
+    if (!lackedByFormat.has(format) || (holdsMachine && version !== this.#definition.version)) {
       throw new CodedError(
         'ERR_FOREIGN_DATA',
         `snapshot of state machine version ${version}, form ${format}; this is version ${this.#definition.version}, form ${formatVersion}`,
@@ -291,7 +308,7 @@ export class ReplicatedState {
     const saved = asBytes ? undefined : decodeValue(await reader.all(), stateLimits);
     try {
       if (asBytes) await readBy((bytes) => this.#machine.restore(bytes), reader.rest());
-      else await this.#machine.restore(saved);
+      else if (holdsMachine) await this.#machine.restore(saved);
     } catch (error) {
       throw thrownBy('restore', error);
     }
@@ -305,7 +322,8 @@ export class ReplicatedState {
     this.#restoredIndex = index as LogIndex;
     this.#origin = origin;
     this.#epoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
-    this.#requireStateHash(stateHash);
+    this.#catalog.restore(catalog);
+    if (holdsMachine) this.#requireStateHash(stateHash);
   }
 
   /** Checks that `restore` has brought back the state that was saved: otherwise this replica would differ from the others. */
@@ -386,6 +404,11 @@ export class ReplicatedState {
         this.#epoch = epochAfter(this.#epoch, payload.next, entry.index);
         this.#leaseTime.epochEnded();
         return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };
+      case 'create-group': {
+        const { wanted, epoch } = payload;
+        if (epoch === undefined) return { type: 'nothing' };
+        return { type: 'group', name: wanted.name, group: this.#catalog.create(wanted, epoch) };
+      }
       case 'begun':
       case 'wake':
         return { type: 'nothing' };
@@ -432,4 +455,5 @@ const headerSchema = tuple(
   hashValueSchema,
   optional(text<NodeId>(128)),
   savedLeaseTimeSchema,
+  anything,
 );

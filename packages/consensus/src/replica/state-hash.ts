@@ -50,6 +50,9 @@ export class StateHash {
         if (results === undefined) return this.#number(marks.dropped);
         return this.#bytes(results);
       }
+      case 'group':
+        this.#number(marks.group);
+        return this.#number(applied.group?.number ?? 0);
       case 'sealed':
         this.#number(marks.sealed);
         return this.#number(applied.next.base);
@@ -113,6 +116,7 @@ const factors = { one: 0x9e3779b1, other: 0x85ebca6b };
 const marks = {
   opened: 0x6f70656e,
   closed: 0x636c6f73,
+  group: 0x67726f75,
   sealed: 0x7365616c,
   batch: 0x62617463,
   dropped: 0x64726f70,

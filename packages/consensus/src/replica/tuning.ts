@@ -30,5 +30,8 @@ export const defaultTuning: ReplicaTuning = {
   snapshotChunkBytes: 256 << 10,
 };
 
-/** As many groups as a node may have. */
+/** The limit of the option `groups`. */
 export const groupsMax = 4_096;
+
+/** As many named groups as a cluster may have beside those. */
+export const namedGroupsMax = 4_096;

@@ -43,7 +43,7 @@ test('the objects that the app gave may change', () => {
   given.storage.directory = './elsewhere';
   given.nodes.push('c');
   given.electionTimeoutMs[0] = 1;
-  expect(stateMachine.href).toBe('file:///machine.mjs');
+  expect(stateMachine?.href).toBe('file:///machine.mjs');
   expect(storage).toMatchObject({ directory: join(directory, 'data') });
   expect(members).toEqual(['a', 'b']);
   expect(tuning.electionTimeoutMs).toEqual([100, 200]);

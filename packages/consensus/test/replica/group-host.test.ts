@@ -241,7 +241,7 @@ describe('what nodes say to each other', () => {
   test('survives its encoding, and nothing else is taken for it', () => {
     const word = { life: 2 ** 32, failedGroups: [0, groupsMax - 1] };
     expect(decodeAlive(encodeAlive(word))).toEqual(word);
-    for (const wire of [undefined, [], [32], [31, 1, []], [32, -1, []], [32, 1, [groupsMax]], [32, 1, [], 0]])
+    for (const wire of [undefined, [], [32], [31, 1, []], [32, -1, []], [32, 1, [-1]], [32, 1, [], 0]])
       expect(() => decodeAlive(wire)).toThrow(expect.objectContaining({ code: 'ERR_FRAME_INVALID' }));
   });
 });

@@ -1,0 +1,69 @@
+/** The events of a cluster, and how the reports of its nodes become events. */
+import type { EventEmitter } from 'node:events';
+import { callApart, type ErrorCode, type Log, type LogFields, messageOf, silentLog } from '@quorate/core';
+import type { GroupClientsParts } from './group-clients.ts';
+
+/** The group that an event is about. */
+interface OfGroup {
+  readonly group: number;
+  /** Of a named group. */
+  readonly name?: string;
+}
+
+/** The events of `Cluster.on`. Listeners are called in the app's thread, a moment after the event. */
+export interface ClusterEvents {
+  /** A group has a new leader. Within one epoch of a group, a term has at most one. */
+  leader: [{ readonly node: string; readonly term: number; readonly epoch: number } & OfGroup];
+  /** A node's thread has ended; it stays down until `faults.restart`. `error`: the error that ended it, if any. */
+  'node-down': [{ readonly node: string; readonly reason: string; readonly error: string | undefined }];
+  /** A node's thread was started. */
+  'node-up': [{ readonly node: string }];
+  /** A replica stopped for good because its disk failed or its state cannot be trusted; the others go on. */
+  'node-failed': [{ readonly node: string; readonly code: ErrorCode; readonly message: string } & OfGroup];
+  /** Something the app should know; it need not act at once. */
+  warning: [{ readonly message: string }];
+}
+
+/** Turns the warnings of the nodes into the cluster's `warning` event. */
+export function warningsOnly(tell: (node: string, message: string) => void): Log {
+  const warn = (line: string, { node, ...fields }: LogFields = {}): void => {
+    // The system's own lines have no node, and what they report has events of its own.
+    if (typeof node !== 'string') return;
+    const details = Object.entries(fields).map(([name, value]) => `${name}: ${messageOf(value)}`);
+    tell(node, [`${node}: ${line}`, ...details].join('; '));
+  };
+  return { ...silentLog, warn, error: warn };
+}
+
+export function tellListeners<Name extends keyof ClusterEvents>(
+  events: EventEmitter,
+  name: Name,
+  ...event: ClusterEvents[Name]
+): void {
+  const listeners = events.listeners(name) as ((...event: ClusterEvents[Name]) => unknown)[];
+  for (const listener of listeners) callApart(listener, ...event);
+}
+
+/** Turns the status reports of replicas into events of the cluster. */
+export function statusEvents(
+  events: EventEmitter,
+  nameOf: (group: number) => string | undefined,
+): Pick<GroupClientsParts, 'onStatus' | 'onLeader'> {
+  const failed = new Set<string>();
+  const ofGroup = (group: number): OfGroup => {
+    const name = nameOf(group);
+    return name === undefined ? { group } : { group, name };
+  };
+  return {
+    onStatus(group, { node, failure }) {
+      const replica = `${node} ${group}`;
+      if (failure === undefined) failed.delete(replica);
+      else if (!failed.has(replica)) {
+        failed.add(replica);
+        tellListeners(events, 'node-failed', { node, ...ofGroup(group), ...failure });
+      }
+    },
+    onLeader: (group, { node, reign, epoch }) =>
+      tellListeners(events, 'leader', { node, term: reign, epoch, ...ofGroup(group) }),
+  };
+}

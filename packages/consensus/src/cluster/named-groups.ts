@@ -1,0 +1,186 @@
+/**
+ * The named groups as the app's thread knows them: opens and creates them, and finds all of them for a change of the
+ * cluster. The nodes open their replicas by themselves, from the catalog: see `replica/named-replicas.ts`.
+ */
+import { type Clock, CodedError, checkName, isName, optionInvalid } from '@quorate/core';
+import type { NamedGroup, WantedGroup } from '../replica/group-catalog.ts';
+import { type AdminOperation, AdminOperations } from './admin-operation.ts';
+import type { Client } from './client.ts';
+import { type CallOptions, callTimeoutMsMax, timeoutMsOf } from './waiting-call.ts';
+
+/** The options of `openGroup`. */
+export interface OpenGroupOptions extends CallOptions {
+  /**
+   * The key of a module in the option `stateMachines` or of `registerStateMachine`, or the URL of a module. The key of a
+   * URL is the name of the group.
+   */
+  readonly stateMachine: string | URL;
+}
+
+/** A state machine that this process has for a key. */
+export interface GroupMachine {
+  /** Loads it on trial. @throws CodedError ERR_MODULE_INVALID */
+  version(signal: AbortSignal): Promise<number>;
+  /** Lets the nodes open the groups of its key. */
+  supply(): void;
+}
+
+/** Resolves the keys of state machines. Exported for simulators; apps use a `Cluster`. */
+export interface GroupMachines {
+  keys(): readonly string[];
+  /** @param module what the caller offers for the key. @returns undefined for an unknown key */
+  resolve(key: string, module?: URL): GroupMachine | undefined;
+}
+
+export interface NamedGroupsParts {
+  readonly client: (group: number) => Pick<Client, 'createGroup' | 'listGroups' | 'serving'>;
+  readonly machines: GroupMachines;
+  readonly clock: Clock;
+}
+
+const optionNames = ['stateMachine', 'timeoutMs', 'signal'];
+
+/** Opens the named groups of a cluster. Exported for simulators; apps use a `Cluster`. */
+export class NamedGroups {
+  /** The `EpochControl` runs its changes among these, so that they take turns with the creation of groups. */
+  readonly operations: AdminOperations;
+  readonly #parts: NamedGroupsParts;
+  readonly #byName = new Map<string, NamedGroup>();
+  readonly #names = new Map<number, string>();
+  /** The groups for which `open` has succeeded. */
+  readonly #opened = new Set<number>();
+
+  constructor(parts: NamedGroupsParts) {
+    this.#parts = parts;
+    this.operations = new AdminOperations(parts.clock);
+  }
+
+  /** Undefined for a group of the option `groups`. */
+  nameOf(group: number): string | undefined {
+    return this.#names.get(group);
+  }
+
+  /** See `Cluster.openGroup`. @returns the number of the group */
+  async open(name: string, options: OpenGroupOptions): Promise<number> {
+    const { client } = this.#parts;
+    checkName('name', name);
+    timeoutMsOf(options, optionNames);
+    const { stateMachine, ...callOptions } = options;
+    const { key, machine } = this.#resolve(name, stateMachine);
+    return this.operations.atOnce(callOptions, async (operation) => {
+      const wanted = { name, key, version: await versionOf(machine, name, operation) };
+      const group = this.#byName.get(name) ?? (await this.#create(wanted, machine, operation));
+      supply(machine, group, wanted);
+      const { number } = group;
+      if (this.#opened.has(number)) return number;
+      const line = `group ${name} exists, but had no leader in time`;
+      await operation.wait(
+        () => client(number).serving(operation.signal),
+        () => new CodedError('ERR_NO_QUORUM', line, { name }),
+      );
+      this.#opened.add(number);
+      return number;
+    });
+  }
+
+  /** The groups that this process has a state machine for. Waits for as long as group 0 has no leader. */
+  async resolvable(): Promise<readonly number[]> {
+    const groups = await this.#list({ timeoutMs: callTimeoutMsMax });
+    const keys = new Set(this.#parts.machines.keys());
+    return groups.filter(({ key }) => keys.has(key)).map(({ number }) => number);
+  }
+
+  /**
+   * All groups in the catalog, for a change of the cluster. A group that cannot run would be left behind by the change,
+   * and its data would be lost with the nodes that leave.
+   * @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA with the name of such a group; ERR_NO_QUORUM
+   */
+  async requireAll(operation: AdminOperation): Promise<readonly number[]> {
+    const groups = await operation.wait(
+      () => this.#list(operation.untilGivenUp()),
+      () => new CodedError('ERR_NO_QUORUM', 'no leader with a quorum answered in time', { group: 0 }),
+    );
+    const closed: NamedGroup[] = [];
+    for (const group of groups) {
+      const machine = this.#parts.machines.resolve(group.key);
+      if (machine === undefined) {
+        closed.push(group);
+        continue;
+      }
+      supply(machine, group, { ...group, version: await versionOf(machine, group.name, operation) });
+    }
+    if (closed.length > 0) throw closedError(closed);
+    return groups.map(({ number }) => number);
+  }
+
+  #resolve(name: string, stateMachine: unknown): { readonly key: string; readonly machine: GroupMachine } {
+    const { machines } = this.#parts;
+    const [key, module] = stateMachine instanceof URL ? [name, stateMachine] : [stateMachine];
+    if (isName(key)) {
+      const machine = machines.resolve(key, module);
+      if (machine !== undefined) return { key, machine };
+    }
+    const keys = machines.keys().join(', ') || 'there is none';
+    throw optionInvalid(
+      'stateMachine',
+      stateMachine,
+      `a URL, or a key of the option stateMachines (${keys})`,
+    );
+  }
+
+  /** Waits for the changes of the cluster that came earlier, so that the group begins on the members that they leave. */
+  #create(wanted: WantedGroup, machine: GroupMachine, operation: AdminOperation): Promise<NamedGroup> {
+    const { client } = this.#parts;
+    return this.operations.takeTurn(operation, async () => {
+      operation.asking();
+      const group =
+        this.#byName.get(wanted.name) ?? (await client(0).createGroup(wanted, operation.callOptions()));
+      this.#note(group);
+      // Before the turn ends, or the next change would find the group closed.
+      supply(machine, group, wanted);
+      operation.decided();
+      return group;
+    });
+  }
+
+  async #list(options: CallOptions): Promise<readonly NamedGroup[]> {
+    const groups = await this.#parts.client(0).listGroups(options);
+    for (const group of groups) this.#note(group);
+    return groups;
+  }
+
+  #note(group: NamedGroup): void {
+    this.#byName.set(group.name, group);
+    this.#names.set(group.number, group.name);
+  }
+}
+
+async function versionOf(machine: GroupMachine, name: string, operation: AdminOperation): Promise<number> {
+  const line = `group ${name}: no node has loaded its state machine in time`;
+  const withName = (error: unknown): never => {
+    if (!(error instanceof CodedError)) throw error;
+    throw new CodedError(error.code, `group ${name}: ${error.message}`, { ...error.details, name });
+  };
+  return operation.wait(
+    () => machine.version(operation.signal).catch(withName),
+    () => new CodedError('ERR_NO_QUORUM', line, { name }),
+  );
+}
+
+/** Gives the nodes the state machine, if it is the one that the group was created with. */
+function supply(machine: GroupMachine, found: WantedGroup, { name, key, version }: WantedGroup): void {
+  if (found.key === key && found.version === version) return machine.supply();
+  throw new CodedError(
+    'ERR_FOREIGN_DATA',
+    `group ${name} was created with version ${found.version} of the state machine ${found.key}; this is version ${version} of ${key}`,
+    { name, key: found.key, version: found.version },
+  );
+}
+
+function closedError(closed: readonly NamedGroup[]): CodedError {
+  const groups = closed.map(({ name, key }) => `${name} (key ${key})`).join(', ');
+  const line =
+    `the change needs every group, and this process has no state machine for ${groups}: ` +
+    'call openGroup first, or add the key to the option stateMachines';
+  return new CodedError('ERR_MODULE_INVALID', line, { names: closed.map(({ name }) => name) });
+}

@@ -1,0 +1,23 @@
+/**
+ * What group 0 runs in a cluster without a state machine of its own. It takes no command, so any state machine can take
+ * its place at a later start.
+ */
+import { invariant } from '@quorate/core';
+import { defineStateMachine, type StateMachineDefinition } from '../state-machine.ts';
+
+/** What clients are told. */
+export const noMachineMessage =
+  'the cluster was started without a stateMachine: give Cluster.start one, or use a group from openGroup';
+
+const unreachable = (): void => invariant(false, 'commands and queries are refused without a state machine');
+
+/** No state machine of an app can have its version, 0. */
+export const noMachine: StateMachineDefinition = {
+  ...defineStateMachine({ version: 1 }, () => ({
+    apply: unreachable,
+    query: unreachable,
+    snapshot: () => null,
+    restore: () => undefined,
+  })),
+  version: 0,
+};
