@@ -281,7 +281,7 @@ describe('a snapshot', () => {
     const bytes = Buffer.concat(parts);
     const bodyAt = 4 + bytes.readUInt32BE(0);
     const [, ...fields] = decodeValue(bytes.subarray(4, bodyAt)) as unknown[];
-    const header = encodeValue([3, ...fields.slice(0, -1)]);
+    const header = encodeValue([3, ...fields.slice(0, 10)]);
     const length = Buffer.alloc(4);
     length.writeUInt32BE(header.byteLength);
     const old = async function* (): AsyncIterable<Uint8Array> {
