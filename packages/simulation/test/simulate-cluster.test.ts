@@ -1,26 +1,9 @@
 // @module-tag slow
 /** `simulateCluster`: runs repeat, faults have their effect, and what goes wrong is reported. */
-import { algorithms, defineStateMachine, raft } from '@quorate/consensus';
+import { algorithms, raft } from '@quorate/consensus';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '../src/index.ts';
-
-/** It always has a deadline ahead, so that lease time passes. */
-const counter = defineStateMachine<number, null, number>({ version: 1 }, () => {
-  let value = 0;
-  return {
-    apply(add) {
-      value += add;
-      return value;
-    },
-    query: () => value,
-    wakeAtMs: () => 2 ** 40,
-    wake: () => undefined,
-    snapshot: () => value,
-    restore(saved) {
-      value = saved as number;
-    },
-  };
-});
+import { timedCounter as counter } from './timed-counter.ts';
 
 type Counters = WorkloadCluster<typeof counter>;
 
