@@ -45,7 +45,7 @@ describe('options', () => {
     ['nodes', { nodes: ['a', 'app'] }, 'other than app'],
     ['nodes', { nodes: ['a/b'] }, 'names of letters'],
     ['stateMachine', { stateMachine: './machine.js' }, 'a URL'],
-    ['stateMachine', { stateMachine: undefined }, 'a URL'],
+    ['stateMachine', { stateMachine: undefined, groups: 2 }, 'a URL'],
     ['storage', { storage: 'disk' }, "'memory' or { directory"],
     ['storage', { storage: { directory: '' } }, "'memory' or { directory"],
     ['storage', { storage: undefined }, "'memory' or { directory"],

@@ -3,12 +3,12 @@
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { algorithms, countsOf, startLedger, temporaryDirectory } from './running-cluster.ts';
+import { algorithms, countsOf, machineUrl, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const timeoutMs = 20_000;
 const nodes = ['a', 'b', 'c'];
 
-const stored = ['8056aac', 'state-4', 'state-5'].flatMap((name) =>
+const stored = ['8056aac', 'state-4', 'state-5', 'state-6'].flatMap((name) =>
   algorithms.map((algorithm) => ({ name, algorithm })),
 );
 
@@ -19,6 +19,7 @@ test.each(stored)(
     cpSync(join(import.meta.dirname, 'stored-data', name, algorithm), directory, { recursive: true });
     const newest = nodes.map((node) =>
       readdirSync(join(directory, node, 'snapshots'))
+        .filter((file) => file.startsWith('0-'))
         .sort()
         .at(-1),
     );
@@ -39,6 +40,30 @@ test.each(stored)(
         ids.push(id);
       }
       await cluster.stop();
+    }
+  },
+);
+
+type Alarms = Readonly<Record<'set' | 'rung', readonly { readonly name: string; readonly atMs: number }[]>>;
+
+test.each(algorithms)(
+  'state-6, %s: the named groups have their alarms and their lease time',
+  async (algorithm) => {
+    const directory = join(temporaryDirectory(), 'data');
+    cpSync(join(import.meta.dirname, 'stored-data', 'state-6', algorithm), directory, { recursive: true });
+    const cluster = await startLedger({ algorithm, storage: { directory } });
+    for (const [name, number] of [
+      ['late', 4_097],
+      ['early', 4_096],
+    ] as const) {
+      const group = await cluster.openGroup(name, { stateMachine: machineUrl('alarms'), timeoutMs });
+      expect(group.number).toBe(number);
+      const alarms = (await group.query(null, { timeoutMs })) as Alarms;
+      expect(alarms.set).toMatchObject([{ name: 'in a day' }]);
+      expect(alarms.rung).toHaveLength(10);
+      for (const node of nodes) expect(await group.query(null, { node, timeoutMs })).toEqual(alarms);
+      const leaseTimeMs = await group.propose({ name: 'next', afterMs: 1 }, { timeoutMs });
+      expect(leaseTimeMs).toBeGreaterThanOrEqual(alarms.rung.at(-1)?.atMs ?? Number.NaN);
     }
   },
 );
