@@ -27,6 +27,8 @@ export const mayImportInConsensus: Readonly<Record<string, readonly string[]>> =
   learner: ['protocol.ts'],
   replica: ['protocol.ts', 'state-machine.ts', 'quorum', 'leadership', 'learner'],
   'snapshot-map.ts': ['replica'],
+  'snapshot-tables.ts': ['replica'],
+  'sorted-map.ts': ['snapshot-tables.ts'],
   conformance: ['protocol.ts', 'quorum', 'leadership', 'replica'],
   cluster: ['protocol.ts', 'state-machine.ts', 'quorum', 'raft', 'multi-paxos', 'replica'],
 };

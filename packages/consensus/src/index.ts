@@ -39,6 +39,8 @@ export { type FirstEpoch, type OpenedReplica, replicaActorName } from './replica
 export { decodePayload } from './replica/payload.ts';
 export { defaultTuning, type ReplicaTuning } from './replica/tuning.ts';
 export { SnapshotMap } from './snapshot-map.ts';
+export { restoreTables, snapshotTables } from './snapshot-tables.ts';
+export { SortedMap } from './sorted-map.ts';
 export {
   type AnswerOf,
   type ApplyContext,

@@ -1,0 +1,239 @@
+/**
+ * A map in the order of its keys, for large states: a B+ tree whose nodes are copied on write.
+ *
+ * A range keeps the root as it is and begins a new generation. A write changes nodes of the present generation in place and
+ * copies older ones first, so a range or a snapshot costs nothing until something is written.
+ */
+import { optionInvalid } from '@quorate/core';
+import { restoreTables, snapshotTables } from './snapshot-tables.ts';
+
+/**
+ * The items of a leaf are the values of its keys. The items of a branch are nodes, and each key but the first is the lower
+ * bound of its node.
+ */
+interface TreeNode<Key> {
+  readonly generation: number;
+  readonly isLeaf: boolean;
+  readonly keys: Key[];
+  readonly items: unknown[];
+}
+
+const itemsMax = 64;
+const itemsMin = itemsMax / 4;
+
+/**
+ * A map from strings, or from numbers, to MessagePack values, ordered as `<` orders them.
+ *
+ * Replace a value to change it: one that is changed in place may appear in a snapshot as it became later.
+ */
+export class SortedMap<Key extends string | number, Value> {
+  #generation = 0;
+  #root = this.#emptyLeaf();
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  has(key: Key): boolean {
+    const { keys } = this.#leafOf(key);
+    return keys[countUpTo(keys, key, 0) - 1] === key;
+  }
+
+  get(key: Key): Value | undefined {
+    const { keys, items } = this.#leafOf(key);
+    const at = countUpTo(keys, key, 0) - 1;
+    return at >= 0 && keys[at] === key ? (items[at] as Value) : undefined;
+  }
+
+  /** The entry with the lowest key. */
+  first(): [Key, Value] | undefined {
+    let node = this.#root;
+    while (!node.isLeaf) node = childOf(node, 0);
+    return this.#size === 0 ? undefined : [node.keys[0] as Key, node.items[0] as Value];
+  }
+
+  /** @throws CodedError `ERR_OPTION_INVALID` for a key that has no place in the order */
+  set(key: Key, value: Value): this {
+    this.exchange(key, value);
+    return this;
+  }
+
+  /** As {@link set}. @returns the value that the key had */
+  exchange(key: Key, value: Value): Value | undefined {
+    this.#checkKey(key);
+    const root = this.#writable(this.#root);
+    this.#root = root;
+    const previous = this.#insert(root, key, value);
+    if (root.keys.length > itemsMax) {
+      this.#root = {
+        generation: this.#generation,
+        isLeaf: false,
+        keys: root.keys.slice(0, 1),
+        items: [root],
+      };
+      split(this.#root, 0);
+    }
+    return previous;
+  }
+
+  /** @returns whether there was one */
+  delete(key: Key): boolean {
+    if (!this.has(key)) return false;
+    const root = this.#writable(this.#root);
+    this.#remove(root, key);
+    this.#root = root.isLeaf || root.items.length > 1 ? root : childOf(root, 0);
+    this.#size -= 1;
+    return true;
+  }
+
+  clear(): void {
+    this.#root = this.#emptyLeaf();
+    this.#size = 0;
+  }
+
+  /** The entries with `from <= key < to` as of this call, however the map is changed while they are read. */
+  range(from?: Key, to?: Key): IterableIterator<[Key, Value]> {
+    this.#generation += 1;
+    return entriesOf(this.#root, from, to);
+  }
+
+  [Symbol.iterator](): IterableIterator<[Key, Value]> {
+    return this.range();
+  }
+
+  /** All entries as of this call, as bytes: for `snapshot`. */
+  snapshot(): AsyncIterable<Uint8Array> {
+    return snapshotTables({ entries: this });
+  }
+
+  /**
+   * Replaces all entries by those of a snapshot: for `restore`.
+   * @throws CodedError `ERR_FRAME_INVALID` when these are not the bytes of one
+   */
+  restore(saved: unknown): Promise<void> {
+    this.clear();
+    return restoreTables(saved, { entries: ([key, value]: [Key, Value]) => this.set(key, value) });
+  }
+
+  #checkKey(key: Key): void {
+    const other = this.#root.keys[0] ?? key;
+    const isOrdered =
+      typeof key === 'string'
+        ? typeof other === 'string'
+        : typeof key === 'number' && typeof other === 'number' && !Number.isNaN(key);
+    if (!isOrdered) throw optionInvalid('key', key, 'strings only, or only numbers other than NaN');
+  }
+
+  #emptyLeaf(): TreeNode<Key> {
+    return { generation: this.#generation, isLeaf: true, keys: [], items: [] };
+  }
+
+  #leafOf(key: Key): TreeNode<Key> {
+    let node = this.#root;
+    while (!node.isLeaf) node = childOf(node, childPlaceOf(node, key));
+    return node;
+  }
+
+  #writable(node: TreeNode<Key>): TreeNode<Key> {
+    const generation = this.#generation;
+    if (node.generation === generation) return node;
+    return { generation, isLeaf: node.isLeaf, keys: node.keys.slice(), items: node.items.slice() };
+  }
+
+  #writableChild(branch: TreeNode<Key>, at: number): TreeNode<Key> {
+    const child = this.#writable(childOf(branch, at));
+    branch.items[at] = child;
+    return child;
+  }
+
+  #insert(node: TreeNode<Key>, key: Key, value: Value): Value | undefined {
+    if (!node.isLeaf) {
+      const at = childPlaceOf(node, key);
+      const child = this.#writableChild(node, at);
+      const previous = this.#insert(child, key, value);
+      if (child.keys.length > itemsMax) split(node, at);
+      return previous;
+    }
+    const end = countUpTo(node.keys, key, 0);
+    if (end > 0 && node.keys[end - 1] === key) {
+      const previous = node.items[end - 1] as Value;
+      node.items[end - 1] = value;
+      return previous;
+    }
+    node.keys.splice(end, 0, key);
+    node.items.splice(end, 0, value);
+    this.#size += 1;
+    return undefined;
+  }
+
+  /** The key is there. */
+  #remove(node: TreeNode<Key>, key: Key): void {
+    const at = childPlaceOf(node, key);
+    if (node.isLeaf) return removeAt(node, at);
+    const child = this.#writableChild(node, at);
+    this.#remove(child, key);
+    if (child.keys.length < itemsMin) this.#join(node, Math.max(0, at - 1));
+  }
+
+  /** Makes one node of two neighbours, or two of equal size. */
+  #join(branch: TreeNode<Key>, at: number): void {
+    const left = this.#writableChild(branch, at);
+    const right = childOf(branch, at + 1);
+    // A branch that has a left neighbour came from a split, so its first key is its lower bound too.
+    left.keys.push(...right.keys);
+    left.items.push(...right.items);
+    removeAt(branch, at + 1);
+    if (left.keys.length > itemsMax) split(branch, at);
+  }
+}
+
+function childOf<Key>(branch: TreeNode<Key>, at: number): TreeNode<Key> {
+  return branch.items[at] as TreeNode<Key>;
+}
+
+function childPlaceOf<Key>(branch: TreeNode<Key>, key: Key): number {
+  return countUpTo(branch.keys, key, 1) - 1;
+}
+
+/** How many keys are at most `key`, by binary search. The first `skipped` count without a look. */
+function countUpTo<Key>(keys: readonly Key[], key: Key, skipped: number): number {
+  let low = skipped;
+  let high = keys.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (key < (keys[middle] as Key)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+function removeAt<Key>(node: TreeNode<Key>, at: number): void {
+  node.keys.splice(at, 1);
+  node.items.splice(at, 1);
+}
+
+/** Both the branch and its child are of the present generation. */
+function split<Key>(branch: TreeNode<Key>, at: number): void {
+  const { generation, isLeaf, keys, items } = childOf(branch, at);
+  const half = keys.length >>> 1;
+  const right = { generation, isLeaf, keys: keys.splice(half), items: items.splice(half) };
+  branch.keys.splice(at + 1, 0, right.keys[0] as Key);
+  branch.items.splice(at + 1, 0, right);
+}
+
+function* entriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Generator<[Key, Value]> {
+  for (const { keys, items } of leavesOf(root, from)) {
+    for (let at = 0; at < keys.length; at++) {
+      const key = keys[at] as Key;
+      if (to !== undefined && key >= (to as Key)) return;
+      if (from === undefined || key >= (from as Key)) yield [key, items[at] as Value];
+    }
+  }
+}
+
+function* leavesOf<Key>(node: TreeNode<Key>, from: Key | undefined): Generator<TreeNode<Key>> {
+  if (node.isLeaf) return yield node;
+  for (let at = from === undefined ? 0 : childPlaceOf(node, from); at < node.items.length; at++)
+    yield* leavesOf(childOf(node, at), from);
+}
