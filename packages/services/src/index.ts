@@ -1,6 +1,27 @@
 /** The public surface of `@quorate/services`. */
+
+export type { GuardOptions, LockToken } from './client/conditions.ts';
+export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
+export type { Entry } from './kv/entry.ts';
+export { type DeleteOptions, Kv, type KvOptions, type PutOptions, type ReadOptions } from './kv/kv.ts';
+export type { Transaction } from './kv/transaction.ts';
+export type { Change, WatchOptions } from './kv/watch-keys.ts';
+export type { Lease, LeaseOptions } from './lease/lease.ts';
 export { Fence } from './lock/fence.ts';
+export type { AcquireOptions, Lock, LockMode } from './lock/lock.ts';
+export { type Barrier, type Holder, Locks, type Semaphore } from './lock/locks.ts';
+export {
+  type NameLock,
+  type NameLockOptions,
+  Names,
+  type NamesOptions,
+  type NodeInfo,
+  type NodeOptions,
+  type WriteOptions,
+} from './names/names.ts';
+export type { NameEvent } from './names/watch-name.ts';
 export { Balancer, type BalancerOptions } from './shard/balancer.ts';
 export { HashRing, type HashRingOptions } from './shard/hash-ring.ts';
 export { jumpHash } from './shard/jump-hash.ts';
 export { rendezvousHash } from './shard/rendezvous-hash.ts';
+export type { Subscription } from './watch/subscription.ts';

@@ -35,3 +35,13 @@ export function checkWhole(what: string, value: unknown, min: number, max?: numb
     max === undefined ? `a whole number >= ${min}` : `a whole number in ${min}..${max}`,
   );
 }
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkFlag(what: string, value: unknown): asserts value is boolean {
+  if (typeof value !== 'boolean') throw invalid(what, value, 'true, false');
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkFunction(what: string, value: unknown): void {
+  if (typeof value !== 'function') throw invalid(what, value, 'a function');
+}

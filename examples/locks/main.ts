@@ -1,0 +1,21 @@
+/** A guarded write, and the election of a leader: `node examples/dist/locks/main.js ./data`, twice. */
+import { Cluster } from '@quorate/consensus';
+import { Kv, Locks } from '@quorate/services';
+
+await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
+await using kv = await Kv.open(cluster);
+await using locks = await Locks.open(cluster);
+await locks.using('invoices', async (lock) => {
+  const next = ((await kv.get<number>('invoices/last'))?.value ?? 0) + 1;
+  await kv.put('invoices/last', next, { lock }); // refused if the lock was lost meanwhile
+  console.log('invoice', next);
+});
+
+const first = await locks.acquire('scheduler', { value: 'worker 1' });
+const second = locks.acquire('scheduler', { value: 'worker 2' });
+for await (const [leader] of locks.holders<string>('scheduler')) {
+  console.log('leader:', leader?.value);
+  if (leader?.value === 'worker 2') break;
+  await first.release();
+}
+await (await second).release();

@@ -1,0 +1,73 @@
+/** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
+import type { CallOptions } from '@quorate/consensus';
+import { abortReasonOf, atDeadline, type Clock, CodedError } from '@quorate/core';
+import { unlessAborted, whenAborted } from './abort.ts';
+
+/** The longest that a call of a group may take, 24 days: for steps that only a signal ends. */
+export const endlessMs = 2 ** 31;
+
+/** No deadline unless one is given. */
+export interface CallLimits {
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export class Call implements Disposable {
+  /** Makes the error for the deadline. A call replaces it when it knows better what it waits for. */
+  lateError = (): CodedError => new CodedError('ERR_NO_QUORUM', 'no leader answered in time', {});
+  readonly #clock: Clock;
+  readonly #deadlineMs: number;
+  readonly #callersSignal: AbortSignal | undefined;
+  readonly #controller = new AbortController();
+  readonly #cleanUps: (() => void)[] = [];
+
+  constructor(clock: Clock, { timeoutMs, signal }: CallLimits) {
+    this.#clock = clock;
+    this.#callersSignal = signal;
+    this.#deadlineMs = clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+    if (timeoutMs !== undefined) {
+      const timer = atDeadline(clock, timeoutMs, () => this.abort(this.lateError()));
+      this.#cleanUps.push(() => timer.cancel());
+    }
+    if (signal === undefined) return;
+    const aborted = (): void =>
+      this.abort(new CodedError('ERR_ABORTED', 'the call was aborted', {}, { cause: abortReasonOf(signal) }));
+    this.#cleanUps.push(whenAborted(signal, aborted));
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  get leftMs(): number {
+    return this.#deadlineMs - this.#clock.nowMs();
+  }
+
+  /** The caller's options with the time that is left, for a step whose own error the caller has to get. */
+  remaining(): CallOptions {
+    const timeoutMs = Math.min(Math.max(1, this.leftMs), endlessMs);
+    return this.#callersSignal === undefined ? { timeoutMs } : { timeoutMs, signal: this.#callersSignal };
+  }
+
+  /** The call also ends with this signal, and with its reason as the error. */
+  endsWith(signal: AbortSignal): this {
+    this.#cleanUps.push(whenAborted(signal, () => this.abort(signal.reason)));
+    return this;
+  }
+
+  abort(error: unknown): void {
+    this.#controller.abort(error);
+  }
+
+  /** Runs a step whose outcome does not matter once the call has ended. */
+  step<T>(run: (options: CallOptions) => Promise<T>): Promise<T> {
+    const { signal } = this;
+    return signal.aborted
+      ? Promise.reject(signal.reason)
+      : unlessAborted(signal, run({ signal, timeoutMs: endlessMs }));
+  }
+
+  [Symbol.dispose](): void {
+    for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
+  }
+}

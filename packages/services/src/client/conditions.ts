@@ -1,0 +1,44 @@
+/** Turns the options of a write into the conditions of its command. */
+import type { CallOptions } from '@quorate/consensus';
+import { checkName, checkWhole, invalid } from '../limits.ts';
+import type { Conditions } from '../message.ts';
+
+/** A lock as a write names it: a `Lock`, or its name and token from elsewhere. */
+export interface LockToken {
+  readonly name: string;
+  readonly token: number;
+}
+
+/** For a write that a lock guards. */
+export interface GuardOptions extends CallOptions {
+  /** Checked in the command that writes: `ERR_LEASE_EXPIRED` if this lock is no longer held. */
+  readonly lock?: LockToken;
+}
+
+interface ConditionOptions {
+  readonly ifRevision?: number | undefined;
+  readonly lease?: { readonly id: number } | undefined;
+  readonly lock?: LockToken | undefined;
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function conditionsOf({ ifRevision, lease, lock }: ConditionOptions): Conditions {
+  const conditions: { -readonly [Name in keyof Conditions]: Conditions[Name] } = {};
+  if (ifRevision !== undefined) {
+    checkWhole('ifRevision', ifRevision, 0);
+    conditions.ifRevision = ifRevision;
+  }
+  if (lease !== undefined) {
+    if (lease?.id === undefined) throw invalid('lease', lease, 'what `await kv.lease()` gives');
+    checkWhole('lease.id', lease.id, 1);
+    conditions.lease = lease.id;
+  }
+  if (lock !== undefined) {
+    if (lock?.token === undefined)
+      throw invalid('lock', lock, 'a lock that was acquired, or its { name, token }');
+    checkName('lock.name', lock.name);
+    checkWhole('lock.token', lock.token, 1);
+    conditions.lock = [lock.name, lock.token];
+  }
+  return conditions;
+}

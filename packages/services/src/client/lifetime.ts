@@ -1,0 +1,46 @@
+/** The time from the opening of a service until it is closed, or its cluster stops. */
+import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
+import { Call, type CallLimits } from './call.ts';
+import type { ServiceGroup } from './service-group.ts';
+
+export class Lifetime {
+  readonly group: ServiceGroup;
+  readonly #service: string;
+  readonly #closing = new AbortController();
+  #closedError: CodedError | undefined;
+
+  constructor(group: ServiceGroup, service: string) {
+    this.group = group;
+    this.#service = service;
+  }
+
+  get isClosed(): boolean {
+    return this.#closedError !== undefined;
+  }
+
+  /**
+   * Checks that the service is open, and the options of one of its calls.
+   * @returns how long the call may take, if it is one with a deadline
+   * @throws CodedError ERR_STOPPED, ERR_OPTION_INVALID
+   */
+  admit(options: CallOptions, names?: readonly string[]): number {
+    if (this.#closedError !== undefined) throw this.#closedError;
+    return timeoutMsOf(options, names);
+  }
+
+  /** A call that ends with this lifetime at the latest. */
+  call(limits: CallLimits): Call {
+    return new Call(this.group.clock, limits).endsWith(this.#closing.signal).endsWith(this.group.stopped);
+  }
+
+  close(): void {
+    this.#closedError ??= new CodedError('ERR_STOPPED', `this ${this.#service} is closed`, {});
+    this.#closing.abort(this.#closedError);
+  }
+}
+
+/** The names of the options of a call that has these of its own. */
+export function optionNames(...own: readonly string[]): readonly string[] {
+  return [...own, 'timeoutMs', 'signal'];
+}

@@ -1,0 +1,128 @@
+/** The group of the services as their clients use it: one for each cluster, so that they share a session. */
+import {
+  type CallOptions,
+  type Group,
+  type GroupSource,
+  type QueryOptions,
+  registerStateMachine,
+  type StateMachineDefinition,
+  timeoutMsOf,
+} from '@quorate/consensus';
+import { type Clock, CodedError, hasCode } from '@quorate/core';
+import { invalid } from '../limits.ts';
+import machine, { type ServicesMachine } from '../machine.ts';
+import { type Command, isRefusal, type Query } from '../message.ts';
+import { Call } from './call.ts';
+
+/** The name of the group, and the key of its state machine. */
+export const servicesGroupName = 'quorate-services';
+
+// At the import, so that a cluster which is started later opens the group that its directory holds.
+registerStateMachine(servicesGroupName, new URL('../machine.js', import.meta.url));
+
+/** For the option `stateMachines` of a simulated cluster, which loads no modules. */
+export const serviceStateMachines: Readonly<Record<string, StateMachineDefinition>> = {
+  [servicesGroupName]: machine,
+};
+
+type OpenedGroup = Pick<Group<ServicesMachine>, 'propose' | 'query' | 'session'>;
+
+const opened = new WeakMap<OpenedGroup, ServiceGroup>();
+
+export class ServiceGroup {
+  readonly clock: Clock;
+  readonly stopped: AbortSignal;
+  readonly #group: OpenedGroup;
+  readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
+  /** See `queryFirst`. */
+  #held: Promise<unknown> | undefined;
+
+  static async open(cluster: GroupSource, options: CallOptions): Promise<ServiceGroup> {
+    if (typeof cluster?.openGroup !== 'function')
+      throw invalid('cluster', cluster, 'what `await Cluster.start()` gives');
+    const group = await cluster.openGroup<ServicesMachine>(servicesGroupName, {
+      stateMachine: servicesGroupName,
+      ...callOptionsOf(options),
+    });
+    const services = opened.get(group) ?? new ServiceGroup(cluster, group);
+    opened.set(group, services);
+    return services;
+  }
+
+  private constructor({ clock, stopped }: GroupSource, group: OpenedGroup) {
+    this.clock = clock;
+    this.stopped = stopped;
+    this.#group = group;
+    this.#leaseSession = group.session();
+  }
+
+  /** Rejects with the code of a refusal. */
+  propose<Result>(command: Command, options: CallOptions): Promise<Result> {
+    return this.proposeUnconditional(command, options).then(accepted<Result>);
+  }
+
+  /** For a command that is never refused. It saves a promise for each. */
+  proposeUnconditional<Result>(command: Command, options?: CallOptions): Promise<Result> {
+    if (this.#held === undefined) return this.#group.propose(command, options) as Promise<Result>;
+    return this.#afterHold(this.#held, options).then(
+      (rest) => this.#group.propose(command, rest) as Promise<Result>,
+    );
+  }
+
+  /** For grants and renewals of leases: in a session of their own, so that they do not queue behind the app's writes. */
+  async proposeAhead<Result>(command: Command, options: CallOptions): Promise<Result> {
+    for (;;) {
+      try {
+        return accepted(await this.#leaseSession.propose(command, options));
+      } catch (error) {
+        // The next command opens the session anew.
+        if (!hasCode(error, 'ERR_SESSION_EXPIRED')) throw error;
+      }
+    }
+  }
+
+  /** Rejects with the code of a refusal. */
+  query<Answer>(query: Query, options: QueryOptions): Promise<Answer> {
+    const isWeak = options.consistency === 'session' || options.consistency === 'eventual';
+    if (this.#held === undefined || isWeak) return this.#group.query(query, options).then(accepted<Answer>);
+    return this.#afterHold(this.#held, options)
+      .then((rest) => this.#group.query(query, rest))
+      .then(accepted<Answer>);
+  }
+
+  /** A query that waits for its answer as long as the call lasts, in a state that has all that this client has seen. */
+  waitFor<Answer>(query: Query, call: Call): Promise<Answer> {
+    const { signal } = call;
+    return call.step(() => this.query(query, { consistency: 'session', wait: true, signal }));
+  }
+
+  /**
+   * A linearizable query that comes before the commands and linearizable queries which this client makes later, though
+   * nobody awaits it. So a watch sees the write in the line after it.
+   */
+  queryFirst<Answer>(query: Query, call: Call): Promise<Answer> {
+    const answer = call.step((options) => this.#group.query(query, options)).then(accepted<Answer>);
+    const held = Promise.allSettled([this.#held, answer]).then(() => {
+      if (this.#held === held) this.#held = undefined;
+    });
+    this.#held = held;
+    return answer;
+  }
+
+  /** @returns the options with the time that is left */
+  async #afterHold(held: Promise<unknown>, options: QueryOptions = {}): Promise<QueryOptions> {
+    using call = new Call(this.clock, { ...options, timeoutMs: timeoutMsOf(callOptionsOf(options)) });
+    await call.step(() => held);
+    return { ...options, ...call.remaining() };
+  }
+}
+
+/** Without the options that only the services know. */
+export function callOptionsOf({ timeoutMs, signal }: CallOptions): CallOptions {
+  return { timeoutMs, signal } as CallOptions;
+}
+
+function accepted<Result>(result: unknown): Result {
+  if (isRefusal(result)) throw new CodedError(result.refused, result.message, result.details);
+  return result as Result;
+}

@@ -1,0 +1,15 @@
+/** An entry as the app gets it. */
+import type { EntryRow } from '../message.ts';
+import { fromStored } from '../value.ts';
+
+/** A key with its value. */
+export interface Entry<T = unknown> {
+  readonly key: string;
+  readonly value: T;
+  /** Of the write that gave it this value. A later write to any key has a higher one. */
+  readonly revision: number;
+}
+
+export function entryOf<T>([key, revision, value]: EntryRow): Entry<T> {
+  return { key, value: fromStored(value), revision };
+}

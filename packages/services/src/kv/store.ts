@@ -1,0 +1,115 @@
+/** Entries in the order of their keys, as replicated state, and which of them go with a lease. */
+import { SortedMap } from '@quorate/consensus';
+import type { MachineContext } from '../machine-context.ts';
+import type { Page } from '../message.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+
+export interface StoredEntry {
+  readonly revision: number;
+  readonly value: StoredValue;
+  /** 0 for none. */
+  readonly lease: number;
+}
+
+export type StoreRow = readonly [key: string, revision: number, value: StoredValue, lease: number];
+
+/** Is told of every change. */
+export interface ChangeRecorder {
+  /** @param value undefined for a deletion */
+  record(key: string, revision: number, value: StoredValue | undefined, isNew: boolean): void;
+}
+
+const pageEntriesMax = 1_000;
+const pageBytesMax = 4 * 2 ** 20;
+
+export class Store {
+  readonly #context: MachineContext;
+  readonly #recorder: ChangeRecorder;
+  readonly #entries = new SortedMap<string, StoredEntry>();
+  readonly #keysByLease = new Map<number, Set<string>>();
+
+  constructor(context: MachineContext, recorder: ChangeRecorder) {
+    this.#context = context;
+    this.#recorder = recorder;
+  }
+
+  get(key: string): StoredEntry | undefined {
+    return this.#entries.get(key);
+  }
+
+  /** 0 for a key that does not exist. */
+  revisionOf(key: string): number {
+    return this.#entries.get(key)?.revision ?? 0;
+  }
+
+  /** @returns the revision of the write */
+  put(key: string, value: StoredValue, lease = 0, revision = this.#context.nextRevision()): number {
+    const entry = { revision, value: ownCopyOf(value), lease };
+    const previous = this.#set(key, entry);
+    this.#recorder.record(key, revision, entry.value, previous === undefined);
+    return revision;
+  }
+
+  /** @returns whether there was one */
+  delete(key: string, revision?: number): boolean {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return false;
+    this.#entries.delete(key);
+    this.#keysByLease.get(entry.lease)?.delete(key);
+    this.#recorder.record(key, revision ?? this.#context.nextRevision(), undefined, false);
+    return true;
+  }
+
+  leaseEnded(lease: number): void {
+    const keys = [...(this.#keysByLease.get(lease) ?? [])];
+    this.#keysByLease.delete(lease);
+    // Sorted, because a replica that has restored a snapshot has them in another order.
+    for (const key of keys.sort()) this.delete(key);
+  }
+
+  /** The entries with the prefix whose keys follow `after`. */
+  *under(prefix: string, after: string | null): Generator<readonly [string, StoredEntry]> {
+    for (const pair of this.#entries.range(after === null || after < prefix ? prefix : `${after}\0`)) {
+      if (!pair[0].startsWith(prefix)) return;
+      yield pair;
+    }
+  }
+
+  page<Row>(
+    prefix: string,
+    after: string | null,
+    rowOf: (key: string, entry: StoredEntry) => Row,
+  ): Page<Row> {
+    const { revision } = this.#context;
+    const rows: Row[] = [];
+    let bytes = 0;
+    for (const [key, entry] of this.under(prefix, after)) {
+      if (rows.length === pageEntriesMax || bytes >= pageBytesMax) return { rows, hasMore: true, revision };
+      rows.push(rowOf(key, entry));
+      bytes += key.length + sizeOf(entry.value);
+    }
+    return { rows, hasMore: false, revision };
+  }
+
+  /** As of this call. */
+  rows(): Iterable<StoreRow> {
+    return rowsOf(this.#entries.range());
+  }
+
+  add([key, revision, value, lease]: StoreRow): void {
+    this.#set(key, { revision, value: ownCopyOf(value), lease });
+  }
+
+  #set(key: string, entry: StoredEntry): StoredEntry | undefined {
+    const { lease } = entry;
+    const previous = this.#entries.exchange(key, entry);
+    if (previous !== undefined && previous.lease !== 0) this.#keysByLease.get(previous.lease)?.delete(key);
+    if (lease !== 0)
+      this.#keysByLease.set(lease, (this.#keysByLease.get(lease) ?? new Set<string>()).add(key));
+    return previous;
+  }
+}
+
+function* rowsOf(entries: Iterable<readonly [string, StoredEntry]>): Generator<StoreRow> {
+  for (const [key, { revision, value, lease }] of entries) yield [key, revision, value, lease];
+}

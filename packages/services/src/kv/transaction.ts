@@ -1,0 +1,160 @@
+/** One attempt of a transaction: it notes what was read, and keeps the writes until the end. Nothing is locked. */
+import { CodedError } from '@quorate/core';
+import type { Call } from '../client/call.ts';
+import { conditionsOf } from '../client/conditions.ts';
+import { pagesOf } from '../client/pages.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import type { Lease } from '../lease/lease.ts';
+import { checkName, invalid } from '../limits.ts';
+import type { EntryRow, Page, Query, ReadRange, ReadSet, Write } from '../message.ts';
+import { sizeOf, toStored } from '../value.ts';
+import { type Entry, entryOf } from './entry.ts';
+
+/** What the function of `Kv.transact` gets. Reads see the transaction's own writes, with revision 0. */
+export interface Transaction {
+  get<T = unknown>(key: string): Promise<Entry<T> | undefined>;
+  /** In key order. A key that another adds to what was listed is a conflict too. */
+  list<T = unknown>(prefix: string): AsyncIterable<Entry<T>>;
+  put(key: string, value: unknown, options?: { readonly lease?: Pick<Lease, 'id'> }): void;
+  delete(key: string): void;
+}
+
+const keysMax = 10_000;
+const bytesMax = 16 * 2 ** 20;
+
+export class Attempt implements Transaction {
+  readonly #group: ServiceGroup;
+  readonly #call: Call;
+  /** A key is read once, so that it cannot be seen with two revisions. */
+  readonly #asked = new Map<string, Promise<EntryRow | null>>();
+  readonly #readKeys: (readonly [key: string, revision: number])[] = [];
+  readonly #readRanges: ReadRange[] = [];
+  readonly #writes = new Map<string, Write>();
+  readonly #touched = new Set<string>();
+  #writtenBytes = 0;
+  #unanswered = 0;
+  #hasEnded = false;
+
+  constructor(group: ServiceGroup, call: Call) {
+    this.#group = group;
+    this.#call = call;
+  }
+
+  get isReading(): boolean {
+    return this.#unanswered > 0;
+  }
+
+  async get<T>(key: string): Promise<Entry<T> | undefined> {
+    this.#touch(key);
+    const write = this.#writes.get(key);
+    const [row = null] = write === undefined ? [await this.#read(key)] : rowsOf(write);
+    return row === null ? undefined : entryOf(row);
+  }
+
+  async *list<T>(prefix: string): AsyncGenerator<Entry<T>> {
+    checkName('prefix', prefix, 0);
+    const own = new Map([...this.#writes].filter(([key]) => key.startsWith(prefix)));
+    let after: string | null = null;
+    for await (const { rows, hasMore, revision } of pagesOf((key) =>
+      this.#query<Page<EntryRow>>(['list', prefix, key]),
+    )) {
+      const through = hasMore ? (rows.at(-1) as EntryRow)[0] : null;
+      this.#readRanges.push([prefix, after, through, rows.length, revision]);
+      for (const [key] of rows) this.#touch(key);
+      const written = [...own.values()].filter(
+        ([key]) => (after === null || key > after) && (through === null || key <= through),
+      );
+      const merged = [...rows.filter(([key]) => !own.has(key)), ...written.flatMap(rowsOf)];
+      for (const row of merged.sort(([one], [other]) => (one < other ? -1 : 1))) yield entryOf(row);
+      after = through;
+    }
+  }
+
+  put(key: string, value: unknown, options: { readonly lease?: Pick<Lease, 'id'> } = {}): void {
+    if (
+      typeof options !== 'object' ||
+      options === null ||
+      Object.keys(options).some((name) => name !== 'lease')
+    )
+      throw invalid('options', options, 'an object with lease');
+    const { lease } = conditionsOf(options);
+    this.#write(lease === undefined ? [key, toStored(value)] : [key, toStored(value), lease]);
+  }
+
+  delete(key: string): void {
+    this.#write([key]);
+  }
+
+  /** From here on every use is refused: a later write would be lost. */
+  end(): { readonly reads: ReadSet; readonly writes: readonly Write[] } {
+    this.#hasEnded = true;
+    return {
+      reads: { keys: [...this.#readKeys], ranges: [...this.#readRanges] },
+      writes: [...this.#writes.values()],
+    };
+  }
+
+  #read(key: string): Promise<EntryRow | null> {
+    const asked =
+      this.#asked.get(key) ??
+      this.#query<EntryRow | null>(['get', key]).then((row) => {
+        this.#readKeys.push([key, row?.[1] ?? 0]);
+        return row;
+      });
+    this.#asked.set(key, asked);
+    return asked;
+  }
+
+  /** The leader's lease is enough, whatever the clocks do: every read is validated at the end. */
+  async #query<Answer>(query: Query): Promise<Answer> {
+    this.#requireOpen();
+    this.#unanswered += 1;
+    try {
+      return await this.#call.step((options) =>
+        this.#group.query<Answer>(query, { ...options, consistency: 'lease' }),
+      );
+    } finally {
+      this.#unanswered -= 1;
+    }
+  }
+
+  #write(write: Write): void {
+    const [key] = write;
+    this.#touch(key);
+    const bytes = this.#writtenBytes + bytesOf(write) - bytesOf(this.#writes.get(key));
+    if (bytes > bytesMax) throw tooLarge(`at most ${bytesMax} bytes`);
+    this.#writtenBytes = bytes;
+    this.#writes.set(key, write);
+  }
+
+  #touch(key: string): void {
+    this.#requireOpen();
+    checkName('key', key);
+    if (this.#touched.size === keysMax && !this.#touched.has(key)) throw tooLarge(`at most ${keysMax} keys`);
+    this.#touched.add(key);
+  }
+
+  #requireOpen(): void {
+    if (this.#hasEnded)
+      throw new CodedError(
+        'ERR_STOPPED',
+        'the transaction has ended: its function has to await all that uses it',
+        {},
+      );
+  }
+}
+
+/** None for a deletion. */
+function rowsOf([key, value]: Write): EntryRow[] {
+  return value === undefined ? [] : [[key, 0, value]];
+}
+
+function bytesOf(write: Write | undefined): number {
+  return write === undefined ? 0 : write[0].length + sizeOf(write[1]);
+}
+
+function tooLarge(allowed: string): CodedError {
+  return new CodedError('ERR_OPTION_INVALID', `the transaction is too large; allowed: ${allowed}`, {
+    allowed,
+  });
+}

@@ -1,0 +1,37 @@
+/**
+ * Whether what a client has read still holds. If all reads of a transaction hold when its writes are applied, it is as if
+ * all of it had happened at that moment.
+ */
+import { type ReadRange, type ReadSet, type Refusal, refusal } from '../message.ts';
+import type { Store } from './store.ts';
+
+/** Undefined if the key has the expected revision, or none is expected. */
+export function checkRevision(store: Store, key: string, expected: number | undefined): Refusal | undefined {
+  if (expected === undefined) return undefined;
+  const revision = store.revisionOf(key);
+  if (revision === expected) return undefined;
+  const found = revision === 0 ? 'does not exist' : `has revision ${revision}`;
+  const line = `the key ${JSON.stringify(key)} ${found}; expected: ${expected === 0 ? 'no such key' : expected}`;
+  return refusal('ERR_CONFLICT', line, { key, expected, revision });
+}
+
+export function checkReads(store: Store, { keys, ranges }: ReadSet): Refusal | undefined {
+  for (const [key, revision] of keys) {
+    const conflict = checkRevision(store, key, revision);
+    if (conflict !== undefined) return conflict;
+  }
+  const [prefix] = ranges.find((range) => !isUnchanged(store, range)) ?? [];
+  if (prefix === undefined) return undefined;
+  return refusal('ERR_CONFLICT', `the keys under ${JSON.stringify(prefix)} have changed`, { prefix });
+}
+
+/** A key that was written or added has a newer revision; one that was deleted makes them fewer. */
+function isUnchanged(store: Store, [prefix, after, through, count, revision]: ReadRange): boolean {
+  let found = 0;
+  for (const [key, entry] of store.under(prefix, after)) {
+    if (through !== null && key > through) break;
+    if (entry.revision > revision) return false;
+    found += 1;
+  }
+  return found === count;
+}

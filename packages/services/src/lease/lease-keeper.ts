@@ -1,0 +1,173 @@
+/**
+ * The holder's side of a lease: it renews it, and knows how long it lasts at least.
+ *
+ * The cluster counts the time to live from the application of a renewal, the holder from its sending, and as if its own
+ * clock were the slowest. So the holder gives up first.
+ */
+import { type CallOptions, clockRateRatioMax } from '@quorate/consensus';
+import { CodedError, hasCode, type Timer } from '@quorate/core';
+import { whenAborted } from '../client/abort.ts';
+import type { Call } from '../client/call.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import { checkWhole } from '../limits.ts';
+import { commandKind } from '../message.ts';
+
+export interface LeaseTerms {
+  readonly ttlMs: number;
+  /** How long the holder goes on trying after the lease may have ended. */
+  readonly graceMs: number;
+}
+
+/** In `jeopardy` the lease may have ended, and the holder does not know yet. */
+export type LeaseState = 'safe' | 'jeopardy' | 'expired';
+
+const renewalsPerTtl = 4;
+const slowGrantsMax = 5;
+/** Lease time is counted in whole milliseconds. */
+const roundingMs = 2;
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function ttlMsOf({ ttlMs = 10_000 }: { readonly ttlMs?: number }): number {
+  checkWhole('ttlMs', ttlMs, 1_000, 3_600_000);
+  return ttlMs;
+}
+
+export class LeaseKeeper {
+  readonly id: number;
+  readonly #group: ServiceGroup;
+  readonly #terms: LeaseTerms;
+  readonly #ending = new AbortController();
+  readonly #listeners = new Set<(state: LeaseState) => void>();
+  #stopListening = (): void => undefined;
+  #state: LeaseState = 'safe';
+  /** When the latest renewal was sent that the cluster has confirmed. */
+  #confirmedAtMs: number;
+  #sentAtMs: number;
+  #timer: Timer | undefined;
+  #isRevoked = false;
+
+  /** A lease whose grant is given up holds nothing, and expires by itself. */
+  static async grant(group: ServiceGroup, terms: LeaseTerms, call: Call): Promise<LeaseKeeper> {
+    const { ttlMs } = terms;
+    for (let grants = 1; ; grants++) {
+      const sentAtMs = group.clock.nowMs();
+      const id = await call.step((options) =>
+        group.proposeAhead<number>([commandKind.grant, ttlMs], options),
+      );
+      call.signal.throwIfAborted();
+      const tookMs = Math.round(group.clock.nowMs() - sentAtMs);
+      // One that had to wait for a leader would be given up before its first renewal.
+      if (tookMs < ttlMs / 3) return new LeaseKeeper(group, terms, { id, sentAtMs });
+      if (grants < slowGrantsMax) continue;
+      const line = `a lease of ${ttlMs} ms cannot be kept while a command takes ${tookMs} ms: raise ttlMs`;
+      throw new CodedError('ERR_LEASE_EXPIRED', line, { ttlMs, tookMs });
+    }
+  }
+
+  private constructor(
+    group: ServiceGroup,
+    terms: LeaseTerms,
+    { id, sentAtMs }: { readonly id: number; readonly sentAtMs: number },
+  ) {
+    this.id = id;
+    this.#group = group;
+    this.#terms = terms;
+    this.#confirmedAtMs = sentAtMs;
+    this.#sentAtMs = sentAtMs;
+    this.#tick();
+    this.#stopListening = whenAborted(group.stopped, () => this.end(group.stopped.reason));
+  }
+
+  /** Looks at the clock, so it is right also after a pause, before any timer has fired. */
+  get state(): LeaseState {
+    this.#review();
+    return this.#state;
+  }
+
+  /** Aborts when the lease has ended, or was given up. */
+  get ended(): AbortSignal {
+    this.#review();
+    return this.#ending.signal;
+  }
+
+  /** For how long from now the lease, and `afterMs` of lease time beyond its end, certainly last. */
+  certainForMs(afterMs = 0): number {
+    const lastsMs = (this.#terms.ttlMs + afterMs - roundingMs) / clockRateRatioMax;
+    return this.#confirmedAtMs + lastsMs - this.#group.clock.nowMs();
+  }
+
+  /** Calls `listener` at each change of the state. @returns a function that removes it */
+  listen(listener: (state: LeaseState) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Stops renewing. */
+  end(reason: unknown): void {
+    if (this.#state === 'expired') return;
+    this.#state = 'expired';
+    this.#timer?.cancel();
+    this.#stopListening();
+    this.#ending.abort(reason);
+    this.#tell();
+  }
+
+  /** If the cluster has stopped, the lease expires after its next start. */
+  async revoke(options: CallOptions): Promise<void> {
+    this.end(this.#lost('was revoked'));
+    if (this.#isRevoked || this.#group.stopped.aborted) return;
+    await this.#group.propose([commandKind.revoke, this.id], options);
+    this.#isRevoked = true;
+  }
+
+  #tick(): void {
+    const { clock } = this.#group;
+    const { ttlMs, graceMs } = this.#terms;
+    const { state } = this;
+    if (state === 'expired') return;
+    const everyMs = ttlMs / renewalsPerTtl;
+    if (clock.nowMs() >= this.#sentAtMs + everyMs) this.#renew();
+    const changesInMs = this.certainForMs() + (state === 'jeopardy' ? graceMs : 0);
+    const delayMs = Math.min(this.#sentAtMs + everyMs - clock.nowMs(), changesInMs);
+    this.#timer?.cancel();
+    this.#timer = clock.after(Math.max(delayMs, 0.1), () => this.#tick());
+  }
+
+  #renew(): void {
+    const sentAtMs = this.#group.clock.nowMs();
+    this.#sentAtMs = sentAtMs;
+    this.#group
+      .proposeAhead([commandKind.renew, this.id], {
+        timeoutMs: this.#terms.ttlMs / clockRateRatioMax,
+        signal: this.#ending.signal,
+      })
+      .then(
+        () => {
+          this.#confirmedAtMs = Math.max(this.#confirmedAtMs, sentAtMs);
+          this.#tick();
+        },
+        (error: unknown) => {
+          // After any other error the next renewal may still come in time.
+          if (hasCode(error, 'ERR_LEASE_EXPIRED')) this.end(error);
+        },
+      );
+  }
+
+  #review(): void {
+    if (this.#state === 'expired') return;
+    const certainForMs = this.certainForMs();
+    if (certainForMs + this.#terms.graceMs <= 0) return this.end(this.#lost('could not be renewed in time'));
+    const state = certainForMs > 0 ? 'safe' : 'jeopardy';
+    if (state === this.#state) return;
+    this.#state = state;
+    this.#tell();
+  }
+
+  #tell(): void {
+    for (const listener of this.#listeners) listener(this.#state);
+  }
+
+  #lost(why: string): CodedError {
+    return new CodedError('ERR_LEASE_EXPIRED', `lease ${this.id} ${why}`, { lease: this.id });
+  }
+}

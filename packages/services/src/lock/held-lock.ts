@@ -1,0 +1,78 @@
+/** A granted lock on the client's side: it tells the app before it can be lost. */
+import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
+import { type Clock, CodedError, type Timer } from '@quorate/core';
+import { Call } from '../client/call.ts';
+import type { LeaseKeeper } from '../lease/lease-keeper.ts';
+import type { LockWish } from '../message.ts';
+import type { Lock } from './lock.ts';
+
+export interface Grant {
+  readonly clock: Clock;
+  readonly requests: { readonly keeper: LeaseKeeper; release(number: number): Promise<void> };
+  readonly number: number;
+  readonly wish: LockWish;
+  readonly token: number;
+}
+
+export class HeldLock implements Lock {
+  readonly name: string;
+  readonly token: number;
+  readonly #grant: Grant;
+  /** Made when the app first looks at it: most holders never do, and it costs as much as the rest of a lock. */
+  #loss: AbortController | undefined;
+  #stopListening: (() => void) | undefined;
+  #timer: Timer | undefined;
+  #released: Promise<void> | undefined;
+
+  constructor(grant: Grant) {
+    this.#grant = grant;
+    this.name = grant.wish.name;
+    this.token = grant.token;
+  }
+
+  get signal(): AbortSignal {
+    this.#loss ??= new AbortController();
+    this.#stopListening ??= this.#grant.requests.keeper.listen(() => this.#review());
+    this.#review();
+    return this.#loss.signal;
+  }
+
+  async release(options: CallOptions = {}): Promise<void> {
+    const { clock, requests, number } = this.#grant;
+    using call = new Call(clock, { ...options, timeoutMs: timeoutMsOf(options) });
+    call.lateError = () =>
+      new CodedError('ERR_OUTCOME_UNKNOWN', 'no answer in time; the release goes on in the background', {});
+    const released = this.#released ?? requests.release(number);
+    this.#released = released;
+    this.#review();
+    await call.step(() => released);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release().catch(() => undefined);
+  }
+
+  /** While its lease is in jeopardy, the lock-delay still keeps others out. */
+  #review(): void {
+    if (this.#loss === undefined || this.#loss.signal.aborted) return;
+    const { clock, requests, wish } = this.#grant;
+    const { state, ended } = requests.keeper;
+    this.#timer?.cancel();
+    if (this.#released !== undefined) return this.#lose(this.#error('was released'));
+    if (ended.aborted) return this.#lose(ended.reason);
+    if (state === 'safe') return;
+    const leftMs = requests.keeper.certainForMs(wish.lockDelayMs);
+    if (leftMs <= 0) return this.#lose(this.#error('may be lost: its lease could not be renewed in time'));
+    this.#timer = clock.after(Math.max(leftMs, 0.1), () => this.#review());
+  }
+
+  #lose(reason: unknown): void {
+    this.#stopListening?.();
+    this.#loss?.abort(reason);
+  }
+
+  #error(what: string): CodedError {
+    const { name, token } = this;
+    return new CodedError('ERR_LEASE_EXPIRED', `the lock ${JSON.stringify(name)} ${what}`, { name, token });
+  }
+}

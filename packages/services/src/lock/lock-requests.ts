@@ -1,0 +1,80 @@
+/** The lock requests of one lease on the client's side. However an acquire fails, it leaves nothing in the queue. */
+import { CodedError, hasCode } from '@quorate/core';
+import { pause } from '../client/abort.ts';
+import type { Call } from '../client/call.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import type { LeaseKeeper } from '../lease/lease-keeper.ts';
+import { commandKind, type LockWish } from '../message.ts';
+import { HeldLock } from './held-lock.ts';
+import type { Lock } from './lock.ts';
+
+const retryAfterMs = 100;
+
+export class LockRequests {
+  readonly keeper: LeaseKeeper;
+  readonly #group: ServiceGroup;
+  #lastNumber = 0;
+
+  constructor(group: ServiceGroup, keeper: LeaseKeeper) {
+    this.#group = group;
+    this.keeper = keeper;
+  }
+
+  /** Undefined only if the wish does not wait. */
+  async acquire(wish: LockWish, call: Call): Promise<Lock | undefined> {
+    const { keeper } = this;
+    call.endsWith(keeper.ended).signal.throwIfAborted();
+    this.#lastNumber += 1;
+    const number = this.#lastNumber;
+    try {
+      let token = await this.#enqueue(number, wish, call);
+      if (token === 0) {
+        if (!wish.waits) return undefined;
+        call.lateError = () => notGranted(wish);
+        token = await this.#group.waitFor<number>(['token', keeper.id, number], call);
+      }
+      // The process may have stood still while the grant was under way.
+      keeper.ended.throwIfAborted();
+      return new HeldLock({ clock: this.#group.clock, requests: this, number, wish, token });
+    } catch (error) {
+      void this.release(number);
+      throw error;
+    }
+  }
+
+  /** Tries until it is done, or the lease has ended, which does the same. Never rejects. */
+  async release(number: number): Promise<void> {
+    const { id, ended } = this.keeper;
+    while (!ended.aborted) {
+      try {
+        await this.#group.propose([commandKind.release, id, number], { signal: ended });
+        return;
+      } catch (error) {
+        if (hasCode(error, 'ERR_LEASE_EXPIRED')) return this.keeper.end(error);
+        await pause(this.#group.clock, retryAfterMs, ended).catch(() => undefined);
+      }
+    }
+  }
+
+  /** @returns the token, or 0 */
+  async #enqueue(number: number, wish: LockWish, call: Call): Promise<number> {
+    for (;;) {
+      try {
+        return await call.step((options) =>
+          this.#group.propose<number>([commandKind.acquire, this.keeper.id, number, wish], options),
+        );
+      } catch (error) {
+        if (!hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
+      }
+    }
+  }
+}
+
+function notGranted({ name, mode, count }: LockWish): CodedError {
+  const shown = JSON.stringify(name);
+  const line =
+    mode === 'barrier'
+      ? `fewer than ${count} parties came to the barrier ${shown} in time`
+      : `the lock ${shown} was not granted in time`;
+  return new CodedError('ERR_LOCK_HELD', line, { name });
+}

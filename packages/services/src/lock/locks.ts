@@ -1,0 +1,176 @@
+/** Locks, semaphores and barriers as the app uses them. */
+import { type CallOptions, type GroupSource, timeoutMsOf } from '@quorate/consensus';
+import type { CallLimits } from '../client/call.ts';
+import { Lifetime, optionNames } from '../client/lifetime.ts';
+import { ServiceGroup } from '../client/service-group.ts';
+import type { LeaseOptions } from '../lease/lease.ts';
+import { LeaseKeeper, ttlMsOf } from '../lease/lease-keeper.ts';
+import { checkFunction, checkName, checkWhole } from '../limits.ts';
+import type { HolderRow, LockWish } from '../message.ts';
+import { fromStored } from '../value.ts';
+import { type Subscription, subscribe } from '../watch/subscription.ts';
+import { type AcquireOptions, type Lock, type LockMode, wishOf } from './lock.ts';
+import { LockRequests } from './lock-requests.ts';
+
+/** One who holds a lock, as others see it. */
+export interface Holder<T = unknown> {
+  readonly token: number;
+  readonly mode: LockMode | 'semaphore';
+  /** What it gave to `acquire`; null if nothing. */
+  readonly value: T;
+}
+
+/** A lock that a limited number may hold at once. */
+export interface Semaphore {
+  /** As `Locks.acquire`. @throws CodedError `ERR_CONFLICT` if it is held with another number of permits */
+  acquire(options?: Omit<AcquireOptions, 'mode'>): Promise<Lock>;
+}
+
+/** Lets its parties go on when all of them wait, and can then be used again. */
+export interface Barrier {
+  /** @throws CodedError as `Locks.acquire`; `ERR_CONFLICT` if others wait for another number of parties */
+  wait(options?: CallOptions): Promise<void>;
+}
+
+const allowed = {
+  open: optionNames('ttlMs'),
+  acquire: optionNames('mode', 'lockDelayMs', 'value'),
+  semaphore: optionNames('lockDelayMs', 'value'),
+};
+
+/**
+ * Locks with fencing tokens, granted in the order in which the requests reach the leader. They are not re-entrant. All locks of
+ * this object share one lease; after that was lost, the next request takes a new one.
+ */
+export class Locks implements AsyncDisposable {
+  readonly #lifetime: Lifetime;
+  readonly #ttlMs: number;
+  #requests: LockRequests | undefined;
+  #granting: Promise<LockRequests> | undefined;
+
+  static async open(cluster: GroupSource, options: LeaseOptions = {}): Promise<Locks> {
+    timeoutMsOf(options, allowed.open);
+    const ttlMs = ttlMsOf(options);
+    return new Locks(await ServiceGroup.open(cluster, options), ttlMs);
+  }
+
+  private constructor(group: ServiceGroup, ttlMs: number) {
+    this.#lifetime = new Lifetime(group, 'Locks');
+    this.#ttlMs = ttlMs;
+  }
+
+  /**
+   * Waits for the lock, without a deadline unless one is given. After any error the caller leaves the queue.
+   * @throws CodedError
+   * - `ERR_LOCK_HELD`: it was in the queue at the deadline. `ERR_NO_QUORUM`: no leader had answered by then.
+   * - `ERR_LEASE_EXPIRED`: the lease was lost while it waited.
+   * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OVERLOADED`, `ERR_OPTION_INVALID`.
+   */
+  async acquire(name: string, options: AcquireOptions = {}): Promise<Lock> {
+    this.#lifetime.admit(options, allowed.acquire);
+    return (await this.#request(wishOf('lock', name, options), options)) as Lock;
+  }
+
+  /** Undefined where {@link acquire} would have to wait. */
+  async tryAcquire(name: string, options: AcquireOptions = {}): Promise<Lock | undefined> {
+    const timeoutMs = this.#lifetime.admit(options, allowed.acquire);
+    return this.#request({ ...wishOf('lock', name, options), waits: false }, { ...options, timeoutMs });
+  }
+
+  /** Acquires the lock, runs `run`, and releases it however that ends. `timeoutMs` and `signal` end only the wait. */
+  async using<R>(
+    name: string,
+    run: (lock: Lock) => R | Promise<R>,
+    options: AcquireOptions = {},
+  ): Promise<R> {
+    checkFunction('run', run);
+    await using lock = await this.acquire(name, options);
+    return await run(lock);
+  }
+
+  /** @throws CodedError `ERR_OPTION_INVALID` */
+  semaphore(name: string, permits: number): Semaphore {
+    checkName('name', name);
+    checkWhole('permits', permits, 1);
+    return {
+      acquire: async (options = {}) => {
+        this.#lifetime.admit(options, allowed.semaphore);
+        return (await this.#request(
+          { ...wishOf('lock', name, options), mode: 'semaphore', count: permits },
+          options,
+        )) as Lock;
+      },
+    };
+  }
+
+  /** @throws CodedError `ERR_OPTION_INVALID` */
+  barrier(name: string, parties: number): Barrier {
+    const wish = { ...wishOf('barrier', name, {}), mode: 'barrier', count: parties } as const;
+    checkWhole('parties', parties, 1);
+    return {
+      wait: async (options = {}) => {
+        this.#lifetime.admit(options);
+        const passed = await this.#request(wish, options);
+        // The cluster keeps the fact for this party until it has learned it; nobody waits for its removal.
+        void passed?.[Symbol.asyncDispose]();
+      },
+    };
+  }
+
+  /** The present holders, oldest first, and again after each change. Changes in quick succession may come as one. */
+  holders<T = unknown>(name: string, options: CallOptions = {}): Subscription<readonly Holder<T>[]> {
+    this.#lifetime.admit(options);
+    checkName('name', name);
+    const { group } = this.#lifetime;
+    type Answer = readonly [version: string, rows: readonly HolderRow[]];
+    return subscribe(this.#lifetime, options, async (feed) => {
+      let [version, rows] = await group.queryFirst<Answer>(['holders', name, null], feed.call);
+      for (;;) {
+        feed.push(
+          [rows.map(([token, mode, value]) => ({ token, mode, value: fromStored(value) }) as Holder<T>)],
+          1,
+        );
+        await feed.drained(0);
+        [version, rows] = await group.waitFor<Answer>(['holders', name, version], feed.call);
+      }
+    });
+  }
+
+  /** Releases all locks of this object. Its waiters get `ERR_STOPPED`. */
+  async close(options: CallOptions = {}): Promise<void> {
+    timeoutMsOf(options);
+    this.#lifetime.close();
+    await this.#granting?.catch(() => undefined);
+    await this.#requests?.keeper.revoke(options);
+  }
+
+  /** As {@link close}, but throws nothing: locks that could not be released expire. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close().catch(() => undefined);
+  }
+
+  async #request(wish: LockWish, limits: CallLimits): Promise<Lock | undefined> {
+    using call = this.#lifetime.call(limits);
+    const requests =
+      this.#requests?.keeper.state === 'safe' ? this.#requests : await call.step(() => this.#newLease());
+    return await requests.acquire(wish, call);
+  }
+
+  /** All requests that need a lease wait for the same one. */
+  #newLease(): Promise<LockRequests> {
+    this.#granting ??= this.#grant().finally(() => {
+      this.#granting = undefined;
+    });
+    return this.#granting;
+  }
+
+  async #grant(): Promise<LockRequests> {
+    const { group } = this.#lifetime;
+    using call = this.#lifetime.call({});
+    this.#requests = new LockRequests(
+      group,
+      await LeaseKeeper.grant(group, { ttlMs: this.#ttlMs, graceMs: 0 }, call),
+    );
+    return this.#requests;
+  }
+}

@@ -1,0 +1,28 @@
+/** The state machine of the services, as the module that each node loads. */
+import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
+import type { Command, Query } from './message.ts';
+import { ServicesState } from './services-state.ts';
+import { defaultHistoryLimits, type HistoryLimits } from './watch/history.ts';
+
+export type ServicesMachine = StateMachineDefinition<Command, Query, unknown>;
+
+/** The version stays 1 while the services grow: by new commands and new tables, which leave the old ones as they are. */
+export function defineServices(limits: HistoryLimits): ServicesMachine {
+  return defineStateMachine<Command, Query, unknown>({ version: 1 }, () => {
+    let state = new ServicesState(limits);
+    return {
+      apply: (command, context) => state.apply(command, context),
+      query: (query) => state.query(query),
+      wakeAtMs: () => state.wakeAtMs(),
+      wake: (context) => state.wake(context),
+      digest: () => state.revision,
+      snapshot: () => state.snapshot(),
+      restore(saved) {
+        state = new ServicesState(limits);
+        return state.restore(saved);
+      },
+    };
+  });
+}
+
+export default defineServices(defaultHistoryLimits);

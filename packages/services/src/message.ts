@@ -1,0 +1,135 @@
+/**
+ * The commands and queries of the services, and what comes back.
+ *
+ * Commands stand in logs, and replicas compare hashes of their results. So a command keeps its number, its fields and its
+ * results, the text of a refusal included, in every later version.
+ */
+import type { ErrorCode, ErrorDetails } from '@quorate/core';
+import type { StoredValue } from './value.ts';
+
+export const commandKind = {
+  put: 0,
+  delete: 1,
+  commit: 2,
+  grant: 3,
+  renew: 4,
+  revoke: 5,
+  acquire: 6,
+  release: 7,
+  writeNode: 8,
+  deleteNode: 9,
+} as const;
+
+type Kind = typeof commandKind;
+
+/** What has to hold for a write to take effect. */
+export interface Conditions {
+  /** The key has this revision; 0: it does not exist. */
+  readonly ifRevision?: number;
+  /** This lease lasts, and the key goes with it. */
+  readonly lease?: number;
+  /** This lock is held. */
+  readonly lock?: readonly [name: string, token: number];
+}
+
+/** What a transaction has read. */
+export interface ReadSet {
+  readonly keys: readonly (readonly [key: string, revision: number])[];
+  readonly ranges: readonly ReadRange[];
+}
+
+/** The keys with the prefix in (`after`, `through`] were so many, and none newer than `revision`. Null: no bound. */
+export type ReadRange = readonly [
+  prefix: string,
+  after: string | null,
+  through: string | null,
+  count: number,
+  revision: number,
+];
+
+/** Without a value it deletes. */
+export type Write = readonly [key: string, value?: StoredValue, lease?: number];
+
+/** Locks of different spaces have nothing to do with each other, even under the same name. */
+export type LockSpace = 'lock' | 'barrier' | 'names';
+
+/** What a client asks for, under a lease and a number of its own. */
+export interface LockWish {
+  readonly space: LockSpace;
+  readonly name: string;
+  readonly mode: 'exclusive' | 'shared' | 'semaphore' | 'barrier';
+  /** The permits of a semaphore, or the parties of a barrier; otherwise 0. */
+  readonly count: number;
+  readonly lockDelayMs: number;
+  /** Whether it queues if it cannot be granted at once. */
+  readonly waits: boolean;
+  readonly value: StoredValue;
+}
+
+export type Command =
+  | readonly [Kind['put'], key: string, value: StoredValue, conditions?: Conditions]
+  | readonly [Kind['delete'], key: string, conditions: Conditions]
+  | readonly [Kind['commit'], reads: ReadSet, writes: readonly Write[], conditions: Conditions]
+  | readonly [Kind['grant'], ttlMs: number]
+  | readonly [Kind['renew'], lease: number]
+  | readonly [Kind['revoke'], lease: number]
+  | readonly [Kind['acquire'], lease: number, number: number, wish: LockWish]
+  /** Also takes a waiter out of the queue. */
+  | readonly [Kind['release'], lease: number, number: number]
+  | readonly [Kind['writeNode'], path: string, contents: StoredValue, conditions: Conditions]
+  | readonly [Kind['deleteNode'], path: string, conditions: Conditions];
+
+/** Keys and names each have a history of their own. */
+export type HistoryName = 'kv' | 'names';
+
+export type Query =
+  | readonly ['get', key: string]
+  | readonly ['list', prefix: string, after: string | null]
+  | readonly ['validate', reads: ReadSet, conditions: Conditions]
+  | readonly ['position', history: HistoryName]
+  | readonly ['changes', history: HistoryName, prefix: string, after: number]
+  | readonly ['token', lease: number, number: number]
+  | readonly ['holders', name: string, seen: string | null]
+  | readonly ['sequencer', path: string, mode: string, token: number]
+  | readonly ['node', path: string]
+  | readonly ['children', path: string, after: string | null];
+
+export type EntryRow = readonly [key: string, revision: number, value: StoredValue];
+
+/** Rows of one moment, at `revision`. */
+export interface Page<Row> {
+  readonly rows: readonly Row[];
+  readonly hasMore: boolean;
+  readonly revision: number;
+}
+
+/** Without a value it is a deletion. */
+export type ChangeRow = readonly [position: number, key: string, revision: number, value?: StoredValue];
+
+/** All changes under a prefix up to the position `through`. */
+export interface ChangePage {
+  readonly rows: readonly ChangeRow[];
+  readonly through: number;
+}
+
+/** The end of a history, and the revision there. */
+export type Position = readonly [position: number, revision: number];
+
+export type HolderRow = readonly [token: number, mode: LockWish['mode'], value: StoredValue];
+
+export type NodeRow = readonly [path: string, generation: number, isDirectory: boolean, isEphemeral: boolean];
+
+/** A result and not a throw: a refusal is an ordinary outcome, which needs no stack and no warning. */
+export interface Refusal {
+  readonly refused: ErrorCode;
+  readonly message: string;
+  readonly details: ErrorDetails;
+}
+
+export function refusal(refused: ErrorCode, message: string, details: ErrorDetails): Refusal {
+  return { refused, message, details };
+}
+
+export function isRefusal(result: unknown): result is Refusal {
+  return typeof result === 'object' && result !== null && 'refused' in result;
+}

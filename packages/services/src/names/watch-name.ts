@@ -1,0 +1,51 @@
+/** The events of one path, together with those of the session. */
+import type { CallOptions } from '@quorate/consensus';
+import type { Lifetime } from '../client/lifetime.ts';
+import type { LeaseKeeper, LeaseState } from '../lease/lease-keeper.ts';
+import type { ChangeRow, Position } from '../message.ts';
+import { follow } from '../watch/follow.ts';
+import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
+import { prefixOf } from './path.ts';
+
+/** What happened at a watched path, or to the session. A read after an event sees what it tells of. */
+export type NameEvent =
+  /** `contents-changed`: it was made or written. `lock-changed`: its lock got or lost a holder. */
+  | { readonly type: 'contents-changed' | 'deleted' | 'lock-changed'; readonly path: string }
+  | { readonly type: 'child-added' | 'child-removed'; readonly path: string; readonly child: string }
+  /** In `jeopardy` the session may have ended. Then comes `safe`, or `expired`, which is the last event. */
+  | { readonly type: 'jeopardy' | 'safe' | 'expired'; readonly path: string };
+
+export function watchName(
+  lifetime: Lifetime,
+  session: LeaseKeeper,
+  path: string,
+  options: CallOptions,
+): Subscription<NameEvent> {
+  const { group } = lifetime;
+  const followPath = async (feed: Feed<NameEvent>): Promise<void> => {
+    const [after] = await group.queryFirst<Position>(['position', 'names'], feed.call);
+    await follow(group, feed, {
+      history: 'names',
+      prefix: prefixOf(path),
+      after,
+      itemOf: (row) => eventOf(path, row),
+    });
+  };
+  return subscribe(lifetime, options, (feed) => {
+    let stopListening: () => void;
+    const expired = new Promise<void>((resolve) => {
+      const tell = (type: LeaseState): void => {
+        feed.push([{ type, path }], 0);
+        if (type === 'expired') resolve();
+      };
+      if (session.state !== 'safe') tell(session.state);
+      stopListening = session.listen(tell);
+    });
+    return Promise.race([expired, followPath(feed)]).finally(() => stopListening());
+  });
+}
+
+function eventOf(path: string, [, , , value]: ChangeRow): NameEvent {
+  const [type, child] = String(value).split('/');
+  return (child === undefined ? { type, path } : { type, path, child }) as NameEvent;
+}

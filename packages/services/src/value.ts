@@ -1,0 +1,58 @@
+/** The app's values as the services send and keep them. */
+import { CodedError, decodeValue, encodeValue, messageOf } from '@quorate/core';
+import { fitsIn } from './limits.ts';
+
+/**
+ * A scalar stands for itself; bytes are the MessagePack of any other value. So a value is fixed when the call is made, and
+ * replicas never build its objects.
+ */
+export type StoredValue = null | boolean | number | string | Uint8Array;
+
+export const valueBytesMax = 2 ** 20;
+
+/** The size of a string or of bytes is their own, that of other values their encoding's. @throws CodedError ERR_OPTION_INVALID */
+export function toStored(value: unknown, bytesMax = valueBytesMax): StoredValue {
+  if (value === undefined || value === null) return null;
+  if (typeof value === 'number' || typeof value === 'boolean') return value;
+  if (typeof value === 'string')
+    return fitsIn(value, bytesMax) ? value : refuseSize(Buffer.byteLength(value), bytesMax);
+  if (value instanceof Uint8Array)
+    return value.byteLength <= bytesMax ? encoded(value) : refuseSize(value.byteLength, bytesMax);
+  const bytes = encoded(value);
+  return bytes.byteLength <= bytesMax ? bytes : refuseSize(bytes.byteLength, bytesMax);
+}
+
+export function fromStored<T>(stored: StoredValue): T {
+  return (stored instanceof Uint8Array ? decodeValue(stored.slice()) : stored) as T;
+}
+
+/** For keeping: decoded bytes are a view, which would keep the whole message in memory. */
+export function ownCopyOf<Stored extends StoredValue | undefined>(stored: Stored): Stored {
+  return stored instanceof Uint8Array ? (new Uint8Array(stored) as Stored) : stored;
+}
+
+/** Bytes, or characters of a string. It decides when old changes go, so it is part of the stored format. */
+export function sizeOf(stored: StoredValue | undefined): number {
+  return typeof stored === 'string' || stored instanceof Uint8Array ? stored.length : 8;
+}
+
+function encoded(value: unknown): Uint8Array {
+  try {
+    return encodeValue(value);
+  } catch (cause) {
+    throw new CodedError(
+      'ERR_OPTION_INVALID',
+      `no MessagePack value: ${messageOf(cause)}`,
+      { option: 'value' },
+      { cause },
+    );
+  }
+}
+
+function refuseSize(bytes: number, bytesMax: number): never {
+  const allowed = `at most ${bytesMax} bytes`;
+  throw new CodedError('ERR_OPTION_INVALID', `the value has ${bytes} bytes; allowed: ${allowed}`, {
+    option: 'value',
+    allowed,
+  });
+}

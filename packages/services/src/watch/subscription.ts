@@ -1,0 +1,134 @@
+/**
+ * An iterator that reads ahead, within a bound. It keeps up with the history while its consumer is busy, and unlike a
+ * generator it can be ended while it waits.
+ */
+import { CodedError } from '@quorate/core';
+import { whenAborted } from '../client/abort.ts';
+import type { Call, CallLimits } from '../client/call.ts';
+import type { Lifetime } from '../client/lifetime.ts';
+
+/**
+ * What `watch` and `holders` give. It begins with the call, and ends with the loop over it, by `close()`, or when its service
+ * is closed. It throws `ERR_ABORTED` for its signal, `ERR_ASK_TIMEOUT` at its deadline, and `ERR_STOPPED` when the cluster
+ * stops.
+ */
+export interface Subscription<Item> extends AsyncIterableIterator<Item>, AsyncDisposable {
+  close(): void;
+}
+
+/** The side of a subscription that fills it. */
+export interface Feed<Item> {
+  readonly call: Call;
+  push(items: readonly Item[], bytes: number): void;
+  /** Resolves when at most so many bytes wait for the consumer. */
+  drained(bytesMax: number): Promise<void>;
+}
+
+interface Batch<Item> {
+  readonly items: readonly Item[];
+  readonly bytes: number;
+  next: number;
+}
+
+/** @param fill what it has pushed is delivered before its end, or before what it throws */
+export function subscribe<Item>(
+  lifetime: Lifetime,
+  limits: CallLimits,
+  fill: (feed: Feed<Item>) => Promise<void>,
+): Subscription<Item> {
+  const subscription = new BufferedSubscription<Item>(lifetime, limits);
+  fill(subscription).then(
+    () => subscription.end(undefined),
+    (error: unknown) => subscription.end(error),
+  );
+  return subscription;
+}
+
+class BufferedSubscription<Item> implements Subscription<Item>, Feed<Item> {
+  readonly call: Call;
+  #batches: Batch<Item>[] = [];
+  #bytes = 0;
+  #hasEnded = false;
+  #error: unknown;
+  /** Consumer and producer, while they wait for each other. */
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(lifetime: Lifetime, limits: CallLimits) {
+    this.call = lifetime.call(limits);
+    this.call.lateError = () =>
+      new CodedError('ERR_ASK_TIMEOUT', `the ${limits.timeoutMs} ms of the watch are over`, {});
+    const { signal } = this.call;
+    whenAborted(signal, () => {
+      if (this.#hasEnded) return;
+      this.#batches = [];
+      this.end(lifetime.isClosed ? undefined : signal.reason);
+    });
+  }
+
+  push(items: readonly Item[], bytes: number): void {
+    if (items.length === 0 || this.#hasEnded) return;
+    this.#batches.push({ items, bytes, next: 0 });
+    this.#bytes += bytes;
+    this.#wake();
+  }
+
+  async drained(bytesMax: number): Promise<void> {
+    while (this.#bytes > bytesMax && !this.#hasEnded) await this.#change();
+  }
+
+  end(error: unknown): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#error = error;
+    this.call.abort(error);
+    this.call[Symbol.dispose]();
+    this.#wake();
+  }
+
+  async next(): Promise<IteratorResult<Item>> {
+    while (this.#batches.length === 0 && !this.#hasEnded) await this.#change();
+    const [batch] = this.#batches;
+    if (batch !== undefined) return { done: false, value: this.#takeFrom(batch) };
+    const error = this.#error;
+    this.#error = undefined;
+    if (error !== undefined) throw error;
+    return { done: true, value: undefined };
+  }
+
+  close(): void {
+    this.#batches = [];
+    this.#error = undefined;
+    this.end(undefined);
+  }
+
+  async return(): Promise<IteratorResult<Item>> {
+    this.close();
+    return { done: true, value: undefined };
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+  }
+
+  #takeFrom(batch: Batch<Item>): Item {
+    batch.next += 1;
+    if (batch.next === batch.items.length) {
+      this.#batches.shift();
+      this.#bytes -= batch.bytes;
+      this.#wake();
+    }
+    return batch.items[batch.next - 1] as Item;
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  #wake(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+}
