@@ -25,6 +25,8 @@ export interface OperatorOptions {
   readonly algorithm: string;
   readonly members: readonly NodeId[];
   readonly groups: number;
+  /** Whether clients open further groups by name. Default false. */
+  readonly hasNamedGroups?: boolean;
   /** Nodes that may join beside the first members. */
   readonly spares: readonly NodeId[];
   /** Stops the workload for so long. */
@@ -187,6 +189,11 @@ export class Operator {
     return app.client(0).epoch ?? { epoch: 1, algorithm, acceptQuorum: undefined, members };
   }
 
+  get #hasOneGroup(): boolean {
+    const { groups, hasNamedGroups = false } = this.#options;
+    return groups === 1 && !hasNamedGroups;
+  }
+
   #later(): void {
     const { time, random } = this.#options;
     const [min, max] = this.#habits.pauseMs;
@@ -280,7 +287,7 @@ export class Operator {
   }
 
   async #reconfigure(order: EpochOrder, options = this.#drawOptions()): Promise<OrderEnd> {
-    const { app, random, cluster, groups } = this.#options;
+    const { app, random, cluster } = this.#options;
     const before = this.#present;
     const algorithm = order.algorithm as string | undefined;
     const members = order.members as readonly NodeId[] | undefined;
@@ -293,7 +300,7 @@ export class Operator {
     }
     const end = await this.#carryOut(JSON.stringify(order), () => app.orders.reconfigure(order, options));
     // One group may have refused what others have done already.
-    const isWhole = end !== 'refused' || groups === 1;
+    const isWhole = end !== 'refused' || this.#hasOneGroup;
     this.#told.ended(
       { ...(algorithm === undefined ? {} : { algorithm }), ...(members === undefined ? {} : { members }) },
       isWhole ? end : 'unknown',
@@ -368,10 +375,9 @@ export class Operator {
 
   /** Whether all members vote in the present epoch, and the others suffice without this one. */
   #canBeReplaced(node: NodeId): boolean {
-    const { groups } = this.#options;
     const { members, acceptQuorum = majoritySize(members.length) } = this.#present;
     // Only one group is checked here, and an order under way may come to depend on this disk.
-    if (groups > 1 || this.#underWay.size > 0 || !this.#votesNow(node)) return false;
+    if (!this.#hasOneGroup || this.#underWay.size > 0 || !this.#votesNow(node)) return false;
     const others = members.filter((name) => name !== node && this.#votesNow(name));
     return (
       others.length === members.length - 1 &&
@@ -479,8 +485,7 @@ export class Operator {
    * Whether it is a learner in a group that names it as a member. Groups may differ after an order that failed in some.
    */
   #isWithoutVote(node: NodeId): boolean {
-    const { app, groups } = this.#options;
-    return Array.from({ length: groups }, (_, group) => app.client(group)).some(
+    return this.#options.app.clients.some(
       ({ epoch, statuses }) =>
         epoch?.members.includes(node) === true && statuses.get(node)?.role === 'learner',
     );

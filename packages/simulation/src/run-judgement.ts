@@ -18,10 +18,10 @@ export function haveAllApplied(nodes: readonly SimulatedNode[], group: number): 
 }
 
 /** The role and position of every replica, for messages. */
-export function describeReplicas(nodes: readonly SimulatedNode[], groups: number): string {
+export function describeReplicas(nodes: readonly SimulatedNode[], groups: readonly number[]): string {
   const replicas = nodes.flatMap((node) =>
-    Array.from({ length: groups }, (_, group) => {
-      const name = groups === 1 ? node.name : `${node.name}/${group}`;
+    groups.map((group) => {
+      const name = groups.length === 1 ? node.name : `${node.name}/${group}`;
       const opened = node.openedOf(group);
       if (opened === undefined) return `${name} down`;
       const { role, epoch, reign, commitIndex, appliedIndex } = opened.replica.status();

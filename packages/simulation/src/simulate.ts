@@ -471,7 +471,8 @@ class SimulationRun {
 
   /** The state of all replicas in one line, for the message of a run that hangs. */
   #describeNodes(): string {
-    const replicas = describeReplicas(this.cluster.nodes, this.#parts.circumstances.groups);
+    const groups = Array.from({ length: this.#parts.circumstances.groups }, (_, group) => group);
+    const replicas = describeReplicas(this.cluster.nodes, groups);
     const { acknowledged, refused, unknown } = this.workload;
     return `${replicas}; ${acknowledged} acknowledged, ${refused} refused, ${unknown} unknown, quorum ${majoritySize(this.#members.length)}`;
   }

@@ -7,6 +7,8 @@ import {
   ClusterRecord,
   EpochControl,
   type FirstEpoch,
+  type GroupMachines,
+  NamedGroups,
   NodeLifecycle,
   nodeArgument,
   openClusterDirectory,
@@ -29,6 +31,8 @@ export interface SimulatedAppOptions {
   readonly members: readonly NodeId[];
   readonly groups: number;
   readonly tuning: ReplicaTuning;
+  /** Needed if clients open named groups. */
+  readonly machines?: GroupMachines;
 }
 
 /** Clients whose names begin with this run at the rate of the app's own clock. */
@@ -64,6 +68,11 @@ export class SimulatedApp {
     return this.#process.client(group);
   }
 
+  /** The clients of the numbered groups, and of the named ones that an order has found. */
+  get clients(): readonly Client[] {
+    return [...this.#process.clients.values()];
+  }
+
   /** Starts a node that is down, and cancels a crash that has not happened yet. */
   revive(name: NodeId): void {
     const { cluster } = this.#options;
@@ -90,17 +99,19 @@ async function startProcess(options: SimulatedAppOptions, files: MemoryFileSyste
   const fileSystem = new SimulatedDirectory(cluster, files.mount());
   const wanted = { clusterId: cluster.clusterId, epoch: 1, algorithm, groups, members, joining: [] };
   const { identity } = await openClusterDirectory(fileSystem, clusterDirectory, wanted);
-  const clients = Array.from({ length: groups }, (_, group) =>
-    cluster.addClient(`${appName}-${group}` as NodeId, group),
-  );
+  const clients = Array.from({ length: groups }, (_, group) => cluster.addClient(clientName(group), group));
   const record = new ClusterRecord(identity, { fileSystem, directory: clusterDirectory });
   const process = new AppProcess(options, { clients: await Promise.all(clients), fileSystem, record });
   process.startNodes();
   return process;
 }
 
+function clientName(group: number): NodeId {
+  return `${appName}-${group}` as NodeId;
+}
+
 interface ProcessParts {
-  /** Of each group, by its number. */
+  /** Of each numbered group, by its number. */
   readonly clients: readonly Client[];
   readonly fileSystem: SimulatedDirectory;
   readonly record: ClusterRecord;
@@ -110,6 +121,8 @@ interface ProcessParts {
 class AppProcess {
   readonly lifecycle: NodeLifecycle;
   readonly orders: EpochControl;
+  /** By group. */
+  readonly clients: Map<number, Client>;
   /** Rejects when the process ends. */
   readonly ended: Promise<never>;
   readonly #options: SimulatedAppOptions;
@@ -119,10 +132,11 @@ class AppProcess {
   #tellEnd: (error: CodedError) => void = () => undefined;
 
   constructor(options: SimulatedAppOptions, parts: ProcessParts) {
-    const { cluster, time, trace, tuning, random } = options;
+    const { cluster, time, trace, tuning, random, machines } = options;
     const { fileSystem, record } = parts;
     this.#options = options;
     this.#parts = parts;
+    this.clients = new Map(parts.clients.entries());
     this.#threads = new SimulatedThreads({ cluster, time, random });
     this.#clock = new NodeClock(time);
     this.ended = new Promise((_, reject) => {
@@ -140,8 +154,10 @@ class AppProcess {
       nodeRemoved: () => undefined,
       warn,
     });
+    const client = (group: number): Client => this.client(group);
     this.orders = new EpochControl({
-      client: (group) => this.client(group),
+      client,
+      named: machines && new NamedGroups({ client, machines, clock: this.#clock }),
       record,
       lifecycle: this.lifecycle,
       clock: this.#clock,
@@ -151,7 +167,11 @@ class AppProcess {
   }
 
   client(group: number): Client {
-    return this.#parts.clients[group] as Client;
+    const { cluster } = this.#options;
+    const client =
+      this.clients.get(group) ?? cluster.clientOf(cluster.addClientNode(clientName(group)), group);
+    this.clients.set(group, client);
+    return client;
   }
 
   /** Starts the nodes that the record names, and removes the others. */
@@ -169,23 +189,26 @@ class AppProcess {
   end(): void {
     this.#clock.end();
     this.#threads.end();
+    // The next process replaces the clients of named groups only when it needs them; until then they would go on asking.
+    const { cluster, groups } = this.#options;
+    for (const group of this.clients.keys()) if (group >= groups) cluster.addClientNode(clientName(group));
     this.#tellEnd(new CodedError('ERR_OUTCOME_UNKNOWN', 'the process of the app has ended', {}));
   }
 
   async #openReplicas(node: NodeId): Promise<void> {
     const { cluster, tuning } = this.#options;
-    const { record, clients } = this.#parts;
+    const { record } = this.#parts;
     const settings = { stateMachine: new URL('simulated:registers'), storage: 'memory', tuning } as const;
     const { diskId, epoch, joins } = nodeArgument(node, record.identity, settings, this.#located());
     await cluster.node(node).open({ diskId, epoch, joins });
     await record.noteDisk(node);
-    for (const client of clients) client.watch(node);
+    for (const client of this.clients.values()) client.watch(node);
   }
 
   /** The present epoch of each group, as far as its client knows it. */
   #located(): ReadonlyMap<number, FirstEpoch> {
     const located = new Map<number, FirstEpoch>();
-    for (const [group, { epoch: present }] of this.#parts.clients.entries()) {
+    for (const [group, { epoch: present }] of this.clients) {
       if (present === undefined) continue;
       const { epoch, algorithm, acceptQuorum, members } = present;
       located.set(group, { number: epoch, algorithm, acceptQuorum, members });

@@ -315,6 +315,7 @@ export class SimulatedCluster {
         nonce: () => `${name} ${random.next()} ${random.next()}`,
         retryAfterMs: 2 * max,
         backOffMs: min / 6,
+        opensLate: group >= (replica.groups ?? 1),
         ...(clientLimits === undefined ? {} : { limits: clientLimits }),
       });
       clients.set(group, client);

@@ -19,6 +19,7 @@ const packages = resolve(import.meta.dirname, '../..');
 /** Modules that no simulation executes, by reason. Other tests cover them. */
 const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'an app starts a cluster of threads, and puts faults on it': [
+    'consensus/cluster/cluster-events.js',
     'consensus/cluster/cluster-lock.js',
     'consensus/cluster/cluster-status.js',
     'consensus/cluster/cluster.js',
@@ -26,7 +27,9 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/faults.js',
     'consensus/cluster/group-clients.js',
     'consensus/cluster/group.js',
+    'consensus/cluster/machine-modules.js',
     'consensus/cluster/node-actor.js',
+    'consensus/cluster/node-machines.js',
     'consensus/cluster/non-voting.js',
     'consensus/cluster/protocol-code.js',
     'consensus/cluster/start-timeout.js',
@@ -77,11 +80,17 @@ interface ScriptCoverage {
 }
 
 const seedsOf = (algorithm: string): string => `
-  import { simulate } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
+  import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
+  import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
   for (let seed = 1; seed <= 13; seed++) {
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
     if (violation !== undefined) throw new Error(violation);
   }
+  await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, stateMachines: { alarms } }, async (cluster) => {
+    const group = await cluster.openGroup('alarms', { stateMachine: 'alarms' });
+    await group.propose({ name: 'soon', afterMs: 10 });
+    await group.query(null, { wait: true });
+  });
 `;
 
 test('the simulator executes every production module but those of threads and real disks', async () => {

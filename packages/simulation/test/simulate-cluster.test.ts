@@ -133,7 +133,7 @@ describe('a run fails', () => {
       const seen = inspect(state);
       return seen.commitIndex > 150 ? { ...seen, role: 'leader' } : seen;
     });
-    await expect(run).rejects.toThrow(/\(group 1\)$/);
+    await expect(run).rejects.toThrow(/\(group 4096\)$/);
   });
 });
 

@@ -11,6 +11,7 @@ import type {
   ResultOf,
   StateMachineDefinition,
 } from '@quorate/consensus';
+import { NamedGroups } from '@quorate/consensus';
 import { type Clock, optionInvalid } from '@quorate/core';
 import type { ClientNode } from '../simulated-cluster.ts';
 import type { AnyDefinition } from './options.ts';
@@ -26,6 +27,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   readonly stopped: AbortSignal;
   readonly #run: WorkloadRun;
   readonly #node: ClientNode;
+  readonly #named: NamedGroups;
   readonly #groups = new Map<number, GroupCalls<AnyDefinition>>();
 
   constructor(run: WorkloadRun, name: string) {
@@ -35,6 +37,8 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     this.stopped = stopped;
     this.#run = run;
     this.#node = node;
+    const client = (group: number) => run.cluster.clientOf(node, group);
+    this.#named = new NamedGroups({ client, machines: run.machines, clock: node.clock });
   }
 
   /** As `Cluster.propose`. */
@@ -58,7 +62,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     options: OpenGroupOptions,
   ): Promise<GroupCalls<G>> {
     this.stopped.throwIfAborted();
-    return this.#group<G>(await this.#run.groups.open(name, options));
+    return this.#group<G>(await this.#named.open(name, options));
   }
 
   /** Resolves when so much time has passed on the clock of this client. */

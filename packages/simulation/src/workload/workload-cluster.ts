@@ -44,9 +44,9 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
    * @param group the name of an opened group; by default the group of `stateMachine`
    */
   async leader(group?: string): Promise<string> {
-    const { cluster, groups } = this.#run;
-    if (group !== undefined) checkAmong('group', [group], [...groups.numbers.keys()]);
-    return this.#run.waitFor(() => cluster.leader(group === undefined ? 0 : groups.numbers.get(group)));
+    const { cluster, namedGroups } = this.#run;
+    if (group !== undefined) checkAmong('group', [group], [...namedGroups.keys()]);
+    return this.#run.waitFor(() => cluster.leader(group === undefined ? 0 : namedGroups.get(group)));
   }
 
   /** As `Cluster.reconfigure`, with the built-in algorithms. */

@@ -19,10 +19,10 @@ import { runPhase } from '../run-phase.ts';
 import { SafetyWatch } from '../safety-watch.ts';
 import { appName, SimulatedApp } from '../simulated-app.ts';
 import { type ClientNode, memberNames, SimulatedCluster } from '../simulated-cluster.ts';
+import { SimulatedMachines } from '../simulated-machines.ts';
 import { Trace } from '../trace.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
-import { NamedGroups } from './named-groups.ts';
 import { type AnyDefinition, type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
 
 /** The time without faults between two plans, in which a workload gets on. */
@@ -37,17 +37,19 @@ export class WorkloadRun {
   readonly algorithm: string;
   readonly random: Random;
   readonly trace: Trace;
-  readonly groups: NamedGroups;
+  readonly machines: SimulatedMachines;
   readonly cluster: SimulatedCluster;
   readonly injector: FaultInjector;
   readonly clients = new Map<NodeId, ClientNode & { readonly stopping: AbortController }>();
+  /** Their numbers by name, also where the creator got no answer. */
+  readonly namedGroups = new Map<string, number>();
   readonly #clientNames: NodeId[] = [];
   readonly #tuning: ReplicaTuning;
   readonly #safety: SafetyWatch;
   readonly #leaseTime: LeaseTimeWatch;
   #strikeKinds: readonly StrikeKind[];
-  /** The group whose leader the present plan strikes. */
-  #struckGroup = 0;
+  /** In [0, 1): chooses the group that the present plan strikes, also among those that are created meanwhile. */
+  #struckDraw = 0;
   #app: SimulatedApp | undefined;
   #failure: string | undefined;
 
@@ -63,7 +65,7 @@ export class WorkloadRun {
     this.algorithm = algorithm;
     this.random = seededRandom(seed);
     this.trace = new Trace(options.keepTrace ?? false);
-    this.groups = new NamedGroups(options);
+    this.machines = new SimulatedMachines(options.stateMachines ?? {});
     this.#strikeKinds = faults === true ? workloadStrikeKinds : faults || [];
     const { tuning, clockRates, datasyncMs, tellsOfExits, networkConditions } = drawCircumstances(
       this.random.fork('circumstances'),
@@ -85,10 +87,15 @@ export class WorkloadRun {
       clockRateOf,
       failed: (node, error) => this.#failed(node, error),
       replica: {
-        ...this.groups.ofNodes,
+        machine: options.stateMachine,
+        loadMachine: (key) => this.machines.load(key),
         tuning: this.#tuning,
         loadProtocol: async (name) => this.#leaseTime.observeStamps(await loadProtocol(name)),
-        onOpened: (opened) => this.#leaseTime.observeState(opened, clockRateOf(opened.replica.status().node)),
+        onOpened: (opened) => {
+          const { node } = opened.replica.status();
+          this.#leaseTime.observeState(opened, clockRateOf(node));
+          this.#noteGroupsOf(node);
+        },
       },
     });
     this.cluster.network.setNetworkConditions(networkConditions);
@@ -120,7 +127,6 @@ export class WorkloadRun {
   async start(): Promise<void> {
     const { cluster, time, trace, algorithm } = this;
     const { members } = cluster;
-    const { groups } = this.groups.ofNodes;
     const random = this.random.fork('threads');
     void SimulatedApp.start({
       cluster,
@@ -128,7 +134,8 @@ export class WorkloadRun {
       trace,
       algorithm,
       members,
-      groups,
+      groups: 1,
+      machines: this.machines,
       random,
       tuning: this.#tuning,
     }).then((app) => {
@@ -140,8 +147,7 @@ export class WorkloadRun {
   /** Carries out one plan of faults after the other, until they are stopped. */
   startSeededFaults(random: Random = this.random.fork('plans')): void {
     if (this.#strikeKinds.length === 0) return;
-    const groups = this.#groupNumbers();
-    this.#struckGroup = groups[random.below(groups.length)] as number;
+    this.#struckDraw = random.next();
     const strikes = drawFaultPlan(random).strikes.filter(({ kind }) => this.#strikeKinds.includes(kind));
     this.time.after(this.injector.schedule(strikes) + betweenPlansMs, () => this.startSeededFaults(random));
   }
@@ -208,13 +214,23 @@ export class WorkloadRun {
       withinMs,
       otherwise,
       check: () => this.#failure ?? this.#safety.check() ?? this.#leaseTime.violation,
-      describe: () => describeReplicas(this.cluster.nodes, this.#groupNumbers().length),
+      describe: () => describeReplicas(this.cluster.nodes, this.#groupNumbers()),
     });
     if (violation !== undefined) throw new Error(violation);
   }
 
+  get #struckGroup(): number {
+    const groups = this.#groupNumbers();
+    return groups[Math.floor(this.#struckDraw * groups.length)] as number;
+  }
+
+  #noteGroupsOf(node: NodeId): void {
+    for (const { name, number } of this.cluster.node(node).opened?.state.catalog.entries() ?? [])
+      this.namedGroups.set(name, number);
+  }
+
   #groupNumbers(): readonly number[] {
-    return [0, ...this.groups.numbers.values()];
+    return [0, ...this.namedGroups.values()];
   }
 
   #failed(node: NodeId, error: unknown): void {

@@ -1,0 +1,27 @@
+/** The state machines of named groups. A simulation loads no modules: every node and client has all definitions. */
+import type { GroupMachines, StateMachineDefinition } from '@quorate/consensus';
+import { invariant } from '@quorate/core';
+
+export class SimulatedMachines implements GroupMachines {
+  readonly #definitions: ReadonlyMap<string, StateMachineDefinition>;
+
+  constructor(byKey: Readonly<Record<string, StateMachineDefinition>>) {
+    this.#definitions = new Map(Object.entries(byKey));
+  }
+
+  keys(): readonly string[] {
+    return [...this.#definitions.keys()];
+  }
+
+  resolve(key: string): ReturnType<GroupMachines['resolve']> {
+    const definition = this.#definitions.get(key);
+    return definition && { version: async () => definition.version, supply: () => undefined };
+  }
+
+  /** For the option `loadMachine` of a node. */
+  async load(key: string): Promise<StateMachineDefinition> {
+    const definition = this.#definitions.get(key);
+    invariant(definition !== undefined, 'a group is created only with a known key');
+    return definition;
+  }
+}
