@@ -1,4 +1,4 @@
-/** @module-tag slow */
+// @module-tag slow
 /** What the two recipes guarantee, and what they do not when a holder pauses. */
 import { Cluster } from '@quorate/consensus';
 import { Fence, Kv } from '@quorate/services';

@@ -1,5 +1,5 @@
 /** The app's values as the services send and keep them. */
-import { CodedError, decodeValue, encodeValue, messageOf } from '@quorate/core';
+import { CodedError, decodeValue, encodableText, encodeValue, messageOf } from '@quorate/core';
 import { fitsIn } from './limits.ts';
 
 /**
@@ -14,8 +14,11 @@ export const valueBytesMax = 2 ** 20;
 export function toStored(value: unknown, bytesMax = valueBytesMax): StoredValue {
   if (value === undefined || value === null) return null;
   if (typeof value === 'number' || typeof value === 'boolean') return value;
-  if (typeof value === 'string')
-    return fitsIn(value, bytesMax) ? value : refuseSize(Buffer.byteLength(value), bytesMax);
+  if (typeof value === 'string') {
+    if (!fitsIn(value, bytesMax)) refuseSize(Buffer.byteLength(value), bytesMax);
+    // The encoder says what is wrong with a text that it cannot carry.
+    return encodableText(value) === value ? value : encoded(value);
+  }
   if (value instanceof Uint8Array)
     return value.byteLength <= bytesMax ? encoded(value) : refuseSize(value.byteLength, bytesMax);
   const bytes = encoded(value);

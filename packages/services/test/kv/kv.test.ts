@@ -1,0 +1,185 @@
+/** What each call of `Kv` does. */
+import { expect, test } from 'vitest';
+import { Kv, type Transaction } from '../../src/index.ts';
+import { codeOf, onCalmCluster, take } from '../calm-cluster.ts';
+
+const keysOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `k/${10_000 + at}`);
+
+test(
+  'a value comes back as it was at the call',
+  onCalmCluster(async ({ kv }) => {
+    for (const value of [
+      null,
+      false,
+      0.5,
+      '',
+      'ü😀',
+      new Uint8Array(0),
+      Uint8Array.of(1),
+      [[]],
+      { refused: 'no' },
+    ]) {
+      const revision = await kv.put('__proto__', value);
+      expect(await kv.get('__proto__')).toEqual({ key: '__proto__', value, revision });
+    }
+    const value = { n: 1 };
+    const put = kv.put('object', value);
+    value.n = 2;
+    await put;
+    expect((await kv.get('object'))?.value).toEqual({ n: 1 });
+  }),
+);
+
+test(
+  'a conflict names the revision that is there',
+  onCalmCluster(async ({ kv }) => {
+    const revision = await kv.put('a', 1, { ifRevision: 0 });
+    await expect(kv.put('a', 2, { ifRevision: 0 })).rejects.toMatchObject({
+      code: 'ERR_CONFLICT',
+      details: { revision },
+    });
+    expect(await codeOf(kv.delete('a', { ifRevision: revision + 1 }))).toBe('ERR_CONFLICT');
+    expect([await kv.delete('a', { ifRevision: revision }), await kv.delete('a')]).toEqual([true, false]);
+  }),
+);
+
+test(
+  'a list goes over pages, and shows neither other prefixes nor names',
+  onCalmCluster(async ({ kv, names }) => {
+    await names.write('/file', 1);
+    await Promise.all(['k', 'k0', ...keysOf(2_000).reverse()].map((key) => kv.put(key, 1)));
+    expect((await take(kv.list('k/'))).map(({ key }) => key)).toEqual(keysOf(2_000));
+    expect(await take(kv.list(''))).toHaveLength(2_002);
+  }),
+);
+
+test(
+  'closing takes the keys of its leases, but not one that was written again, and ends its watches',
+  onCalmCluster(async ({ cluster, kv }) => {
+    const other = await Kv.open(cluster);
+    const lease = await other.lease();
+    await Promise.all([
+      other.put('goes', 1, { lease }),
+      other.put('stays', 1, { lease }),
+      other.put('stays', 2),
+    ]);
+    const watched = take(other.watch('none'));
+    await other.close();
+    expect([await watched, lease.signal.aborted]).toEqual([[], true]);
+    expect(await take(kv.list(''))).toMatchObject([{ key: 'stays' }]);
+    expect(await codeOf(kv.put('late', 1, { lease }))).toBe('ERR_LEASE_EXPIRED');
+    expect(await codeOf(other.get('stays'))).toBe('ERR_STOPPED');
+  }),
+);
+
+test(
+  'a watch sees the write behind it, though its own start was lost on the way',
+  onCalmCluster(async ({ cluster, kv }) => {
+    await kv.put('before', 1);
+    await cluster.faults.isolate('app');
+    const changes = kv.watch('');
+    await cluster.sleep(10);
+    await cluster.faults.heal();
+    await kv.put('after', 1);
+    await cluster.sleep(1_000);
+    await kv.put('later', 1);
+    expect(await take(changes, 1)).toMatchObject([{ key: 'after' }]);
+  }),
+);
+
+test(
+  'a watch resumes in the middle of the present entries',
+  onCalmCluster(async ({ kv }) => {
+    for (const key of ['a', 'b', 'c']) await kv.put(key, 'old');
+    const [first] = await take(kv.watch('', { initial: true }), 1);
+    for (const key of ['a', 'b']) await kv.put(key, 'new');
+    const rest = await take(kv.watch('', { initial: true, from: first?.cursor }), 3);
+    expect(rest.map(({ key, value }) => `${key} ${value}`)).toEqual(['c old', 'a new', 'b new']);
+  }),
+);
+
+test(
+  'the changes of others do not push a quiet watch out of the history',
+  onCalmCluster(async ({ kv }) => {
+    const changes = kv.watch('quiet');
+    for (let count = 0; count < 34; count++) await kv.put('busy', new Uint8Array(2 ** 20));
+    await kv.put('quiet', 1);
+    expect(await take(changes, 1)).toMatchObject([{ key: 'quiet' }]);
+    await expect(take(kv.watch('', { from: '0' }))).rejects.toMatchObject({
+      code: 'ERR_COMPACTED',
+      details: { oldest: '3' },
+    });
+  }),
+);
+
+test(
+  'a watch that waits ends by its signal, its deadline, or a cursor of another store',
+  onCalmCluster(async ({ cluster, kv }) => {
+    const abort = new AbortController();
+    cluster.clock.after(100, () => abort.abort());
+    expect(await codeOf(take(kv.watch('', { signal: abort.signal })))).toBe('ERR_ABORTED');
+    expect(await codeOf(take(kv.watch('', { timeoutMs: 100 })))).toBe('ERR_ASK_TIMEOUT');
+    expect(await codeOf(take(kv.watch('', { from: '999' })))).toBe('ERR_OPTION_INVALID');
+  }),
+);
+
+test(
+  'a transaction reads its own writes, also in a list of several pages',
+  onCalmCluster(async ({ kv }) => {
+    await Promise.all(keysOf(1_500).map((key) => kv.put(key, 'old')));
+    const seen = await kv.transact(async (t) => {
+      for (const key of ['k/0', 'k/10999', 'k/10999+', 'k/z']) t.put(key, 'new');
+      t.delete('k/11000');
+      expect([await t.get('k/11000'), (await t.get('k/0'))?.value]).toEqual([undefined, 'new']);
+      return take(t.list('k/'));
+    });
+    expect(seen).toHaveLength(1_502);
+    expect(await take(kv.list('k/'))).toMatchObject(seen.map(({ key, value }) => ({ key, value })));
+  }),
+);
+
+test(
+  'a transaction that threw because it saw two moments is run again',
+  onCalmCluster(async ({ kv }) => {
+    const both = await kv.transact(async (t) => {
+      const a = await t.get('a');
+      if (a === undefined) await Promise.all([kv.put('a', 1), kv.put('b', 1)]);
+      if (a?.value !== (await t.get('b'))?.value) throw new Error('they differ');
+      return a?.value;
+    });
+    expect(both).toBe(1);
+  }),
+);
+
+test(
+  'a hundred transactions on one key all get their turn',
+  onCalmCluster(async ({ kv }) => {
+    await Promise.all(
+      keysOf(100).map(() =>
+        kv.transact(async (t) => t.put('n', ((await t.get<number>('n'))?.value ?? 0) + 1)),
+      ),
+    );
+    expect((await kv.get('n'))?.value).toBe(100);
+  }),
+);
+
+test(
+  'a transaction that fails says why, and writes nothing',
+  onCalmCluster(async ({ cluster, kv }) => {
+    const failure = (rest: (t: Transaction) => unknown, options = {}): Promise<unknown> =>
+      codeOf(
+        kv.transact((t) => {
+          t.put('written', 1);
+          return rest(t);
+        }, options),
+      );
+    expect(await failure(() => Promise.reject('mine'))).toBe('mine');
+    expect(await failure(() => cluster.sleep(6_000))).toBe('ERR_ASK_TIMEOUT');
+    expect(await failure((t) => t.get('hot').then(() => kv.put('hot', 1)))).toBe('ERR_CONFLICT');
+    expect(await failure((t) => t.put('leased', 1, { lease: { id: 999_999 } }))).toBe('ERR_LEASE_EXPIRED');
+    expect(await failure(() => undefined, { lock: { name: 'none', token: 1 } })).toBe('ERR_LEASE_EXPIRED');
+    const ended = await kv.transact((t) => t);
+    expect(() => ended.put('written', 1)).toThrow('the transaction has ended');
+    expect(await kv.get('written')).toBeUndefined();
+  }),
+);

@@ -1,0 +1,83 @@
+/** What each call of `Locks` does. */
+import { expect, test } from 'vitest';
+import { codeOf, onCalmCluster } from '../calm-cluster.ts';
+
+test(
+  'a lock that is held and a cluster that is away are two errors, and neither leaves a waiter',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const held = await locks.acquire('a');
+    expect(await locks.tryAcquire('a')).toBeUndefined();
+    expect(await codeOf(locks.acquire('a', { timeoutMs: 100 }))).toBe('ERR_LOCK_HELD');
+    await cluster.faults.isolate('app');
+    expect(await codeOf(locks.acquire('a', { timeoutMs: 100 }))).toBe('ERR_NO_QUORUM');
+    expect(await codeOf(held.release({ timeoutMs: 100 }))).toBe('ERR_OUTCOME_UNKNOWN');
+    expect(held.signal.aborted).toBe(true);
+    await cluster.faults.heal();
+    await cluster.sleep(2_000);
+    expect(await locks.tryAcquire('a')).toBeDefined();
+    await held.release();
+    expect(await locks.tryAcquire('a')).toBeUndefined();
+  }),
+);
+
+test(
+  'using releases the lock when its function throws',
+  onCalmCluster(async ({ locks }) => {
+    expect(await codeOf(locks.using('a', () => Promise.reject('mine')))).toBe('mine');
+    expect(await locks.tryAcquire('a')).toBeDefined();
+  }),
+);
+
+test(
+  'after its lease was lost, the object takes a new one',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const { signal, token } = await locks.acquire('a');
+    await cluster.faults.isolate('app');
+    await cluster.sleep(7_000);
+    expect(signal.reason).toMatchObject({ code: 'ERR_LEASE_EXPIRED' });
+    await cluster.faults.heal();
+    expect((await locks.acquire('a')).token).toBeGreaterThan(token);
+  }),
+);
+
+test(
+  'a semaphore has as many holders as permits',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const inside = new Set<number>();
+    const counts = await Promise.all(
+      Array.from({ length: 9 }, async () => {
+        await using permit = await locks.semaphore('pool', 3).acquire();
+        const { size } = inside.add(permit.token);
+        await cluster.sleep(100);
+        expect(await codeOf(locks.semaphore('pool', 4).acquire())).toBe('ERR_CONFLICT');
+        inside.delete(permit.token);
+        return size;
+      }),
+    );
+    expect(Math.max(...counts)).toBe(3);
+  }),
+);
+
+test(
+  'a barrier opens for each full round, and does not count who has given up',
+  onCalmCluster(async ({ locks }) => {
+    const barrier = locks.barrier('start', 3);
+    const arrive = (count: number): Promise<unknown[]> =>
+      Promise.all(Array.from({ length: count }, () => codeOf(barrier.wait({ timeoutMs: 500 }))));
+    expect(await arrive(7)).toEqual([...Array(6).fill(undefined), 'ERR_LOCK_HELD']);
+    expect(await arrive(2)).toEqual(['ERR_LOCK_HELD', 'ERR_LOCK_HELD']);
+  }),
+);
+
+test(
+  'holders shows who comes and goes, and closing ends holders and waiters',
+  onCalmCluster(async ({ locks }) => {
+    const holders = locks.holders('a');
+    expect((await holders.next()).value).toEqual([]);
+    const { token, signal } = await locks.acquire('a', { mode: 'shared', value: { port: 1 } });
+    expect((await holders.next()).value).toEqual([{ token, mode: 'shared', value: { port: 1 } }]);
+    const waiter = codeOf(locks.acquire('a'));
+    await locks.close();
+    expect([await waiter, signal.aborted, (await holders.next()).done]).toEqual(['ERR_STOPPED', true, true]);
+  }),
+);

@@ -1,0 +1,57 @@
+/** The state of the services is a function of its commands, on every replica and in every version. */
+import { createHash } from 'node:crypto';
+import { snapshotTables } from '@quorate/consensus';
+import { expect, test } from 'vitest';
+import { wishOf } from '../src/lock/lock.ts';
+import { type ChangePage, commandKind } from '../src/message.ts';
+import { ServicesState } from '../src/services-state.ts';
+import { defaultHistoryLimits } from '../src/watch/history.ts';
+import { newState, runRandomCommands } from './random-commands.ts';
+
+const context = { leaseTimeMs: 0, notify: () => undefined };
+
+test.each([1, 2, 3, 4])(
+  'a replica that restores snapshots goes on like one that never does, seed %i',
+  async (seed) => {
+    const restoring = await runRandomCommands(seed, async (state) => {
+      const snapshot = state.snapshot();
+      // Nothing of this may get into the snapshot, which is read afterwards.
+      state.wake({ ...context, leaseTimeMs: 2 ** 40 });
+      const restored = newState();
+      await restored.restore(snapshot);
+      return restored;
+    });
+    expect(restoring).toEqual(await runRandomCommands(seed));
+  },
+);
+
+test('the commands that logs hold have the results that they had when they were written', async () => {
+  const told = [await runRandomCommands(1), await runRandomCommands(2)];
+  expect(createHash('sha256').update(told.join()).digest('hex')).toMatchInlineSnapshot(`"9452d7c81792bccde52e0fdaaed9b16eec9dd60013ec2191e47554511e2a2af1"`);
+});
+
+test('a snapshot that lacks parts is restored', async () => {
+  const state = newState();
+  await state.restore(snapshotTables({ revision: [7], entries: [['a', 7, 'kept', 0]] }));
+  expect(state.query(['get', 'a'])).toEqual(['a', 7, 'kept']);
+  expect(state.apply([commandKind.grant, 1_000], context)).toBe(8);
+});
+
+test('an acquire that its own release has overtaken takes nothing', () => {
+  const state = newState();
+  const lease = state.apply([commandKind.grant, 1_000], context) as number;
+  state.apply([commandKind.release, lease, 2], context);
+  expect(
+    [2, 1].map((number) =>
+      state.apply([commandKind.acquire, lease, number, wishOf('lock', 'a', {})], context),
+    ),
+  ).toEqual([0, 2]);
+});
+
+test('each of many watchers finds its changes among those of the others', () => {
+  const state = new ServicesState(defaultHistoryLimits);
+  for (let at = 0; at < 5_000; at++)
+    state.apply([commandKind.put, `${Math.floor(at / 50)}/${at}`, at], context);
+  for (let watcher = 0; watcher < 100; watcher++)
+    expect((state.query(['changes', 'kv', `${watcher}/`, 0]) as ChangePage).rows).toHaveLength(50);
+});
