@@ -8,12 +8,14 @@
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a few seconds says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
+ *
+ * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
  */
 import { defineConfig } from 'vitest/config';
 
 const sources = ['quorate-source', 'node', 'import', 'default'];
 
-export default defineConfig({
+const selfContained = defineConfig({
   test: {
     tags: [{ name: 'slow', description: 'Takes longer than four seconds; `npm test` leaves it out.' }],
     projects: [
@@ -23,7 +25,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['packages/*/test/**/*.test.ts', 'tidy/**/*.test.ts'],
-          exclude: ['**/*.threads.test.ts', '**/node_modules/**', '**/dist/**'],
+          exclude: ['**/*.threads.test.ts', '**/*.etcd.test.ts', '**/node_modules/**', '**/dist/**'],
           testTimeout: 180_000,
           hookTimeout: 60_000,
           maxWorkers: '100%',
@@ -45,3 +47,9 @@ export default defineConfig({
     ],
   },
 });
+
+const needingEtcd = defineConfig({
+  test: { include: ['packages/*/test/**/*.etcd.test.ts'], testTimeout: 120_000, maxWorkers: 1 },
+});
+
+export default defineConfig(({ mode }) => (mode === 'etcd' ? needingEtcd : selfContained));

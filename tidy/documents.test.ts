@@ -9,6 +9,7 @@ import { checkCommand } from '../packages/bench/src/commands/check.ts';
 import { failoverCommand } from '../packages/bench/src/commands/failover.ts';
 import { groupsCommand } from '../packages/bench/src/commands/groups.ts';
 import { limitCommand } from '../packages/bench/src/commands/limit.ts';
+import { peersCommand } from '../packages/bench/src/commands/peers.ts';
 import { runCommand } from '../packages/bench/src/commands/run.ts';
 import { simCommand } from '../packages/bench/src/commands/sim.ts';
 import { swapCommand } from '../packages/bench/src/commands/swap.ts';
@@ -142,6 +143,7 @@ const benchCommands = [
   failoverCommand(),
   groupsCommand(),
   limitCommand(),
+  peersCommand(),
   runCommand(),
   simCommand(),
   swapCommand(),

@@ -13,6 +13,7 @@ import { checkCommand } from './commands/check.ts';
 import { failoverCommand } from './commands/failover.ts';
 import { groupsCommand } from './commands/groups.ts';
 import { limitCommand } from './commands/limit.ts';
+import { peersCommand } from './commands/peers.ts';
 import { runCommand } from './commands/run.ts';
 import { simCommand } from './commands/sim.ts';
 import { swapCommand } from './commands/swap.ts';
@@ -23,6 +24,7 @@ const subcommands: readonly Command[] = [
   failoverCommand(),
   swapCommand(),
   groupsCommand(),
+  peersCommand(),
   checkCommand(),
   simCommand(),
 ];

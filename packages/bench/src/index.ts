@@ -17,6 +17,7 @@ export type {
   StorageKind,
   TimelineSecond,
   TimelineSlice,
+  WriteAudit,
 } from './result.ts';
 export { measureRuns } from './run/measure-runs.ts';
 export type { RunConditions, RunOptions } from './run/plan.ts';

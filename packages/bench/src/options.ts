@@ -8,6 +8,7 @@ import { algorithms } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Option } from 'commander';
 import { payloadBytesMin, textBytesMin } from './load/register-command.ts';
+import { workloadDefault, workloadNames } from './workloads/kinds.ts';
 
 /**
  * An option with a value, for commander.
@@ -32,6 +33,58 @@ export const algorithmsOption = (flags = '--algorithm <list>', about = algorithm
     about,
     (name, text) => listOf(name, text, (item, one) => choice(item, one, algorithms)),
     algorithms.join(','),
+  );
+
+export const workloadOption = () =>
+  option(
+    '--workload <name>',
+    workloadNames.join(', '),
+    (name, text) => choice(name, text, workloadNames),
+    workloadDefault,
+  );
+
+/** Several workloads, with a run for each. */
+export const workloadsOption = (names: readonly string[], byDefault: string) =>
+  option(
+    '--workload <list>',
+    `a run for each: ${names.join(', ')}`,
+    (name, text) => listOf(name, text, (item, one) => choice(item, one, names)),
+    byDefault,
+  );
+
+/** What the options of {@link operationOptions} were given. */
+export interface OperationFlags {
+  readonly payload: number;
+  readonly keys: number;
+  readonly reads: number;
+  readonly cas: number;
+  readonly timeout: number;
+}
+
+/** What the operations of a workload are like, as `run` and `peers` take it. */
+export const operationOptions = () => [
+  payloadOption(),
+  option('--keys <count>', 'registers, keys or locks', count(1, 10_000_000), '1000'),
+  option('--reads <share>', 'share of operations that read, 0 to 1', share, '0.5'),
+  option('--cas <share>', 'share of the others that compare and set, 0 to 1', share, '0'),
+  option(
+    '--timeout <time>',
+    "each operation's own deadline",
+    (name, text) => durationMs(name, text, { min: 1, max: 600_000 }),
+    '5s',
+  ),
+];
+
+export function operationSettings({ payload, keys, reads, cas, timeout }: OperationFlags) {
+  return { payloadBytes: payload, keys, reads, compareAndSets: cas, timeoutMs: timeout };
+}
+
+export const runDurationOption = (byDefault: string) =>
+  option(
+    '--duration <time>',
+    'of each run, after its warm-up',
+    (name, text) => durationMs(name, text, { min: 500, max: 3_600_000 }),
+    byDefault,
   );
 
 /** Reads a whole number within these bounds, both included. */

@@ -32,6 +32,17 @@ export interface OperationCounts {
   readonly unknown: number;
 }
 
+/** What became of the writes of a load. */
+export interface WriteAudit {
+  readonly acknowledged: number;
+  /** Acknowledged, but not carried out. */
+  readonly lost: number;
+  /** Carried out more than once, whatever their clients were told. */
+  readonly doubled: number;
+  /** Reported as failed, but carried out. */
+  readonly contradicted: number;
+}
+
 /** The operations that ended in one second of a run. Null where none ended well. */
 export interface TimelineSecond {
   /** 0 for the first. */
@@ -83,14 +94,20 @@ interface Measurement {
 /** The result of one algorithm under one load. */
 export interface RunResult extends Measurement {
   readonly algorithm: string;
+  /** A result without it is of `register`. */
+  readonly workload?: string;
   readonly timeline: readonly TimelineSecond[];
   readonly faults: readonly FaultRecord[];
   /** Whether the history was recorded. That takes time, which is part of every figure. */
   readonly recorded: boolean;
   /** The part of `cpuMicrosecondsPerOperation` that recording took; absent without a history. */
   readonly recordingMicrosecondsPerOperation?: number;
-  /** Whether the history is linearizable; null if it was not checked, or the checker gave up. */
+  /** Whether the history is linearizable, or the locks exclusive; null if not checked, or the checker gave up. */
   readonly verified: boolean | null;
+  /** Absent unless the workload accounts for its writes. */
+  readonly audit?: WriteAudit;
+  /** Throughput as a share of that of `register` with the same algorithm and clients; absent if that was not run. */
+  readonly registerRatio?: number;
   /** Throughput as a share of the limit for the same clients, payload and storage, with decoded commands. */
   readonly limitRatio: number | null;
   readonly keys: number;

@@ -15,14 +15,16 @@ import {
   listOf,
   option,
   seedMax,
+  workloadOption,
 } from '../options.ts';
-import { steadyLoad } from '../outage/audited-load.ts';
+import { showSteadyLoad, steadyLoad } from '../outage/audited-load.ts';
 import { withProgress } from '../progress.ts';
 import { showMachine } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 
 interface FailoverFlags extends ElectionFlags {
   readonly algorithm: string[];
+  readonly workload: string;
   readonly kind: string[];
   readonly trials: number;
   readonly outstanding: number;
@@ -43,8 +45,9 @@ algorithm then take about a quarter of an hour where nothing else runs, and much
 
 Every write is accounted for: none acknowledged may be lost, none carried out twice, and the history must be
 linearizable. The disk is that of the temporary directory; TMPDIR names another place.
+With --workload lock, each lock must have one holder at a time and growing tokens.
 
-Exit code: 0 all is well; 1 a trial could not be carried out, or a write or the history is at fault;
+Exit code: 0 all is well; 1 a trial could not be carried out, or a write, a lock or the history is at fault;
 2 wrong usage, or an error such as a full disk.`;
 
 export function failoverCommand(): Command {
@@ -63,8 +66,9 @@ export function failoverCommand(): Command {
       ),
     )
     .addOption(option('--trials <count>', 'of each algorithm and kind', count(1, 100_000), '50'))
+    .addOption(workloadOption())
     .addOption(
-      option('--outstanding <count>', 'writes outstanding, in a closed loop', count(1, 100_000), '64'),
+      option('--outstanding <count>', 'operations outstanding, in a closed loop', count(1, 100_000), '64'),
     );
   for (const one of electionOptions()) command.addOption(one);
   return command
@@ -93,7 +97,7 @@ async function run(flags: FailoverFlags): Promise<void> {
     failovers,
   };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
-  print(result);
+  print(result, options.workload);
   if (result.failovers.some((series) => whatDoesNotHold(series) !== undefined)) process.exitCode = 1;
 }
 
@@ -104,6 +108,7 @@ function checkedOptions(flags: FailoverFlags): FailoverOptions {
     algorithms: flags.algorithm,
     kinds: failoverKinds.filter(({ name }) => flags.kind.includes(name)),
     trials: flags.trials,
+    workload: flags.workload,
     outstanding: flags.outstanding,
     ...electionTimes(flags),
     peerDownHints: flags.hint,
@@ -112,15 +117,14 @@ function checkedOptions(flags: FailoverFlags): FailoverOptions {
   };
 }
 
-function print({ machine, seed, conditions, failovers }: FailoverResult): void {
-  const { nodes, storage, payloadBytes, outstanding, electionTimeoutMs, heartbeatMs, peerDownHints } =
-    conditions;
+function print({ machine, seed, conditions, failovers }: FailoverResult, workload: string): void {
+  const { nodes, storage, outstanding, electionTimeoutMs, heartbeatMs, peerDownHints } = conditions;
   console.log(`${showMachine(machine)}, seed ${seed}`);
   console.log(
     [
       `${nodes} nodes`,
       storage,
-      `${outstanding} writes of ${payloadBytes} B outstanding`,
+      showSteadyLoad(workload, outstanding),
       `election timeout ${electionTimeoutMs.join('-')} ms`,
       `heartbeat ${heartbeatMs} ms`,
       peerDownHints ? 'peer-down notices' : 'no peer-down notices',

@@ -1,6 +1,7 @@
 /** `quorate-bench run`: puts real clusters under load, strikes them with faults, and checks what the clients saw. */
 import { pathToFileURL } from 'node:url';
 import { type Consistency, consistencies } from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
 import { type Fault, faultList, readFaults, requireSurvivable } from '../faults/faults.ts';
 import { describeContext } from '../machine.ts';
@@ -9,36 +10,35 @@ import {
   choice,
   count,
   drawnSeed,
-  durationMs,
   listOf,
+  type OperationFlags,
+  operationOptions,
+  operationSettings,
   option,
-  payloadOption,
+  runDurationOption,
   seedMax,
-  share,
+  workloadsOption,
 } from '../options.ts';
 import { withProgress } from '../progress.ts';
-import { showConditions, showLoad, showMachine } from '../report/figures.ts';
+import { showConditions, showLoad, showMachine, showRunName } from '../report/figures.ts';
 import { writeReport } from '../report/page.ts';
 import { limitTable, runTable } from '../report/table.ts';
 import type { BenchResult, StorageKind } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { measureRuns } from '../run/measure-runs.ts';
 import { planRuns, type RunOptions } from '../run/plan.ts';
-import { whatDoesNotHold } from '../verification/verify.ts';
+import { whatDoesNotHold } from '../run/verdict.ts';
+import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
 
-interface RunFlags {
+interface RunFlags extends OperationFlags {
+  readonly workload: string[];
   readonly algorithm: string[];
   readonly nodes: number;
   readonly storage: StorageKind;
   readonly clients?: number[];
   readonly rate?: number;
   readonly duration: number;
-  readonly payload: number;
-  readonly keys: number;
-  readonly reads: number;
-  readonly cas: number;
   readonly consistency: Consistency;
-  readonly timeout: number;
   readonly faults: readonly Fault[] | 'list';
   readonly seed?: number;
   readonly verify: boolean;
@@ -52,21 +52,27 @@ interface RunFlags {
 const clientsDefault = { closedLoop: 64, openLoop: 1_024 };
 
 const notes = `
+Workloads: register is a bare state machine; kv does the same through Kv; lock
+acquires and releases one of --keys locks, and ignores --payload, --reads, --cas
+and --consistency. With register in the list, the others are shown as a share
+of its rate.
+
 Faults strike one after the other, each in the middle of its share of the run. With --storage memory a killed
 node stays away: all it had is gone, its vote too, and a blank node must not vote. So kills must leave a majority.
 
 The disk is that of the temporary directory; TMPDIR names another place.
 
-Exit code: 0 all is well; 1 a history is not linearizable or could not be judged, a run acknowledged nothing, or no quorum was left;
+Exit code: 0 all is well; 1 a check failed or came to no verdict, a run acknowledged nothing, or no quorum was left;
 2 wrong usage, or an error such as a full disk.`;
 
 export function runCommand(): Command {
-  return new Command('run')
+  const command = new Command('run')
     .description(
       'Runs a workload on a cluster of each algorithm, on real threads and a real disk, strikes it with faults, ' +
         'and checks that what the clients saw is linearizable.',
     )
     .addOption(algorithmsOption())
+    .addOption(workloadsOption(workloadNames, workloadDefault))
     .addOption(option('--nodes <count>', 'replicas, each in a worker thread', count(1, 31), '3'))
     .addOption(
       option(
@@ -90,32 +96,15 @@ export function runCommand(): Command {
         count(1, 10_000_000),
       ),
     )
-    .addOption(
-      option(
-        '--duration <time>',
-        'of each run, after its warm-up',
-        (name, text) => durationMs(name, text, { min: 500, max: 3_600_000 }),
-        '10s',
-      ),
-    )
-    .addOption(payloadOption())
-    .addOption(option('--keys <count>', 'registers', count(1, 10_000_000), '1000'))
-    .addOption(option('--reads <share>', 'share of operations that read, 0 to 1', share, '0.5'))
-    .addOption(option('--cas <share>', 'share of the others that compare and set, 0 to 1', share, '0'))
+    .addOption(runDurationOption('10s'));
+  for (const one of operationOptions()) command.addOption(one);
+  return command
     .addOption(
       option(
         '--consistency <level>',
         `of the reads: ${consistencies.join(', ')}`,
         (name, text) => choice(name, text, consistencies),
         'linearizable',
-      ),
-    )
-    .addOption(
-      option(
-        '--timeout <time>',
-        "each operation's own deadline",
-        (name, text) => durationMs(name, text, { min: 1, max: 600_000 }),
-        '5s',
       ),
     )
     .addOption(
@@ -153,20 +142,21 @@ async function run(flags: RunFlags): Promise<void> {
 /** @throws CodedError `ERR_OPTION_INVALID` */
 function checkedOptions(flags: RunFlags, faults: readonly Fault[]): RunOptions {
   requireSurvivable(faults, flags);
+  if (flags.history !== undefined && !flags.workload.some((name) => workloadNamed(name).hasHistory)) {
+    const allowed = workloadNames.filter((name) => workloadNamed(name).hasHistory);
+    throw optionInvalid('--workload', flags.workload.join(','), `with --history: ${allowed.join(', ')}`);
+  }
   const fallback = flags.rate === undefined ? clientsDefault.closedLoop : clientsDefault.openLoop;
   const options: RunOptions = {
     algorithms: flags.algorithm,
+    workloads: flags.workload,
     nodes: flags.nodes,
     storage: flags.storage,
     clients: flags.clients ?? [fallback],
     ratePerSecond: flags.rate,
     durationMs: flags.duration,
-    payloadBytes: flags.payload,
-    keys: flags.keys,
-    reads: flags.reads,
-    compareAndSets: flags.cas,
+    ...operationSettings(flags),
     consistency: flags.consistency,
-    timeoutMs: flags.timeout,
     faults,
     seed: flags.seed ?? drawnSeed(),
     verify: flags.verify,
@@ -184,8 +174,10 @@ function checkedOptions(flags: RunFlags, faults: readonly Fault[]): RunOptions {
 function print(result: BenchResult, options: RunOptions, report: string | undefined): void {
   const { machine, runs, limits, seed } = result;
   console.log(`${showMachine(machine)}, seed ${seed}`);
-  const [first] = runs;
-  if (first !== undefined) console.log(showConditions(first, showLoad(first, ...runs)));
+  for (const workload of new Set(runs.map((one) => one.workload))) {
+    const first = runs.find((one) => one.workload === workload);
+    if (first !== undefined) console.log(showConditions(first, showLoad(first, ...runs)));
+  }
   console.log(runTable(runs));
   if (limits.length > 0) console.log(`the limit, with no protocol at all:\n${limitTable(limits)}`);
   for (const { historyFile } of planRuns(options)) {
@@ -194,6 +186,6 @@ function print(result: BenchResult, options: RunOptions, report: string | undefi
   if (report !== undefined) console.log(`report: ${report} (${pathToFileURL(report).href})`);
   for (const one of runs) {
     const failure = whatDoesNotHold(one, options);
-    if (failure !== undefined) console.error(`${one.algorithm}: ${failure}`);
+    if (failure !== undefined) console.error(`${showRunName(one)}: ${failure}`);
   }
 }

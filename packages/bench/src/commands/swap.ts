@@ -11,8 +11,9 @@ import {
   electionTimes,
   option,
   seedMax,
+  workloadOption,
 } from '../options.ts';
-import { steadyLoad } from '../outage/audited-load.ts';
+import { showSteadyLoad, steadyLoad } from '../outage/audited-load.ts';
 import { withProgress } from '../progress.ts';
 import { showMachine } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
@@ -21,6 +22,7 @@ import { type SwapResult, swapTable, whatDoesNotHold } from '../swap/result.ts';
 
 interface SwapFlags extends ElectionFlags {
   readonly algorithm: string[];
+  readonly workload: string;
   readonly swaps: number;
   readonly outstanding: number;
   readonly seed?: number;
@@ -32,8 +34,9 @@ const notes = `
 The stall of a swap is the longest time between two acknowledgements, from the order until soon after the new
 algorithm has a leader. Every write is accounted for: none acknowledged may be lost, none carried out twice, and
 the history must be linearizable. The disk is that of the temporary directory; TMPDIR names another place.
+With --workload lock, each lock must have one holder at a time and growing tokens.
 
-Exit code: 0 all is well; 1 a swap could not be carried out, or a write or the history is at fault;
+Exit code: 0 all is well; 1 a swap could not be carried out, or a write, a lock or the history is at fault;
 2 wrong usage, or an error such as a full disk.`;
 
 export function swapCommand(): Command {
@@ -44,8 +47,9 @@ export function swapCommand(): Command {
     )
     .addOption(algorithmsOption('--algorithm <two>', 'where it begins, and what it is swapped for'))
     .addOption(option('--swaps <count>', 'there and back are two', count(1, 100_000), '20'))
+    .addOption(workloadOption())
     .addOption(
-      option('--outstanding <count>', 'writes outstanding, in a closed loop', count(1, 100_000), '1024'),
+      option('--outstanding <count>', 'operations outstanding, in a closed loop', count(1, 100_000), '1024'),
     );
   for (const one of electionOptions()) command.addOption(one);
   return command
@@ -66,7 +70,7 @@ async function run(flags: SwapFlags): Promise<void> {
   const result: SwapResult = { ...context, seed, conditions, series };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   console.log(`${showMachine(context.machine)}, seed ${seed}`);
-  console.log(`${nodes} nodes · ${storage} · ${outstanding} writes of ${payloadBytes} B outstanding`);
+  console.log(`${nodes} nodes · ${storage} · ${showSteadyLoad(options.workload, outstanding)}`);
   console.log(swapTable(series));
   const failure = whatDoesNotHold(series);
   if (failure === undefined) return;
@@ -84,6 +88,7 @@ function checkedOptions(flags: SwapFlags): SwapOptions {
   return {
     algorithms: [from, to],
     swaps: flags.swaps,
+    workload: flags.workload,
     outstanding: flags.outstanding,
     ...electionTimes(flags),
     seed: flags.seed ?? drawnSeed(),

@@ -12,6 +12,7 @@ import { type FailoverKind, runTrial } from './trial.ts';
 
 export interface FailoverOptions
   extends Pick<FailoverConditions, 'outstanding' | 'electionTimeoutMs' | 'heartbeatMs' | 'peerDownHints'> {
+  readonly workload: string;
   readonly algorithms: readonly string[];
   readonly kinds: readonly FailoverKind[];
   /** For each algorithm and each way to lose the leader. */
@@ -79,7 +80,7 @@ async function measureSeries(
 }
 
 function measureRound(
-  { electionTimeoutMs, heartbeatMs, peerDownHints, outstanding, verify }: FailoverOptions,
+  { electionTimeoutMs, heartbeatMs, peerDownHints, workload, outstanding, verify }: FailoverOptions,
   { algorithm, kind }: Plan,
   round: { readonly trials: number; readonly seed: number; readonly onTrials: (trials: number) => void },
 ): Promise<AccountedLoad<Round>> {
@@ -104,7 +105,7 @@ function measureRound(
     return { trials, failure: undefined };
   };
   const cluster = { algorithm, electionTimeoutMs, heartbeatMs, peerDownHints };
-  return underAuditedLoad({ cluster, outstanding, seed, verify }, strikeAll);
+  return underAuditedLoad({ cluster, workload, outstanding, seed, verify }, strikeAll);
 }
 
 function seriesOf(
@@ -116,6 +117,7 @@ function seriesOf(
   const failure = rounds.at(-1)?.value.failure;
   return {
     algorithm,
+    workload: options.workload,
     kind: kind.name,
     measure: kind.measure,
     trialsWanted: options.trials,

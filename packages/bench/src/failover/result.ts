@@ -1,9 +1,10 @@
 /** The result of `failover`: its shape in `--json` (fields are added, never renamed), its verdict, and its table. */
 import { type Account, faultOf } from '../outage/account.ts';
 import { distributionLines, type OutageSummary } from '../outage/distribution.ts';
-import { notesOf, showCount, showMs, showVerdict } from '../report/figures.ts';
-import { type Column, renderTable } from '../report/table.ts';
+import { notesOf, showCount, showMs } from '../report/figures.ts';
+import { type Column, renderTable, verdictColumn } from '../report/table.ts';
 import type { ResultContext } from '../result.ts';
+import { workloadNamed } from '../workloads/kinds.ts';
 
 /**
  * What the outage of a trial is. `first-ack`: the time from the strike to the first acknowledgement under a new leader.
@@ -33,6 +34,7 @@ export interface FailoverTrial {
 
 /** All trials of one algorithm that lost its leader in the same way. */
 export interface FailoverSeries extends Account {
+  readonly workload: string;
   readonly algorithm: string;
   readonly kind: string;
   readonly measure: FailoverMeasure;
@@ -71,7 +73,7 @@ export function outageOf(trial: FailoverTrial, measure: FailoverMeasure): number
 /** What is wrong with a series, in a few words; undefined if all trials were carried out and no write is at fault. */
 export function whatDoesNotHold(series: FailoverSeries): string | undefined {
   const { trials, trialsWanted, failure } = series;
-  const fault = faultOf(series);
+  const fault = faultOf(series, workloadNamed(series.workload).property);
   if (fault !== undefined) return fault;
   if (trials.length < trialsWanted)
     return `${trials.length} of ${trialsWanted} trials carried out: ${failure}`;
@@ -87,13 +89,13 @@ const columns: readonly Column<FailoverSeries>[] = [
   { head: 'p99 ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.p99) },
   { head: 'max ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.max) },
   { head: 'mean ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.mean) },
-  { head: 'linearizable', align: 'left', cell: ({ verified }) => showVerdict(verified) },
-  {
-    head: 'lost, doubled',
-    align: 'left',
-    cell: ({ audit }) => (audit === null ? 'not checked' : `${audit.lost}, ${audit.doubled}`),
-  },
 ];
+
+const auditColumn: Column<FailoverSeries> = {
+  head: 'lost, doubled',
+  align: 'left',
+  cell: ({ audit }) => (audit === null ? 'not checked' : `${audit.lost}, ${audit.doubled}`),
+};
 
 const measures: Readonly<Record<FailoverSeries['measure'], string>> = {
   'first-ack': 'to first ack',
@@ -114,5 +116,7 @@ export function failoverTable(all: readonly FailoverSeries[]): string {
     const notes = notesOf(series).map((note) => `  ${note}`);
     return [`${algorithm}, ${kind}: ${measures[measure]}`, ...lines, ...notes].join('\n');
   });
-  return [renderTable(columns, all), ...blocks].join('\n\n');
+  const hasWrites = all.some(({ workload }) => workloadNamed(workload).hasHistory);
+  const table = renderTable([...columns, verdictColumn(all), ...(hasWrites ? [auditColumn] : [])], all);
+  return [table, ...blocks].join('\n\n');
 }

@@ -6,7 +6,7 @@
  * not count: replies that the old leader had sent before the strike still arrive, and would make every failover look
  * instant. A node tells that it leads before it commits anything, so no reply of a new leader is missed.
  */
-import type { Cluster, ClusterEvents, ClusterStatus } from '@quorate/consensus';
+import type { ClusterEvents, ClusterStatus } from '@quorate/consensus';
 import { type Clock, CodedError, invariant, type Random } from '@quorate/core';
 import { leaderKill, leaderPause, partition, type Scene, type Struck } from '../faults/faults.ts';
 import type { LoadedCluster } from '../outage/audited-load.ts';
@@ -54,35 +54,36 @@ const aftermathMs = 50;
  * strike from being carried out
  */
 export async function runTrial(
-  { cluster, acks, clock }: LoadedCluster,
+  loaded: LoadedCluster,
   kind: FailoverKind,
   options: { readonly calmMs: number; readonly heartbeatMs: number; readonly random: Random },
 ): Promise<FailoverTrial> {
+  const { cluster, group, acks, clock } = loaded;
   const { random } = options;
-  const { before, calmGapMs } = await awaitCalm({ cluster, acks, clock }, options);
+  const { before, calmGapMs } = await awaitCalm(loaded, options);
   const { leader } = before;
-  const followers = Object.keys(cluster.status().nodes).filter((node) => node !== leader);
+  const followers = Object.keys(group.status().nodes).filter((node) => node !== leader);
 
   const strikeMs = clock.nowMs();
-  const succession = watchSuccession(cluster, before, () => clock.nowMs() - strikeMs);
+  const succession = watchSuccession(loaded, before, () => clock.nowMs() - strikeMs);
   acks.openWindow();
   try {
     const striking = kind.strike({
       faults: cluster.faults,
-      transferLeadership: (to) => cluster.transferLeadership(to),
+      transferLeadership: (to) => group.transferLeadership(to),
       leader,
       followers,
       isDurable: true,
       random,
     });
-    const firstAck = acks.nextAck(() => isSucceeded(cluster.status(), before));
+    const firstAck = acks.nextAck(() => isSucceeded(group.status(), before));
     const served = Promise.race([firstAck, failureOf(striking)]);
     const firstAckMs = await within(trialMsMax, served, clock, 'no new leader acknowledged anything');
     const { target, mend } = await striking;
     await pause(clock, aftermathMs);
     const longestGapMs = acks.closeWindow(clock.nowMs());
     await mend?.();
-    const after = await awaitWhole(cluster, { clock, withinMs: trialMsMax });
+    const after = await awaitWhole(group, { clock, withinMs: trialMsMax });
     return {
       target,
       nodeDownAfterMs: succession.nodeDownAfterMs(),
@@ -103,7 +104,7 @@ export async function runTrial(
  * from a node, because that comes with a heartbeat, and every strike would follow one.
  */
 async function awaitCalm(
-  { cluster, acks, clock }: LoadedCluster,
+  { group, acks, clock }: LoadedCluster,
   options: { readonly calmMs: number; readonly heartbeatMs: number; readonly random: Random },
 ): Promise<{
   readonly before: { readonly leader: string; readonly term: number };
@@ -113,12 +114,12 @@ async function awaitCalm(
   const untilMs = clock.nowMs() + trialMsMax;
   while (clock.nowMs() < untilMs) {
     const before =
-      leaderOfWhole(cluster.status()) ?? (await awaitWhole(cluster, { clock, withinMs: trialMsMax }));
+      leaderOfWhole(group.status()) ?? (await awaitWhole(group, { clock, withinMs: trialMsMax }));
     await pause(clock, Math.max(0, calmMs + random.next() * heartbeatMs - aftermathMs));
     acks.openWindow();
     await pause(clock, aftermathMs);
     const calmGapMs = acks.closeWindow(clock.nowMs());
-    const now = leaderOfWhole(cluster.status());
+    const now = leaderOfWhole(group.status());
     if (now?.leader === before.leader && now.term === before.term) return { before, calmGapMs };
   }
   throw new CodedError('ERR_NO_QUORUM', `no leader stayed for ${calmMs} ms within ${trialMsMax} ms`, {
@@ -155,7 +156,7 @@ async function within<T>(ms: number, work: Promise<T>, clock: Clock, complaint: 
 
 /** Notes what the app hears while the leadership changes: that the old leader's thread has ended, and who led next. */
 function watchSuccession(
-  cluster: Pick<Cluster, 'on' | 'off'>,
+  { cluster, group }: LoadedCluster,
   old: { readonly leader: string; readonly term: number },
   elapsedMs: () => number,
 ): Pick<FailoverTrial, 'leadersAfterMs'> & {
@@ -164,7 +165,8 @@ function watchSuccession(
 } {
   const leadersAfterMs: number[] = [];
   let downAfterMs: number | null = null;
-  const onLeader = ({ node, term }: ClusterEvents['leader'][0]): void => {
+  const onLeader = ({ node, term, group: number }: ClusterEvents['leader'][0]): void => {
+    if (number !== group.number) return;
     // Late news of the old leader may still arrive.
     if (node !== old.leader && term > old.term) leadersAfterMs.push(elapsedMs());
   };

@@ -1,5 +1,5 @@
 /**
- * The workload of the bench: reads, writes and compare-and-sets of registers, drawn from a seed, carried out on a
+ * Reads, writes and compare-and-sets of registers, drawn from a seed, carried out on a
  * cluster and, where it is to be checked, recorded as a history.
  *
  * Keys and values are numbers here and in the history, and texts when they are sent. No value is written twice, so a
@@ -17,7 +17,7 @@ import {
 } from './register-command.ts';
 import type registerMachine from './register-machine.ts';
 import type { RegisterAnswer } from './register-machine.ts';
-import { codeOf, outcomeOfError, type Workload } from './workload.ts';
+import { countError, outcomeOfError, type Workload } from './workload.ts';
 
 export type RegisterOperation =
   | { readonly f: 'read'; readonly key: number }
@@ -70,8 +70,12 @@ export function registerOperations(options: {
 
 export type RegisterCluster = Cluster<typeof registerMachine>;
 
-export interface RegisterWorkloadOptions {
+export interface RegisterWorkloadOptions extends RegisterCalls {
   readonly cluster: Pick<RegisterCluster, 'propose' | 'query'>;
+}
+
+/** What is to be asked of a store, and how. */
+export interface RegisterCalls {
   readonly operations: Pick<RegisterOperations, 'next'>;
   readonly textOf: TextOf;
   readonly consistency: Consistency;
@@ -81,8 +85,11 @@ export interface RegisterWorkloadOptions {
   readonly errors: Map<string, number>;
 }
 
-interface AskedOperation {
+export interface DrawnOperation {
   readonly drawn: RegisterOperation;
+}
+
+interface AskedOperation extends DrawnOperation {
   /** Undefined for a read. */
   readonly command: RegisterCommand | undefined;
 }
@@ -104,8 +111,7 @@ export function registerWorkload(options: RegisterWorkloadOptions): Workload<Ask
         : cluster.propose(command, proposeOptions),
     succeeded: () => {},
     failed({ drawn }, error) {
-      const code = codeOf(error) ?? String(error);
-      errors.set(code, (errors.get(code) ?? 0) + 1);
+      countError(errors, error);
       return outcomeOfError(error, drawn.f);
     },
   };
@@ -120,23 +126,27 @@ function commandOf(
   return [textOf(key, operation.to), operation.from === NULL_VALUE ? null : textOf(key, operation.from)];
 }
 
-interface RecordedOperation {
-  readonly operation: AskedOperation;
+/** Finds the text that a read saw in the store's answer. */
+export type TextIn = (answer: unknown) => RegisterAnswer;
+
+interface RecordedOperation<Operation> {
+  readonly operation: Operation;
   /** Its number in the history. */
   readonly entry: number;
 }
 
 /** The same workload, with its history recorded: who asked what, and what was answered, in order. */
-export function recordedWorkload(
-  workload: Workload<AskedOperation>,
+export function recordedWorkload<Operation extends DrawnOperation>(
+  workload: Workload<Operation>,
   recorder: HistoryRecorder,
   observe: RegisterOperations['observe'],
-): Workload<RecordedOperation> {
+  textIn: TextIn = (answer) => answer as RegisterAnswer,
+): Workload<RecordedOperation<Operation>> {
   /** The value that a read saw, or whether a compare-and-set took effect. */
   const resultOf = ({ f, key }: RegisterOperation, answer: unknown): number | undefined => {
     if (f === 'write') return undefined;
-    if (f === 'cas') return answer === true ? 1 : 0;
-    const text = answer as RegisterAnswer;
+    if (f === 'cas') return answer === false ? 0 : 1;
+    const text = textIn(answer);
     const value = text === null ? NULL_VALUE : valueIdOf(text);
     observe(key, value);
     return value;
@@ -148,6 +158,7 @@ export function recordedWorkload(
     },
     ask: ({ operation }) => workload.ask(operation),
     succeeded({ operation, entry }, answer) {
+      workload.succeeded(operation, answer);
       recorder.ok(entry, resultOf(operation.drawn, answer));
     },
     failed({ operation, entry }, error) {

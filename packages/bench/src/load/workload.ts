@@ -52,8 +52,14 @@ export function outcomeOfError(error: unknown, f: 'read' | 'write' | 'cas'): Exc
   return hasCode(error, 'ERR_OUTCOME_UNKNOWN') || codeOf(error) === undefined ? 'unknown' : 'failed';
 }
 
+/** Counts an operation that did not end well, by the code of its error. */
+export function countError(errors: Map<string, number>, error: unknown): void {
+  const code = codeOf(error) ?? String(error);
+  errors.set(code, (errors.get(code) ?? 0) + 1);
+}
+
 /** The code of an error; undefined for one that nobody expected. */
-export function codeOf(error: unknown): string | undefined {
+function codeOf(error: unknown): string | undefined {
   const code = (error as { readonly code?: unknown } | null | undefined)?.code;
   return typeof code === 'string' ? code : undefined;
 }

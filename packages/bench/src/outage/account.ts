@@ -1,22 +1,11 @@
 /**
  * The account of a load: how its operations ended, whether every write was carried out as its client was told, and
- * whether the history is linearizable.
+ * its verdict.
  */
 import { type History, operationAt } from '@quorate/simulation';
 import { numberOf } from '../load/register-command.ts';
-import type { OperationCounts } from '../result.ts';
+import type { OperationCounts, WriteAudit } from '../result.ts';
 import type { Verdict } from '../verification/verify.ts';
-
-/** What became of the writes of a load. */
-export interface WriteAudit {
-  readonly acknowledged: number;
-  /** Acknowledged, but not carried out. */
-  readonly lost: number;
-  /** Carried out more than once, whatever their clients were told. */
-  readonly doubled: number;
-  /** Reported as failed, but carried out. */
-  readonly contradicted: number;
-}
 
 /**
  * Compares what the clients were told with what was carried out.
@@ -41,7 +30,7 @@ export interface AccountedLoad<T> extends Verdict {
   /** What the work under this load returned. */
   readonly value: T;
   readonly operations: OperationCounts;
-  /** Undefined: no history was kept. */
+  /** Undefined: nothing was recorded, or the workload writes no keys. */
   readonly audit: WriteAudit | undefined;
   /** How many operations ended with which code. */
   readonly errors: ReadonlyMap<string, number>;
@@ -51,10 +40,10 @@ export interface AccountedLoad<T> extends Verdict {
 /** The account of one load or several, as `--json` writes it. */
 export interface Account {
   readonly operations: OperationCounts;
-  /** Null: no history was kept. */
+  /** Null: nothing was recorded, or the workload writes no keys. */
   readonly audit: WriteAudit | null;
   readonly recorded: boolean;
-  /** Whether every history is linearizable; null: not checked, or the checker gave up. */
+  /** Whether the workload's property held in every load; null: not checked, or the checker gave up. */
   readonly verified: boolean | null;
   readonly verdictNote?: string;
   readonly errors: Readonly<Record<string, number>>;
@@ -98,14 +87,14 @@ function allHold(verdicts: readonly (boolean | null)[]): boolean | null {
 }
 
 /** What is wrong with a load, in a few words; undefined if nothing is. */
-export function faultOf({ audit, recorded, verified }: Account): string | undefined {
+export function faultOf({ audit, recorded, verified }: Account, property: string): string | undefined {
   const writes = audit === null ? undefined : writesAtFault(audit);
   if (writes !== undefined) return writes;
-  if (verified === false) return 'NOT linearizable';
+  if (verified === false) return `NOT ${property}`;
   return recorded && verified === null ? 'the check of its history came to no verdict' : undefined;
 }
 
-function writesAtFault({ lost, doubled, contradicted }: WriteAudit): string | undefined {
+export function writesAtFault({ lost, doubled, contradicted }: WriteAudit): string | undefined {
   const faults = [
     ...(lost > 0 ? [`${lost} acknowledged and LOST`] : []),
     ...(doubled > 0 ? [`${doubled} carried out TWICE`] : []),

@@ -2,7 +2,8 @@
  * Figures as text, in the same words for the terminal and the HTML report.
  */
 import { textBytesMin } from '../load/register-command.ts';
-import type { FaultRecord, Machine, RunResult } from '../result.ts';
+import type { FaultRecord, Machine, RunResult, WriteAudit } from '../result.ts';
+import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 
 type Load = Pick<RunResult, 'clients' | 'ratePerSecond'>;
 
@@ -42,6 +43,21 @@ export function showVerdict(verified: boolean | null): string {
   return verified ? 'yes' : 'NO';
 }
 
+/** What the verdicts of these runs say, such as `linearizable`; `verified` if that differs among them. */
+export function showProperty(runs: readonly Pick<RunResult, 'workload'>[]): string {
+  const [property, other] = new Set(runs.map(({ workload }) => workloadNamed(workload).property));
+  return property !== undefined && other === undefined ? property : 'verified';
+}
+
+/** `raft`, or with another workload than the default `raft kv`. */
+export function showRunName({ algorithm, workload = workloadDefault }: RunResult): string {
+  return workload === workloadDefault ? algorithm : `${algorithm} ${workload}`;
+}
+
+export function showAudit({ acknowledged, lost, doubled }: WriteAudit): string {
+  return `${showCount(acknowledged)} writes acknowledged: ${lost} lost, ${doubled} doubled`;
+}
+
 /** `leader-kill b at 4.0 s: 287 ms`. */
 export function showFault(fault: FaultRecord): string {
   const { kind, target, atMs, firstAckAfterMs } = fault;
@@ -61,18 +77,40 @@ export function showMachine({ cpu, cores, memoryBytes, platform, node }: Machine
 
 /** The conditions of a run in one line: `3 nodes · disk · 64 outstanding · 16 B values · ...`. */
 export function showConditions(run: RunResult, load = showLoad(run)): string {
-  const reads =
-    run.reads === 0 ? 'writes only' : `${+(run.reads * 100).toFixed(1)} % reads, ${run.consistency}`;
+  const { workload = workloadDefault } = run;
   return [
+    ...(workload === workloadDefault ? [] : [workload]),
     `${run.nodes} ${run.nodes === 1 ? 'node' : 'nodes'}`,
     run.storage,
     load,
-    showPayload(run.payloadBytes),
-    `${showCount(run.keys)} ${run.keys === 1 ? 'key' : 'keys'}`,
-    reads,
+    showOperations(run),
     `${run.durationSeconds.toFixed(1)} s`,
-    run.recorded ? 'history recorded' : 'history not recorded',
+    ...(workloadNamed(workload).hasHistory
+      ? [run.recorded ? 'history recorded' : 'history not recorded']
+      : []),
   ].join(' · ');
+}
+
+/** `16 B values · 1,000 keys · writes only`, or what the workload says of itself. */
+export function showOperations(
+  run: Pick<RunResult, 'workload' | 'payloadBytes' | 'keys' | 'reads' | 'consistency'>,
+): string {
+  const keys = `${showCount(run.keys)} ${run.keys === 1 ? 'key' : 'keys'}`;
+  const reads =
+    run.reads === 0 ? 'writes only' : `${+(run.reads * 100).toFixed(1)} % reads, ${run.consistency}`;
+  return (
+    workloadNamed(run.workload).describe?.(run) ?? [showPayload(run.payloadBytes), keys, reads].join(' · ')
+  );
+}
+
+/** What a run of a service adds to its figures, a line for each. */
+export function findingsOf({ registerRatio, audit }: RunResult): string[] {
+  return [
+    ...(registerRatio === undefined
+      ? []
+      : [`${showShare(registerRatio)} of the rate of the bare register machine`]),
+    ...(audit === undefined ? [] : [showAudit(audit)]),
+  ];
 }
 
 /** `16 B values`, and of small ones how many bytes are really sent. */

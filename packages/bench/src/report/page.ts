@@ -97,13 +97,14 @@ function readingNotes(): Html {
 <ul>
 <li>An operation counts at the moment it ends. The charts have a step for every 100 ms; where none ended well,
 throughput is zero and the latency lines have a gap.</li>
-<li>Latency is drawn on a logarithmic scale. Runs with as many operations outstanding share their
+<li>Latency is drawn on a logarithmic scale. Runs of one workload with as many operations outstanding share their
 scales, so that their charts can be compared by eye.</li>
 <li>In a closed loop each client waits for its answer before it asks again. With a rate, latency counts from the
 moment an operation was due, so a stall delays all that fell into it.</li>
 <li>The pale band of a fault lasts from its injection until it was healed; the darker part is the gap until the
 first acknowledgement after it.</li>
 <li><em>Failed</em> operations did not happen. <em>Unknown</em> ones may have; the check allows for both.</li>
+<li>Locks are <em>exclusive</em> if each had one holder at a time, and each grant a higher token than the last.</li>
 <li>CPU time is that of all threads of the process: the clients, every node and the compiler.</li>
 </ul>
 </section>`;

@@ -2,12 +2,15 @@
 import type { FaultRecord, LimitRow, RunResult } from '../result.ts';
 import {
   absent,
+  findingsOf,
   notesOf,
   showConditions,
   showCount,
   showMicroseconds,
   showMs,
   showOutage,
+  showProperty,
+  showRunName,
   showShare,
   showVerdict,
 } from './figures.ts';
@@ -19,22 +22,31 @@ function verdictClass(verified: boolean | null): string {
   return verified ? 'good' : 'bad';
 }
 
+/** What the banner says when all, some or none of the runs were checked, and no check failed. */
+const ofHistories = {
+  all: 'Every history is linearizable',
+  some: 'Linearizable',
+  none: 'Not checked for linearizability',
+};
+const ofAnyCheck = { all: 'Every run passed its check', some: 'Correct', none: 'Not checked' };
+
 export function verdictBanner(runs: readonly RunResult[]): Html {
   const bad = runs.filter(({ verified }) => verified === false);
   const unchecked = runs.filter(({ verified }) => verified === null);
   const faults = runs.reduce((sum, run) => sum + run.faults.length, 0);
   const scope = `${showCount(runs.length)} ${runs.length === 1 ? 'run' : 'runs'}, ${showCount(faults)} ${faults === 1 ? 'fault' : 'faults'}`;
   if (bad.length > 0) {
-    const names = bad.map(({ algorithm }) => algorithm).join(', ');
-    return html`<p class="verdict bad"><strong>Not linearizable: ${names}.</strong> ${scope}.</p>`;
+    const names = bad.map(showRunName).join(', ');
+    return html`<p class="verdict bad"><strong>Not ${showProperty(bad)}: ${names}.</strong> ${scope}.</p>`;
   }
+  const words = showProperty(runs) === 'linearizable' ? ofHistories : ofAnyCheck;
   if (unchecked.length === runs.length) {
-    return html`<p class="verdict unchecked"><strong>Not checked for linearizability.</strong> ${scope}.</p>`;
+    return html`<p class="verdict unchecked"><strong>${words.none}.</strong> ${scope}.</p>`;
   }
   if (unchecked.length > 0) {
-    return html`<p class="verdict unchecked"><strong>Linearizable where it was checked; ${showCount(unchecked.length)} not checked.</strong> ${scope}.</p>`;
+    return html`<p class="verdict unchecked"><strong>${words.some} where it was checked; ${showCount(unchecked.length)} not checked.</strong> ${scope}.</p>`;
   }
-  return html`<p class="verdict good"><strong>Every history is linearizable.</strong> ${scope}.</p>`;
+  return html`<p class="verdict good"><strong>${words.all}.</strong> ${scope}.</p>`;
 }
 
 /** The cells that a run and a row of the limit have in common. */
@@ -56,7 +68,7 @@ export function summaryTable(runs: readonly RunResult[]): Html {
   const limitHead = hasLimit ? html`<th rowspan="2">of the<br>limit</th>` : html``;
   const limitCell = (ratio: number | null): Html => (hasLimit ? html`<td>${showShare(ratio)}</td>` : html``);
   const row = (run: RunResult): Html => html`<tr>
-<th scope="row">${run.algorithm}</th>
+<th scope="row">${showRunName(run)}</th>
 <td class="verdict-cell"><span class="badge ${verdictClass(run.verified)}">${showVerdict(run.verified)}</span></td>
 ${figureCells(run)}
 ${limitCell(run.limitRatio)}
@@ -64,7 +76,7 @@ ${limitCell(run.limitRatio)}
 </tr>`;
   return html`<div class="scroll"><table class="figures">
 <thead>
-<tr><th rowspan="2" class="name">algorithm</th><th rowspan="2" class="verdict-cell">linearizable</th>${figureGroups}${limitHead}<th colspan="3" class="group">operations</th></tr>
+<tr><th rowspan="2" class="name">algorithm</th><th rowspan="2" class="verdict-cell">${showProperty(runs)}</th>${figureGroups}${limitHead}<th colspan="3" class="group">operations</th></tr>
 <tr>${latencyHeads}<th>ok</th><th>failed</th><th>unknown</th></tr>
 </thead>
 <tbody>${runs.map(row)}</tbody>
@@ -92,18 +104,20 @@ decoded at each replica. Runs are compared with the decoded row of the same load
 
 /** One run with its charts, which `assets/charts.js` draws where it finds `data-chart` and `data-run`. */
 export function runSection(run: RunResult, at: number): Html {
-  const { algorithm, verified } = run;
+  const { verified } = run;
+  const name = showRunName(run);
   return html`<section class="run">
-<h2>${algorithm} <span class="badge ${verdictClass(verified)}">linearizable: ${showVerdict(verified)}</span></h2>
+<h2>${name} <span class="badge ${verdictClass(verified)}">${showProperty([run])}: ${showVerdict(verified)}</span></h2>
 <p class="options">${showConditions(run)}</p>
+${findingsOf(run).map((finding) => html`<p class="options">${finding}</p>`)}
 ${notices(run)}
 <figure>
 <figcaption><span class="caption">Throughput, operations acknowledged per second</span><span class="readout" data-readout="throughput" data-run="${at}"></span></figcaption>
-<div class="chart" data-chart="throughput" data-run="${at}" role="img" aria-label="Throughput of ${algorithm} over time"></div>
+<div class="chart" data-chart="throughput" data-run="${at}" role="img" aria-label="Throughput of ${name} over time"></div>
 </figure>
 <figure>
 <figcaption><span class="caption">Latency, <span class="key p50">p50</span> and <span class="key p99">p99</span></span><span class="readout" data-readout="latency" data-run="${at}"></span></figcaption>
-<div class="chart" data-chart="latency" data-run="${at}" role="img" aria-label="Latency of ${algorithm} over time"></div>
+<div class="chart" data-chart="latency" data-run="${at}" role="img" aria-label="Latency of ${name} over time"></div>
 </figure>
 ${faultTable(run.faults)}
 </section>`;

@@ -4,11 +4,14 @@
 import Table from 'cli-table3';
 import type { LimitRow, RunResult } from '../result.ts';
 import {
+  findingsOf,
   notesOf,
   showCount,
   showFault,
   showMicroseconds,
   showMs,
+  showProperty,
+  showRunName,
   showShare,
   showVerdict,
 } from './figures.ts';
@@ -34,12 +37,17 @@ const loadColumns: readonly Column<RunResult | LimitRow>[] = [
 
 /** With the share of the limit no wider than 120 characters. The report and the JSON have every figure. */
 const runColumns: readonly Column<RunResult>[] = [
-  { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
+  { head: 'algorithm', align: 'left', cell: showRunName },
   ...loadColumns,
   { head: 'failed', align: 'right', cell: ({ operations }) => showCount(operations.failed) },
   { head: 'unknown', align: 'right', cell: ({ operations }) => showCount(operations.unknown) },
-  { head: 'linearizable', align: 'left', cell: ({ verified }) => showVerdict(verified) },
 ];
+
+type Judged = Pick<RunResult, 'workload' | 'verified'>;
+
+export function verdictColumn(rows: readonly Judged[]): Column<Judged> {
+  return { head: showProperty(rows), align: 'left', cell: ({ verified }) => showVerdict(verified) };
+}
 
 const limitShareColumn: Column<RunResult> = {
   head: 'of limit',
@@ -55,7 +63,10 @@ const limitColumns: readonly Column<LimitRow>[] = [
 /** A row for each run; below the table a line for each fault, with the outage that it caused, and the notes. */
 export function runTable(runs: readonly RunResult[]): string {
   const hasLimit = runs.some(({ limitRatio }) => limitRatio !== null);
-  const table = renderTable(hasLimit ? [...runColumns, limitShareColumn] : runColumns, runs);
+  const table = renderTable(
+    [...runColumns, verdictColumn(runs), ...(hasLimit ? [limitShareColumn] : [])],
+    runs,
+  );
   const faults = runs.flatMap((run) =>
     run.faults.map((fault) => `  ${nameOf(run, runs)}: ${showFault(fault)}`),
   );
@@ -84,17 +95,19 @@ function recordingLine(runs: readonly RunResult[]): string[] {
 function noteLines(runs: readonly RunResult[]): string[] {
   const names = new Map<string, string[]>();
   for (const run of runs) {
-    for (const note of notesOf(run)) names.set(note, [...(names.get(note) ?? []), nameOf(run, runs)]);
+    for (const note of [...findingsOf(run), ...notesOf(run)])
+      names.set(note, [...(names.get(note) ?? []), nameOf(run, runs)]);
   }
   return [...names].map(([note, about]) => {
     return `  ${about.length === runs.length && about.length > 1 ? 'all' : about.join('; ')}: ${note}`;
   });
 }
 
-/** The algorithm, and the load too if there are several runs of the algorithm. */
-function nameOf({ algorithm, clients }: RunResult, runs: readonly RunResult[]): string {
-  const isOnly = runs.filter((run) => run.algorithm === algorithm).length === 1;
-  return isOnly ? algorithm : `${algorithm} with ${showCount(clients)}`;
+/** With the load, if several runs have the same name. */
+function nameOf(run: RunResult, runs: readonly RunResult[]): string {
+  const name = showRunName(run);
+  const isOnly = runs.filter((other) => showRunName(other) === name).length === 1;
+  return isOnly ? name : `${name} with ${showCount(run.clients)}`;
 }
 
 /** A row for each load, with opaque and with decoded commands. */
@@ -102,13 +115,17 @@ export function limitTable(rows: readonly LimitRow[]): string {
   return renderTable(limitColumns, rows);
 }
 
-/** Without colours, so that the text is the same in a terminal and in a file. */
 export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string {
-  const table = new Table({
+  const table = plainTable(columns);
+  for (const row of rows) table.push(columns.map(({ cell }) => cell(row)));
+  return table.toString();
+}
+
+/** Without colours, so that the text is the same in a terminal and in a file. */
+export function plainTable(columns: readonly Omit<Column<unknown>, 'cell'>[]): Table.Table {
+  return new Table({
     head: columns.map(({ head }) => head),
     colAligns: columns.map(({ align }) => align),
     style: { head: [], border: [], compact: true },
   });
-  for (const row of rows) table.push(columns.map(({ cell }) => cell(row)));
-  return table.toString();
 }

@@ -1,29 +1,20 @@
 /**
  * Starts a cluster, puts it under load, strikes it with faults meanwhile, and stops it.
  */
-import { Cluster, type ClusterStorage } from '@quorate/consensus';
+import type { Cluster, ClusterStorage } from '@quorate/consensus';
 import { seededRandom, systemClock } from '@quorate/core';
-import { HistoryRecorder, numberedKeys } from '@quorate/simulation';
-import { withStarted } from '../cleanup.ts';
 import { injectFaults, type StruckFault, scheduleFaults } from '../faults/inject.ts';
 import { closedLoop, openLoop } from '../load/loops.ts';
-import { paddedValues, type RegisterCluster } from '../load/register-workload.ts';
-import { type Meter, type Workload, warningsOf } from '../load/workload.ts';
+import type { Meter } from '../load/workload.ts';
 import { type MeasuredLoad, measureLoad, warmUpMsDefault } from '../measurement/measure-load.ts';
-import type { RunPlan } from './plan.ts';
-import { plannedWorkload } from './planned-workload.ts';
+import type { OpenWorkload } from '../workloads/kind.ts';
+import { workloadNamed } from '../workloads/kinds.ts';
+import { type EndedLoad, withWorkload } from '../workloads/with-workload.ts';
+import { type RunPlan, settingsOf } from './plan.ts';
 
-/** How long the first leader of a new cluster may take. */
-const readyMsMax = 30_000;
-
-export interface LoadedCluster {
+export interface LoadedCluster extends EndedLoad {
   readonly load: MeasuredLoad;
   readonly struck: readonly StruckFault[];
-  /** How many operations ended with which code. */
-  readonly errors: ReadonlyMap<string, number>;
-  readonly warnings: readonly string[];
-  /** Undefined: no history was kept. */
-  readonly recorder: HistoryRecorder | undefined;
 }
 
 /**
@@ -36,37 +27,21 @@ export async function loadCluster(
   onBegin: () => void,
 ): Promise<LoadedCluster> {
   const { algorithm, nodes } = plan;
-  const stateMachine = new URL('../load/register-machine.js', import.meta.url);
-  const starting: Promise<RegisterCluster> = Cluster.start({ algorithm, nodes, storage, stateMachine });
-  return withStarted(
-    starting,
-    (cluster) => cluster.stop(),
-    (cluster) => loadStarted(plan, cluster, onBegin),
+  return withWorkload(
+    workloadNamed(plan.workload),
+    settingsOf(plan),
+    { algorithm, nodes, storage },
+    (cluster, workload) => {
+      onBegin();
+      return loadWithFaults(plan, cluster, workload);
+    },
   );
-}
-
-async function loadStarted(
-  plan: RunPlan,
-  cluster: RegisterCluster,
-  onBegin: () => void,
-): Promise<LoadedCluster> {
-  const warnings = warningsOf(cluster);
-  const isRecording = plan.verify || plan.historyFile !== undefined;
-  const recorder = isRecording
-    ? new HistoryRecorder({ values: paddedValues(plan.payloadBytes), keys: numberedKeys })
-    : undefined;
-  const errors = new Map<string, number>();
-  const workload = plannedWorkload(plan, cluster, recorder, errors);
-  await cluster.query(0, { timeoutMs: readyMsMax });
-  onBegin();
-  const loaded = await loadWithFaults(plan, cluster, workload);
-  return { ...loaded, errors, warnings: [...warnings], recorder };
 }
 
 async function loadWithFaults(
   plan: RunPlan,
-  cluster: RegisterCluster,
-  workload: Workload<unknown>,
+  { faults }: Cluster,
+  { group, load: { operations } }: OpenWorkload,
 ): Promise<Pick<LoadedCluster, 'load' | 'struck'>> {
   const { ratePerSecond, clients, durationMs } = plan;
   const clock = systemClock;
@@ -74,7 +49,7 @@ async function loadWithFaults(
   let injection: Promise<StruckFault[]> = Promise.resolve([]);
   const inject = (beganMs: number): void => {
     injection = injectFaults({
-      cluster,
+      cluster: { faults, status: () => group.status() },
       schedule: scheduleFaults(plan.faults, durationMs),
       isDurable: plan.storage === 'disk',
       random: seededRandom(plan.seed).fork('faults'),
@@ -86,7 +61,7 @@ async function loadWithFaults(
     injection.catch(() => undefined);
   };
   const drive = (meter: Meter, signal: AbortSignal): Promise<void> => {
-    const loop = { workload, meter, clock, signal };
+    const loop = { workload: operations, meter, clock, signal };
     if (ratePerSecond === undefined) return closedLoop({ ...loop, clients });
     return openLoop({ ...loop, ratePerSecond, outstandingMax: clients });
   };

@@ -2,14 +2,15 @@
  * One run: a cluster is put under load and struck by faults, the load is measured, and the history is checked.
  */
 import { join } from 'node:path';
-import { type HistoryRecorder, writeHistoryFile } from '@quorate/simulation';
+import { writeHistoryFile } from '@quorate/simulation';
 import { asDiskError } from '@quorate/storage';
 import { withTemporaryDirectory } from '../cleanup.ts';
 import { firstAckAfterMs } from '../measurement/load-meter.ts';
 import { figuresOf, warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
 import type { RunResult } from '../result.ts';
-import { type Verdict, verify, whyNotJudged } from '../verification/verify.ts';
+import type { Verdict } from '../verification/verify.ts';
+import type { Evidence } from '../workloads/kind.ts';
 import { type LoadedCluster, loadCluster } from './load-cluster.ts';
 import type { RunPlan } from './plan.ts';
 import { recordingMicroseconds } from './recording-cost.ts';
@@ -23,14 +24,14 @@ const loadEnds = 0.85;
  * `ERR_DISK_FULL` or `ERR_DISK_FAILED` where the history cannot be written
  */
 export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise<RunResult> {
-  const { load, struck, errors, warnings, recorder } = await loadWithProgress(plan, onProgress);
-  if (recorder !== undefined) onProgress(loadEnds, `${nameOf(plan)}: history`);
-  const recording =
-    recorder === undefined ? {} : { recordingMicrosecondsPerOperation: await recordingMicroseconds(plan) };
-  const verdict = await judge(plan, recorder);
-  const { algorithm, nodes, storage, payloadBytes, clients, keys, reads, consistency } = plan;
+  const { load, struck, errors, warnings, evidence } = await loadWithProgress(plan, onProgress);
+  if (evidence !== undefined) onProgress(loadEnds, `${nameOf(plan)}: history`);
+  const cost = evidence && (await recordingMicroseconds(plan));
+  const verdict = await judge(plan, evidence);
+  const { algorithm, workload, nodes, storage, payloadBytes, clients, keys, reads, consistency } = plan;
   return {
     algorithm,
+    workload,
     nodes,
     storage,
     payloadBytes,
@@ -41,8 +42,9 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
       ...fault,
       firstAckAfterMs: firstAckAfterMs(load.silences, fault.atMs),
     })),
-    recorded: recorder !== undefined,
-    ...recording,
+    recorded: evidence !== undefined,
+    ...(cost === undefined ? {} : { recordingMicrosecondsPerOperation: cost }),
+    ...(evidence?.audit === undefined ? {} : { audit: evidence.audit }),
     ...verdict,
     limitRatio: null,
     keys,
@@ -76,21 +78,19 @@ async function loadWithProgress(plan: RunPlan, onProgress: OnProgress): Promise<
   }
 }
 
-function nameOf({ algorithm, clients }: RunPlan): string {
-  return `${algorithm}, ${clients} outstanding`;
+function nameOf({ algorithm, workload, clients }: RunPlan): string {
+  return `${algorithm}, ${workload}, ${clients} outstanding`;
 }
 
 /** Writes the history to the file that was asked for, if any, and checks it. */
-async function judge(plan: RunPlan, recorder: HistoryRecorder | undefined): Promise<Verdict> {
-  if (recorder === undefined) return { verified: null };
-  const { historyFile, payloadBytes } = plan;
-  const history = recorder.history();
-  if (historyFile !== undefined) {
+async function judge(plan: RunPlan, evidence: Evidence | undefined): Promise<Verdict> {
+  if (evidence === undefined) return { verified: null };
+  const { historyFile } = plan;
+  const { history } = evidence;
+  if (historyFile !== undefined && history !== undefined) {
     await writeHistoryFile(historyFile, history).catch((error: unknown) => {
       throw asDiskError(error, 'write', historyFile);
     });
   }
-  if (!plan.verify) return { verified: null };
-  const whyNot = whyNotJudged(plan);
-  return whyNot === undefined ? verify(history, payloadBytes) : { verified: null, verdictNote: whyNot };
+  return plan.verify ? evidence.judge() : { verified: null };
 }

@@ -6,6 +6,7 @@ import { measureLimit } from '../limit/measure-limit.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
 import type { BenchResult, LimitRow, RunResult } from '../result.ts';
+import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 import { measureRun } from './measure-run.ts';
 import { planRuns, type RunOptions } from './plan.ts';
 
@@ -43,7 +44,17 @@ export async function measureRuns(
     );
     runs.push(withLimitShare(run, limits));
   }
-  return { runs, limits };
+  return { runs: runs.map((run) => withRegisterShare(run, runs)), limits };
+}
+
+/** Adds to a run which share it reached of the bare state machine's rate, if that was measured beside it. */
+export function withRegisterShare(run: RunResult, runs: readonly RunResult[]): RunResult {
+  const bare = runs.find(
+    ({ workload, algorithm, clients }) =>
+      workload === workloadDefault && algorithm === run.algorithm && clients === run.clients,
+  );
+  if (bare === undefined || bare === run || bare.throughputPerSecond === 0) return run;
+  return { ...run, registerRatio: run.throughputPerSecond / bare.throughputPerSecond };
 }
 
 /** Adds to a run which share it reached of the limit for as many clients, and in what the two loads differ. */
@@ -59,9 +70,13 @@ export function withLimitShare(run: RunResult, limits: readonly LimitRow[]): Run
 }
 
 /** The limit is measured with writes only, in a closed loop, without faults and without a history. */
-function differenceFromLimit({ reads, ratePerSecond, faults, recorded }: RunResult): string | undefined {
+function differenceFromLimit(run: RunResult): string | undefined {
+  const { reads, ratePerSecond, faults, recorded } = run;
+  const work =
+    workloadNamed(run.workload).describe?.(run) ??
+    (reads > 0 ? `${+(reads * 100).toFixed(1)} % reads` : undefined);
   const differences = [
-    ...(reads > 0 ? [`${+(reads * 100).toFixed(1)} % reads`] : []),
+    ...(work === undefined ? [] : [work]),
     ...(ratePerSecond === null ? [] : ['held to a rate']),
     ...(faults.length === 0 ? [] : ['struck by faults']),
     ...(recorded ? ['history recorded'] : []),

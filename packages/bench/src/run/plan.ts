@@ -1,35 +1,29 @@
 /**
  * Plans a bench: from its options to the single runs.
  */
-import type { Consistency } from '@quorate/consensus';
+
 import type { Fault } from '../faults/faults.ts';
 import type { StorageKind } from '../result.ts';
+import type { WorkloadSettings } from '../workloads/kind.ts';
+import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 
 /** What all runs of a bench have in common. */
-export interface RunConditions {
+export interface RunConditions extends Omit<WorkloadSettings, 'isRecorded' | 'measuresOutages'> {
   readonly nodes: number;
   readonly storage: StorageKind;
   /** Operations that are due per second, whether or not earlier ones have ended; undefined: a closed loop. */
   readonly ratePerSecond: number | undefined;
   /** How long each run is measured, after its warm-up. */
   readonly durationMs: number;
-  readonly payloadBytes: number;
-  readonly keys: number;
-  /** Share of operations that read, 0 to 1. */
-  readonly reads: number;
-  /** Share of the other operations that compare and set, 0 to 1. */
-  readonly compareAndSets: number;
-  readonly consistency: Consistency;
-  /** Each operation's own deadline. */
-  readonly timeoutMs: number;
   readonly faults: readonly Fault[];
-  readonly seed: number;
   readonly verify: boolean;
 }
 
 /** The options of `run`, checked. */
 export interface RunOptions extends RunConditions {
   readonly algorithms: readonly string[];
+  /** There is a run for each; default: `register` alone. */
+  readonly workloads?: readonly string[];
   /** How many operations are outstanding; in an open loop, the most that may be. There is a run for each number. */
   readonly clients: readonly number[];
   /** The file for the history. Of several runs each has its own, with the run's name before the extension. */
@@ -41,20 +35,38 @@ export interface RunOptions extends RunConditions {
 /** One run: an algorithm under one load. */
 export interface RunPlan extends RunConditions {
   readonly algorithm: string;
+  readonly workload: string;
   readonly clients: number;
   readonly historyFile: string | undefined;
 }
 
-/** A run of each algorithm with each number of clients. Runs to be compared follow each other. */
+/** A run of each algorithm with each workload and number of clients. Runs to be compared follow each other. */
 export function planRuns(options: RunOptions): RunPlan[] {
-  const { algorithms, clients, historyFile, limit: _limit, ...conditions } = options;
+  const {
+    algorithms,
+    workloads = [workloadDefault],
+    clients,
+    historyFile,
+    limit: _limit,
+    ...conditions
+  } = options;
+  const planOf = (count: number, algorithm: string, workload: string): RunPlan => {
+    const names = [
+      ...(algorithms.length > 1 ? [algorithm] : []),
+      ...(workloads.length > 1 ? [workload] : []),
+      ...(clients.length > 1 ? [count] : []),
+    ];
+    const isWritten = workloadNamed(workload).hasHistory && historyFile !== undefined;
+    const file = isWritten ? withSuffix(historyFile, names.join('-')) : undefined;
+    return { ...conditions, algorithm, workload, clients: count, historyFile: file };
+  };
   return clients.flatMap((count) =>
-    algorithms.map((algorithm) => {
-      const names = [...(algorithms.length > 1 ? [algorithm] : []), ...(clients.length > 1 ? [count] : [])];
-      const file = historyFile === undefined ? undefined : withSuffix(historyFile, names.join('-'));
-      return { ...conditions, algorithm, clients: count, historyFile: file };
-    }),
+    algorithms.flatMap((algorithm) => workloads.map((workload) => planOf(count, algorithm, workload))),
   );
+}
+
+export function settingsOf(plan: RunPlan): WorkloadSettings {
+  return { ...plan, isRecorded: plan.verify || plan.historyFile !== undefined, measuresOutages: false };
 }
 
 /** Makes `history-raft.jsonl` of `history.jsonl` and `raft`. */

@@ -3,13 +3,11 @@
  * with that of one without a history.
  */
 import { systemClock } from '@quorate/core';
-import { HistoryRecorder } from '@quorate/simulation';
 import { closedLoop } from '../load/loops.ts';
-import type { RegisterWorkloadOptions } from '../load/register-workload.ts';
 import type { Meter, Workload } from '../load/workload.ts';
 import { LoadMeter } from '../measurement/load-meter.ts';
-import type { RunPlan } from './plan.ts';
-import { plannedWorkload } from './planned-workload.ts';
+import { workloadNamed } from '../workloads/kinds.ts';
+import { type RunPlan, settingsOf } from './plan.ts';
 
 /** Enough for a steady figure, and done in a fraction of a second. */
 const rounds = 5;
@@ -19,15 +17,15 @@ const bytesMax = 2 ** 25;
 
 /**
  * Asks the operations of the run again, with a history and without in turn, of a stand-in for the cluster.
- * @returns microseconds of processor time for each operation
+ * @returns microseconds of processor time for each operation; undefined if the workload has no stand-in
  */
-export async function recordingMicroseconds(plan: RunPlan): Promise<number> {
+export async function recordingMicroseconds(plan: RunPlan): Promise<number | undefined> {
+  const kind = workloadNamed(plan.workload);
+  if (kind.onStandIn === undefined) return undefined;
   const operations = Math.min(operationsMax, Math.floor(bytesMax / plan.payloadBytes));
   const load = { operations, clients: Math.min(plan.clients, operations) };
-  const workloadWith = (recorder: HistoryRecorder | undefined): Workload<unknown> =>
-    plannedWorkload(plan, instantCluster(), recorder, new Map());
-  const plain = workloadWith(undefined);
-  const recorded = workloadWith(new HistoryRecorder());
+  const { operations: plain } = await kind.onStandIn({ ...settingsOf(plan), isRecorded: false });
+  const { operations: recorded } = await kind.onStandIn({ ...settingsOf(plan), isRecorded: true });
   const plainMicroseconds: number[] = [];
   const recordedMicroseconds: number[] = [];
   for (let round = 0; round < rounds; round++) {
@@ -36,22 +34,6 @@ export async function recordingMicroseconds(plan: RunPlan): Promise<number> {
   }
   // Other work of the machine can only make a round dearer, so the cheapest ones are compared.
   return Math.max(Math.min(...recordedMicroseconds) - Math.min(...plainMicroseconds), 0);
-}
-
-/** Stands in for a cluster: it does nothing with what it is asked, and answers all of it at the end of the turn. */
-export function instantCluster(): RegisterWorkloadOptions['cluster'] {
-  let waiting: (() => void)[] = [];
-  const answerAll = (): void => {
-    const answered = waiting;
-    waiting = [];
-    for (const answer of answered) answer();
-  };
-  const answeredWith = <Answer>(answer: Answer): Promise<Answer> =>
-    new Promise((resolve) => {
-      if (waiting.length === 0) setImmediate(answerAll);
-      waiting.push(() => resolve(answer));
-    });
-  return { propose: () => answeredWith(true), query: () => answeredWith(null) };
 }
 
 /**

@@ -11,6 +11,7 @@ export interface SwapOptions
   extends Pick<SwapConditions, 'outstanding' | 'electionTimeoutMs' | 'heartbeatMs'> {
   /** The cluster starts with the first one. */
   readonly algorithms: readonly [string, string];
+  readonly workload: string;
   readonly swaps: number;
   readonly seed: number;
   readonly verify: boolean;
@@ -28,7 +29,7 @@ export async function measureSwaps(
   options: SwapOptions,
   onProgress: OnProgress = () => undefined,
 ): Promise<SwapSeries> {
-  const { algorithms, electionTimeoutMs, heartbeatMs, outstanding, seed, verify } = options;
+  const { algorithms, electionTimeoutMs, heartbeatMs, workload, outstanding, seed, verify } = options;
   const random = seededRandom(seed).fork('swaps');
   const swaps: Swap[] = [];
   const swapAll = async (loaded: LoadedCluster): Promise<string | undefined> => {
@@ -45,10 +46,11 @@ export async function measureSwaps(
     }
   };
   const cluster = { algorithm: algorithms[0], electionTimeoutMs, heartbeatMs };
-  const load = await underAuditedLoad({ cluster, outstanding, seed, verify }, swapAll);
+  const load = await underAuditedLoad({ cluster, workload, outstanding, seed, verify }, swapAll);
   const stallsTo = (algorithm: string): number[] =>
     swaps.flatMap(({ to, stallMs }) => (to === algorithm ? stallMs : []));
   return {
+    workload,
     swapsWanted: options.swaps,
     swaps,
     stallMs: summaryOf(swaps.map(({ stallMs }) => stallMs)),
@@ -60,20 +62,20 @@ export async function measureSwaps(
 }
 
 /** @throws CodedError what the change of the epoch throws; `ERR_NO_QUORUM` when the cluster is not whole in time */
-async function swapOnce({ cluster, acks, clock }: LoadedCluster, to: string, calmMs: number): Promise<Swap> {
+async function swapOnce({ group, acks, clock }: LoadedCluster, to: string, calmMs: number): Promise<Swap> {
   const sleep = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
-  await awaitWhole(cluster, { clock, withinMs: swapMsMax });
+  await awaitWhole(group, { clock, withinMs: swapMsMax });
   acks.openWindow();
   await sleep(calmMs);
   const calmGapMs = acks.closeWindow(clock.nowMs());
-  const from = cluster.status().algorithm;
+  const from = group.status().algorithm;
   const orderedMs = clock.nowMs();
   acks.openWindow();
-  const epoch = await cluster.reconfigure({ algorithm: to }, { timeoutMs: swapMsMax });
+  const epoch = await group.reconfigure({ algorithm: to }, { timeoutMs: swapMsMax });
   const ledAfterMs = clock.nowMs() - orderedMs;
   await acks.nextAck();
   await sleep(aftermathMs);
   const stallMs = acks.closeWindow(clock.nowMs());
-  await awaitWhole(cluster, { clock, withinMs: swapMsMax });
+  await awaitWhole(group, { clock, withinMs: swapMsMax });
   return { from, to, epoch, calmGapMs, stallMs, ledAfterMs, wholeAfterMs: clock.nowMs() - orderedMs };
 }

@@ -3,9 +3,10 @@
  */
 import { type Account, faultOf } from '../outage/account.ts';
 import { distributionLines, type OutageSummary } from '../outage/distribution.ts';
-import { notesOf, showCount, showMs, showVerdict } from '../report/figures.ts';
+import { notesOf, showAudit, showCount, showMs, showVerdict } from '../report/figures.ts';
 import { type Column, renderTable } from '../report/table.ts';
 import type { ResultContext } from '../result.ts';
+import { workloadNamed } from '../workloads/kinds.ts';
 
 /** One swap of the algorithm. Times are in milliseconds since it was ordered. */
 export interface Swap {
@@ -33,6 +34,7 @@ export interface SwapConditions {
 }
 
 export interface SwapSeries extends Account {
+  readonly workload: string;
   readonly swapsWanted: number;
   readonly swaps: readonly Swap[];
   readonly stallMs: OutageSummary;
@@ -53,7 +55,7 @@ export interface SwapResult extends ResultContext {
 /** What is wrong with the swaps, in a few words; undefined if all were carried out and no write is at fault. */
 export function whatDoesNotHold(series: SwapSeries): string | undefined {
   const { swaps, swapsWanted, failure } = series;
-  const fault = faultOf(series);
+  const fault = faultOf(series, workloadNamed(series.workload).property);
   if (fault !== undefined) return fault;
   if (swaps.length < swapsWanted) return `${swaps.length} of ${swapsWanted} swaps carried out: ${failure}`;
   return undefined;
@@ -82,17 +84,16 @@ export function swapTable(series: SwapSeries): string {
     swaps: swaps.filter((swap) => swap.to === to).length,
     stallMs: stall,
   }));
-  const writes =
-    audit === null
-      ? 'writes not checked'
-      : `${showCount(audit.acknowledged)} writes acknowledged: ${audit.lost} lost, ${audit.doubled} doubled`;
+  const { property, hasHistory } = workloadNamed(series.workload);
+  const unaudited = hasHistory ? 'writes not checked' : `${showCount(operations.ok)} operations`;
+  const writes = audit === null ? unaudited : showAudit(audit);
   return [
     renderTable(columns, [
       ...rows,
       { to: 'all', swaps: swaps.length, stallMs },
       { to: 'the calm before each', swaps: swaps.length, stallMs: calmGapMs },
     ]),
-    `${writes}; ${showCount(operations.failed)} failed, ${showCount(operations.unknown)} unknown; linearizable: ${showVerdict(verified)}`,
+    `${writes}; ${showCount(operations.failed)} failed, ${showCount(operations.unknown)} unknown; ${property}: ${showVerdict(verified)}`,
     '',
     'stalls:',
     ...distributionLines(swaps.map((swap) => swap.stallMs)),

@@ -1,5 +1,5 @@
 /**
- * Checks whether the history of a run is linearizable, and says whether the run was good.
+ * Checks whether the history of a run is linearizable.
  */
 import type { Consistency } from '@quorate/consensus';
 import type { History, LinearizabilityVerdict } from '@quorate/simulation';
@@ -39,19 +39,3 @@ export async function verify(history: History, payloadBytes: number): Promise<Ve
     await pool.destroy();
   }
 }
-
-/** What is wrong with a run, in a few words; undefined if it acknowledged something and its check found no fault. */
-export function whatDoesNotHold(
-  run: Pick<RunResult, 'operations' | 'verified' | 'errors'>,
-  options: { readonly verify: boolean; readonly consistency: Consistency; readonly reads: number },
-): string | undefined {
-  if (run.operations.ok === 0) return 'no operation was acknowledged';
-  if (run.verified === false) return 'NOT linearizable';
-  const stopped = stoppedForGood.find((code) => (run.errors[code] ?? 0) > 0);
-  if (stopped !== undefined) return `replicas stopped for good, and no quorum was left: ${stopped}`;
-  const isToBeJudged = options.verify && whyNotJudged(options) === undefined;
-  return run.verified === null && isToBeJudged ? 'the check of its history came to no verdict' : undefined;
-}
-
-/** Errors that a client sees only when a majority of the replicas has stopped for good. */
-const stoppedForGood = ['ERR_DISK_FULL', 'ERR_DISK_FAILED', 'ERR_LOG_CORRUPT', 'ERR_ACTOR_FAILED'] as const;

@@ -17,6 +17,7 @@ async function refusal(...args: readonly string[]): Promise<string> {
 test.each([
   ['--algorithm', 'zab', /raft, multi-paxos/],
   ['--algorithm', 'raft,raft', /nothing twice/],
+  ['--workload', 'queue', /register, kv, lock/],
   ['--nodes', '0', /1 to 31/],
   ['--storage', 'tape', /disk, memory/],
   ['--clients', '0', /1 to/],
@@ -52,4 +53,8 @@ test('values that are smaller than the shortest text are accepted, and the help 
 test('kills that nothing in memory survives are refused', async () => {
   const message = await refusal('--storage', 'memory', '--nodes', '2', '--faults', 'leader-kill');
   expect(message).toMatch(/--faults.*majority/);
+});
+
+test('a history of locks is refused, since there is none', async () => {
+  expect(await refusal('--workload', 'lock', '--history', 'h.jsonl')).toMatch(/--history: register, kv/);
 });

@@ -19,6 +19,7 @@ const trial: FailoverTrial = {
   wholeAfterMs: 400,
 };
 const good: FailoverSeries = {
+  workload: 'register',
   algorithm: 'raft',
   kind: 'crash',
   measure: 'first-ack',
@@ -71,6 +72,7 @@ test.each([
     { audit: { acknowledged: 10, lost: 1, doubled: 0, contradicted: 0 } },
     /1 acknowledged and LOST/,
   ],
+  ['a lock had two holders', { workload: 'lock', audit: null, verified: false }, /NOT exclusive/],
   ['the history is not linearizable', { verified: false }, /NOT linearizable/],
   ['the check gave up', { verified: null }, /no verdict/],
   [

@@ -13,6 +13,7 @@ class PlayedCluster extends EventEmitter {
   appliedIndex = 1;
   readonly down = new Set<string>();
   readonly faults = {};
+  readonly number = 1;
 
   status = () => ({
     algorithm: 'raft',
@@ -30,7 +31,8 @@ class PlayedCluster extends EventEmitter {
   elect(node: string): void {
     this.leader = node;
     this.term += 1;
-    this.emit('leader', { node, term: this.term });
+    // The election of another group must not be counted.
+    for (const group of [0, this.number]) this.emit('leader', { node, term: this.term, group });
   }
 }
 
@@ -53,7 +55,7 @@ async function struck(
     },
   };
   const options = { calmMs: 100, heartbeatMs: 50, random: seededRandom(7) };
-  const trial = runTrial({ cluster: cluster as never, acks, clock }, kind, options);
+  const trial = runTrial({ cluster: cluster as never, group: cluster as never, acks, clock }, kind, options);
   trial.catch(() => undefined);
   for (let ms = 1; strikeMs === undefined && ms < 1_000; ms++) {
     await clock.advanceTo(ms);
@@ -90,7 +92,11 @@ test('a cluster that changes its leader all the time fails the trial', async () 
   const clock = new ManualClock();
   const kind = { name: 'crash', measure: 'first-ack', strike: async () => expect.unreachable() } as const;
   const options = { calmMs: 100, heartbeatMs: 50, random: seededRandom(7) };
-  const trial = runTrial({ cluster: cluster as never, acks: new AckWatch(), clock }, kind, options);
+  const trial = runTrial(
+    { cluster: cluster as never, group: cluster as never, acks: new AckWatch(), clock },
+    kind,
+    options,
+  );
   trial.catch(() => undefined);
   for (let ms = 50; ms <= 21_000; ms += 50) {
     await clock.advanceTo(ms);
@@ -105,8 +111,8 @@ test('what was under way at the strike does not count, nor what comes before new
   await clock.advanceTo(strikeMs + 5);
   cluster.emit('node-down', { node: 'a' });
   // Late news of the old leader's own rule, then what a follower says of the one that it voted for.
-  cluster.emit('leader', { node: 'a', term: 1 });
-  cluster.emit('leader', { node: 'c', term: 2 });
+  cluster.emit('leader', { node: 'a', term: 1, group: cluster.number });
+  cluster.emit('leader', { node: 'c', term: 2, group: cluster.number });
   acks.record('ok', 0, strikeMs + 6);
   await clock.advanceTo(strikeMs + 30);
   cluster.elect('c');

@@ -84,7 +84,7 @@ test.each([
   const audit = auditWrites(history, tally);
   expect(audit).toEqual({ acknowledged, lost, doubled, contradicted });
   const isGood = lost === 0 && doubled === 0 && contradicted === 0;
-  expect(faultOf(accountOf([load({ audit })], true)) === undefined).toBe(isGood);
+  expect(faultOf(accountOf([load({ audit })], true), 'linearizable') === undefined).toBe(isGood);
 });
 
 test('audits of several clusters add up', () => {
@@ -92,7 +92,9 @@ test('audits of several clusters add up', () => {
   const other = load({ audit: { acknowledged: 7, lost: 0, doubled: 3, contradicted: 0 } });
   const account = accountOf([one, other], true);
   expect(account.audit).toEqual({ acknowledged: 12, lost: 1, doubled: 3, contradicted: 2 });
-  expect(faultOf(account)).toMatch(/1 acknowledged and LOST, 3 carried out TWICE, 2 carried out though/);
+  expect(faultOf(account, 'linearizable')).toMatch(
+    /1 acknowledged and LOST, 3 carried out TWICE, 2 carried out though/,
+  );
 });
 
 test('a machine that is restored from its snapshot goes on counting', async () => {

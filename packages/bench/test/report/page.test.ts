@@ -151,3 +151,10 @@ test('a report is written over what was at its path', () => {
     rmSync(directory, { recursive: true });
   }
 });
+
+test('the verdict of a workload is given in its own words', () => {
+  const pageOf = (verified: boolean): string =>
+    renderReport(sampleResult({ runs: [sampleRun(), sampleRun({ workload: 'lock', verified })] }));
+  expect(pageOf(false)).toContain('Not exclusive: raft lock.');
+  expect(pageOf(true)).toContain('Every run passed its check.');
+});

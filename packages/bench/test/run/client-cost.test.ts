@@ -1,13 +1,15 @@
 /** The bench must not measure itself: its client costs hardly more than a loop that does nothing but call. */
-import { expect, test } from 'vitest';
-import type { RunPlan } from '../../src/run/plan.ts';
-import { plannedWorkload } from '../../src/run/planned-workload.ts';
-import { clientMicroseconds, instantCluster, recordingMicroseconds } from '../../src/run/recording-cost.ts';
+import { assert, expect, test } from 'vitest';
+import { type RunPlan, settingsOf } from '../../src/run/plan.ts';
+import { clientMicroseconds, recordingMicroseconds } from '../../src/run/recording-cost.ts';
+import { workloadNamed } from '../../src/workloads/kinds.ts';
+import { instantAnswers } from '../../src/workloads/stand-in.ts';
 
 const load = { operations: 50_000, clients: 1_024 };
 
 const plan: RunPlan = {
   algorithm: 'raft',
+  workload: 'register',
   nodes: 3,
   storage: 'memory',
   ratePerSecond: undefined,
@@ -26,10 +28,10 @@ const plan: RunPlan = {
 };
 
 async function bareMicroseconds(): Promise<number> {
-  const cluster = instantCluster();
+  const answer = instantAnswers();
   let left = load.operations;
   const client = async (): Promise<void> => {
-    while (left-- > 0) await cluster.propose('0000000000000000');
+    while (left-- > 0) await answer(true);
   };
   const before = process.cpuUsage();
   await Promise.all(Array.from({ length: load.clients }, client));
@@ -37,16 +39,21 @@ async function bareMicroseconds(): Promise<number> {
   return (user + system) / load.operations;
 }
 
-test('a write without a history costs the client little more than a bare call', async () => {
-  const bare: number[] = [];
-  const bench: number[] = [];
-  // Other work of the machine can only make a round dearer, so the cheapest ones are compared.
-  for (let round = 0; round < 12; round++) {
-    bare.push(await bareMicroseconds());
-    bench.push(await clientMicroseconds(plannedWorkload(plan, instantCluster(), undefined, new Map()), load));
-  }
-  expect(Math.min(...bench)).toBeLessThan(3 * Math.min(...bare));
-});
+test.each(['register', 'kv'])(
+  'an unrecorded %s write costs the client little more than a bare call',
+  async (name) => {
+    const standIn = await workloadNamed(name).onStandIn?.(settingsOf(plan));
+    assert(standIn !== undefined);
+    const bare: number[] = [];
+    const bench: number[] = [];
+    // Other work of the machine can only make a round dearer, so the cheapest ones are compared.
+    for (let round = 0; round < 12; round++) {
+      bare.push(await bareMicroseconds());
+      bench.push(await clientMicroseconds(standIn.operations, load));
+    }
+    expect(Math.min(...bench)).toBeLessThan(3 * Math.min(...bare));
+  },
+);
 
 test('what a history costs is a figure, with reads and without', async () => {
   for (const reads of [0, 0.5]) {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { withLimitShare } from '../../src/run/measure-runs.ts';
+import { withLimitShare, withRegisterShare } from '../../src/run/measure-runs.ts';
 import { planRuns, type RunOptions } from '../../src/run/plan.ts';
-import { whatDoesNotHold, whyNotJudged } from '../../src/verification/verify.ts';
+import { whatDoesNotHold } from '../../src/run/verdict.ts';
+import { whyNotJudged } from '../../src/verification/verify.ts';
 import { sampleLimit, sampleRun } from '../sample-result.ts';
 
 const options: RunOptions = {
@@ -28,6 +29,13 @@ describe('the runs that options mean', () => {
   const algorithms = ['raft', 'multi-paxos'];
   test.each([
     [{}, [['raft', 64, 'out/history.jsonl']]],
+    [
+      { workloads: ['kv', 'lock'] },
+      [
+        ['raft', 64, 'out/history-kv.jsonl'],
+        ['raft', 64, undefined],
+      ],
+    ],
     [
       { algorithms },
       [
@@ -135,4 +143,14 @@ describe('a run', () => {
   ])('%s is not', (_, run, words) => {
     expect(whatDoesNotHold(run, options)).toMatch(words);
   });
+});
+
+test('a workload is compared with the registers of the same algorithm and clients', () => {
+  const runs = [
+    sampleRun({ workload: 'kv', throughputPerSecond: 70 }),
+    sampleRun({ workload: 'register', algorithm: 'multi-paxos' }),
+    sampleRun({ workload: 'register', clients: 1 }),
+    sampleRun({ workload: 'register', throughputPerSecond: 100 }),
+  ];
+  expect(runs.flatMap((run) => withRegisterShare(run, runs).registerRatio ?? [])).toEqual([0.7]);
 });

@@ -13,6 +13,7 @@ const swap: Swap = {
 };
 const summary = { median: 21, p99: 34, max: 34, mean: 27.5 };
 const good: SwapSeries = {
+  workload: 'register',
   swapsWanted: 2,
   swaps: [swap, { ...swap, from: 'multi-paxos', to: 'raft', epoch: 3, stallMs: 34 }],
   stallMs: summary,
@@ -47,6 +48,7 @@ test.each([
     { audit: { acknowledged: 10, lost: 0, doubled: 1, contradicted: 0 } },
     /1 carried out TWICE/,
   ],
+  ['a lock had two holders', { workload: 'lock', audit: null, verified: false }, /NOT exclusive/],
   ['the history is not linearizable', { verified: false }, /NOT linearizable/],
   ['the check gave up', { verified: null }, /no verdict/],
   ['a swap is missing', { swaps: [swap], failure: 'swap 2: no' }, /1 of 2 swaps carried out: swap 2: no/],

@@ -45,7 +45,9 @@
 
   /** Runs under the same load share their scales, so that their charts can be compared by eye. */
   const scalesOf = (at) => {
-    const alike = runs.flatMap((run, other) => (run.clients === runs[at].clients ? [other] : []));
+    const alike = runs.flatMap((run, other) =>
+      run.clients === runs[at].clients && run.workload === runs[at].workload ? [other] : [],
+    );
     const latencies = alike.flatMap((other) => [...columns[other].p50, ...columns[other].p99]);
     const measured = latencies.filter((value) => value > 0);
     return {

@@ -1,0 +1,102 @@
+/** `quorate-bench peers`: the same work on Quorate and on etcd. */
+import { Command } from 'commander';
+import { describeContext } from '../machine.ts';
+import {
+  algorithmsOption,
+  count,
+  drawnSeed,
+  listOf,
+  type OperationFlags,
+  operationOptions,
+  operationSettings,
+  option,
+  runDurationOption,
+  seedMax,
+  workloadsOption,
+} from '../options.ts';
+import { etcd } from '../peers/etcd.ts';
+import { measurePeers, type PeerWorkload, peerWorkloads } from '../peers/measure-peers.ts';
+import { members } from '../peers/peer.ts';
+import { quorateWith } from '../peers/quorate.ts';
+import { type PeerConditions, type PeersResult, peerTables } from '../peers/result.ts';
+import { withProgress } from '../progress.ts';
+import { showMachine } from '../report/figures.ts';
+import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { whatDoesNotHold } from '../run/verdict.ts';
+
+interface PeersFlags extends OperationFlags {
+  readonly algorithm: string[];
+  readonly workload: PeerWorkload[];
+  readonly clients: number[];
+  readonly duration: number;
+  readonly seed?: number;
+  readonly verify: boolean;
+  readonly json?: string;
+}
+
+const difference = `Quorate's members are threads of this process, and its client batches calls.
+etcd's are processes on loopback, and each call is a gRPC request from Node.`;
+
+const notes = `
+Each row has a new cluster of three members, which answers a write after
+fdatasync on a quorum. Its data is in the temporary directory (TMPDIR), and etcd
+listens on free ports of 127.0.0.1. An etcd that already runs is never used.
+
+${difference}
+
+Exit code: 0 all is well, also if etcd is not installed; 1 a system could not be
+measured, or failed its check; 2 wrong usage.`;
+
+export function peersCommand(): Command {
+  const command = new Command('peers')
+    .description('Runs the same work on keys and locks against Quorate and against etcd, and checks both.')
+    .addOption(algorithmsOption())
+    .addOption(workloadsOption(peerWorkloads, peerWorkloads.join(',')))
+    .addOption(
+      option(
+        '--clients <list>',
+        'operations outstanding, a run for each',
+        (name, text) => listOf(name, text, count(1, 100_000)),
+        '1,64,1024',
+      ),
+    )
+    .addOption(runDurationOption('4s'));
+  for (const one of operationOptions()) command.addOption(one);
+  return command
+    .addOption(option('--seed <number>', 'of keys and operations (default: drawn)', count(0, seedMax)))
+    .option('--no-verify', 'keep no history and check nothing')
+    .option('--json <file>', 'write the whole result there')
+    .addHelpText('after', notes)
+    .action(run);
+}
+
+async function run(flags: PeersFlags): Promise<void> {
+  if (flags.json !== undefined) requireWritable('--json', flags.json);
+  const conditions: PeerConditions = {
+    nodes: members,
+    storage: 'disk',
+    durationMs: flags.duration,
+    ...operationSettings(flags),
+    consistency: 'linearizable',
+    seed: flags.seed ?? drawnSeed(),
+    verify: flags.verify,
+  };
+  const context = describeContext(process.argv.slice(2));
+  const peers = [...flags.algorithm.map(quorateWith), etcd];
+  const options = { peers, workloads: flags.workload, clients: flags.clients, conditions };
+  const rows = await withProgress(({ update }) => measurePeers(options, update));
+  const result: PeersResult = { ...context, conditions, rows };
+  if (flags.json !== undefined) writeJsonFile(flags.json, result);
+  console.log(showMachine(context.machine));
+  console.log(
+    `${members} members · fdatasync on a quorum · ${flags.duration / 1_000} s · seed ${conditions.seed}`,
+  );
+  console.log(`\n${peerTables(result)}\n\n${difference}`);
+  for (const row of rows) {
+    if ('install' in row) continue;
+    const failure = 'failure' in row ? row.failure : whatDoesNotHold(row, conditions);
+    if (failure === undefined) continue;
+    console.error(`${row.system}, ${row.workload} with ${row.clients}: ${failure}`);
+    process.exitCode = 1;
+  }
+}

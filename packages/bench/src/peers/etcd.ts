@@ -1,0 +1,43 @@
+/** etcd as a peer, through the client `etcd3`. */
+import { CodedError } from '@quorate/core';
+import type { Etcd3 } from 'etcd3';
+import { unhurried } from '../workloads/kind.ts';
+import { deadlineOf, etcdClient } from './etcd-client.ts';
+import { etcdKv } from './etcd-kv.ts';
+import { etcdLocks } from './etcd-locks.ts';
+import { etcdVersion, withEtcdMembers } from './etcd-members.ts';
+import type { Peer } from './peer.ts';
+
+export const etcd: Peer = {
+  name: 'etcd',
+  async find() {
+    const version = await etcdVersion();
+    return version === undefined
+      ? { install: 'apt install etcd-server, or put etcd on the PATH' }
+      : { system: `etcd ${version}` };
+  },
+  withCluster: (directory, work) =>
+    withEtcdMembers(directory, async (urls) => {
+      const clients = await Promise.all(urls.map(etcdClient));
+      const ended = new AbortController();
+      try {
+        const client = await clientOfLeader(clients);
+        return await work({
+          openKv: async () => etcdKv(client),
+          openLocks: () => etcdLocks(client, ended.signal),
+        });
+      } finally {
+        ended.abort();
+        for (const client of clients) client.close();
+      }
+    }),
+};
+
+/** Quorate's client talks to the leader, so etcd's is spared the way over a follower too. */
+async function clientOfLeader(clients: readonly Etcd3[]): Promise<Etcd3> {
+  for (const client of clients) {
+    const { header, leader } = await client.maintenance.status(deadlineOf(unhurried));
+    if (header.member_id === leader) return client;
+  }
+  throw new CodedError('ERR_NO_QUORUM', 'etcd has started, but no member leads');
+}

@@ -1,0 +1,91 @@
+/** Gives each peer the same work from this process, one after the other, each time on a new cluster. */
+import { join } from 'node:path';
+import { CodedError, systemClock } from '@quorate/core';
+import { isInterrupted, withTemporaryDirectory } from '../cleanup.ts';
+import { closedLoop } from '../load/loops.ts';
+import { figuresOf, measureLoad, warmUpMsDefault } from '../measurement/measure-load.ts';
+import type { OnProgress } from '../progress.ts';
+import type { WorkloadSettings } from '../workloads/kind.ts';
+import { kvLoad } from '../workloads/kv.ts';
+import { lockLoad } from '../workloads/lock.ts';
+import type { Peer, PeerServices } from './peer.ts';
+import type { PeerConditions, PeerFigures, PeerRow } from './result.ts';
+
+const loads = {
+  kv: async (services: PeerServices, settings: WorkloadSettings) => kvLoad(await services.openKv(), settings),
+  lock: async (services: PeerServices, settings: WorkloadSettings) =>
+    lockLoad(await services.openLocks(), settings),
+};
+
+export type PeerWorkload = keyof typeof loads;
+export const peerWorkloads = Object.keys(loads);
+
+interface PeersOptions {
+  readonly peers: readonly Peer[];
+  readonly workloads: readonly PeerWorkload[];
+  readonly clients: readonly number[];
+  readonly conditions: PeerConditions;
+}
+
+interface Plan {
+  readonly peer: Peer;
+  readonly workload: PeerWorkload;
+  readonly clients: number;
+}
+
+/** A peer that is missing or fails has a row that says so, and the others run. */
+export async function measurePeers(options: PeersOptions, onProgress: OnProgress): Promise<PeerRow[]> {
+  const plans = options.workloads.flatMap((workload) =>
+    options.clients.flatMap((clients) => options.peers.map((peer) => ({ peer, workload, clients }))),
+  );
+  const rows: PeerRow[] = [];
+  for (const plan of plans) {
+    onProgress(rows.length / plans.length, `${plan.peer.name}, ${plan.workload}, ${plan.clients}`);
+    rows.push(await rowOf(plan, options.conditions));
+  }
+  return rows;
+}
+
+async function rowOf(plan: Plan, conditions: PeerConditions): Promise<PeerRow> {
+  const { peer, workload, clients } = plan;
+  const found = await peer.find();
+  // A cluster that started now would be too late for the cleanup.
+  if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
+  if ('install' in found) return { system: peer.name, workload, clients, ...found };
+  return withTemporaryDirectory('peers', async (directory) => {
+    try {
+      return {
+        ...found,
+        workload,
+        clients,
+        ...(await measure(plan, conditions, join(directory, 'cluster'))),
+      };
+    } catch (error) {
+      if (!(error instanceof CodedError) || isInterrupted()) throw error;
+      return { ...found, workload, clients, failure: error.message };
+    }
+  });
+}
+
+async function measure(
+  { peer, workload, clients }: Plan,
+  conditions: PeerConditions,
+  directory: string,
+): Promise<PeerFigures> {
+  const clock = systemClock;
+  const settings = { ...conditions, isRecorded: conditions.verify, measuresOutages: false };
+  const { measured, errors, evidence } = await peer.withCluster(directory, async (services) => {
+    const load = await loads[workload](services, settings);
+    const measured = await measureLoad({
+      drive: (meter, signal) => closedLoop({ clients, workload: load.operations, meter, clock, signal }),
+      warmUpMs: warmUpMsDefault,
+      durationMs: conditions.durationMs,
+      clock,
+    });
+    return { measured, errors: Object.fromEntries(load.errors), evidence: await load.conclude() };
+  });
+  // The CPU time of this process includes Quorate's members but not a peer's, so it compares nothing.
+  const { cpuMicrosecondsPerOperation: _cpu, ...figures } = figuresOf(measured);
+  const verdict = (await evidence?.judge()) ?? { verified: null };
+  return { ...figures, errors, audit: evidence?.audit ?? null, ...verdict };
+}

@@ -1,0 +1,24 @@
+/** Quorate among its peers. */
+import { Cluster } from '@quorate/consensus';
+import { Kv, Locks } from '@quorate/services';
+import { withStarted } from '../cleanup.ts';
+import { unhurried } from '../workloads/kind.ts';
+import { leaseTtlMs } from '../workloads/lock.ts';
+import { members, type Peer } from './peer.ts';
+
+export function quorateWith(algorithm: string): Peer {
+  return {
+    name: algorithm,
+    find: async () => ({ system: `Quorate ${algorithm}` }),
+    withCluster: (directory, work) =>
+      withStarted(
+        Cluster.start({ algorithm, nodes: members, storage: { directory } }),
+        (cluster) => cluster.stop(),
+        (cluster) =>
+          work({
+            openKv: () => Kv.open(cluster, unhurried),
+            openLocks: () => Locks.open(cluster, { ttlMs: leaseTtlMs, ...unhurried }),
+          }),
+      ),
+  };
+}

@@ -1,0 +1,21 @@
+/** Whether a run was good. */
+import type { Consistency } from '@quorate/consensus';
+import type { RunResult } from '../result.ts';
+import { whyNotJudged } from '../verification/verify.ts';
+import { workloadNamed } from '../workloads/kinds.ts';
+
+/** What is wrong with a run, in a few words; undefined if it acknowledged something and its check found no fault. */
+export function whatDoesNotHold(
+  run: Pick<RunResult, 'operations' | 'verified' | 'errors' | 'workload'>,
+  options: { readonly verify: boolean; readonly consistency: Consistency; readonly reads: number },
+): string | undefined {
+  if (run.operations.ok === 0) return 'no operation was acknowledged';
+  if (run.verified === false) return `NOT ${workloadNamed(run.workload).property}`;
+  const stopped = stoppedForGood.find((code) => (run.errors[code] ?? 0) > 0);
+  if (stopped !== undefined) return `replicas stopped for good, and no quorum was left: ${stopped}`;
+  const isToBeJudged = options.verify && whyNotJudged(options) === undefined;
+  return run.verified === null && isToBeJudged ? 'the check of its history came to no verdict' : undefined;
+}
+
+/** Errors that a client sees only when a majority of the replicas has stopped for good. */
+const stoppedForGood = ['ERR_DISK_FULL', 'ERR_DISK_FAILED', 'ERR_LOG_CORRUPT', 'ERR_ACTOR_FAILED'] as const;

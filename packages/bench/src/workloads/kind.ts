@@ -1,0 +1,72 @@
+/**
+ * What `--workload` chooses. `run`, `failover` and `swap` know a workload only through {@link WorkloadKind}, so a new
+ * one is a file in this folder and an entry in `kinds.ts`.
+ */
+import type { Cluster, ClusterOptions, Consistency, Group } from '@quorate/consensus';
+import type { History } from '@quorate/simulation';
+import type { Workload } from '../load/workload.ts';
+import type { WriteAudit } from '../result.ts';
+import type { Verdict } from '../verification/verify.ts';
+
+/** A workload uses those that apply to it. */
+export interface WorkloadSettings {
+  readonly keys: number;
+  readonly payloadBytes: number;
+  /** Share of operations that read, 0 to 1. */
+  readonly reads: number;
+  /** Share of the other operations that compare and set, 0 to 1. */
+  readonly compareAndSets: number;
+  readonly consistency: Consistency;
+  /** Each operation's own deadline. */
+  readonly timeoutMs: number;
+  readonly seed: number;
+  /** Whether to keep what a verdict needs. */
+  readonly isRecorded: boolean;
+  /** Whether gaps are measured and not a rate: checks may then cost more, but must never stall the client. */
+  readonly measuresOutages: boolean;
+}
+
+export interface WorkloadKind {
+  readonly name: string;
+  /** What its verdict says, as an adjective. */
+  readonly property: string;
+  /** Whether its evidence has a history that can be written to a file. */
+  readonly hasHistory: boolean;
+  /** Its operations in a few words, if they are not reads and writes of keys. */
+  describe?(settings: Pick<WorkloadSettings, 'keys'>): string;
+  clusterOptions?(settings: WorkloadSettings): Pick<ClusterOptions, 'stateMachine'>;
+  /** Resolves when the cluster serves it. What it opens ends with the cluster. */
+  open(cluster: Cluster, settings: WorkloadSettings): Promise<OpenWorkload>;
+  /** The same load on a stand-in that answers at once, to measure what the bench itself costs. */
+  onStandIn?(settings: WorkloadSettings): Promise<Load>;
+}
+
+export interface OpenWorkload {
+  /** Faults strike the leader of this group, and `swap` changes its algorithm. */
+  readonly group: LoadedGroup;
+  readonly load: Load;
+}
+
+export type LoadedGroup = Pick<Group, 'number' | 'status' | 'transferLeadership' | 'reconfigure'>;
+
+export interface Load {
+  /** What is measured. */
+  readonly operations: Workload<unknown>;
+  /** Reads that are not measured, to run beside a load that only writes. */
+  readonly probes?: Workload<unknown>;
+  /** How many operations ended with which code. */
+  readonly errors: ReadonlyMap<string, number>;
+  /** To be called after the last operation, while the cluster still serves. Undefined: nothing was recorded. */
+  conclude(): Promise<Evidence | undefined>;
+}
+
+export interface Evidence {
+  readonly audit?: WriteAudit;
+  /** Empty once it is judged. */
+  readonly history?: History;
+  /** Needs no cluster. */
+  judge(): Promise<Verdict>;
+}
+
+/** For calls before and after the load, which may have to wait for an election. */
+export const unhurried = { timeoutMs: 30_000 } as const;

@@ -1,0 +1,20 @@
+/** All workloads, by name. */
+import { optionInvalid } from '@quorate/core';
+import type { WorkloadKind } from './kind.ts';
+import { kvKind } from './kv.ts';
+import { lockKind } from './lock.ts';
+import { registerKind } from './register.ts';
+
+const kinds: readonly WorkloadKind[] = [registerKind, kvKind, lockKind];
+
+export const workloadNames = kinds.map(({ name }) => name);
+
+/** The bare state machine, with which the others are compared. */
+export const workloadDefault = registerKind.name;
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function workloadNamed(name = workloadDefault): WorkloadKind {
+  const kind = kinds.find((one) => one.name === name);
+  if (kind === undefined) throw optionInvalid('--workload', name, workloadNames.join(', '));
+  return kind;
+}

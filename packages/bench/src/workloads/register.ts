@@ -1,0 +1,52 @@
+/** The workload `register`: the bench's own state machine, which does as little as one can. */
+import type { Cluster } from '@quorate/consensus';
+import {
+  type RegisterCluster,
+  type RegisterWorkloadOptions,
+  registerWorkload,
+} from '../load/register-workload.ts';
+import { auditWrites } from '../outage/account.ts';
+import { type Evidence, type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
+import { registerLoad } from './register-load.ts';
+import { instantAnswers } from './stand-in.ts';
+
+export const registerKind: WorkloadKind = {
+  name: 'register',
+  property: 'linearizable',
+  hasHistory: true,
+  clusterOptions: ({ measuresOutages }) => ({
+    stateMachine: measuresOutages
+      ? new URL('../outage/tallied-registers.js', import.meta.url)
+      : new URL('../load/register-machine.js', import.meta.url),
+  }),
+  async open(cluster, settings) {
+    await cluster.query(0, unhurried);
+    const group = cluster.group(0);
+    const load = loadOn(cluster as RegisterCluster, settings);
+    if (!settings.measuresOutages) return { group, load };
+    return { group, load: { ...load, conclude: async () => withAudit(await load.conclude(), cluster) } };
+  },
+  async onStandIn(settings) {
+    const answer = instantAnswers();
+    return loadOn({ propose: () => answer(true), query: () => answer(null) }, settings);
+  },
+};
+
+function loadOn(cluster: RegisterWorkloadOptions['cluster'], settings: WorkloadSettings): Load {
+  return registerLoad(settings, (calls) => registerWorkload({ ...calls, cluster }));
+}
+
+/** For how many commands the count is asked for at once. */
+const tallyPart = 2 ** 20;
+
+/** Compares the cluster's own count of the writes that it carried out with what the clients were told. */
+async function withAudit(evidence: Evidence | undefined, cluster: Cluster): Promise<Evidence | undefined> {
+  if (evidence?.history === undefined) return evidence;
+  const writes = evidence.history.kinds.length;
+  const tally = new Uint8Array(writes);
+  for (let from = 0; from < writes; from += tallyPart) {
+    const part = await cluster.query([from, Math.min(from + tallyPart, writes)], unhurried);
+    tally.set(part as Uint8Array, from);
+  }
+  return { ...evidence, audit: auditWrites(evidence.history, tally) };
+}

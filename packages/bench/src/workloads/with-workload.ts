@@ -1,0 +1,36 @@
+/** Starts a cluster for a workload, and stops it afterwards. */
+import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { withStarted } from '../cleanup.ts';
+import { warningsOf } from '../load/workload.ts';
+import type { Evidence, OpenWorkload, WorkloadKind, WorkloadSettings } from './kind.ts';
+
+export interface EndedLoad {
+  /** Undefined: nothing was recorded. */
+  readonly evidence: Evidence | undefined;
+  /** How many operations ended with which code. */
+  readonly errors: ReadonlyMap<string, number>;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * @param drive runs the load, and resolves when its last operation has ended
+ * @throws CodedError whatever keeps the cluster from starting, or `drive` throws
+ */
+export function withWorkload<T extends object>(
+  kind: WorkloadKind,
+  settings: WorkloadSettings,
+  options: Omit<ClusterOptions, 'stateMachine'>,
+  drive: (cluster: Cluster, workload: OpenWorkload) => Promise<T>,
+): Promise<T & EndedLoad> {
+  return withStarted(
+    Cluster.start({ ...options, ...kind.clusterOptions?.(settings) }),
+    (cluster) => cluster.stop(),
+    async (cluster) => {
+      const warnings = warningsOf(cluster);
+      const workload = await kind.open(cluster, settings);
+      const driven = await drive(cluster, workload);
+      const evidence = await workload.load.conclude();
+      return { ...driven, evidence, errors: workload.load.errors, warnings: [...warnings] };
+    },
+  );
+}
