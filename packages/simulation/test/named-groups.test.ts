@@ -122,6 +122,13 @@ describe.each(algorithms)('%s', (algorithm) => {
       expect(replicas.filter(({ replica }) => replica.isIdle)).toHaveLength(12);
     }));
 
+  test('many clients that create the same group at once all get it without a timeout', () =>
+    play({ algorithm, seed: 1 }, async (cluster, run) => {
+      const clients = upTo(20).map((number) => cluster.addClient(`client-${number}`));
+      await Promise.all(clients.map((client) => open(client, 'one', { timeoutMs: 300 })));
+      expect(run.namedGroups.size).toBe(1);
+    }));
+
   test.each(upTo(8))('the power of all nodes fails at write %i of a creation', (which) =>
     play({ algorithm, seed: which }, async (cluster, run) => {
       await cluster.sleep(2_000);

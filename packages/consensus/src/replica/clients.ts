@@ -43,6 +43,10 @@ export class WaitingClients {
     return waiting === undefined;
   }
 
+  isExpected(key: string): boolean {
+    return this.#appended.has(key);
+  }
+
   /** The entry that is awaited under `key` stands in the log now. */
   appendedAt(key: string, index: LogIndex): void {
     const waiting = this.#appended.get(key);

@@ -36,6 +36,10 @@ export class GroupCatalog {
     return this.#nextNumber;
   }
 
+  get(name: string): CatalogEntry | undefined {
+    return this.#entries.get(name);
+  }
+
   /** By ascending number. */
   entries(): Iterable<CatalogEntry> {
     return this.#entries.values();

@@ -169,12 +169,24 @@ export class Proposals {
     refuse(asker, 'ERR_NOT_LEADER', `${node} does not lead`, epochs.run.knownLeader);
   }
 
+  /** As `#keyOf`. Many clients may ask for one name, and only one can wait for the entry, so the others ask again. */
+  #keyOfGroup(asker: Asker, name: string): string | undefined {
+    const { state, clients } = this.#parts;
+    const group = state.catalog.get(name);
+    const key = groupKey(name);
+    if (group !== undefined) answerApplied(asker, { type: 'group', name, group }, state.appliedIndex);
+    else if (clients.isExpected(key))
+      refuse(asker, 'ERR_OVERLOADED', `group ${name} is being created`, undefined);
+    else return key;
+    return undefined;
+  }
+
   /** The key under which the client will wait; undefined if it was answered at once. */
   #keyOf(asker: Asker, payload: Uint8Array): string | undefined {
     const { state } = this.#parts;
     try {
       const header = payloadIdentity(payload);
-      if ('creates' in header) return groupKey(header.creates);
+      if ('creates' in header) return this.#keyOfGroup(asker, header.creates);
       if (!state.hasMachine) {
         reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
         return undefined;

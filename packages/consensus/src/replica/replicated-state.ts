@@ -151,7 +151,7 @@ export class ReplicatedState {
   }
 
   /** The named groups; only group 0 has any. */
-  get catalog(): Pick<GroupCatalog, 'nextNumber' | 'entries'> {
+  get catalog(): Pick<GroupCatalog, 'nextNumber' | 'get' | 'entries'> {
     return this.#catalog;
   }
 
