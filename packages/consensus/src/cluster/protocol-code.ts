@@ -29,8 +29,11 @@ export class ProtocolCode {
 
   /** Whether an uncaught error may have interrupted the protocol's code. True also when the stack does not tell. */
   isInterruptedBy(error: unknown): boolean {
-    if (placeOf(error) === undefined) return true;
-    const { stack } = error as { readonly stack: string };
+    // Our code throws only errors.
+    if (!(error instanceof Error)) return false;
+    const stack = String(error.stack);
+    // A failed asynchronous system call has no frames either. It is the app's, since ours run in the disk's thread.
+    if (!stack.includes('\n    at ')) return !('syscall' in error);
     return stack.split('\n').some((line) => {
       const place = placeOf({ stack: line });
       return place !== undefined && this.#has(place);

@@ -1,4 +1,6 @@
 /** An uncaught error ends its node only if it comes from the protocol's code and not from the app's. */
+import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import { encodeValue, InvariantError, invariant, seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { ProtocolCode } from '../../src/cluster/protocol-code.ts';
@@ -34,6 +36,8 @@ test('without a stack it may have been ours', () => {
   expect(new ProtocolCode().hasThrown(broken)).toBe(true);
 });
 
+const [failedOpen] = await once(createReadStream(new URL('./missing', import.meta.url)), 'error');
+
 const careless = (): never => {
   throw new TypeError('of the app');
 };
@@ -59,7 +63,14 @@ test.each<[string, () => unknown, boolean]>([
     () => {
       throw 'text';
     },
-    true,
+    false,
+  ],
+  [
+    'a stream of the app fails, and has no listener',
+    () => {
+      throw failedOpen;
+    },
+    false,
   ],
 ])('%s: may our code be left half done?', (_, run, isInterrupted) => {
   let thrown: unknown;
