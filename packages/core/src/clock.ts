@@ -3,7 +3,7 @@
  * virtual one for each node in the simulator, which may drift.
  */
 import { performance } from 'node:perf_hooks';
-import * as timers from 'node:timers';
+import timers from 'node:timers';
 
 /** A timer that can be cancelled, also after it has fired. */
 export interface Timer {
@@ -28,23 +28,50 @@ export interface Clock {
   defer(run: () => void): void;
 }
 
-// Copies, because syncBuiltinESMExports() changes what was imported from a module of Node.
-const { clearTimeout, setImmediate, setTimeout } = timers;
-const monotonicMs = performance.now.bind(performance);
-const wallMs = Date.now;
-
 /**
- * The real time, also while a test of the app has replaced the global timers by fake ones: this module took its
- * functions when it was loaded.
+ * Keeps the first function of `owner` that is no fake, so that fakes which a test of the app installs later do not count,
+ * nor those that it had installed while this module was loaded, once they are gone.
  */
+function firstReal<Owner extends object, Name extends keyof Owner>(
+  owner: Owner,
+  name: Name,
+): () => Owner[Name] {
+  let kept = owner[name];
+  let isReal = !isFake(kept as object);
+  return () => {
+    if (isReal) return kept;
+    kept = owner[name];
+    isReal = !isFake(kept as object);
+    return kept;
+  };
+}
+
+/** Those of Sinon, Jest and Vitest have a `clock`; those of `node:test` are marked, or are bound methods. */
+function isFake(candidate: object): boolean {
+  return (
+    'clock' in candidate ||
+    'isMock' in candidate ||
+    String(Reflect.get(candidate, 'name')).startsWith('bound ')
+  );
+}
+
+const real = {
+  setTimeout: firstReal(timers, 'setTimeout'),
+  clearTimeout: firstReal(timers, 'clearTimeout'),
+  setImmediate: firstReal(timers, 'setImmediate'),
+};
+const monotonicMs = performance.now.bind(performance);
+const wallMs = isFake(Date) ? () => Date.now() : Date.now;
+
+/** The real time, also while a test of the app has replaced the timers by fake ones. */
 export const systemClock: Clock = {
   nowMs: () => monotonicMs(),
   wallMs: () => wallMs(),
   after(delayMs, run) {
-    const handle = setTimeout(run, delayMs);
-    return { cancel: () => clearTimeout(handle) };
+    const handle = real.setTimeout()(run, delayMs);
+    return { cancel: () => real.clearTimeout()(handle) };
   },
   defer(run) {
-    setImmediate(run);
+    real.setImmediate()(run);
   },
 };

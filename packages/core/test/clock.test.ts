@@ -1,5 +1,6 @@
 /** The system clock does what {@link Clock} promises. */
 import { syncBuiltinESMExports } from 'node:module';
+import { mock } from 'node:test';
 import timers from 'node:timers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../src/index.ts';
@@ -85,4 +86,14 @@ test.each(['after', 'before'])('fake timers that come %s this module do not reac
   await new Promise<void>((resolve) => clock.after(10, () => clock.defer(resolve)));
   expect(clock.nowMs() - beganMs).toBeGreaterThan(9);
   if (order === 'after') expect(clock.wallMs()).toBeGreaterThan(beganMs);
+});
+
+test('the fakes of node:test, under which this module was loaded, are not kept after their end', async () => {
+  vi.resetModules();
+  mock.timers.enable();
+  syncBuiltinESMExports();
+  const { systemClock: clock } = await import('../src/clock.ts').finally(() => mock.timers.reset());
+  syncBuiltinESMExports();
+  expect(Math.abs(clock.wallMs() - Date.now())).toBeLessThan(1_000);
+  await new Promise<void>((resolve) => clock.after(1, () => clock.defer(resolve)));
 });
