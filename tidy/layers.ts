@@ -44,6 +44,23 @@ export const bannedInProtocols = [
   /\bsetImmediate\b/,
   /\bprocess\./,
   /from 'node:/,
+  /\b(crypto|fetch|console|globalThis|setInterval|queueMicrotask|require|import)[.(]/,
+];
+
+/** All that such code may import from a package, types aside: pure functions of `@quorate/core`. */
+export const mayImportInProtocols = [
+  'CodedError',
+  'assertNever',
+  'bytes',
+  'flag',
+  'integer',
+  'invariant',
+  'list',
+  'optional',
+  'schemaViolation',
+  'seededRandom',
+  'text',
+  'tuple',
 ];
 
 export const protocolFolders = [

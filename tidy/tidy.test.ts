@@ -8,6 +8,7 @@ import {
   fileLinesUsual,
   mayImport,
   mayImportInConsensus,
+  mayImportInProtocols,
   protocolFolders,
 } from './layers.ts';
 
@@ -61,7 +62,8 @@ const tests = packages.flatMap((name) => filesBelow(`packages/${name}/test`, '.t
 
 describe('layers', () => {
   test.each(packages)('%s imports only what lies below it', (name) => {
-    const allowed = [name, ...(mayImport[name] ?? [])];
+    // Not itself: by its own name a file could get around the layers inside the package.
+    const allowed = mayImport[name] ?? [];
     const wrong = sources
       .filter(({ path }) => path.startsWith(`packages/${name}/`))
       .flatMap(({ path, imports }) => imports.map((target) => ({ path, target })))
@@ -149,6 +151,16 @@ describe('protocols are pure', () => {
   );
 
   test('there are protocols to look at', () => expect(protocolSources.length).toBeGreaterThan(10));
+
+  test('none gets a clock, chance or I/O from a package', () => {
+    const wrong = protocolSources.flatMap(({ path, code }) =>
+      [...code.matchAll(/^(?:import|export) (?!type )([^;']*?) from '[^.']/gm)]
+        .flatMap(([, names = '']) => names.split(/[{},]/).map((name) => name.trim()))
+        .filter((name) => name !== '' && !name.startsWith('type ') && !mayImportInProtocols.includes(name))
+        .map((name) => `${name} in ${path}`),
+    );
+    expect(wrong).toEqual([]);
+  });
 
   test.each(bannedInProtocols.map((pattern) => [String(pattern), pattern] as const))(
     'none has %s',
