@@ -19,6 +19,17 @@ function logOf({ name, opened }: SimulatedNode): ShownLog {
   return { name, commitIndex, entries: new Map(entries) };
 }
 
+/** The other entries are numbered from 1 on. */
+function withoutNoOps({ name, commitIndex, entries }: ShownLog): ShownLog {
+  const kept = [...entries.values()].filter(({ payload }) => payload.byteLength > 0);
+  const renumbered = kept.map((entry, at) => ({ ...entry, index: (at + 1) as LogIndex }));
+  return {
+    name,
+    commitIndex: kept.filter(({ index }) => index <= commitIndex).length as LogIndex,
+    entries: new Map(renumbered.map((entry) => [entry.index, entry])),
+  };
+}
+
 function commandText([kind, , key, ...values]: RegisterCommand): string {
   const register = String.fromCharCode(key);
   return kind === 'write' ? `${register} ${values[0]}` : `${register} ${values[0]}>${values[1]}`;
@@ -36,8 +47,7 @@ function entryText({ payload }: Entry): string {
  * A line for each index, a column for each node. Before each entry stands its term or ballot, counted from 1 among
  * those that were shown so far. Behind it stands `?` where the node does not know that the entry is committed.
  */
-function showLogs(runner: ScenarioRunner, names: string): void {
-  const logs = runner.nodes(names).map(logOf);
+function showLogs(runner: ScenarioRunner, logs: readonly ShownLog[]): void {
   const all = logs.flatMap(({ entries }) => [...entries.values()]);
   const ascending = (one: number, other: number): number => one - other;
   for (const { reign } of all) runner.shownReigns.add(reign);
@@ -60,5 +70,9 @@ function showLogs(runner: ScenarioRunner, names: string): void {
 
 export const logVerbs: readonly Verb[] = [
   /** Protocols fill their logs differently: for scenarios of one protocol. */
-  verb('show logs of NODES', (runner, { NODES }) => showLogs(runner, NODES)),
+  verb('show logs of NODES', (runner, { NODES }) => showLogs(runner, runner.nodes(NODES).map(logOf))),
+  /** Under one leader, the logs of both protocols are alike but for these. */
+  verb('show logs without no-ops of NODES', (runner, { NODES }) =>
+    showLogs(runner, runner.nodes(NODES).map(logOf).map(withoutNoOps)),
+  ),
 ];
