@@ -6,7 +6,7 @@ import {
   type GroupSource,
   timeoutMsOf,
 } from '@quorate/consensus';
-import { type Random, seededRandom } from '@quorate/core';
+import { CodedError, type Random, seededRandom } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
 import { Lifetime, optionNames } from '../client/lifetime.ts';
@@ -181,6 +181,14 @@ export class Kv implements AsyncDisposable {
     using call = this.#lifetime.call(limits);
     const ask = (after: string | null): Promise<Page<EntryRow>> =>
       call.step((options) => this.#group.query(['list', prefix, after], { ...options, consistency }));
-    for await (const { rows } of pagesOf(ask)) for (const row of rows) yield entryOf(row);
+    const { signal } = call;
+    for await (const { rows } of pagesOf(ask)) {
+      call.lateError = () =>
+        new CodedError('ERR_ASK_TIMEOUT', 'the list was not read to its end in time', {});
+      for (const row of rows) {
+        signal.throwIfAborted();
+        yield entryOf(row);
+      }
+    }
   }
 }

@@ -183,3 +183,14 @@ test(
     expect(await kv.get('written')).toBeUndefined();
   }),
 );
+
+test(
+  'a list ends at its deadline also within a page',
+  onCalmCluster(async ({ cluster, kv }) => {
+    await Promise.all([kv.put('a', 1), kv.put('b', 1)]);
+    const entries = kv.list('', { timeoutMs: 100 })[Symbol.asyncIterator]();
+    await entries.next();
+    await cluster.sleep(200);
+    expect(await codeOf(entries.next())).toBe('ERR_ASK_TIMEOUT');
+  }),
+);
