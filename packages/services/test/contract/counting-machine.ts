@@ -1,0 +1,43 @@
+/** The state machine of the services, which also counts on each replica how often it evaluates the query of a waiter. */
+import type { GroupSource, StateMachineDefinition } from '@quorate/consensus';
+import { serviceStateMachines, servicesGroupName } from '@quorate/services';
+
+const services = serviceStateMachines[servicesGroupName] as StateMachineDefinition;
+
+const counting: StateMachineDefinition = {
+  ...services,
+  create() {
+    const machine = services.create();
+    let evaluations = 0;
+    const waiters = new Set<string>();
+    return {
+      ...machine,
+      query(query) {
+        if (query === 'counts') return { evaluations, waiters: waiters.size };
+        if (Array.isArray(query) && query[0] === 'token') {
+          evaluations += 1;
+          waiters.add(query.join());
+        }
+        return machine.query(query);
+      },
+    };
+  },
+};
+
+export default counting;
+
+interface Counts {
+  readonly evaluations: number;
+  /** How many different ones have asked. */
+  readonly waiters: number;
+}
+
+export function openServicesGroup(source: GroupSource) {
+  return source.openGroup(servicesGroupName, { stateMachine: servicesGroupName, timeoutMs: 120_000 });
+}
+
+/** The counts of the leader since its start, by a linearizable read. */
+export async function countsOfLeader(source: GroupSource): Promise<Counts> {
+  const group = await openServicesGroup(source);
+  return (await group.query('counts', { timeoutMs: 120_000 })) as Counts;
+}

@@ -1,0 +1,133 @@
+/** Runs a test of the contract on a cluster of real threads, in groups of its own, so that the next can use the cluster. */
+import type { CallOptions, Cluster, GroupSource } from '@quorate/consensus';
+import { type Clock, CodedError, seededRandom } from '@quorate/core';
+import { servicesGroupName } from '@quorate/services';
+import { type ContractTest, otherAlgorithm, patient, type TestClient } from './test-cluster.ts';
+
+let runs = 0;
+
+export async function runOnThreads(test: ContractTest, cluster: Cluster): Promise<void> {
+  const run = ++runs;
+  const stateMachine = test.countsQueries
+    ? new URL('./counting-machine.ts', import.meta.url)
+    : servicesGroupName;
+  const open = (name: string) => cluster.openGroup(`${name}-${run}`, { stateMachine, ...patient });
+  const group = await open(servicesGroupName);
+  const { faults, clock } = cluster;
+  const stopping = new AbortController();
+  try {
+    await test.run({
+      isSimulated: false,
+      nodes: cluster.status().members,
+      faults,
+      clock,
+      random: seededRandom(run),
+      addClient: () => new GatedClient(cluster, open, stopping.signal),
+      async leader() {
+        for (;;) {
+          await group.query(['get', 'any'], patient);
+          const { leader } = group.status();
+          if (leader !== undefined) return leader;
+        }
+      },
+      swapAlgorithm: () =>
+        group.reconfigure({ algorithm: otherAlgorithm(group.status().algorithm) }, patient),
+      leapWallClocks: async () => undefined,
+    });
+  } finally {
+    stopping.abort(new CodedError('ERR_STOPPED', 'the test has ended', {}));
+    await faults.heal();
+  }
+}
+
+/** Holds back what is to pass while it is shut. */
+class Gate {
+  #held: (() => void)[] | undefined;
+
+  shut(): void {
+    this.#held ??= [];
+  }
+
+  open(): void {
+    for (const release of this.#held ?? []) release();
+    this.#held = undefined;
+  }
+
+  pass(): Promise<void> {
+    return new Promise((resolve) => (this.#held === undefined ? resolve() : this.#held.push(resolve)));
+  }
+}
+
+type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
+
+/** All clients of a cluster share one thread and its links. One stands still when its calls, answers and timers are held back. */
+class GatedClient implements TestClient {
+  readonly clock: Clock;
+  readonly stopped: AbortSignal;
+  readonly #cluster: Cluster;
+  readonly #open: (name: string) => Promise<OpenedGroup>;
+  readonly #groups = new Map<string, Promise<OpenedGroup>>();
+  readonly #sending = new Gate();
+  readonly #running = new Gate();
+
+  constructor(cluster: Cluster, open: (name: string) => Promise<OpenedGroup>, stopped: AbortSignal) {
+    this.#cluster = cluster;
+    this.#open = open;
+    this.stopped = stopped;
+    this.clock = {
+      ...cluster.clock,
+      after: (delayMs, run) => cluster.clock.after(delayMs, () => void this.#running.pass().then(run)),
+    };
+  }
+
+  openGroup(name: string): Promise<OpenedGroup> {
+    const opened =
+      this.#groups.get(name) ??
+      this.#open(name).then((group) => {
+        const session: OpenedGroup['session'] = (...given) => this.#gated(group.session(...given));
+        return Object.assign(session(), { session });
+      });
+    this.#groups.set(name, opened);
+    return opened;
+  }
+
+  async pause(): Promise<void> {
+    this.#sending.shut();
+    this.#running.shut();
+  }
+
+  kill(): Promise<void> {
+    return this.pause();
+  }
+
+  async mute(): Promise<void> {
+    this.#sending.shut();
+  }
+
+  deafen(): Promise<void> {
+    return this.#loseAnswers(true);
+  }
+
+  recover(): Promise<void> {
+    this.#sending.open();
+    this.#running.open();
+    return this.#loseAnswers(false);
+  }
+
+  async #loseAnswers(partitioned: boolean): Promise<void> {
+    for (const from of this.#cluster.status().members)
+      await this.#cluster.faults.link({ from, to: 'app', partitioned });
+  }
+
+  #gated(session: ReturnType<OpenedGroup['session']>): typeof session {
+    for (const method of ['propose', 'query'] as const) {
+      const call = session[method].bind(session);
+      session[method] = (input: unknown, options?: CallOptions) =>
+        this.#sending
+          .pass()
+          .then(() => call(input, options))
+          .finally(() => this.#running.pass());
+    }
+    return session;
+  }
+}

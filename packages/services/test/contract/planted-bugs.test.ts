@@ -1,0 +1,35 @@
+// @module-tag slow
+/** Each test of the contract goes red under its planted bug, and for the expected reason. */
+import { algorithms } from '@quorate/consensus';
+import { expect, test } from 'vitest';
+import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
+import { contract } from './contract.ts';
+import { runInSimulation } from './in-simulation.ts';
+import { type PlantedBug, plantedBugs } from './planted-bugs.ts';
+import type { TestCluster } from './test-cluster.ts';
+
+/** Most bugs show in the first seed; some need a race, or clocks that drift apart. */
+const seedsMax = 12;
+
+async function runUntilRed({ test: tested, plant }: PlantedBug, algorithm: string): Promise<void> {
+  let cluster: TestCluster;
+  const run = (given: TestCluster): Promise<void> => {
+    cluster = given;
+    return tested.run(given);
+  };
+  for (let seed = 1; seed <= seedsMax; seed++) {
+    await takeOut(plant(() => cluster));
+    await runInSimulation({ ...tested, run }, algorithm, seed).finally(putAllBack);
+  }
+}
+
+test('every test of the contract has a planted bug', () => {
+  expect(new Set(plantedBugs.map((planted) => planted.test))).toEqual(new Set(contract));
+});
+
+// The bugs lie above the protocols, so these take turns.
+for (const [at, planted] of plantedBugs.entries()) {
+  const algorithm = algorithms[at % algorithms.length] as string;
+  test(`${algorithm}: red when ${planted.bug}`, () =>
+    expect(runUntilRed(planted, algorithm)).rejects.toThrow(planted.red));
+}
