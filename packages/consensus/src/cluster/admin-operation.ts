@@ -5,6 +5,7 @@
  * signal is aborted, or when the cluster stops. The error then tells the caller whether the change can still take
  * effect, which depends on how far the operation got. After it was given up, it only undoes what it had prepared.
  */
+import { setMaxListeners } from 'node:events';
 import {
   abortReasonOf,
   atDeadline,
@@ -86,6 +87,8 @@ export class AdminOperation {
     const timeoutMs = timeoutMsOf(options);
     this.#clock = clock;
     this.#signal = options.signal;
+    // The calls to many groups listen at the same time.
+    setMaxListeners(0, this.#ending.signal);
     this.deadlineMs = clock.nowMs() + timeoutMs;
     this.#givenUp = new Promise((_, reject) => {
       this.#reject = reject;
@@ -214,11 +217,17 @@ export class AdminOperation {
   }
 }
 
+/** How many steps may share a turn. */
+const sharingMax = 16;
+
 /** Runs the admin operations of a cluster one after the other. */
 export class AdminOperations {
   readonly #clock: Clock;
   readonly #open = new Set<AdminOperation>();
+  /** The end of the latest step that runs alone. */
   #last: Promise<unknown> = Promise.resolve();
+  /** The ends of the latest steps that share the turn after that one. */
+  readonly #sharing: Promise<unknown>[] = [];
   #isStopped = false;
 
   constructor(clock: Clock) {
@@ -229,10 +238,15 @@ export class AdminOperations {
    * Runs `task` when all earlier operations have ended. @throws CodedError see {@link givenUpError}; what `task` throws
    */
   inTurn<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
-    return this.atOnce(options, (operation) => this.takeTurn(operation, () => task(operation)));
+    return this.atOnce(options, (operation) => {
+      const done = runAfter(this.#allEnded(), operation, () => task(operation));
+      this.#sharing.length = 0;
+      this.#last = done.catch(() => undefined);
+      return done;
+    });
   }
 
-  /** As {@link inTurn}, without waiting: `task` has to {@link takeTurn} for a step that changes the cluster. */
+  /** As {@link inTurn}, without waiting: `task` has to {@link shareTurn} for a step that changes the cluster. */
   async atOnce<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
     const operation = new AdminOperation(options, this.#clock);
     if (this.#isStopped) operation.giveUp('stop');
@@ -240,13 +254,11 @@ export class AdminOperations {
     return operation.outcome(task(operation).finally(() => this.#open.delete(operation)));
   }
 
-  /** Runs `step` when the steps that came earlier have ended, unless the operation was given up by then. */
-  takeTurn<T>(operation: AdminOperation, step: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(() => {
-      operation.begin();
-      return step();
-    });
-    this.#last = done.catch(() => undefined);
+  /** Runs `step` between the operations of {@link inTurn}, at the same time as other such steps. */
+  shareTurn<T>(operation: AdminOperation, step: () => Promise<T>): Promise<T> {
+    const earlier = this.#sharing.length === sharingMax ? this.#sharing.shift() : undefined;
+    const done = runAfter(earlier ?? this.#last, operation, step);
+    this.#sharing.push(done.catch(() => undefined));
     return done;
   }
 
@@ -254,6 +266,20 @@ export class AdminOperations {
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const operation of this.#open) operation.giveUp('stop');
-    await this.#last;
+    await this.#allEnded();
   }
+
+  #allEnded(): Promise<unknown> {
+    return Promise.all([this.#last, ...this.#sharing]);
+  }
+}
+
+async function runAfter<T>(
+  earlier: Promise<unknown>,
+  operation: AdminOperation,
+  step: () => Promise<T>,
+): Promise<T> {
+  await earlier;
+  operation.begin();
+  return step();
 }

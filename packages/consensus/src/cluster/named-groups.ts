@@ -131,7 +131,7 @@ export class NamedGroups {
   /** Waits for the changes of the cluster that came earlier, so that the group begins on the members that they leave. */
   #create(wanted: WantedGroup, machine: GroupMachine, operation: AdminOperation): Promise<NamedGroup> {
     const { client } = this.#parts;
-    return this.operations.takeTurn(operation, async () => {
+    return this.operations.shareTurn(operation, async () => {
       operation.asking();
       const group =
         this.#byName.get(wanted.name) ?? (await client(0).createGroup(wanted, operation.callOptions()));

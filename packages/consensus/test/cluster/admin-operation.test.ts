@@ -1,5 +1,5 @@
 /** An admin operation that is given up tells its caller whether the change can still happen. */
-import { CodedError } from '@quorate/core';
+import { CodedError, systemClock } from '@quorate/core';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { type ManualClock, manualClock } from '../../../core/test/manual-clock.ts';
 import {
@@ -364,4 +364,21 @@ test('an operation that has ended leaves no timer and no listener behind', async
   await settle();
   expect(clock.timerCount).toBe(0);
   expect(removed).toHaveBeenCalledTimes(1);
+});
+
+test('steps share a turn, 16 at a time, and never with an operation that runs alone', async () => {
+  const operations = new AdminOperations(systemClock);
+  let running = 0;
+  /** Resolves with how many ran at its beginning or its end, itself included. */
+  const step = async (): Promise<number> => {
+    const atFirst = ++running;
+    await new Promise<void>((resolve) => systemClock.defer(resolve));
+    return Math.max(atFirst, running--);
+  };
+  const shared = () =>
+    Promise.all(
+      Array.from({ length: 40 }, () => operations.atOnce({}, (one) => operations.shareTurn(one, step))),
+    );
+  const [before, alone, after] = await Promise.all([shared(), operations.inTurn({}, step), shared()]);
+  expect([Math.max(...before), alone, Math.max(...after)]).toEqual([16, 1, 16]);
 });
