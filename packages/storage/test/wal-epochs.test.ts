@@ -172,3 +172,14 @@ describe('forget', () => {
     await append(again, stateOf(3));
   });
 });
+
+test('the entries of a group can be read again while another group writes', async () => {
+  const log = await open(1024);
+  await append(log, entriesRecord(1, Uint8Array.of(7)));
+  // The more segments there are to read, the more commits would come before the last one is reached.
+  for (let at = 0; at < 30; at++) {
+    const held = log.recoverHeld(0);
+    await append(log, { type: 'hard-state', group: 1, epoch: 1, state: new Uint8Array(100) });
+    expect(await held).toMatchObject([{ entries: [{ index: 1 }] }]);
+  }
+});
