@@ -216,7 +216,7 @@ export class WriteAheadLog {
    * @throws ERR_LOG_CORRUPT, ERR_DISK_FAILED
    */
   recoverHeld(group: number): Promise<readonly RecoveredLog[]> {
-    // A commit would add to the segments that are being read, or remove them.
+    // A commit may remove the segments that are being read.
     const read = Promise.allSettled([this.#writing, this.#reading]).then(() => this.#recoverHeld(group));
     const reading = Promise.allSettled([read]).then(() => {
       if (this.#reading === reading) this.#reading = undefined;

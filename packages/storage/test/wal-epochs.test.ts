@@ -173,13 +173,13 @@ describe('forget', () => {
   });
 });
 
-test('the entries of a group can be read again while another group writes', async () => {
+test('no segment is removed while the entries of a group are read again', async () => {
   const log = await open(1024);
+  for (let index = 1; index <= 100; index++)
+    await append(log, { ...entriesRecord(index, new Uint8Array(700)), group: 1 });
   await append(log, entriesRecord(1, Uint8Array.of(7)));
-  // The more segments there are to read, the more commits would come before the last one is reached.
-  for (let at = 0; at < 30; at++) {
-    const held = log.recoverHeld(0);
-    await append(log, { type: 'hard-state', group: 1, epoch: 1, state: new Uint8Array(100) });
-    expect(await held).toMatchObject([{ entries: [{ index: 1 }] }]);
-  }
+  await append(log, forget(1, 1));
+  // The next commit removes the segments of group 1.
+  const [held] = await Promise.all([log.recoverHeld(0), append(log, stateOf(1))]);
+  expect(held).toMatchObject([{ entries: [{ index: 1 }] }]);
 });

@@ -85,6 +85,8 @@ test('in memory, a replaced node gets the group and its vote', async () => {
 
 test('a node that was cut off when the module was supplied gets it afterwards', async () => {
   const cluster = await start();
+  // So that c does not lead while the app cannot reach it.
+  await cluster.faults.partition([['a', 'b'], ['c']]);
   await cluster.faults.link({ from: 'app', to: 'c', drop: 1 });
   const group = await cluster.openGroup('visits', counter);
   await cluster.faults.heal();
