@@ -61,6 +61,10 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/system-calls.js',
     'storage/tracing-file-system.js',
   ],
+  'for state machines to keep their state in: those of this test do not': [
+    'consensus/snapshot-tables.js',
+    'consensus/sorted-map.js',
+  ],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',
@@ -70,6 +74,9 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
 
 /** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. */
 const besideProduction = ['conformance/', 'synod/'];
+
+/** The real clock calls these while its module is loaded. */
+const calledByLoading = ['firstReal', 'isFake'];
 
 interface ScriptCoverage {
   readonly url: string;
@@ -122,7 +129,9 @@ function note(script: ScriptCoverage, executed: Set<string>): void {
   const path = fileURLToPath(script.url);
   if (!path.startsWith(packages)) return;
   const module = path.slice(packages.length + 1).replace('/dist/', '/');
-  const [, ...functions] = script.functions;
+  const [, ...functions] = script.functions.filter(
+    ({ functionName }) => !calledByLoading.includes(functionName),
+  );
   if (functions.some(({ ranges }) => (ranges[0]?.count ?? 0) > 0)) executed.add(module);
 }
 
