@@ -26,7 +26,9 @@ export class Reporter {
   }
 
   report(report: NodeReport): void {
-    if (this.#waiting.length < waitingMax) this.#waiting.push(report);
+    // A flood of dead letters leaves room for warnings.
+    const room = report.type === 'dead-letter' ? waitingMax / 2 : waitingMax;
+    if (this.#waiting.length < room) this.#waiting.push(report);
     else this.#suppressed++;
     this.#sending ??= this.#sendAll();
   }

@@ -84,3 +84,11 @@ test('a message that fails to show itself is reported without', () => {
   const letter = { to: 'a/x', from: 'a/-', reason: 'no-actor', message } as const;
   expect(shownLetter(letter).message).toBe('cannot be shown: no picture');
 });
+
+test('a flood of dead letters leaves room for a line of the log', async () => {
+  const { reporter, batches, turn } = setUp();
+  for (let number = 0; number < 1_000; number++) reporter.report({ type: 'dead-letter' } as NodeReport);
+  reporter.report(line('a warning'));
+  await turn();
+  expect(batches[0]).toContainEqual(line('a warning'));
+});
