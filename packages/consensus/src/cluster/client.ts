@@ -97,7 +97,7 @@ export class Client {
       random: context.random,
       retryAfterMs: options.retryAfterMs,
       backOffMs: options.backOffMs,
-      outages: () => this.#outages(),
+      outages: () => this.outages(),
     });
     for (const node of options.nodes) this.watch(node);
     context.timers.every(renewWatchMs, () => {
@@ -130,7 +130,7 @@ export class Client {
   leaderIn(epoch: number, deadlineMs: number, signal?: AbortSignal): Promise<void> {
     return this.#await({
       isFulfilled: () => this.#isLedIn(epoch),
-      timeoutError: () => unanswered('ERR_NO_QUORUM', 'no leader in time', this.#outages()),
+      timeoutError: () => unanswered('ERR_NO_QUORUM', 'no leader in time', this.outages()),
       deadlineMs,
       signal,
     });
@@ -173,7 +173,7 @@ export class Client {
   async serving(signal: AbortSignal): Promise<void> {
     await this.#await({
       isFulfilled: () => this.#isLedIn(0) || this.#majorityFailure() !== undefined,
-      timeoutError: () => unanswered('ERR_NO_QUORUM', 'no leader in time', this.#outages()),
+      timeoutError: () => unanswered('ERR_NO_QUORUM', 'no leader in time', this.outages()),
       deadlineMs: Number.POSITIVE_INFINITY,
       signal,
     });
@@ -427,7 +427,7 @@ export class Client {
   }
 
   /** The nodes that cannot answer, each with its reason. */
-  #outages(): readonly string[] {
+  outages(): readonly string[] {
     return this.#view.nodes.flatMap((node) => {
       const failure = this.statuses.get(node)?.failure;
       const why =

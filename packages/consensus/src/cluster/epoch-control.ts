@@ -47,12 +47,12 @@ import {
   votersMissingError,
   votersNeeded,
 } from './replace-check.ts';
-import type { CallOptions } from './waiting-call.ts';
+import { type CallOptions, unanswered } from './waiting-call.ts';
 
 /** What a reconfiguration needs of a group's client. */
 export type GroupClient = Pick<
   Client,
-  'epoch' | 'statuses' | 'leaderIn' | 'heardIn' | 'establishedIn' | 'reconfigure' | 'barrier'
+  'epoch' | 'statuses' | 'leaderIn' | 'outages' | 'heardIn' | 'establishedIn' | 'reconfigure' | 'barrier'
 >;
 
 export interface EpochControlParts {
@@ -466,7 +466,7 @@ export class EpochControl {
     const client = this.#parts.client(group);
     const name = this.#parts.named?.nameOf(group);
     const line = name === undefined ? 'no leader is known' : `no leader of group ${name} is known`;
-    const unknown = () => new CodedError('ERR_NO_QUORUM', line, { group });
+    const unknown = () => unanswered('ERR_NO_QUORUM', line, client.outages(), { group });
     await operation.wait(() => client.leaderIn(0, operation.deadlineMs, operation.signal), unknown);
     const present = client.epoch;
     if (present === undefined) throw unknown();

@@ -6,7 +6,7 @@ import { type Clock, CodedError, checkName, isName, optionInvalid } from '@quora
 import type { NamedGroup, WantedGroup } from '../replica/group-catalog.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
 import type { Client } from './client.ts';
-import { type CallOptions, callTimeoutMsMax, timeoutMsOf } from './waiting-call.ts';
+import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from './waiting-call.ts';
 
 /** The options of `openGroup`. */
 export interface OpenGroupOptions extends CallOptions {
@@ -33,7 +33,7 @@ export interface GroupMachines {
 }
 
 export interface NamedGroupsParts {
-  readonly client: (group: number) => Pick<Client, 'createGroup' | 'listGroups' | 'serving'>;
+  readonly client: (group: number) => Pick<Client, 'createGroup' | 'listGroups' | 'serving' | 'outages'>;
   readonly machines: GroupMachines;
   readonly clock: Clock;
 }
@@ -68,7 +68,7 @@ export class NamedGroups {
     const { stateMachine, ...callOptions } = options;
     const { key, machine } = this.#resolve(name, stateMachine);
     return this.operations.atOnce(callOptions, async (operation) => {
-      const wanted = { name, key, version: await versionOf(machine, name, operation) };
+      const wanted = { name, key, version: await this.#versionOf(machine, name, operation) };
       const group = this.#byName.get(name) ?? (await this.#create(wanted, machine, operation));
       supply(machine, group, wanted);
       const { number } = group;
@@ -76,7 +76,7 @@ export class NamedGroups {
       const line = `group ${name} exists, but had no leader in time`;
       await operation.wait(
         () => client(number).serving(operation.signal),
-        () => new CodedError('ERR_NO_QUORUM', line, { name }),
+        () => unanswered('ERR_NO_QUORUM', line, client(number).outages(), { name }),
       );
       this.#opened.add(number);
       return number;
@@ -98,7 +98,13 @@ export class NamedGroups {
   async requireAll(operation: AdminOperation): Promise<readonly number[]> {
     const groups = await operation.wait(
       () => this.#list(operation.untilGivenUp()),
-      () => new CodedError('ERR_NO_QUORUM', 'no leader with a quorum answered in time', { group: 0 }),
+      () =>
+        unanswered(
+          'ERR_NO_QUORUM',
+          'no leader with a quorum answered in time',
+          this.#parts.client(0).outages(),
+          { group: 0 },
+        ),
     );
     const closed: NamedGroup[] = [];
     for (const group of groups) {
@@ -107,7 +113,7 @@ export class NamedGroups {
         closed.push(group);
         continue;
       }
-      supply(machine, group, { ...group, version: await versionOf(machine, group.name, operation) });
+      supply(machine, group, { ...group, version: await this.#versionOf(machine, group.name, operation) });
     }
     if (closed.length > 0) throw closedError(closed);
     return groups.map(({ number }) => number);
@@ -153,18 +159,18 @@ export class NamedGroups {
     this.#byName.set(group.name, group);
     this.#names.set(group.number, group.name);
   }
-}
 
-async function versionOf(machine: GroupMachine, name: string, operation: AdminOperation): Promise<number> {
-  const line = `group ${name}: no node has loaded its state machine in time`;
-  const withName = (error: unknown): never => {
-    if (!(error instanceof CodedError)) throw error;
-    throw new CodedError(error.code, `group ${name}: ${error.message}`, { ...error.details, name });
-  };
-  return operation.wait(
-    () => machine.version(operation.signal).catch(withName),
-    () => new CodedError('ERR_NO_QUORUM', line, { name }),
-  );
+  async #versionOf(machine: GroupMachine, name: string, operation: AdminOperation): Promise<number> {
+    const line = `group ${name}: no node has loaded its state machine in time`;
+    const withName = (error: unknown): never => {
+      if (!(error instanceof CodedError)) throw error;
+      throw new CodedError(error.code, `group ${name}: ${error.message}`, { ...error.details, name });
+    };
+    return operation.wait(
+      () => machine.version(operation.signal).catch(withName),
+      () => unanswered('ERR_NO_QUORUM', line, this.#parts.client(0).outages(), { name }),
+    );
+  }
 }
 
 /** Gives the nodes the state machine, if it is the one that the group was created with. */

@@ -202,9 +202,14 @@ export function deadlineError({ mayHappen, lastRefusal, isKept, outages }: Reque
 }
 
 /** @param outages the nodes that could not answer, each with its reason */
-export function unanswered(code: ErrorCode, line: string, outages: readonly string[]): CodedError {
-  if (outages.length === 0) return new CodedError(code, line, {});
-  return new CodedError(code, `${line}: ${outages.join(', ')}`, { outages });
+export function unanswered(
+  code: ErrorCode,
+  line: string,
+  outages: readonly string[],
+  details = {},
+): CodedError {
+  if (outages.length === 0) return new CodedError(code, line, details);
+  return new CodedError(code, `${line}: ${outages.join(', ')}`, { ...details, outages });
 }
 
 /** The error for a final refusal. */

@@ -172,6 +172,9 @@ test('with nodes that are down or have failed a call says which, and of what', a
   await expect(cluster.query('size', { timeoutMs: 500 })).rejects.toMatchObject({
     details: { outages: [...ofTwo, 'c is down (killed)'] },
   });
+  await expect(cluster.reconfigure({ algorithm: 'multi-paxos' }, { timeoutMs: 200 })).rejects.toThrow(
+    'c is down (killed)',
+  );
   // A node whose replicas cannot be opened has a running thread, but cannot serve.
   renameSync(join(directory, 'b'), join(directory, 'elsewhere'));
   await expect(cluster.faults.restart('b')).rejects.toMatchObject({ code: 'ERR_LOG_CORRUPT' });

@@ -50,6 +50,10 @@ class ScriptedGroup implements GroupClient {
     return { ...this.epoch, ...place, node, role, leader, failure: undefined };
   }
 
+  outages(): readonly string[] {
+    return [];
+  }
+
   leaderIn(_epoch: number, _deadlineMs: number, signal?: AbortSignal): Promise<void> {
     return this.#news(`leader ${this.#number}`, signal);
   }
