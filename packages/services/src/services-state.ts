@@ -51,8 +51,8 @@ export class ServicesState {
     this.#context.entry = entry;
     switch (command[0]) {
       case commandKind.put: {
+        if (command[3] === undefined) return this.#kv.put(command[1], command[2]);
         const [, key, value, conditions] = command;
-        if (conditions === undefined) return this.#kv.put(key, value);
         return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
       }
       case commandKind.delete: {

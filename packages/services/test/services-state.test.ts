@@ -16,6 +16,7 @@ test.each([1, 2, 3, 4])(
     const restoring = await runRandomCommands(seed, async (state) => {
       const snapshot = state.snapshot();
       // Nothing of this may get into the snapshot, which is read afterwards.
+      for (const key of ['/a', '/b']) state.apply([commandKind.put, key, 'later'], context);
       state.wake({ ...context, leaseTimeMs: 2 ** 40 });
       const restored = newState();
       await restored.restore(snapshot);
@@ -27,7 +28,19 @@ test.each([1, 2, 3, 4])(
 
 test('the commands that logs hold have the results that they had when they were written', async () => {
   const told = [await runRandomCommands(1), await runRandomCommands(2)];
-  expect(createHash('sha256').update(told.join()).digest('hex')).toMatchInlineSnapshot(`"9452d7c81792bccde52e0fdaaed9b16eec9dd60013ec2191e47554511e2a2af1"`);
+  expect(createHash('sha256').update(told.join()).digest('hex')).toMatchInlineSnapshot(
+    `"9452d7c81792bccde52e0fdaaed9b16eec9dd60013ec2191e47554511e2a2af1"`,
+  );
+});
+
+test('a key that is written again and again is in a snapshot as it was then', async () => {
+  const state = newState();
+  for (const value of [1, 2, 3]) state.apply([commandKind.put, 'a', value], context);
+  const snapshot = state.snapshot();
+  state.apply([commandKind.put, 'a', 4], context);
+  const restored = newState();
+  await restored.restore(snapshot);
+  expect(restored.query(['get', 'a'])).toEqual(['a', 3, 3]);
 });
 
 test('a snapshot that lacks parts is restored', async () => {

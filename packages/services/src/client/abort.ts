@@ -1,5 +1,5 @@
 /** Waiting that a signal ends. */
-import { abortReasonOf, type Clock, onAbort, type Timer } from '@quorate/core';
+import { type Clock, onAbort } from '@quorate/core';
 
 interface Listening {
   readonly listeners: Set<() => void>;
@@ -33,18 +33,16 @@ function listenTo(signal: AbortSignal): Listening {
   return { listeners, stop };
 }
 
-/** The outcome of `work`, or the reason of the signal if that comes first. */
-export function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const stop = whenAborted(signal, () => reject(abortReasonOf(signal)));
-    void work.then(resolve, reject).then(stop);
-  });
-}
-
+/** Resolves after the delay, or when the signal is aborted. */
 export function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  let timer: Timer;
-  const over = new Promise<void>((resolve) => {
-    timer = clock.after(delayMs, resolve);
+  return new Promise((resolve) => {
+    const timer = clock.after(delayMs, () => {
+      stopListening();
+      resolve();
+    });
+    const stopListening = whenAborted(signal, () => {
+      timer.cancel();
+      resolve();
+    });
   });
-  return unlessAborted(signal, over).finally(() => timer.cancel());
 }

@@ -1,7 +1,7 @@
 /** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
 import type { CallOptions } from '@quorate/consensus';
 import { abortReasonOf, atDeadline, type Clock, CodedError } from '@quorate/core';
-import { unlessAborted, whenAborted } from './abort.ts';
+import { whenAborted } from './abort.ts';
 
 /** The longest that a call of a group may take, 24 days: for steps that only a signal ends. */
 export const endlessMs = 2 ** 31;
@@ -18,7 +18,11 @@ export class Call implements Disposable {
   readonly #clock: Clock;
   readonly #deadlineMs: number;
   readonly #callersSignal: AbortSignal | undefined;
-  readonly #controller = new AbortController();
+  /** Made when a step needs it, because a signal costs more than a command. */
+  #controller: AbortController | undefined;
+  #aborted: { readonly error: unknown } | undefined;
+  /** Rejects the steps that are under way. */
+  readonly #steps = new Set<(error: unknown) => void>();
   readonly #cleanUps: (() => void)[] = [];
 
   constructor(clock: Clock, { timeoutMs, signal }: CallLimits) {
@@ -36,6 +40,8 @@ export class Call implements Disposable {
   }
 
   get signal(): AbortSignal {
+    this.#controller ??= new AbortController();
+    if (this.#aborted !== undefined) this.#controller.abort(this.#aborted.error);
     return this.#controller.signal;
   }
 
@@ -56,15 +62,30 @@ export class Call implements Disposable {
   }
 
   abort(error: unknown): void {
-    this.#controller.abort(error);
+    if (this.#aborted !== undefined) return;
+    this.#aborted = { error };
+    for (const reject of this.#steps) reject(error);
+    this.#controller?.abort(error);
   }
 
-  /** Runs a step whose outcome does not matter once the call has ended. */
+  throwIfAborted(): void {
+    if (this.#aborted !== undefined) throw this.#aborted.error;
+  }
+
+  /** Runs a step that is cancelled when the call is aborted. */
   step<T>(run: (options: CallOptions) => Promise<T>): Promise<T> {
-    const { signal } = this;
-    return signal.aborted
-      ? Promise.reject(signal.reason)
-      : unlessAborted(signal, run({ signal, timeoutMs: endlessMs }));
+    return this.unlessAborted(() => run({ signal: this.signal, timeoutMs: endlessMs }));
+  }
+
+  /** Runs a step that goes on by itself when the call is aborted. */
+  unlessAborted<T>(run: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.throwIfAborted();
+      this.#steps.add(reject);
+      void run()
+        .then(resolve, reject)
+        .then(() => this.#steps.delete(reject));
+    });
   }
 
   [Symbol.dispose](): void {

@@ -93,7 +93,7 @@ export class ServiceGroup {
   /** A query that waits for its answer as long as the call lasts, in a state that has all that this client has seen. */
   waitFor<Answer>(query: Query, call: Call): Promise<Answer> {
     const { signal } = call;
-    return call.step(() => this.query(query, { consistency: 'session', wait: true, signal }));
+    return call.unlessAborted(() => this.query(query, { consistency: 'session', wait: true, signal }));
   }
 
   /**
@@ -112,7 +112,7 @@ export class ServiceGroup {
   /** @returns the options with the time that is left */
   async #afterHold(held: Promise<unknown>, options: QueryOptions = {}): Promise<QueryOptions> {
     using call = new Call(this.clock, { ...options, timeoutMs: timeoutMsOf(callOptionsOf(options)) });
-    await call.step(() => held);
+    await call.unlessAborted(() => held);
     return { ...options, ...call.remaining() };
   }
 }

@@ -181,12 +181,11 @@ export class Kv implements AsyncDisposable {
     using call = this.#lifetime.call(limits);
     const ask = (after: string | null): Promise<Page<EntryRow>> =>
       call.step((options) => this.#group.query(['list', prefix, after], { ...options, consistency }));
-    const { signal } = call;
     for await (const { rows } of pagesOf(ask)) {
       call.lateError = () =>
         new CodedError('ERR_ASK_TIMEOUT', 'the list was not read to its end in time', {});
       for (const row of rows) {
-        signal.throwIfAborted();
+        call.throwIfAborted();
         yield entryOf(row);
       }
     }

@@ -11,6 +11,13 @@ export interface StoredEntry {
   readonly lease: number;
 }
 
+interface RecentEntry extends StoredEntry {
+  /** All changes of the entry share this string, so that the history keeps no copy for each. */
+  readonly key: string;
+  revision: number;
+  value: StoredValue;
+}
+
 export type StoreRow = readonly [key: string, revision: number, value: StoredValue, lease: number];
 
 /** Is told of every change. */
@@ -19,6 +26,7 @@ export interface ChangeRecorder {
   record(key: string, revision: number, value: StoredValue | undefined, isNew: boolean): void;
 }
 
+const recentMax = 16_384;
 const pageEntriesMax = 1_000;
 const pageBytesMax = 4 * 2 ** 20;
 
@@ -27,6 +35,11 @@ export class Store {
   readonly #recorder: ChangeRecorder;
   readonly #entries = new SortedMap<string, StoredEntry>();
   readonly #keysByLease = new Map<number, Set<string>>();
+  /**
+   * Entries that were overwritten lately, and that no snapshot reads. Their next write changes them in place, which saves the
+   * search in the tree. It is bounded, because a large `Map` holds the thread while it grows.
+   */
+  readonly #recent = new Map<string, RecentEntry>();
 
   constructor(context: MachineContext, recorder: ChangeRecorder) {
     this.#context = context;
@@ -44,9 +57,19 @@ export class Store {
 
   /** @returns the revision of the write */
   put(key: string, value: StoredValue, lease = 0, revision = this.#context.nextRevision()): number {
-    const entry = { revision, value: ownCopyOf(value), lease };
-    const previous = this.#set(key, entry);
-    this.#recorder.record(key, revision, entry.value, previous === undefined);
+    const kept = ownCopyOf(value);
+    const recent = this.#recent.get(key);
+    if (recent !== undefined && recent.lease === lease) {
+      recent.revision = revision;
+      recent.value = kept;
+      this.#recorder.record(recent.key, revision, kept, false);
+      return revision;
+    }
+    const entry = { key, revision, value: kept, lease };
+    const isNew = this.#set(key, entry) === undefined;
+    if (this.#recent.size === recentMax) this.#recent.clear();
+    if (!isNew) this.#recent.set(key, entry);
+    this.#recorder.record(key, revision, kept, isNew);
     return revision;
   }
 
@@ -55,6 +78,7 @@ export class Store {
     const entry = this.#entries.get(key);
     if (entry === undefined) return false;
     this.#entries.delete(key);
+    this.#recent.delete(key);
     this.#keysByLease.get(entry.lease)?.delete(key);
     this.#recorder.record(key, revision ?? this.#context.nextRevision(), undefined, false);
     return true;
@@ -93,6 +117,7 @@ export class Store {
 
   /** As of this call. */
   rows(): Iterable<StoreRow> {
+    this.#recent.clear();
     return rowsOf(this.#entries.range());
   }
 

@@ -26,7 +26,7 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
       attempt.isReading
         ? unanswered()
         : new CodedError('ERR_ASK_TIMEOUT', 'the transaction did not end in time; nothing was written', {});
-    const [outcome] = await Promise.allSettled([call.step(async () => run(attempt))]);
+    const [outcome] = await Promise.allSettled([call.unlessAborted(async () => run(attempt))]);
     call.lateError = unanswered;
     const conflict = await finish(parts, attempt, outcome.status === 'fulfilled');
     if (conflict === undefined) {
@@ -58,7 +58,7 @@ async function finish(
   hasReturned: boolean,
 ): Promise<CodedError | undefined> {
   const { reads, writes } = attempt.end();
-  call.signal.throwIfAborted();
+  call.throwIfAborted();
   const hasRead = reads.keys.length + reads.ranges.length > 0;
   try {
     if (hasReturned && writes.length > 0) {

@@ -54,7 +54,7 @@ export class LeaseKeeper {
       const id = await call.step((options) =>
         group.proposeAhead<number>([commandKind.grant, ttlMs], options),
       );
-      call.signal.throwIfAborted();
+      call.throwIfAborted();
       const tookMs = Math.round(group.clock.nowMs() - sentAtMs);
       // One that had to wait for a leader would be given up before its first renewal.
       if (tookMs < ttlMs / 3) return new LeaseKeeper(group, terms, { id, sentAtMs });

@@ -45,7 +45,7 @@ export class HeldLock implements Lock {
     const released = this.#released ?? requests.release(number);
     this.#released = released;
     this.#review();
-    await call.step(() => released);
+    await call.unlessAborted(() => released);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,7 +1,7 @@
 /** The lock requests of one lease on the client's side. However an acquire fails, it leaves nothing in the queue. */
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '../client/abort.ts';
-import type { Call } from '../client/call.ts';
+import { type Call, endlessMs } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind, type LockWish } from '../message.ts';
@@ -23,7 +23,7 @@ export class LockRequests {
   /** Undefined only if the wish does not wait. */
   async acquire(wish: LockWish, call: Call): Promise<Lock | undefined> {
     const { keeper } = this;
-    call.endsWith(keeper.ended).signal.throwIfAborted();
+    call.endsWith(keeper.ended).throwIfAborted();
     this.#lastNumber += 1;
     const number = this.#lastNumber;
     try {
@@ -51,16 +51,18 @@ export class LockRequests {
         return;
       } catch (error) {
         if (hasCode(error, 'ERR_LEASE_EXPIRED')) return this.keeper.end(error);
-        await pause(this.#group.clock, retryAfterMs, ended).catch(() => undefined);
+        await pause(this.#group.clock, retryAfterMs, ended);
       }
     }
   }
 
   /** @returns the token, or 0 */
   async #enqueue(number: number, wish: LockWish, call: Call): Promise<number> {
+    // Not cancelled with the call: the release that follows undoes it, whichever of them comes first.
+    const options = { signal: this.keeper.ended, timeoutMs: endlessMs };
     for (;;) {
       try {
-        return await call.step((options) =>
+        return await call.unlessAborted(() =>
           this.#group.propose<number>([commandKind.acquire, this.keeper.id, number, wish], options),
         );
       } catch (error) {

@@ -152,7 +152,9 @@ export class Locks implements AsyncDisposable {
   async #request(wish: LockWish, limits: CallLimits): Promise<Lock | undefined> {
     using call = this.#lifetime.call(limits);
     const requests =
-      this.#requests?.keeper.state === 'safe' ? this.#requests : await call.step(() => this.#newLease());
+      this.#requests?.keeper.state === 'safe'
+        ? this.#requests
+        : await call.unlessAborted(() => this.#newLease());
     return await requests.acquire(wish, call);
   }
 

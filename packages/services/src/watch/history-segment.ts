@@ -11,10 +11,11 @@ const scansBeforeSorting = 16;
 export class HistorySegment {
   /** The position before its first change. */
   readonly #base: number;
-  readonly #keys: string[] = [];
-  readonly #revisions: number[] = [];
-  readonly #values: (StoredValue | undefined)[] = [];
-  readonly #sizes: number[] = [];
+  readonly #keys = new Array<string>(changesMax).fill('');
+  readonly #revisions = new Float64Array(changesMax);
+  readonly #values = new Array<StoredValue | undefined>(changesMax).fill(undefined);
+  readonly #sizes = new Int32Array(changesMax);
+  #count = 0;
   #bytes = 0;
   #scans = 0;
   /** Made only where many watchers look, so that each need not scan the changes of all the others. */
@@ -26,18 +27,19 @@ export class HistorySegment {
 
   /** The position of its last change. */
   get end(): number {
-    return this.#base + this.#keys.length;
+    return this.#base + this.#count;
   }
 
   get isFull(): boolean {
-    return this.#keys.length === changesMax || this.#bytes >= bytesMax;
+    return this.#count === changesMax || this.#bytes >= bytesMax;
   }
 
   push(key: string, revision: number, value: StoredValue | undefined, bytes: number): void {
-    this.#keys.push(key);
-    this.#revisions.push(revision);
-    this.#values.push(value);
-    this.#sizes.push(bytes);
+    const at = this.#count++;
+    this.#keys[at] = key;
+    this.#revisions[at] = revision;
+    this.#values[at] = value;
+    this.#sizes[at] = bytes;
     this.#bytes += bytes;
   }
 
@@ -49,7 +51,7 @@ export class HistorySegment {
   rowsBetween(after: number, through: number, prefix: string): ChangeRow[] {
     const rows: ChangeRow[] = [];
     if (!this.#mayHave(prefix)) return rows;
-    const count = Math.min(through - this.#base, this.#keys.length);
+    const count = Math.min(through - this.#base, this.#count);
     for (let at = Math.max(0, after - this.#base); at < count; at++) {
       const key = this.#keys[at] as string;
       if (!key.startsWith(prefix)) continue;

@@ -96,7 +96,7 @@ export class History {
   }
 
   #openSegment(): HistorySegment {
-    const last = this.#segments.at(-1);
+    const last = this.#segments[this.#segments.length - 1];
     if (last !== undefined && !last.isFull) return last;
     const next = new HistorySegment(this.#end);
     this.#segments.push(next);
