@@ -55,6 +55,24 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     },
   );
 
+  test('ten changes of leader together delay a deadline by less than a second', async () => {
+    await simulateCluster({ ...alarm().options, algorithm }, async (cluster) => {
+      await cluster.propose(30_000);
+      let dueMs = cluster.clock.nowMs() + 30_000;
+      for (let kills = 0; kills < 10; kills++) {
+        await cluster.sleep(2_000 + 97 * kills);
+        const leader = await cluster.leader();
+        const killedMs = cluster.clock.nowMs();
+        await cluster.faults.kill(leader);
+        await cluster.leader();
+        dueMs += cluster.clock.nowMs() - killedMs;
+        await cluster.faults.restart(leader);
+      }
+      await cluster.query(1, { wait: true });
+      expect(cluster.clock.nowMs() - dueMs).toBeLessThan(1_000);
+    });
+  });
+
   test('who gives up is told why, and the replica forgets the query', async () => {
     const { seen, options } = alarm();
     await simulateCluster({ ...options, algorithm }, async (cluster) => {

@@ -19,10 +19,11 @@ export interface LeaseClockParts {
 
 /**
  * What a leader has counted and not written is lost with it, so while anything is due it stamps an entry at these intervals.
- * A new leader does so more often, or leases would never end under leaders that change quickly.
+ * A new leader does so more often, so that many changes of leader together lose only a share of the time.
  */
 const intervalMsMin = 50;
 const intervalMsMax = 500;
+const intervalShare = 1 / 32;
 /** A longer time between two readings means that the process stood still, so that no holder could renew. */
 const gapMsMax = 2 * intervalMsMax;
 /** Deadlines that lie closer together share an entry. */
@@ -96,7 +97,8 @@ export class LeaseClock {
     if (wakeAtMs === Number.POSITIVE_INFINITY) return wakeAtMs;
     if (count === undefined) return this.#stampedAtMs + intervalMsMin;
     const servedMs = this.#stampedAtMs - count.beganAtMs;
-    const regularAtMs = this.#stampedAtMs + Math.min(Math.max(servedMs / 4, intervalMsMin), intervalMsMax);
+    const regularAtMs =
+      this.#stampedAtMs + Math.min(Math.max(servedMs * intervalShare, intervalMsMin), intervalMsMax);
     const isUnderWay = count.stampedMs >= wakeAtMs && count.stampedMs > state.leaseTimeMs;
     if (isUnderWay) return regularAtMs;
     const dueAtMs = count.readAtMs + wakeAtMs - count.leaseTimeMs;
