@@ -7,13 +7,13 @@ import {
   timeoutMsOf,
 } from '@quorate/consensus';
 import { CodedError, type Random, seededRandom } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
 import { Lifetime, optionNames } from '../client/lifetime.ts';
 import { pagesOf } from '../client/pages.ts';
 import { callOptionsOf, ServiceGroup } from '../client/service-group.ts';
 import { type Lease, type LeaseOptions, leaseOf } from '../lease/lease.ts';
-import { LeaseKeeper, ttlMsOf } from '../lease/lease-keeper.ts';
+import { ttlMsOf } from '../lease/lease-keeper.ts';
+import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFunction, checkName, invalid } from '../limits.ts';
 import { commandKind, type EntryRow, type Page } from '../message.ts';
 import { toStored } from '../value.ts';
@@ -66,7 +66,7 @@ const noOptions = {};
 export class Kv implements AsyncDisposable {
   readonly #group: ServiceGroup;
   readonly #lifetime: Lifetime;
-  readonly #leases = new Set<LeaseKeeper>();
+  readonly #leases: OwnLeases;
   /** For the pauses of transactions. Seeded by the clock, so that a simulated run repeats. */
   readonly #random: Random;
 
@@ -82,6 +82,7 @@ export class Kv implements AsyncDisposable {
   private constructor(group: ServiceGroup) {
     this.#group = group;
     this.#lifetime = new Lifetime(group, 'Kv');
+    this.#leases = new OwnLeases(this.#lifetime);
     this.#random = seededRandom(Math.floor(Math.abs(group.clock.nowMs()) * 1_000) % 2 ** 32);
   }
 
@@ -144,12 +145,7 @@ export class Kv implements AsyncDisposable {
   async lease(options: LeaseOptions = noOptions): Promise<Lease> {
     const timeoutMs = this.#lifetime.admit(options, allowed.lease);
     const ttlMs = ttlMsOf(options);
-    using call = this.#lifetime.call({ ...options, timeoutMs });
-    const keeper = await LeaseKeeper.grant(this.#group, { ttlMs, graceMs: 0 }, call);
-    if (this.#lifetime.isClosed) keeper.end(call.signal.reason);
-    this.#leases.add(keeper);
-    whenAborted(keeper.ended, () => this.#leases.delete(keeper));
-    return leaseOf(keeper, ttlMs);
+    return leaseOf(await this.#leases.grant(ttlMs, { ...options, timeoutMs }), ttlMs);
   }
 
   /**
@@ -169,7 +165,7 @@ export class Kv implements AsyncDisposable {
   async close(options: CallOptions = noOptions): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
-    await Promise.all([...this.#leases].map((keeper) => keeper.revoke(options)));
+    await this.#leases.revokeAll(options);
   }
 
   /** As {@link close}, but throws nothing: a lease that could not be revoked expires. */

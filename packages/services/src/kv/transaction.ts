@@ -13,7 +13,7 @@ import { type Entry, entryOf } from './entry.ts';
 /** What the function of `Kv.transact` gets. Reads see the transaction's own writes, with revision 0. */
 export interface Transaction {
   get<T = unknown>(key: string): Promise<Entry<T> | undefined>;
-  /** In key order. A key that another adds to what was listed is a conflict too. */
+  /** In key order, without keys that the loop over it adds. A key that another adds to what was listed is a conflict too. */
   list<T = unknown>(prefix: string): AsyncIterable<Entry<T>>;
   put(key: string, value: unknown, options?: { readonly lease?: Pick<Lease, 'id'> }): void;
   delete(key: string): void;
@@ -65,7 +65,11 @@ export class Attempt implements Transaction {
         ([key]) => (after === null || key > after) && (through === null || key <= through),
       );
       const merged = [...rows.filter(([key]) => !own.has(key)), ...written.flatMap(rowsOf)];
-      for (const row of merged.sort(([one], [other]) => (one < other ? -1 : 1))) yield entryOf(row);
+      for (const row of merged.sort(([one], [other]) => (one < other ? -1 : 1))) {
+        // The loop over this list may have written the key meanwhile.
+        const write = this.#writes.get(row[0]);
+        for (const present of write === undefined ? [row] : rowsOf(write)) yield entryOf(present);
+      }
       after = through;
     }
   }

@@ -37,6 +37,7 @@ export class LeaseKeeper {
   readonly #group: ServiceGroup;
   readonly #terms: LeaseTerms;
   readonly #ending = new AbortController();
+  readonly #going = new AbortController();
   readonly #listeners = new Set<(state: LeaseState) => void>();
   #stopListening = (): void => undefined;
   #state: LeaseState = 'safe';
@@ -44,7 +45,6 @@ export class LeaseKeeper {
   #confirmedAtMs: number;
   #sentAtMs: number;
   #timer: Timer | undefined;
-  #isRevoked = false;
 
   /** A lease whose grant is given up holds nothing, and expires by itself. */
   static async grant(group: ServiceGroup, terms: LeaseTerms, call: Call): Promise<LeaseKeeper> {
@@ -75,7 +75,7 @@ export class LeaseKeeper {
     this.#confirmedAtMs = sentAtMs;
     this.#sentAtMs = sentAtMs;
     this.#tick();
-    this.#stopListening = whenAborted(group.stopped, () => this.end(group.stopped.reason));
+    this.#stopListening = whenAborted(group.stopped, () => this.noteGone(group.stopped.reason));
   }
 
   /** Looks at the clock, so it is right also after a pause, before any timer has fired. */
@@ -90,6 +90,14 @@ export class LeaseKeeper {
     return this.#ending.signal;
   }
 
+  /**
+   * Aborts when nothing is left to tell the cluster: it has ended the lease, or has stopped. A lease that was only given up
+   * may last there for long, since time without a leader does not count.
+   */
+  get gone(): AbortSignal {
+    return this.#going.signal;
+  }
+
   /** For how long from now the lease, and `afterMs` of lease time beyond its end, certainly last. */
   certainForMs(afterMs = 0): number {
     const lastsMs = (this.#terms.ttlMs + afterMs - roundingMs) / clockRateRatioMax;
@@ -102,22 +110,37 @@ export class LeaseKeeper {
     return () => this.#listeners.delete(listener);
   }
 
+  /** Resolves at the next change of the state. */
+  changed(): Promise<void> {
+    return new Promise((resolve) => {
+      const stopListening = this.listen(() => {
+        stopListening();
+        resolve();
+      });
+    });
+  }
+
   /** Stops renewing. */
   end(reason: unknown): void {
     if (this.#state === 'expired') return;
     this.#state = 'expired';
     this.#timer?.cancel();
-    this.#stopListening();
     this.#ending.abort(reason);
     this.#tell();
+  }
+
+  noteGone(reason: unknown): void {
+    this.end(reason);
+    this.#stopListening();
+    this.#going.abort(reason);
   }
 
   /** If the cluster has stopped, the lease expires after its next start. */
   async revoke(options: CallOptions): Promise<void> {
     this.end(this.#lost('was revoked'));
-    if (this.#isRevoked || this.#group.stopped.aborted) return;
+    if (this.gone.aborted) return;
     await this.#group.propose([commandKind.revoke, this.id], options);
-    this.#isRevoked = true;
+    this.noteGone(this.ended.reason);
   }
 
   #tick(): void {
@@ -148,7 +171,7 @@ export class LeaseKeeper {
         },
         (error: unknown) => {
           // After any other error the next renewal may still come in time.
-          if (hasCode(error, 'ERR_LEASE_EXPIRED')) this.end(error);
+          if (hasCode(error, 'ERR_LEASE_EXPIRED')) this.noteGone(error);
         },
       );
   }

@@ -7,12 +7,5 @@ type Wanted = Pick<LockWish, 'mode' | 'count'>;
 export function mayJoinHolders(wanted: Wanted, held: Wanted | undefined, holders: number): boolean {
   if (held === undefined) return true;
   if (wanted.mode !== held.mode) return false;
-  return (
-    wanted.mode === 'shared' || (wanted.mode === 'semaphore' && holders < Math.min(wanted.count, held.count))
-  );
-}
-
-/** Whether two users of one semaphore or barrier disagree about its permits or parties. */
-export function disagree(wanted: Wanted, other: Wanted): boolean {
-  return wanted.mode === other.mode && wanted.count !== other.count;
+  return wanted.mode === 'shared' || (wanted.mode === 'semaphore' && holders < held.count);
 }

@@ -13,9 +13,13 @@ const retryAfterMs = 100;
 export class LockRequests {
   readonly keeper: LeaseKeeper;
   readonly #group: ServiceGroup;
+  /** By name, until the cluster has confirmed them. */
+  readonly #withdrawals: Map<string, Promise<void>>;
   #lastNumber = 0;
 
-  constructor(group: ServiceGroup, keeper: LeaseKeeper) {
+  /** @param former the requests of the lease that this one replaces */
+  constructor(group: ServiceGroup, keeper: LeaseKeeper, former?: LockRequests) {
+    this.#withdrawals = former === undefined ? new Map() : former.#withdrawals;
     this.#group = group;
     this.keeper = keeper;
   }
@@ -24,6 +28,9 @@ export class LockRequests {
   async acquire(wish: LockWish, call: Call): Promise<Lock | undefined> {
     const { keeper } = this;
     call.endsWith(keeper.ended).throwIfAborted();
+    // A caller that tries again must not meet its own former request: a barrier would count it twice.
+    const withdrawal = this.#withdrawals.get(wish.name);
+    if (withdrawal !== undefined) await call.unlessAborted(() => withdrawal);
     this.#lastNumber += 1;
     const number = this.#lastNumber;
     try {
@@ -34,26 +41,34 @@ export class LockRequests {
         token = await this.#group.waitFor<number>(['token', keeper.id, number], call);
       }
       // The process may have stood still while the grant was under way.
+      if (keeper.state === 'jeopardy') await call.unlessAborted(() => keeper.changed());
       keeper.ended.throwIfAborted();
       return new HeldLock({ clock: this.#group.clock, requests: this, number, wish, token });
     } catch (error) {
-      void this.release(number);
+      this.#withdraw(wish.name, number);
       throw error;
     }
   }
 
-  /** Tries until it is done, or the lease has ended, which does the same. Never rejects. */
+  /** Tries until it is done, or the cluster has ended the lease, which does the same. Never rejects. */
   async release(number: number): Promise<void> {
-    const { id, ended } = this.keeper;
-    while (!ended.aborted) {
+    const { id, gone } = this.keeper;
+    while (!gone.aborted) {
       try {
-        await this.#group.propose([commandKind.release, id, number], { signal: ended });
+        await this.#group.propose([commandKind.release, id, number], { signal: gone });
         return;
       } catch (error) {
-        if (hasCode(error, 'ERR_LEASE_EXPIRED')) return this.keeper.end(error);
-        await pause(this.#group.clock, retryAfterMs, ended);
+        if (hasCode(error, 'ERR_LEASE_EXPIRED')) return this.keeper.noteGone(error);
+        await pause(this.#group.clock, retryAfterMs, gone);
       }
     }
+  }
+
+  #withdraw(name: string, number: number): void {
+    const done = Promise.all([this.#withdrawals.get(name), this.release(number)]).then(() => {
+      if (this.#withdrawals.get(name) === done) this.#withdrawals.delete(name);
+    });
+    this.#withdrawals.set(name, done);
   }
 
   /** @returns the token, or 0 */

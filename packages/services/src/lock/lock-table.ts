@@ -4,13 +4,13 @@
  * A request is known by its lease and a number that the client chose, so a repeated acquire finds itself. The command that
  * frees a lock also grants it to the next, and notifies only that one.
  */
-import { NotYet } from '@quorate/consensus';
+import { NotYet, SortedMap } from '@quorate/consensus';
 import { Deadlines } from '../lease/deadlines.ts';
 import { leaseEnded } from '../lease/lease-table.ts';
 import type { MachineContext } from '../machine-context.ts';
 import { type HolderRow, type LockSpace, type LockWish, type Refusal, refusal } from '../message.ts';
 import { ownCopyOf } from '../value.ts';
-import { disagree, mayJoinHolders } from './grant-rule.ts';
+import { mayJoinHolders } from './grant-rule.ts';
 import { type SavedNumbers, UsedNumbers } from './used-numbers.ts';
 
 interface LockRequest {
@@ -18,15 +18,20 @@ interface LockRequest {
   readonly number: number;
   readonly wish: LockWish;
   readonly lock: LockState;
+  /** Its key in the queue. */
+  readonly arrival: number;
   /** The revision of its grant; 0 while it waits. */
   token: number;
 }
 
 interface LockState {
   readonly key: string;
-  /** In the order of their tokens. */
-  readonly holders: Set<LockRequest>;
-  readonly queue: Set<LockRequest>;
+  /** By token. No `Set`, whose first member takes the longer to find the more were deleted before it. */
+  readonly holders: SortedMap<number, LockRequest>;
+  readonly queue: SortedMap<number, LockRequest>;
+  /** How many of them use it as a semaphore, and with how many permits. */
+  semaphoreUsers: number;
+  permits: number;
   /** Nothing is granted before this lease time; 0 if no lock-delay runs. */
   notBeforeMs: number;
 }
@@ -53,6 +58,7 @@ export class LockTable {
   readonly #byLease = new Map<number, LeaseRequests>();
   readonly #byToken = new Map<number, LockRequest>();
   readonly #delays = new Deadlines<string>();
+  #arrivals = 0;
 
   constructor(context: MachineContext, names: NameLockListener) {
     this.#context = context;
@@ -127,7 +133,7 @@ export class LockTable {
   /** The holders, and a text that stands for them; not before that differs from `seen`. */
   holdersOf(name: string, seen: string | null): readonly [string, readonly HolderRow[]] | NotYet {
     const key = keyOf('lock', name);
-    const holders = [...(this.#locks.get(key)?.holders ?? [])];
+    const holders = Array.from(this.#locks.get(key)?.holders ?? [], ([, holder]) => holder);
     // A new holder has the highest token, and without a new one they can only become fewer.
     const version = `${holders.length} ${holders.at(-1)?.token}`;
     if (version === seen) return new NotYet(holdersTopic(key));
@@ -140,7 +146,7 @@ export class LockTable {
     for (const [lease, { used }] of this.#byLease) rows.push(['numbers', lease, used.save()]);
     for (const { key, notBeforeMs, holders, queue } of this.#locks.values()) {
       if (notBeforeMs !== 0) rows.push(['delay', key, notBeforeMs]);
-      for (const { lease, number, wish, token } of [...holders, ...queue])
+      for (const [, { lease, number, wish, token }] of [...holders, ...queue])
         rows.push(['request', lease, number, wish, token]);
     }
     return rows;
@@ -159,11 +165,9 @@ export class LockTable {
 
   #checkCount(wish: LockWish): Refusal | undefined {
     const { space, name, mode, count } = wish;
-    const { holders = [], queue = [] } = this.#locks.get(keyOf(space, name)) ?? {};
-    // The holders of a barrier have passed it, and do not concern the next round.
-    const [other] = mode === 'barrier' ? queue : holders;
-    if (other === undefined || !disagree(wish, other.wish)) return undefined;
-    const inUse = other.wish.count;
+    const lock = this.#locks.get(keyOf(space, name));
+    const inUse = lock && countInUse(lock, mode);
+    if (inUse === undefined || inUse === count) return undefined;
     const what = mode === 'barrier' ? 'parties' : 'permits';
     const line = `the ${mode} ${JSON.stringify(name)} is in use with ${inUse} ${what}, not ${count}`;
     return refusal('ERR_CONFLICT', line, { name, [what]: inUse });
@@ -171,8 +175,19 @@ export class LockTable {
 
   #enqueue(lease: number, number: number, wish: LockWish): LockRequest {
     const lock = this.#lockOf(keyOf(wish.space, wish.name));
-    const request = { lease, number, wish: { ...wish, value: ownCopyOf(wish.value) }, lock, token: 0 };
-    lock.queue.add(request);
+    const request = {
+      lease,
+      number,
+      wish: { ...wish, value: ownCopyOf(wish.value) },
+      lock,
+      arrival: this.#arrivals++,
+      token: 0,
+    };
+    lock.queue.set(request.arrival, request);
+    if (wish.mode === 'semaphore') {
+      lock.semaphoreUsers += 1;
+      lock.permits = wish.count;
+    }
     this.#requestsOf(lease).byNumber.set(number, request);
     return request;
   }
@@ -181,9 +196,9 @@ export class LockTable {
     const { holders, queue, notBeforeMs } = lock;
     if (notBeforeMs !== 0) return;
     const arrived = queue.size;
-    for (const request of queue) {
+    for (let request = queue.first()?.[1]; request !== undefined; request = queue.first()?.[1]) {
       const { wish } = request;
-      const [holder] = holders;
+      const holder = holders.first()?.[1];
       const isDue =
         wish.mode === 'barrier' ? arrived >= wish.count : mayJoinHolders(wish, holder?.wish, holders.size);
       if (!isDue) return;
@@ -195,14 +210,15 @@ export class LockTable {
 
   #hold(request: LockRequest, token: number): void {
     request.token = token;
-    request.lock.queue.delete(request);
-    request.lock.holders.add(request);
+    request.lock.queue.delete(request.arrival);
+    request.lock.holders.set(token, request);
     this.#byToken.set(token, request);
   }
 
   #remove(request: LockRequest): void {
-    request.lock.queue.delete(request);
-    request.lock.holders.delete(request);
+    request.lock.queue.delete(request.arrival);
+    request.lock.holders.delete(request.token);
+    if (request.wish.mode === 'semaphore') request.lock.semaphoreUsers -= 1;
     this.#byToken.delete(request.token);
     this.#requestsOf(request.lease).byNumber.delete(request.number);
     this.#tell(request);
@@ -224,7 +240,14 @@ export class LockTable {
   }
 
   #lockOf(key: string): LockState {
-    const lock = this.#locks.get(key) ?? { key, holders: new Set(), queue: new Set(), notBeforeMs: 0 };
+    const lock = this.#locks.get(key) ?? {
+      key,
+      holders: new SortedMap(),
+      queue: new SortedMap(),
+      semaphoreUsers: 0,
+      permits: 0,
+      notBeforeMs: 0,
+    };
     this.#locks.set(key, lock);
     return lock;
   }
@@ -234,6 +257,13 @@ export class LockTable {
     this.#byLease.set(lease, requests);
     return requests;
   }
+}
+
+/** The permits of a semaphore or the parties of a barrier, as others have named them. */
+function countInUse(lock: LockState, mode: LockWish['mode']): number | undefined {
+  // The holders of a barrier have passed it, and do not concern the next round.
+  if (mode === 'barrier') return lock.queue.first()?.[1].wish.count;
+  return mode === 'semaphore' && lock.semaphoreUsers > 0 ? lock.permits : undefined;
 }
 
 function keyOf(space: LockSpace, name: string): string {

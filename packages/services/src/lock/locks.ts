@@ -4,7 +4,8 @@ import type { CallLimits } from '../client/call.ts';
 import { Lifetime, optionNames } from '../client/lifetime.ts';
 import { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseOptions } from '../lease/lease.ts';
-import { LeaseKeeper, ttlMsOf } from '../lease/lease-keeper.ts';
+import { ttlMsOf } from '../lease/lease-keeper.ts';
+import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFunction, checkName, checkWhole } from '../limits.ts';
 import type { HolderRow, LockWish } from '../message.ts';
 import { fromStored } from '../value.ts';
@@ -22,7 +23,7 @@ export interface Holder<T = unknown> {
 
 /** A lock that a limited number may hold at once. */
 export interface Semaphore {
-  /** As `Locks.acquire`. @throws CodedError `ERR_CONFLICT` if it is held with another number of permits */
+  /** As `Locks.acquire`. @throws CodedError `ERR_CONFLICT` if others use it with another number of permits */
   acquire(options?: Omit<AcquireOptions, 'mode'>): Promise<Lock>;
 }
 
@@ -44,6 +45,7 @@ const allowed = {
  */
 export class Locks implements AsyncDisposable {
   readonly #lifetime: Lifetime;
+  readonly #leases: OwnLeases;
   readonly #ttlMs: number;
   #requests: LockRequests | undefined;
   #granting: Promise<LockRequests> | undefined;
@@ -56,6 +58,7 @@ export class Locks implements AsyncDisposable {
 
   private constructor(group: ServiceGroup, ttlMs: number) {
     this.#lifetime = new Lifetime(group, 'Locks');
+    this.#leases = new OwnLeases(this.#lifetime);
     this.#ttlMs = ttlMs;
   }
 
@@ -140,8 +143,7 @@ export class Locks implements AsyncDisposable {
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
-    await this.#granting?.catch(() => undefined);
-    await this.#requests?.keeper.revoke(options);
+    await this.#leases.revokeAll(options);
   }
 
   /** As {@link close}, but throws nothing: locks that could not be released expire. */
@@ -167,12 +169,8 @@ export class Locks implements AsyncDisposable {
   }
 
   async #grant(): Promise<LockRequests> {
-    const { group } = this.#lifetime;
-    using call = this.#lifetime.call({});
-    this.#requests = new LockRequests(
-      group,
-      await LeaseKeeper.grant(group, { ttlMs: this.#ttlMs, graceMs: 0 }, call),
-    );
+    const keeper = await this.#leases.grant(this.#ttlMs, {});
+    this.#requests = new LockRequests(this.#lifetime.group, keeper, this.#requests);
     return this.#requests;
   }
 }

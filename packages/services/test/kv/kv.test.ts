@@ -194,3 +194,19 @@ test(
     expect(await codeOf(entries.next())).toBe('ERR_ASK_TIMEOUT');
   }),
 );
+
+test(
+  'a list in a transaction follows what the loop over it deletes and overwrites',
+  onCalmCluster(async ({ kv }) => {
+    await Promise.all(['a', 'b', 'c'].map((key) => kv.put(key, 'old')));
+    const seen: unknown[] = [];
+    await kv.transact(async (t) => {
+      for await (const { key, value } of t.list('')) {
+        seen.push(`${key} ${value}`);
+        t.delete('b');
+        t.put('c', 'new');
+      }
+    });
+    expect(seen).toEqual(['a old', 'c new']);
+  }),
+);

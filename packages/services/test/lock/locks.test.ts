@@ -81,3 +81,47 @@ test(
     expect([await waiter, signal.aborted, (await holders.next()).done]).toEqual(['ERR_STOPPED', true, true]);
   }),
 );
+
+test(
+  'after an outage that cost the lease, its waiters are withdrawn and its locks can be released',
+  onCalmCluster(async ({ cluster, kv, locks }) => {
+    const delayed = { lockDelayMs: 60_000 };
+    const released = await locks.acquire('released', delayed);
+    const closed = await locks.acquire('closed', delayed);
+    const barrier = locks.barrier('pair', 2);
+    const waiters = Promise.all([locks.acquire('released', delayed), barrier.wait()].map(codeOf));
+    await cluster.sleep(100);
+    await cluster.faults.partition(cluster.nodes.map((node) => [node]));
+    expect(await waiters).toEqual(['ERR_LEASE_EXPIRED', 'ERR_LEASE_EXPIRED']);
+    await cluster.faults.heal();
+    expect(await codeOf(barrier.wait({ timeoutMs: 3_000 }))).toBe('ERR_LOCK_HELD');
+    await released.release();
+    expect(await locks.tryAcquire('released')).toBeDefined();
+    await locks.close();
+    expect(await codeOf(kv.put('a', 1, { lock: closed }))).toBe('ERR_LEASE_EXPIRED');
+  }),
+);
+
+test(
+  'a party that comes again does not meet its own request, whose withdrawal was lost',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const first = codeOf(locks.barrier('pair', 2).wait({ timeoutMs: 200 }));
+    await cluster.sleep(100);
+    await cluster.faults.isolate('app');
+    await first;
+    await cluster.sleep(10);
+    await cluster.faults.heal();
+    expect(await codeOf(locks.barrier('pair', 2).wait({ timeoutMs: 2_000 }))).toBe('ERR_LOCK_HELD');
+  }),
+);
+
+test(
+  'permits have to agree also among those who only wait',
+  onCalmCluster(async ({ locks }) => {
+    await locks.acquire('pool');
+    const codes = [5, 2].map((permits) =>
+      codeOf(locks.semaphore('pool', permits).acquire({ timeoutMs: 100 })),
+    );
+    expect(await Promise.all(codes)).toEqual(['ERR_LOCK_HELD', 'ERR_CONFLICT']);
+  }),
+);

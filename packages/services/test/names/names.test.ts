@@ -1,5 +1,6 @@
 /** What each call of `Names` does. */
 import { expect, test } from 'vitest';
+import { Names } from '../../src/index.ts';
 import { codeOf, onCalmCluster, take } from '../calm-cluster.ts';
 
 test(
@@ -77,5 +78,20 @@ test(
     expect((await take(events)).map(({ type }) => type)).toEqual(['jeopardy', 'safe', 'jeopardy', 'expired']);
     expect(signals[0]?.aborted).toBe(true);
     expect(await codeOf(names.write('/late', 1, { ephemeral: true }))).toBe('ERR_LEASE_EXPIRED');
+  }),
+);
+
+test(
+  'a waiter that pauses while its grant is under way is not handed a lock that it has lost',
+  onCalmCluster(async ({ cluster, names }) => {
+    const held = await names.lock('/a');
+    const slow = await Names.open(await cluster.addClient('slow'), { ttlMs: 2_000 });
+    const waiter = codeOf(slow.lock('/a', { lockDelayMs: 0 }));
+    await cluster.sleep(100);
+    await cluster.faults.pause('slow');
+    await held.release();
+    await names.lock('/a');
+    await cluster.faults.resume('slow');
+    expect(await waiter).toBe('ERR_LEASE_EXPIRED');
   }),
 );

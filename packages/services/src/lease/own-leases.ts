@@ -1,0 +1,28 @@
+/** The leases that one `Kv` or `Locks` has taken, until the cluster has ended them: also those that were given up. */
+import type { CallOptions } from '@quorate/consensus';
+import { whenAborted } from '../client/abort.ts';
+import type { CallLimits } from '../client/call.ts';
+import type { Lifetime } from '../client/lifetime.ts';
+import { LeaseKeeper } from './lease-keeper.ts';
+
+export class OwnLeases {
+  readonly #lifetime: Lifetime;
+  readonly #keepers = new Set<LeaseKeeper>();
+
+  constructor(lifetime: Lifetime) {
+    this.#lifetime = lifetime;
+  }
+
+  async grant(ttlMs: number, limits: CallLimits): Promise<LeaseKeeper> {
+    using call = this.#lifetime.call(limits);
+    const keeper = await LeaseKeeper.grant(this.#lifetime.group, { ttlMs, graceMs: 0 }, call);
+    if (this.#lifetime.isClosed) keeper.end(call.signal.reason);
+    this.#keepers.add(keeper);
+    whenAborted(keeper.gone, () => this.#keepers.delete(keeper));
+    return keeper;
+  }
+
+  async revokeAll(options: CallOptions): Promise<void> {
+    await Promise.all([...this.#keepers].map((keeper) => keeper.revoke(options)));
+  }
+}
