@@ -86,7 +86,7 @@ export type Query =
   | readonly ['get', key: string]
   | readonly ['list', prefix: string, after: string | null]
   | readonly ['validate', reads: ReadSet, conditions: Conditions]
-  | readonly ['position', history: HistoryName]
+  | readonly ['position', history: HistoryName, prefix: string]
   | readonly ['changes', history: HistoryName, prefix: string, after: number]
   | readonly ['token', lease: number, number: number]
   | readonly ['holders', name: string, seen: string | null]

@@ -101,7 +101,7 @@ export class ServicesState {
       case 'validate':
         return this.#checkHeld(query[2]) ?? checkReads(this.#kv, query[1]);
       case 'position':
-        return [this.#histories[query[1]].end, this.revision];
+        return [this.#histories[query[1]].startFor(query[2]), this.revision];
       case 'changes': {
         const [, history, prefix, after] = query;
         return this.#histories[history].changesAfter(after, prefix);

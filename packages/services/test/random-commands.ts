@@ -74,7 +74,7 @@ export async function runRandomCommands(
     if (step % 10 !== 0) continue;
     state = await between(state);
     for (const history of ['kv', 'names'] as const) {
-      const [end] = state.query(['position', history]) as [number];
+      const [end] = state.query(['position', history, '']) as [number];
       const { rows, details } = state.query([
         'changes',
         history,

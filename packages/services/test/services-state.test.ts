@@ -68,3 +68,14 @@ test('each of many watchers finds its changes among those of the others', () => 
   for (let watcher = 0; watcher < 100; watcher++)
     expect((state.query(['changes', 'kv', `${watcher}/`, 0]) as ChangePage).rows).toHaveLength(50);
 });
+
+test('a watcher is too far behind only when a change under its own prefix was dropped', () => {
+  const state = newState();
+  const put = (key: string): unknown => state.apply([commandKind.put, key, 1], context);
+  for (const prefix of ['quiet', 'mine']) state.query(['position', 'kv', prefix]);
+  for (const key of ['mine/1', ...Array(200).fill('busy'), 'quiet/1']) put(key);
+  expect(state.query(['changes', 'kv', 'quiet', 0])).toMatchObject({ rows: [{ 1: 'quiet/1' }] });
+  expect(state.query(['changes', 'kv', 'mine', 1])).toEqual({ rows: [], through: 202 });
+  for (const prefix of ['mine', 'unknown'])
+    expect(state.query(['changes', 'kv', prefix, 0])).toMatchObject({ refused: 'ERR_COMPACTED' });
+});

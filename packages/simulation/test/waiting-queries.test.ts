@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Queries that wait, and state machines that are woken, on a whole cluster. */
 import { defineStateMachine, NotYet } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
@@ -70,6 +71,20 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       }
       await cluster.query(1, { wait: true });
       expect(cluster.clock.nowMs() - dueMs).toBeLessThan(1_000);
+    });
+  });
+
+  test('a new leader takes a command before it has been asked all that waits', async () => {
+    const { seen, options } = alarm();
+    await simulateCluster({ ...options, algorithm }, async (cluster) => {
+      await cluster.propose(60_000);
+      const all = Promise.all(Array.from({ length: 10_000 }, () => cluster.query(1, { wait: true })));
+      await cluster.sleep(2_000);
+      seen.queries = 0;
+      await cluster.faults.kill(await cluster.leader());
+      await cluster.propose(2_000);
+      expect(seen.queries).toBeLessThan(5_000);
+      expect(new Set(await all)).toEqual(new Set([1]));
     });
   });
 

@@ -16,9 +16,10 @@ import {
   type Random,
   type Timer,
 } from '@quorate/core';
-import { type ClientMessage, type ReplicaMessage, waitRenewalMs } from '../replica/message.ts';
+import type { ClientMessage, ReplicaMessage } from '../replica/message.ts';
 import { encodeReplicaMessage } from '../replica/message-codec.ts';
 import type { LeaderView } from './leader-view.ts';
+import { WaitingTurns } from './waiting-turns.ts';
 
 type Refusal = ClientMessage & { readonly type: 'refused' };
 type ResultsPart = ClientMessage & { readonly type: 'results-part' };
@@ -63,6 +64,9 @@ interface Running {
   target: NodeId | undefined;
   retryAtMs: number;
   isKept: boolean;
+  hasEnded: boolean;
+  /** Of a query that waits, which gets no ticks meanwhile. */
+  deadline: Timer | undefined;
   refusals: number;
   lastRefusal: ErrorCode | undefined;
 }
@@ -87,8 +91,8 @@ const tickMs = 10;
 export class ClientRequests {
   readonly #options: ClientRequestsOptions;
   readonly #running = new Set<Running>();
-  /** The queries that a replica keeps. They get no ticks, so that waiting costs nothing; a timer makes them run again. */
-  readonly #kept = new Map<Running, Timer>();
+  /** A query that waits is among the running requests only while it is under way. */
+  readonly #waiting: WaitingTurns<Running>;
   readonly #byId = new Map<number, Running>();
   #nextId: number;
   #timer: Timer | undefined;
@@ -96,6 +100,11 @@ export class ClientRequests {
   constructor(options: ClientRequestsOptions) {
     this.#options = options;
     this.#nextId = options.firstRequestId;
+    this.#waiting = new WaitingTurns(options.clock, (running) => {
+      // First, so that a replica which keeps as many as it may has room for the renewal.
+      this.#dropAttempts(running);
+      this.#run(running);
+    });
   }
 
   get size(): number {
@@ -114,16 +123,17 @@ export class ClientRequests {
       attempts: new Map(),
       mayHappen: false,
       target: undefined,
-      retryAtMs: this.#options.clock.nowMs() + this.#options.backOffMs,
+      retryAtMs: 0,
       isKept: false,
+      hasEnded: false,
+      deadline: undefined,
       refusals: 0,
       lastRefusal: undefined,
     };
-    this.#running.add(running);
-    this.#sendIfPossible(running);
-    this.#schedule();
+    if (request.waitsUntilMs === undefined) this.#run(running);
+    else this.#startWaiting(running, request.waitsUntilMs);
     return () => {
-      if (this.#running.has(running) || this.#kept.has(running)) this.#end(running);
+      if (!running.hasEnded) this.#end(running);
     };
   }
 
@@ -190,7 +200,7 @@ export class ClientRequests {
     this.#timer?.cancel();
     this.#timer = undefined;
     const { code, message } = error;
-    for (const running of [...this.#running, ...this.#kept.keys()]) {
+    for (const running of [...this.#running, ...this.#waiting.takeIdle()]) {
       this.#end(running);
       const refusal = {
         type: 'refused',
@@ -204,36 +214,43 @@ export class ClientRequests {
     }
   }
 
+  #run(running: Running): void {
+    running.retryAtMs = this.#options.clock.nowMs() + this.#options.backOffMs;
+    this.#running.add(running);
+    this.#sendIfPossible(running);
+    this.#schedule();
+  }
+
+  #startWaiting(running: Running, untilMs: number): void {
+    const { clock } = this.#options;
+    this.#waiting.enqueue(running);
+    if (untilMs === Number.POSITIVE_INFINITY) return;
+    running.deadline = atDeadline(clock, untilMs - clock.nowMs(), () => {
+      running.request.tick(untilMs, this.#progressOf(running));
+      this.#end(running);
+    });
+  }
+
   #keep(running: Running, requestId: number, node: NodeId): void {
     // It has been sent to another node since, which is more likely to learn of further entries.
-    if (node !== running.target || !this.#running.delete(running)) return;
-    const { clock } = this.#options;
+    if (node !== running.target) return;
+    this.#running.delete(running);
     this.#dropAttempts(running, requestId);
     running.isKept = true;
     running.refusals = 0;
-    running.retryAtMs = clock.nowMs() + waitRenewalMs;
-    const untilMs = Math.min(running.retryAtMs, running.request.waitsUntilMs ?? 0);
-    this.#kept.set(
-      running,
-      clock.after(Math.max(0, untilMs - clock.nowMs()), () => this.#runAgain(running)),
-    );
-  }
-
-  #runAgain(running: Running): void {
-    this.#kept.get(running)?.cancel();
-    this.#kept.delete(running);
-    this.#running.add(running);
-    this.#schedule();
+    this.#waiting.keep(running);
   }
 
   /** Has those of the kept queries sent again whose replica may never answer. */
   #askAnew(isLost: (running: Running) => boolean): void {
-    for (const running of this.#kept.keys()) {
-      if (!isLost(running)) continue;
-      running.isKept = false;
-      running.retryAtMs = 0;
-      this.#runAgain(running);
-    }
+    for (const running of this.#waiting.kept().filter(isLost)) this.#awaitTurn(running);
+  }
+
+  #awaitTurn(running: Running): void {
+    running.isKept = false;
+    running.target = undefined;
+    this.#running.delete(running);
+    this.#waiting.enqueue(running);
   }
 
   #cancelRead(read: number, node: NodeId): void {
@@ -254,12 +271,12 @@ export class ClientRequests {
 
   #refused(running: Running, refusal: Refusal, from: NodeId): void {
     const { clock, view, backOffMs, random } = this.#options;
-    this.#runAgain(running);
     running.isKept = false;
     running.lastRefusal = refusal.code;
     running.refusals += 1;
     if (refusal.code === 'ERR_OUTCOME_UNKNOWN') running.mayHappen = true;
     if (refusal.code !== 'ERR_OVERLOADED') view.refusedBy(from, refusal.leader);
+    if (!this.#running.has(running)) return this.#awaitTurn(running);
     running.target = undefined;
     const grown = Math.min(backOffMs * 2 ** Math.min(running.refusals, 5), this.#options.retryAfterMs);
     // Half of the pause is random, so that clients refused at the same moment do not return at the same moment.
@@ -304,9 +321,19 @@ export class ClientRequests {
     this.#timer = undefined;
     for (const running of this.#running) {
       if (!running.request.tick(nowMs, this.#progressOf(running))) this.#end(running);
-      else if (nowMs >= running.retryAtMs) this.#sendAnyway(running);
+      else if (nowMs >= running.retryAtMs) this.#retry(running);
     }
     this.#schedule();
+  }
+
+  /** A query that is not answered gives its turn to the next, unless it is needed to find the leader. */
+  #retry(running: Running): void {
+    const givesWay =
+      running.request.waitsUntilMs !== undefined &&
+      this.#waiting.isCrowded &&
+      this.#options.view.leader !== undefined;
+    if (givesWay) this.#awaitTurn(running);
+    else this.#sendAnyway(running);
   }
 
   #schedule(): void {
@@ -315,9 +342,11 @@ export class ClientRequests {
   }
 
   #end(running: Running): void {
-    this.#kept.get(running)?.cancel();
-    const wasRunning = this.#running.delete(running) || this.#kept.delete(running);
-    invariant(wasRunning, 'a request ends once');
+    invariant(!running.hasEnded, 'a request ends once');
+    running.hasEnded = true;
+    running.deadline?.cancel();
+    this.#running.delete(running);
+    this.#waiting.delete(running);
     this.#dropAttempts(running);
   }
 

@@ -34,9 +34,7 @@ export class Call implements Disposable {
       this.#cleanUps.push(() => timer.cancel());
     }
     if (signal === undefined) return;
-    const aborted = (): void =>
-      this.abort(new CodedError('ERR_ABORTED', 'the call was aborted', {}, { cause: abortReasonOf(signal) }));
-    this.#cleanUps.push(whenAborted(signal, aborted));
+    this.#cleanUps.push(whenAborted(signal, () => this.abort(abortedBy(signal))));
   }
 
   get signal(): AbortSignal {
@@ -91,4 +89,9 @@ export class Call implements Disposable {
   [Symbol.dispose](): void {
     for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
   }
+}
+
+/** The error for the caller's own signal. */
+export function abortedBy(signal: AbortSignal): CodedError {
+  return new CodedError('ERR_ABORTED', 'the call was aborted', {}, { cause: abortReasonOf(signal) });
 }

@@ -64,7 +64,8 @@ async function finish(
     if (hasReturned && writes.length > 0) {
       // Only the session knows whether a command that it gives up may still take effect, so its error is passed on.
       await group.propose([commandKind.commit, reads, writes, conditions], call.remaining());
-    } else if (hasRead) await call.step((options) => group.query(['validate', reads, conditions], options));
+    } else if (hasRead || (hasReturned && conditions.lock !== undefined))
+      await call.step((options) => group.query(['validate', reads, conditions], options));
     return undefined;
   } catch (error) {
     if (hasCode(error, 'ERR_CONFLICT')) return error as CodedError;

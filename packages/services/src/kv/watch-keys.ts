@@ -50,7 +50,7 @@ export function watchKeys<T>(
   checkFlag('initial', initial);
   const resumed = from === undefined ? undefined : parseCursor(from);
   return subscribe(lifetime, options, async (feed) => {
-    const [end, revision] = await group.queryFirst<Position>(['position', 'kv'], feed.call);
+    const [end, revision] = await group.queryFirst<Position>(['position', 'kv', prefix], feed.call);
     const cursor = resumed ?? { position: end, listing: initial ? { revision, after: null } : undefined };
     if (cursor.position > end) throw invalid('from', from, cursorWanted);
     await givePresent(group, feed, prefix, cursor);

@@ -45,6 +45,7 @@ export class LeaseKeeper {
   #confirmedAtMs: number;
   #sentAtMs: number;
   #timer: Timer | undefined;
+  #revoking: Promise<void> | undefined;
 
   /** A lease whose grant is given up holds nothing, and expires by itself. */
   static async grant(group: ServiceGroup, terms: LeaseTerms, call: Call): Promise<LeaseKeeper> {
@@ -98,6 +99,11 @@ export class LeaseKeeper {
     return this.#going.signal;
   }
 
+  /** Resolves when the latest attempt to revoke has ended, in whatever way. */
+  get revoking(): Promise<void> | undefined {
+    return this.#revoking;
+  }
+
   /** For how long from now the lease, and `afterMs` of lease time beyond its end, certainly last. */
   certainForMs(afterMs = 0): number {
     const lastsMs = (this.#terms.ttlMs + afterMs - roundingMs) / clockRateRatioMax;
@@ -139,8 +145,11 @@ export class LeaseKeeper {
   async revoke(options: CallOptions): Promise<void> {
     this.end(this.#lost('was revoked'));
     if (this.gone.aborted) return;
-    await this.#group.propose([commandKind.revoke, this.id], options);
-    this.noteGone(this.ended.reason);
+    const revoked = this.#group
+      .propose([commandKind.revoke, this.id], options)
+      .then(() => this.noteGone(this.ended.reason));
+    this.#revoking = revoked.catch(() => undefined);
+    await revoked;
   }
 
   #tick(): void {

@@ -1,5 +1,6 @@
 /** A lease as the app holds it. */
 import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
+import { abortedBy } from '../client/call.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 
 /** The terms of a lease. */
@@ -27,6 +28,7 @@ export function leaseOf(keeper: LeaseKeeper, ttlMs: number): Lease {
     },
     async revoke(options = {}) {
       timeoutMsOf(options);
+      if (options.signal?.aborted === true) throw abortedBy(options.signal);
       await keeper.revoke(options);
     },
     [Symbol.asyncDispose]: () => keeper.revoke({}).catch(() => undefined),

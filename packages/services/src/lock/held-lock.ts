@@ -40,6 +40,7 @@ export class HeldLock implements Lock {
   async release(options: CallOptions = {}): Promise<void> {
     const { clock, requests, number } = this.#grant;
     using call = new Call(clock, { ...options, timeoutMs: timeoutMsOf(options) });
+    call.throwIfAborted();
     call.lateError = () =>
       new CodedError('ERR_OUTCOME_UNKNOWN', 'no answer in time; the release goes on in the background', {});
     const released = this.#released ?? requests.release(number);

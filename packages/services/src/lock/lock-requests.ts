@@ -52,7 +52,9 @@ export class LockRequests {
 
   /** Tries until it is done, or the cluster has ended the lease, which does the same. Never rejects. */
   async release(number: number): Promise<void> {
-    const { id, gone } = this.keeper;
+    const { id, gone, revoking } = this.keeper;
+    // One command then ends all requests.
+    if (revoking !== undefined) await revoking;
     while (!gone.aborted) {
       try {
         await this.#group.propose([commandKind.release, id, number], { signal: gone });
@@ -73,8 +75,11 @@ export class LockRequests {
 
   /** @returns the token, or 0 */
   async #enqueue(number: number, wish: LockWish, call: Call): Promise<number> {
-    // Not cancelled with the call: the release that follows undoes it, whichever of them comes first.
-    const options = { signal: this.keeper.ended, timeoutMs: endlessMs };
+    // The release that follows a failed call undoes a lock, whichever comes first. It cannot close a barrier again.
+    const options = {
+      signal: wish.mode === 'barrier' ? call.signal : this.keeper.ended,
+      timeoutMs: endlessMs,
+    };
     for (;;) {
       try {
         return await call.unlessAborted(() =>

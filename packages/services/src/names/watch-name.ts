@@ -23,7 +23,7 @@ export function watchName(
 ): Subscription<NameEvent> {
   const { group } = lifetime;
   const followPath = async (feed: Feed<NameEvent>): Promise<void> => {
-    const [after] = await group.queryFirst<Position>(['position', 'names'], feed.call);
+    const [after] = await group.queryFirst<Position>(['position', 'names', prefixOf(path)], feed.call);
     await follow(group, feed, {
       history: 'names',
       prefix: prefixOf(path),

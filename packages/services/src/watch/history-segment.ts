@@ -43,6 +43,10 @@ export class HistorySegment {
     this.#bytes += bytes;
   }
 
+  keyAt(position: number): string {
+    return this.#keys[position - this.#base - 1] as string;
+  }
+
   bytesAt(position: number): number {
     return this.#sizes[position - this.#base - 1] as number;
   }

@@ -7,6 +7,7 @@ import type { MachineContext } from '../machine-context.ts';
 import { type ChangePage, type ChangeRow, type HistoryName, type Refusal, refusal } from '../message.ts';
 import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
 import { HistorySegment } from './history-segment.ts';
+import { PrefixFloors } from './prefix-floors.ts';
 
 export interface HistoryLimits {
   readonly changesMax: number;
@@ -19,7 +20,7 @@ const pageChangesMax = 4_096;
 const pageBytesMax = 2 ** 20;
 /**
  * Whenever this share of the history is new, every watcher is told how far it is, though nothing has changed under its
- * prefix. Otherwise the changes of others would push its position out of the history.
+ * prefix. So it can go on under a leader that has not followed its prefix.
  */
 const progressShare = 1 / 8;
 
@@ -30,6 +31,7 @@ export class History {
   readonly #progressTopic: string;
   /** The oldest first. The first may begin with changes that count as dropped. */
   readonly #segments: HistorySegment[] = [];
+  readonly #prefixFloors = new PrefixFloors();
   /** The position of the newest change that was dropped. */
   #floor = 0;
   #end = 0;
@@ -44,8 +46,9 @@ export class History {
     this.#progressTopic = `progress/${name}`;
   }
 
-  /** The position of the newest change. */
-  get end(): number {
+  /** The position of the newest change, after which a watch of this prefix begins. */
+  startFor(prefix: string): number {
+    this.#prefixFloors.floorOf(prefix, this.#floor);
     return this.#end;
   }
 
@@ -66,7 +69,7 @@ export class History {
   }
 
   changesAfter(position: number, prefix: string): ChangePage | Refusal | NotYet {
-    if (position < this.#floor) {
+    if (position < this.#prefixFloors.floorOf(prefix, this.#floor)) {
       const line =
         'the watch is too far behind: its next changes are no longer kept. Watch anew with { initial: true }';
       return refusal('ERR_COMPACTED', line, { oldest: String(this.#floor) });
@@ -107,6 +110,7 @@ export class History {
     const oldest = this.#segments[0] as HistorySegment;
     this.#floor += 1;
     this.#bytes -= oldest.bytesAt(this.#floor);
+    this.#prefixFloors.dropped(oldest.keyAt(this.#floor), this.#floor);
     if (oldest.end === this.#floor) this.#segments.shift();
   }
 

@@ -124,10 +124,10 @@ export const plantedBugs: readonly PlantedBug[] = [
         method(
           'services/src/watch/history.ts#History#changesAfter',
           (changesAfter) => (self, position, prefix) => {
-            if (asked.has(self) || position === self.end || position === 0)
+            if (asked.has(self) || position === self.startFor(prefix) || position === 0)
               return changesAfter.call(self, position, prefix);
             const isFirstLeader = asked.add(self).size === 1;
-            return { rows: [], through: isFirstLeader ? position : self.end };
+            return { rows: [], through: isFirstLeader ? position : self.startFor(prefix) };
           },
         ),
       ];

@@ -1,6 +1,6 @@
 /** What each call of `Kv` does. */
 import { expect, test } from 'vitest';
-import { Kv, type Transaction } from '../../src/index.ts';
+import { Kv, servicesGroupName, type Transaction } from '../../src/index.ts';
 import { codeOf, onCalmCluster, take } from '../calm-cluster.ts';
 
 const keysOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `k/${10_000 + at}`);
@@ -99,10 +99,11 @@ test(
 );
 
 test(
-  'the changes of others do not push a quiet watch out of the history',
-  onCalmCluster(async ({ kv }) => {
+  'the changes of others do not push a quiet watch out of the history, also under another leader',
+  onCalmCluster(async ({ cluster, kv }) => {
     const changes = kv.watch('quiet');
     for (let count = 0; count < 34; count++) await kv.put('busy', new Uint8Array(2 ** 20));
+    await cluster.faults.kill(await cluster.leader(servicesGroupName));
     await kv.put('quiet', 1);
     expect(await take(changes, 1)).toMatchObject([{ key: 'quiet' }]);
     await expect(take(kv.watch('', { from: '0' }))).rejects.toMatchObject({
@@ -178,6 +179,9 @@ test(
     expect(await failure((t) => t.get('hot').then(() => kv.put('hot', 1)))).toBe('ERR_CONFLICT');
     expect(await failure((t) => t.put('leased', 1, { lease: { id: 999_999 } }))).toBe('ERR_LEASE_EXPIRED');
     expect(await failure(() => undefined, { lock: { name: 'none', token: 1 } })).toBe('ERR_LEASE_EXPIRED');
+    expect(await codeOf(kv.transact(() => 1, { lock: { name: 'none', token: 1 } }))).toBe(
+      'ERR_LEASE_EXPIRED',
+    );
     const ended = await kv.transact((t) => t);
     expect(() => ended.put('written', 1)).toThrow('the transaction has ended');
     expect(await kv.get('written')).toBeUndefined();

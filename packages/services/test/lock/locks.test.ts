@@ -125,3 +125,20 @@ test(
     expect(await Promise.all(codes)).toEqual(['ERR_LOCK_HELD', 'ERR_CONFLICT']);
   }),
 );
+
+test(
+  'a call that was aborted before it was sent has no effect',
+  onCalmCluster(async ({ kv, locks }) => {
+    const [lock, lease] = [await locks.acquire('a'), await kv.lease()];
+    const abort = new AbortController();
+    const { signal } = abort;
+    const parties = [{ timeoutMs: 500 }, { signal }].map((options) =>
+      codeOf(locks.barrier('pair', 2).wait(options)),
+    );
+    abort.abort();
+    expect(await Promise.all(parties)).toEqual(['ERR_LOCK_HELD', 'ERR_ABORTED']);
+    for (const call of [() => lock.release({ signal }), () => lease.revoke({ signal })])
+      expect(await codeOf(call())).toBe('ERR_ABORTED');
+    expect([lock.signal.aborted, lease.signal.aborted]).toEqual([false, false]);
+  }),
+);
