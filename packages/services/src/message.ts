@@ -18,6 +18,7 @@ export const commandKind = {
   release: 7,
   writeNode: 8,
   deleteNode: 9,
+  putAll: 10,
 } as const;
 
 type Kind = typeof commandKind;
@@ -68,6 +69,8 @@ export interface LockWish {
 
 export type Command =
   | readonly [Kind['put'], key: string, value: StoredValue, conditions?: Conditions]
+  /** They get consecutive revisions, and the result is the first. */
+  | readonly [Kind['putAll'], keys: readonly string[], values: readonly StoredValue[]]
   | readonly [Kind['delete'], key: string, conditions: Conditions]
   | readonly [Kind['commit'], reads: ReadSet, writes: readonly Write[], conditions: Conditions]
   | readonly [Kind['grant'], ttlMs: number]

@@ -51,9 +51,13 @@ export class ServicesState {
     this.#context.entry = entry;
     switch (command[0]) {
       case commandKind.put: {
-        if (command[3] === undefined) return this.#kv.put(command[1], command[2]);
-        const [, key, value, conditions] = command;
+        const [, key, value, conditions = {}] = command;
         return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
+      }
+      case commandKind.putAll: {
+        const [, keys, values] = command;
+        for (let at = 0; at < keys.length; at++) this.#kv.put(keys[at] as string, values[at] ?? null);
+        return this.revision - keys.length + 1;
       }
       case commandKind.delete: {
         const [, key, conditions] = command;

@@ -44,7 +44,7 @@ export async function runRandomCommands(
     const command = oneOf<Command>(
       [commandKind.put, name, value, conditions],
       oneOf<Command>(
-        [commandKind.put, name, value],
+        [commandKind.putAll, [name, '/a'], [value, step]],
         [commandKind.delete, name, conditions],
         [commandKind.deleteNode, name, conditions],
       ),

@@ -29,7 +29,7 @@ test.each([1, 2, 3, 4])(
 test('the commands that logs hold have the results that they had when they were written', async () => {
   const told = [await runRandomCommands(1), await runRandomCommands(2)];
   expect(createHash('sha256').update(told.join()).digest('hex')).toMatchInlineSnapshot(
-    `"5580279038d6a37ebc77ac63fdfceef9953a51bf92b195b8c10720729c577492"`,
+    `"e0d3bcbc1d499fe670b98ecf2574914bc871ac44b80890493a2ccd2e48fecfae"`,
   );
 });
 

@@ -13,6 +13,7 @@ import { invalid } from '../limits.ts';
 import machine, { type ServicesMachine } from '../machine.ts';
 import { type Command, isRefusal, type Query } from '../message.ts';
 import { Call } from './call.ts';
+import { PutBatcher } from './put-batcher.ts';
 
 /** The name of the group, and the key of its state machine. */
 export const servicesGroupName = 'quorate-services';
@@ -32,6 +33,7 @@ const opened = new WeakMap<OpenedGroup, ServiceGroup>();
 export class ServiceGroup {
   readonly clock: Clock;
   readonly stopped: AbortSignal;
+  readonly puts = new PutBatcher((command, options) => this.#send(command, options));
   readonly #group: OpenedGroup;
   readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
   /** See `queryFirst`. */
@@ -58,15 +60,8 @@ export class ServiceGroup {
 
   /** Rejects with the code of a refusal. */
   propose<Result>(command: Command, options: CallOptions): Promise<Result> {
-    return this.proposeUnconditional(command, options).then(accepted<Result>);
-  }
-
-  /** For a command that is never refused. It saves a promise for each. */
-  proposeUnconditional<Result>(command: Command, options?: CallOptions): Promise<Result> {
-    if (this.#held === undefined) return this.#group.propose(command, options) as Promise<Result>;
-    return this.#afterHold(this.#held, options).then(
-      (rest) => this.#group.propose(command, rest) as Promise<Result>,
-    );
+    this.puts.flush();
+    return this.#send(command, options).then(accepted<Result>);
   }
 
   /** For grants and renewals of leases: in a session of their own, so that they do not queue behind the app's writes. */
@@ -109,8 +104,15 @@ export class ServiceGroup {
     return answer;
   }
 
+  #send<Result>(command: Command, options: CallOptions): Promise<Result> {
+    if (this.#held === undefined) return this.#group.propose(command, options) as Promise<Result>;
+    return this.#afterHold(this.#held, options).then(
+      (rest) => this.#group.propose(command, rest) as Promise<Result>,
+    );
+  }
+
   /** @returns the options with the time that is left */
-  async #afterHold(held: Promise<unknown>, options: QueryOptions = {}): Promise<QueryOptions> {
+  async #afterHold(held: Promise<unknown>, options: QueryOptions): Promise<QueryOptions> {
     using call = new Call(this.clock, { ...options, timeoutMs: timeoutMsOf(callOptionsOf(options)) });
     await call.unlessAborted(() => held);
     return { ...options, ...call.remaining() };

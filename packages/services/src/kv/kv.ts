@@ -97,13 +97,16 @@ export class Kv implements AsyncDisposable {
   put(key: string, value: unknown, options: PutOptions = noOptions): Promise<number> {
     // Not async, because a further promise for each write shows in the throughput.
     try {
-      this.#lifetime.admit(options, allowed.put);
+      const timeoutMs = this.#lifetime.admit(options, allowed.put);
       checkName('key', key);
       const stored = toStored(value);
-      const limits = options === noOptions ? options : callOptionsOf(options);
-      if (options.ifRevision === undefined && options.lease === undefined && options.lock === undefined)
-        return this.#group.proposeUnconditional([commandKind.put, key, stored], limits);
-      return this.#group.propose([commandKind.put, key, stored, conditionsOf(options)], limits);
+      const { ifRevision, lease, lock, signal } = options;
+      if (ifRevision === undefined && lease === undefined && lock === undefined && signal === undefined)
+        return this.#group.puts.put(key, stored, timeoutMs);
+      return this.#group.propose(
+        [commandKind.put, key, stored, conditionsOf(options)],
+        callOptionsOf(options),
+      );
     } catch (error) {
       return Promise.reject(error);
     }

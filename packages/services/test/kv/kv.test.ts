@@ -214,3 +214,19 @@ test(
     expect(seen).toEqual(['a old', 'c new']);
   }),
 );
+
+test(
+  'puts that are made together each have their own revision, place and deadline',
+  onCalmCluster(async ({ cluster, kv }) => {
+    const revisions = await Promise.all(keysOf(1_500).map((key) => kv.put(key, key)));
+    expect(await take(kv.list('k/'))).toEqual(
+      keysOf(1_500).map((key, at) => ({ key, value: key, revision: revisions[at] })),
+    );
+    expect((await Promise.all([kv.put('a', 1), kv.delete('a')]))[1]).toBe(true);
+    await cluster.faults.isolate('app');
+    const [hurried, patient] = [kv.put('a', 1, { timeoutMs: 100 }), kv.put('b', 1)];
+    expect(await codeOf(hurried)).toBe('ERR_OUTCOME_UNKNOWN');
+    await cluster.faults.heal();
+    expect(await codeOf(patient)).toBeUndefined();
+  }),
+);
