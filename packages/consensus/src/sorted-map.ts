@@ -208,6 +208,11 @@ function countUpTo<Key>(keys: readonly Key[], key: Key, skipped: number): number
   return low;
 }
 
+function countBelow<Key>(keys: readonly Key[], key: Key): number {
+  const count = countUpTo(keys, key, 0);
+  return count > 0 && keys[count - 1] === key ? count - 1 : count;
+}
+
 function removeAt<Key>(node: TreeNode<Key>, at: number): void {
   node.keys.splice(at, 1);
   node.items.splice(at, 1);
@@ -224,11 +229,10 @@ function split<Key>(branch: TreeNode<Key>, at: number): void {
 
 function* entriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Generator<[Key, Value]> {
   for (const { keys, items } of leavesOf(root, from)) {
-    for (let at = 0; at < keys.length; at++) {
-      const key = keys[at] as Key;
-      if (to !== undefined && key >= (to as Key)) return;
-      if (from === undefined || key >= (from as Key)) yield [key, items[at] as Value];
-    }
+    const end = to === undefined ? keys.length : countBelow(keys, to);
+    for (let at = from === undefined ? 0 : countBelow(keys, from); at < end; at++)
+      yield [keys[at] as Key, items[at] as Value];
+    if (end < keys.length) return;
   }
 }
 

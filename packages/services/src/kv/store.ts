@@ -92,11 +92,8 @@ export class Store {
   }
 
   /** The entries with the prefix whose keys follow `after`. */
-  *under(prefix: string, after: string | null): Generator<readonly [string, StoredEntry]> {
-    for (const pair of this.#entries.range(after === null || after < prefix ? prefix : `${after}\0`)) {
-      if (!pair[0].startsWith(prefix)) return;
-      yield pair;
-    }
+  under(prefix: string, after: string | null): Iterable<readonly [string, StoredEntry]> {
+    return this.#entries.range(after === null || after < prefix ? prefix : `${after}\0`, firstBeyond(prefix));
   }
 
   page<Row>(
@@ -104,15 +101,16 @@ export class Store {
     after: string | null,
     rowOf: (key: string, entry: StoredEntry) => Row,
   ): Page<Row> {
-    const { revision } = this.#context;
-    const rows: Row[] = [];
-    let bytes = 0;
-    for (const [key, entry] of this.under(prefix, after)) {
-      if (rows.length === pageEntriesMax || bytes >= pageBytesMax) return { rows, hasMore: true, revision };
-      rows.push(rowOf(key, entry));
-      bytes += key.length + sizeOf(entry.value);
+    const pairs: (readonly [string, StoredEntry])[] = [];
+    for (const pair of this.under(prefix, after)) if (pairs.push(pair) > pageEntriesMax) break;
+    // A short loop of its own: in a large store the processor then fetches many entries from memory at once.
+    let count = 0;
+    for (let bytes = 0; count < Math.min(pairs.length, pageEntriesMax) && bytes < pageBytesMax; count++) {
+      const pair = pairs[count] as readonly [string, StoredEntry];
+      bytes += pair[0].length + sizeOf(pair[1].value);
     }
-    return { rows, hasMore: false, revision };
+    const rows = pairs.slice(0, count).map(([key, entry]) => rowOf(key, entry));
+    return { rows, hasMore: count < pairs.length, revision: this.#context.revision };
   }
 
   /** As of this call. */
@@ -133,6 +131,15 @@ export class Store {
       this.#keysByLease.set(lease, (this.#keysByLease.get(lease) ?? new Set<string>()).add(key));
     return previous;
   }
+}
+
+/** The lowest string above all that have the prefix; undefined if there is none. */
+function firstBeyond(prefix: string): string | undefined {
+  for (let at = prefix.length - 1; at >= 0; at--) {
+    const unit = prefix.charCodeAt(at);
+    if (unit < 0xffff) return prefix.slice(0, at) + String.fromCharCode(unit + 1);
+  }
+  return undefined;
 }
 
 function* rowsOf(entries: Iterable<readonly [string, StoredEntry]>): Generator<StoreRow> {

@@ -50,6 +50,8 @@ test(
     await Promise.all(['k', 'k0', ...keysOf(2_000).reverse()].map((key) => kv.put(key, 1)));
     expect((await take(kv.list('k/'))).map(({ key }) => key)).toEqual(keysOf(2_000));
     expect(await take(kv.list(''))).toHaveLength(2_002);
+    await Promise.all(['j\uffff\uffff', '\uffff'].map((key) => kv.put(key, 1)));
+    for (const prefix of ['j\uffff', '\uffff']) expect(await take(kv.list(prefix))).toHaveLength(1);
   }),
 );
 

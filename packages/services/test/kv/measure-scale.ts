@@ -1,6 +1,7 @@
 /**
  * How the store grows with its keys of 100 bytes: the time for each key, and the longest time for which the thread was held.
- * It runs one replica's state in this thread, with snapshots on a real disk. After a build:
+ * `list` reads from a cluster, as an app does. The others run one replica's state in this thread, with snapshots on a real
+ * disk. After a build:
  * `npx tsx packages/services/test/kv/measure-scale.ts`.
  */
 import assert from 'node:assert/strict';
@@ -9,31 +10,47 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { Cluster } from '@quorate/consensus';
 import { encodeValue } from '@quorate/core';
+import { Kv } from '@quorate/services';
 import { nodeFileSystem, SnapshotStore } from '@quorate/storage';
 import { pagesOf } from '../../src/client/pages.ts';
 import { commandKind, type EntryRow, type Page } from '../../src/message.ts';
 import { ServicesState } from '../../src/services-state.ts';
 import { defaultHistoryLimits } from '../../src/watch/history.ts';
 
+const sizes = [100_000, 1_000_000];
 const rounds = 5;
 const stepBytes = 256 * 1024;
 const directory = mkdtempSync(join(tmpdir(), 'quorate-scale-'));
-const snapshots = await SnapshotStore.open({ fileSystem: nodeFileSystem(), directory });
+const snapshots = await SnapshotStore.open({
+  fileSystem: nodeFileSystem(),
+  directory: join(directory, 'snapshots'),
+});
 const position = { group: 0, epoch: 1, index: 1, reign: 1 };
 let state: ServicesState;
+let kv: Kv;
 
 /** In an order that is far from that of the keys. */
+function entryAt(at: number, keys: number): [key: string, value: string] {
+  const key = `key/${10 ** 7 + ((at * 7_919) % keys)}`;
+  return [key, Buffer.alloc(100, key).toString()];
+}
+
 function fill(keys: number): void {
   const context = { leaseTimeMs: 0, notify: () => undefined };
   state = new ServicesState(defaultHistoryLimits);
-  for (let at = 0; at < keys; at++) {
-    const key = `key/${10 ** 7 + ((at * 7_919) % keys)}`;
-    state.apply([commandKind.put, key, Buffer.alloc(100, key).toString()], context);
-  }
+  for (let at = 0; at < keys; at++) state.apply([commandKind.put, ...entryAt(at, keys)], context);
 }
 
 async function list(keys: number): Promise<void> {
+  let listed = 0;
+  for await (const _ of kv.list('')) listed += 1;
+  assert.equal(listed, keys);
+}
+
+/** The replica's part of a list. */
+async function pages(keys: number): Promise<void> {
   let listed = 0;
   for await (const page of pagesOf((after) =>
     setImmediate(state.query(['list', '', after]) as Page<EntryRow>),
@@ -86,9 +103,18 @@ async function measure(work: (keys: number) => Promise<void>, keys: number): Pro
 }
 
 try {
-  for (const keys of [100_000, 1_000_000]) {
+  for (const keys of sizes) {
+    await using cluster = await Cluster.start({ storage: { directory: join(directory, `cluster-${keys}`) } });
+    kv = await Kv.open(cluster);
+    for (let from = 0; from < keys; from += 1_000)
+      await Promise.all(
+        Array.from({ length: 1_000 }, (_, at) => kv.put(...entryAt(from + at, keys), { timeoutMs: 60_000 })),
+      );
+    console.table([await measure(list, keys)]);
+  }
+  for (const keys of sizes) {
     fill(keys);
-    console.table([await measure(list, keys), await measure(snapshot, keys), await measure(recover, keys)]);
+    console.table([await measure(pages, keys), await measure(snapshot, keys), await measure(recover, keys)]);
   }
 } finally {
   rmSync(directory, { recursive: true });
