@@ -1,7 +1,7 @@
 /**
  * A reference to an actor: the only way to reach one, wherever it lives.
  */
-import { addressOf } from './address.ts';
+import { addressOf, parseAddress } from './address.ts';
 import type { NodeId } from './brand.ts';
 
 /** How long an ask may take, and how to cancel it. */
@@ -75,4 +75,9 @@ export class BoundRef implements ActorRef {
   toJSON(): string {
     return this.address;
   }
+}
+
+/** The node on which the actor lives. */
+export function nodeOf(ref: Pick<ActorRef, 'address'>): NodeId {
+  return ref instanceof BoundRef ? ref.node : parseAddress(ref.address).node;
 }

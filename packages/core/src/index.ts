@@ -1,6 +1,6 @@
 /** The public surface of `@quorate/core`. */
 export { abortReasonOf, abortSignalWanted, isAbortSignal, onAbort } from './abort-signal.ts';
-export type { ActorRef, AskOptions } from './actor-ref.ts';
+export { type ActorRef, type AskOptions, nodeOf } from './actor-ref.ts';
 export { type Address, addressOf, checkName, isName, nobody, parseAddress } from './address.ts';
 export {
   type ActorContext,

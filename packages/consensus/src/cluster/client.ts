@@ -12,8 +12,8 @@ import {
   CodedError,
   invariant,
   type NodeId,
+  nodeOf,
   onAbort,
-  parseAddress,
   type Timer,
 } from '@quorate/core';
 import type { LogIndex } from '../protocol.ts';
@@ -473,7 +473,7 @@ export class Client {
     // Throws for an invalid message. It came from this process, so that is a bug.
     const message = decodeClientMessage(wire);
     if (message.type !== 'status') {
-      return this.#requests.received(message, parseAddress(from.address).node);
+      return this.#requests.received(message, nodeOf(from));
     }
     if (message.status.role === 'removed') return this.removed();
     const nodesBefore = this.#view.nodes;

@@ -11,7 +11,7 @@ import {
   type Behavior,
   type Clock,
   type NodeId,
-  parseAddress,
+  nodeOf,
   type SignsOfLife,
 } from '@quorate/core';
 import { type Electing, ElectionTurns } from './election-turns.ts';
@@ -73,6 +73,12 @@ const clockJitterMs = 1;
 const ticksAtOnce = 128;
 /** No active replica waits longer than so many ticks of the node, which is less than two heartbeats. */
 const turnsMax = 8;
+/**
+ * So many active replicas report their progress every two heartbeats; more of them do so less often. A change of role or
+ * epoch is reported at once.
+ */
+const reportsAtOnce = 8;
+const reportRoundsMax = 10;
 /** While all groups are quiesced, each replica gets a tick after so many election timeouts, then after twice as many. */
 const restTimeoutsMin = 10;
 const restTimeoutsMax = 200;
@@ -174,7 +180,7 @@ export class GroupHost {
   behaviorOf(replica: HostedReplica): Behavior<unknown, void> {
     return {
       receive: (wire, from) => {
-        const { node } = parseAddress(from.address);
+        const node = nodeOf(from);
         if (node !== this.#parts.node && replica.run.isMember(node)) {
           this.#heard(node, this.#parts.clock.nowMs());
           // The message may ask for a vote because the leader is silent. So check that first, or the vote is refused.
@@ -189,7 +195,7 @@ export class GroupHost {
 
   /** An `AliveMessage` of another node. @throws CodedError ERR_FRAME_INVALID */
   receive(wire: unknown, from: ActorRef): void {
-    const { node } = parseAddress(from.address);
+    const node = nodeOf(from);
     const { life, failedGroups, unheard = [] } = decodeAlive(wire);
     if (!this.#peers.has(node)) {
       this.#answerStranger(node);
@@ -226,7 +232,8 @@ export class GroupHost {
       else this.#active.add(replica);
     }
     if (nowMs < this.#publishDueMs) return;
-    this.#publishDueMs = nowMs + 2 * this.#parts.tuning.heartbeatMs;
+    const rounds = Math.min(Math.ceil(this.#active.size / reportsAtOnce), reportRoundsMax);
+    this.#publishDueMs = nowMs + 2 * this.#parts.tuning.heartbeatMs * Math.max(1, rounds);
     for (const replica of this.#active) guarded(replica, () => replica.publish());
   }
 

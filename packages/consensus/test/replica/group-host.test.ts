@@ -175,6 +175,15 @@ describe('time for many', () => {
     for (const lines of told()) expect(lines.filter((line) => line !== 'publish')).toEqual(['tick']);
   });
 
+  test.each([
+    [8, 10],
+    [64, 2],
+  ])('%i active replicas report their progress %i times in a second', (groups, reports) => {
+    const { pass, told } = hostOf(groups, () => 0);
+    pass(1_000);
+    for (const lines of told()) expect(lines.filter((line) => line === 'publish')).toHaveLength(reports);
+  });
+
   test('without leaders is for a few, then for those behind them, and comes round again', () => {
     const { replicas, pass, told } = hostOf(100);
     for (const replica of replicas) replica.isLeaderless = true;

@@ -70,7 +70,7 @@ export function list<T>(item: Schema<T>, lengthMax: number): Schema<T[]> {
     if (!Array.isArray(value) || value.length > lengthMax) {
       throw schemaViolation(path, `an array of at most ${lengthMax}`, value);
     }
-    return value.map((element, at) => item(element, `${path}[${at}]`));
+    return value.map((element, at) => readAt(item, element, path, at));
   };
 }
 
@@ -82,8 +82,17 @@ export function tuple<const S extends readonly Schema<unknown>[]>(
     if (!Array.isArray(value) || value.length !== fields.length) {
       throw schemaViolation(path, `an array of ${fields.length} fields`, value);
     }
-    return fields.map((field, at) => field(value[at], `${path}[${at}]`)) as never;
+    return fields.map((field, at) => readAt(field, value[at], path, at)) as never;
   };
+}
+
+/** Only a value that is refused is read with its exact path, because making the path costs more than the check. */
+function readAt<T>(schema: Schema<T>, value: unknown, path: string, at: number): T {
+  try {
+    return schema(value, path);
+  } catch {
+    return schema(value, `${path}[${at}]`);
+  }
 }
 
 /** Any value, for a body that another schema or the app checks. */
