@@ -2,8 +2,9 @@
 import { hash } from 'node:crypto';
 import { checkName, checkWhole, invalid } from '../limits.ts';
 
-/** Of the paper's linear congruential generator. */
-const multiplier = 2_862_933_555_777_941_757n;
+/** The halves of 2,862,933,555,777,941,757, the multiplier of the paper's linear congruential generator. */
+const multiplierHigh = 0x27bb2ee6;
+const multiplierLow = 0x87b0b0fd;
 
 /**
  * The bucket of a key, from 0 to `buckets - 1`. Apps place data by it, so the answer for a key never changes.
@@ -12,7 +13,8 @@ const multiplier = 2_862_933_555_777_941_757n;
  */
 export function jumpHash(key: bigint | string, buckets: number): number {
   checkWhole('buckets', buckets, 1, 2 ** 31 - 1);
-  if (typeof key === 'bigint' && key === BigInt.asUintN(64, key)) return jump(key, buckets);
+  if (typeof key === 'bigint' && key === BigInt.asUintN(64, key))
+    return jump(Number(key >> 32n), Number(BigInt.asUintN(32, key)), buckets);
   if (typeof key !== 'string') throw invalid('key', key, 'a string, or a bigint in 0..2^64-1');
   checkName('key', key);
   return jumpHashOfText(key, buckets);
@@ -21,15 +23,28 @@ export function jumpHash(key: bigint | string, buckets: number): number {
 /** For arguments that were checked before. */
 export function jumpHashOfText(key: string, buckets: number): number {
   // As text, because a buffer for each digest costs more than the digest.
-  return jump(BigInt(`0x${hash('sha256', key, 'hex').slice(0, 16)}`), buckets);
+  const digest = hash('sha256', key, 'binary');
+  return jump(wordAt(digest, 0), wordAt(digest, 4), buckets);
 }
 
-function jump(seed: bigint, buckets: number): number {
-  let state = seed;
+function wordAt(bytes: string, start: number): number {
+  let word = 0;
+  for (let at = start; at < start + 4; at++) word = 256 * word + bytes.charCodeAt(at);
+  return word;
+}
+
+/** The generator's 64 bits are kept in two halves, because with bigints this costs more than SHA-256. */
+function jump(seedHigh: number, seedLow: number, buckets: number): number {
+  let high = seedHigh;
+  let low = seedLow;
   let bucket = 0;
   for (;;) {
-    state = BigInt.asUintN(64, state * multiplier + 1n);
-    const next = Math.floor((bucket + 1) * (2 ** 31 / (Number(state >> 33n) + 1)));
+    // Products of 16 and 32 bits are exact in a double.
+    const lower = (low & 0xffff) * multiplierLow + 1;
+    const carry = Math.floor(((low >>> 16) * multiplierLow + Math.floor(lower / 2 ** 16)) / 2 ** 16);
+    high = (Math.imul(high, multiplierLow) + Math.imul(low, multiplierHigh) + carry) >>> 0;
+    low = (Math.imul(low, multiplierLow) + 1) >>> 0;
+    const next = Math.floor((bucket + 1) * (2 ** 31 / ((high >>> 1) + 1)));
     if (next >= buckets) return bucket;
     bucket = next;
   }

@@ -2,6 +2,7 @@
 import { SortedMap } from '@quorate/consensus';
 import type { ChangeRow } from '../message.ts';
 import type { StoredValue } from '../value.ts';
+import { ValueColumn } from './value-column.ts';
 
 const changesMax = 1_024;
 const bytesMax = 2 ** 20;
@@ -13,7 +14,7 @@ export class HistorySegment {
   readonly #base: number;
   readonly #keys = new Array<string>(changesMax).fill('');
   readonly #revisions = new Float64Array(changesMax);
-  readonly #values = new Array<StoredValue | undefined>(changesMax).fill(undefined);
+  readonly #values = new ValueColumn(changesMax);
   readonly #sizes = new Int32Array(changesMax);
   #count = 0;
   #bytes = 0;
@@ -38,7 +39,7 @@ export class HistorySegment {
     const at = this.#count++;
     this.#keys[at] = key;
     this.#revisions[at] = revision;
-    this.#values[at] = value;
+    this.#values.push(value);
     this.#sizes[at] = bytes;
     this.#bytes += bytes;
   }
@@ -61,7 +62,7 @@ export class HistorySegment {
       if (!key.startsWith(prefix)) continue;
       const position = this.#base + at + 1;
       const revision = this.#revisions[at] as number;
-      const value = this.#values[at];
+      const value = this.#values.at(at);
       rows.push(value === undefined ? [position, key, revision] : [position, key, revision, value]);
     }
     return rows;

@@ -1,4 +1,5 @@
 /** The answers are those of the reference implementations. Apps place data by them, so none may ever change. */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { HashRing, jumpHash, rendezvousHash } from '../../src/index.ts';
 import { pointCount, positionOfKey, positionsOfNode } from '../../src/shard/ketama.ts';
@@ -12,6 +13,24 @@ describe('jump hash', () => {
     [0x0ddc0ffeebadf00dn, [0, 1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 15, 15, 15, 15]],
   ])('key %s with more and more buckets', (key, buckets) => {
     expect(buckets.map((_, at) => jumpHash(key, at + 1))).toEqual(buckets);
+  });
+
+  test('any key has the bucket that arithmetic in 64 bits gives', () => {
+    const asInThePaper = (key: bigint, buckets: number): number => {
+      let [state, bucket] = [key, 0];
+      for (let next = 0; next < buckets; ) {
+        bucket = next;
+        state = BigInt.asUintN(64, state * 2_862_933_555_777_941_757n + 1n);
+        next = Math.floor((bucket + 1) * (2 ** 31 / (Number(state >> 33n) + 1)));
+      }
+      return bucket;
+    };
+    fc.assert(
+      fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.integer({ min: 1, max: 2 ** 31 - 1 }), (key, buckets) => {
+        expect(jumpHash(key, buckets)).toBe(asInThePaper(key, buckets));
+      }),
+      { seed: 1, numRuns: 5_000 },
+    );
   });
 
   test('the first keys with 100 buckets', () => {
