@@ -53,11 +53,19 @@ interface Pending {
   proposed: NextEpoch | undefined;
 }
 
+/** When a learner asked, and what was committed then. */
+interface Asking {
+  readonly atMs: number;
+  readonly commitIndex: LogIndex;
+}
+
 interface LearnerProgress {
   readonly diskId: string;
-  readonly isCaughtUp: boolean;
-  readonly commitIndex: LogIndex;
-  readonly askedAtMs: number;
+  readonly last: Asking;
+  /** The first asking of the present round, which ends when the learner holds what was committed then. */
+  readonly round: Asking;
+  /** When it was last seen to have caught up. */
+  readonly caughtUpAtMs: number | undefined;
 }
 
 /** A client repeats its request every two election timeouts. After so many without that, it has died or given up. */
@@ -137,14 +145,24 @@ export class Reconfiguration {
     refuseForAnother(pending.asker);
   }
 
-  /** A learner has asked for its next page. */
+  /**
+   * A learner has asked for its next page. Under load it asks again before its page has come, so it also counts as caught
+   * up after a round of several askings that took less than an election timeout. [RaftThesis §4.2.1]
+   */
   asked(learner: NodeId, { from, diskId }: Ask): void {
+    const { clock, epochs, learnerSilentMs } = this.#parts;
+    const now = { atMs: clock.nowMs(), commitIndex: epochs.run.status().commitIndex };
     const known = this.#learners.get(learner);
-    const commitIndexAtLastAsking = known?.diskId === diskId ? known.commitIndex : undefined;
-    const isCaughtUp =
-      commitIndexAtLastAsking !== undefined && hasCaughtUp({ from, commitIndexAtLastAsking });
-    const { commitIndex } = this.#parts.epochs.run.status();
-    this.#learners.set(learner, { diskId, isCaughtUp, commitIndex, askedAtMs: this.#parts.clock.nowMs() });
+    let round = now;
+    let caughtUpAtMs: number | undefined;
+    if (known?.diskId === diskId) {
+      const holds = ({ commitIndex }: Asking): boolean =>
+        hasCaughtUp({ from, commitIndexAtLastAsking: commitIndex });
+      const wasQuick = now.atMs - known.round.atMs < learnerSilentMs;
+      caughtUpAtMs = holds(known.last) || (wasQuick && holds(known.round)) ? now.atMs : known.caughtUpAtMs;
+      if (!holds(known.round)) round = known.round;
+    }
+    this.#learners.set(learner, { diskId, last: now, round, caughtUpAtMs });
     this.#proposeIfReady();
   }
 
@@ -261,10 +279,10 @@ export class Reconfiguration {
   #mayJoin(node: NodeId, { disks }: EpochChange): boolean {
     const { clock, learnerSilentMs: silentMsMax } = this.#parts;
     const learner = this.#learners.get(node);
-    if (learner === undefined || !learner.isCaughtUp) return false;
+    if (learner?.caughtUpAtMs === undefined) return false;
     // A request that it sent from another disk may have arrived late.
     if (learner.diskId !== (disks?.get(node) ?? learner.diskId)) return false;
-    return isStillThere({ silentForMs: clock.nowMs() - learner.askedAtMs, silentMsMax });
+    return isStillThere({ silentForMs: clock.nowMs() - learner.caughtUpAtMs, silentMsMax });
   }
 
   #proposeIfReady(): void {

@@ -107,10 +107,34 @@ describe('the STOP is proposed', () => {
     asks('d', 5);
     at.commitIndex = 20;
     asks('d', 10);
+    at.nowMs = 300;
     asks('d', 20);
     expect(proposed).toEqual([]);
     asks('d', 21);
     expect(proposed).toHaveLength(1);
+  });
+
+  test('under unbroken load, when each joiner has finished a short round, though always one asking behind', async () => {
+    const { at, proposed, order, asks } = setUp();
+    await order(1, change({ members: ['a', 'b', 'c', 'd', 'e'].map(node) }));
+    for (let asking = 0; asking < 4; asking++) {
+      at.nowMs += 50;
+      at.commitIndex += 10;
+      asks('d', at.commitIndex - 19);
+      if (asking > 0) asks('e', at.commitIndex - 19);
+    }
+    expect(proposed).toHaveLength(1);
+  });
+
+  test('not for a joiner whose rounds take longer than an election timeout', async () => {
+    const { at, proposed, order, asks } = setUp();
+    await order(1, withD);
+    for (let asking = 0; asking < 10; asking++) {
+      at.nowMs += 150;
+      at.commitIndex += 10;
+      asks('d', at.commitIndex - 19);
+    }
+    expect(proposed).toEqual([]);
   });
 
   test('with the disk on which each of the joiners has caught up', async () => {
