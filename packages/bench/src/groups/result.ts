@@ -51,13 +51,14 @@ export function groupsTable(rows: readonly GroupsRow[]): string {
 }
 
 export function loadsTable(rows: readonly GroupsRow[]): string {
-  const lines = rows.flatMap((row) =>
-    row.loads.map((load, at) => ({ ...row, ...load, fewest: fewestLike(row, rows).loads[at] ?? load })),
-  );
+  const lines = rows.flatMap((row) => {
+    const fewest = ratesOf(fewestLike(row, rows));
+    return ratesOf(row).map((rate, at) => ({ ...row, ...rate, fewest: fewest[at] ?? rate }));
+  });
   const columns: readonly Column<(typeof lines)[number]>[] = [
     { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
     { head: 'groups', align: 'right', cell: ({ groups }) => showCount(groups) },
-    { head: 'clients', align: 'right', cell: ({ clients }) => showCount(clients) },
+    { head: 'clients', align: 'right', cell: ({ clients }) => clients },
     { head: 'writes/s', align: 'right', cell: ({ writesPerSecond }) => showCount(writesPerSecond) },
     {
       head: 'of the fewest groups',
@@ -66,6 +67,16 @@ export function loadsTable(rows: readonly GroupsRow[]): string {
     },
   ];
   return renderTable(columns, lines);
+}
+
+/** Of each load, and of the best of several: few groups and many are at their fastest under different loads. */
+function ratesOf({ loads }: GroupsRow): { clients: string; writesPerSecond: number }[] {
+  const rates = loads.map(({ clients, writesPerSecond }) => ({
+    clients: showCount(clients),
+    writesPerSecond,
+  }));
+  const writesPerSecond = Math.max(...loads.map((load) => load.writesPerSecond));
+  return loads.length > 1 ? [...rates, { clients: 'best', writesPerSecond }] : rates;
 }
 
 function fewestLike(row: GroupsRow, rows: readonly GroupsRow[]): GroupsRow {

@@ -63,8 +63,13 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     ratePerSecond: plan.ratePerSecond ?? null,
     slices: load.slices,
     errors: Object.fromEntries(errors),
-    warnings,
+    warnings: [...warnings, ...skippedFaultLines(plan, struck.length)],
   };
+}
+
+function skippedFaultLines({ faults }: RunPlan, struck: number): string[] {
+  const why = 'the load ended before the cluster had recovered; give a longer --duration';
+  return faults.slice(struck).map(({ name }) => `the fault ${name} did not strike: ${why}`);
 }
 
 async function loadWithProgress(plan: RunPlan, onProgress: OnProgress): Promise<LoadedCluster> {
