@@ -18,6 +18,17 @@ export { nodeArgument } from './cluster/node-argument.ts';
 export { NodeLifecycle } from './cluster/node-lifecycle.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { QueryOptions } from './cluster/queries.ts';
+export {
+  type ActorSource,
+  defineServiceActor,
+  type ServiceActorDefinition,
+  type ServiceActors,
+  type ServiceContext,
+  type SpawnServiceOptions,
+  serviceActorsOf,
+} from './cluster/service-actor.ts';
+export { ServiceHost } from './cluster/service-host.ts';
+export { checkSpawn } from './cluster/service-spawner.ts';
 export { Session } from './cluster/session.ts';
 export { defaultSessionLimitsOfClient, type SessionLimitsOfClient } from './cluster/session-limits.ts';
 export { type CallOptions, timeoutMsOf } from './cluster/waiting-call.ts';

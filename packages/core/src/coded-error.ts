@@ -36,6 +36,8 @@ export const errorCodes = {
   ERR_LOCK_HELD: 'the lock was not granted in time, and the caller leaves its queue',
   ERR_COMPACTED: 'the changes after this cursor are no longer kept',
   ERR_NOT_FOUND: 'nothing has this name',
+  ERR_DATA_LOST: 'no intact copy of a block can be reached',
+  ERR_TASK_FAILED: 'every attempt of a task failed; none had an effect',
 } as const;
 
 /** One of {@link errorCodes}. */

@@ -10,7 +10,12 @@ import {
 import { defineActor, invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedNetwork, type Sorter } from './simulated-network.ts';
-import { type DiskLatency, SimulatedNode, type SimulatedNodeOptions } from './simulated-node.ts';
+import {
+  type DiskLatency,
+  SimulatedNode,
+  type SimulatedNodeOptions,
+  type SpawnedService,
+} from './simulated-node.ts';
 import type { Trace } from './trace.ts';
 import { NodeClock, type VirtualTime } from './virtual-time.ts';
 
@@ -85,6 +90,7 @@ export class SimulatedCluster {
   /** Nodes that were removed, each with the disk that it had. */
   readonly #former = new Map<NodeId, SimulatedNode>();
   readonly #clients = new Map<NodeId, ClientNode>();
+  readonly #services = new Map<string, SpawnedService>();
 
   constructor(options: SimulatedClusterOptions) {
     const { time, random, trace, members } = options;
@@ -114,6 +120,7 @@ export class SimulatedCluster {
       wallSkewMs: skews.next() * 2_000 - 1_000,
       clockRate: clockRateOf?.(name) ?? 1,
       machine,
+      services: this.#services,
       replica: { ...replica, epoch, clusterId: this.clusterId },
       group,
       // Asks again: what a client asked before the replica was open is lost.
@@ -174,6 +181,12 @@ export class SimulatedCluster {
     const node = this.#nodes.get(name);
     invariant(node !== undefined, `${name} is a member`);
     return node;
+  }
+
+  /** Runs a service actor on every node, in this life and all later ones. The first of a name stays. */
+  spawn(name: string, service: SpawnedService): void {
+    if (!this.#services.has(name)) this.#services.set(name, service);
+    for (const node of this.nodes) node.spawnServices();
   }
 
   /** Starts the node's next life, and opens the data on its disk. */

@@ -11,6 +11,8 @@ import {
   type OpenedReplica,
   type OpenNodeOptions,
   openNode,
+  type ServiceActorDefinition,
+  ServiceHost,
   type StateMachineDefinition,
 } from '@quorate/consensus';
 import {
@@ -57,10 +59,17 @@ export interface SimulatedNodeOptions {
   readonly group?: number;
   /** The state machine of one life, instead of the replica's; `spend` lets its thread compute for a while. */
   readonly machine?: ((life: MachineLife) => StateMachineDefinition) | undefined;
+  /** The service actors that clients have spawned, by name. */
+  readonly services?: ReadonlyMap<string, SpawnedService> | undefined;
   /** The replicas of all groups are open. */
   readonly opened: (node: NodeId) => void;
   /** The replica could not be opened, or stopped for good. Unless a disk was made to fail, that is a bug. */
   readonly failed: (node: NodeId, error: unknown) => void;
+}
+
+export interface SpawnedService {
+  readonly definition: ServiceActorDefinition;
+  readonly argument: unknown;
 }
 
 /** Options for opening the replicas that differ from life to life. */
@@ -99,6 +108,7 @@ export class SimulatedNode {
   #runtime: NodeRuntime | undefined;
   /** Of this life, by group. */
   readonly #opened = new Map<number, OpenedReplica>();
+  #services: ServiceHost | undefined;
   #lives = 0;
   /** As the cluster's directory records it: from the second life on the node must find this disk again. */
   #diskId: string | undefined;
@@ -217,7 +227,10 @@ export class SimulatedNode {
         });
       const actor = defineActor<unknown, void>((context) => {
         const behavior = open(context);
-        behavior.then(() => resolve(), reject);
+        behavior.then(() => {
+          if (this.#runtime === runtime) this.#hostServices(context, fileSystem);
+          resolve();
+        }, reject);
         return behavior;
       });
       runtime.spawn(nodeActorName, actor, { mailbox: { capacity: 100_000 } });
@@ -225,6 +238,27 @@ export class SimulatedNode {
     // A caller may not wait for it, and then nobody else handles the rejection.
     isOpen.catch(() => undefined);
     return isOpen;
+  }
+
+  #hostServices(context: ActorContext, fileSystem: FaultyFileSystem): void {
+    const { loadMachine, tuning } = this.#options.replica;
+    if (loadMachine === undefined) return;
+    const members = (): readonly NodeId[] => this.openedOf(0)?.replica.run.epoch.members ?? [];
+    this.#services = new ServiceHost(context, {
+      fileSystem,
+      directory: dataDirectory,
+      members,
+      loadMachine,
+      tuning,
+    });
+    this.spawnServices();
+  }
+
+  /** Starts the service actors that do not run yet, if the node is open. */
+  spawnServices(): void {
+    const host = this.#services;
+    for (const [name, { definition, argument }] of this.#options.services ?? [])
+      this.#clock.whenRunning(() => host?.spawn(name, definition, argument));
   }
 
   #knownBy(): ToldOfItself {
@@ -249,6 +283,7 @@ export class SimulatedNode {
     this.#runtime = undefined;
     this.#openingFailed?.(new CodedError('ERR_STOPPED', `the thread of ${this.name} has ended`, {}));
     this.#opened.clear();
+    this.#services = undefined;
     this.#faulty = undefined;
     if (how === 'power') return this.#disk.content.crash(fate);
     this.#disk.content.detach();

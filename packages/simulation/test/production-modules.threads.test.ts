@@ -19,6 +19,7 @@ const packages = resolve(import.meta.dirname, '../..');
 /** Modules that no simulation executes, by reason. Other tests cover them. */
 const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'an app starts a cluster of threads, and puts faults on it': [
+    'consensus/cluster/ask-node.js',
     'consensus/cluster/cluster-events.js',
     'consensus/cluster/cluster-lock.js',
     'consensus/cluster/cluster.js',
@@ -88,16 +89,18 @@ interface ScriptCoverage {
 const seedsOf = (algorithm: string): string => `
   import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
   import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
+  import visits from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/visits-actor.mjs'))};
   for (let seed = 1; seed <= 13; seed++) {
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
     if (violation !== undefined) throw new Error(violation);
   }
-  await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, stateMachines: { alarms } }, async (cluster) => {
+  await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, stateMachines: { alarms }, actors: { visits } }, async (cluster) => {
     const group = await cluster.openGroup('alarms', { stateMachine: 'alarms', members: ['a'] });
     await group.reconfigure({ members: ['b'] });
     group.status();
     await group.propose({ name: 'soon', afterMs: 10 });
     await group.query(null, { wait: true });
+    await (await cluster.spawn('visits', new URL('simulated:visits'))).at('a').ask('visit', { timeoutMs: 1_000 });
   });
 `;
 

@@ -36,6 +36,8 @@ export interface ClusterStatus {
   readonly nodes: Readonly<Record<string, NodeStatus>>;
 }
 
+type NodeThreads = Pick<NodeLifecycle, 'nodes' | 'isUp' | 'isBeginning' | 'failureOf'>;
+
 /**
  * Exported for simulators; apps use a `Cluster`.
  * @param initial the epoch in the directory, used until a replica has reported one
@@ -44,7 +46,7 @@ export interface ClusterStatus {
 export function statusOf(
   client: Client,
   initial: Pick<ClusterStatus, 'epoch' | 'algorithm' | 'members'>,
-  lifecycle: NodeLifecycle,
+  lifecycle: NodeThreads,
   placement?: NextEpoch,
 ): ClusterStatus {
   const isBehind = placement !== undefined && placement.number > (client.epoch?.epoch ?? 0);
@@ -61,7 +63,7 @@ export function statusOf(
   return { algorithm, members, leader: client.leader, epoch, nodes };
 }
 
-function nodeStatus(node: NodeId, status: ReplicaStatus | undefined, lifecycle: NodeLifecycle): NodeStatus {
+function nodeStatus(node: NodeId, status: ReplicaStatus | undefined, lifecycle: NodeThreads): NodeStatus {
   const failure = lifecycle.failureOf(node);
   return {
     role: roleOf(node, status, lifecycle),
@@ -73,11 +75,7 @@ function nodeStatus(node: NodeId, status: ReplicaStatus | undefined, lifecycle: 
   };
 }
 
-function roleOf(
-  node: NodeId,
-  status: ReplicaStatus | undefined,
-  lifecycle: NodeLifecycle,
-): NodeStatus['role'] {
+function roleOf(node: NodeId, status: ReplicaStatus | undefined, lifecycle: NodeThreads): NodeStatus['role'] {
   if (!lifecycle.isUp(node)) return 'down';
   if (lifecycle.failureOf(node) !== undefined) return 'failed';
   // The latest report is from before the restart.

@@ -33,7 +33,6 @@ import type { EpochOrder } from './epoch-order.ts';
 import { ClusterFaults } from './faults.ts';
 import { Group } from './group.ts';
 import { GroupClients } from './group-clients.ts';
-import type { GroupSource } from './group-source.ts';
 import { MachineModules } from './machine-modules.ts';
 import { NamedGroups, type OpenGroupOptions } from './named-groups.ts';
 import { beginsWithoutVote, nodeArgument } from './node-argument.ts';
@@ -41,6 +40,8 @@ import { NodeLifecycle } from './node-lifecycle.ts';
 import { nonVotingWarning } from './non-voting.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions, clientNodeName } from './options.ts';
 import type { QueryOptions } from './queries.ts';
+import type { ActorSource, ServiceActors, SpawnServiceOptions } from './service-actor.ts';
+import { ServiceSpawner } from './service-spawner.ts';
 import type { Session } from './session.ts';
 import { openedInTime, requireOpened } from './start-timeout.ts';
 import type { CallOptions } from './waiting-call.ts';
@@ -63,7 +64,7 @@ const slowDiskMs = 5_000;
 const lettingGoMs = 1_000;
 
 /** A replicated state machine of type `D`, embedded in this process. */
-export class Cluster<D extends AnyDefinition = StateMachineDefinition> implements GroupSource {
+export class Cluster<D extends AnyDefinition = StateMachineDefinition> implements ActorSource {
   /** The clock of the client, for libraries that also run in the simulation. */
   readonly clock: Clock = systemClock;
   /** Injects faults: for tests, benchmarks and drills. */
@@ -73,6 +74,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
   readonly #groups = new Map<number, Group<AnyDefinition>>();
   readonly #modules: MachineModules;
   readonly #named: NamedGroups;
+  readonly #services: ServiceSpawner;
   readonly #stopped = new AbortController();
   readonly #events: EventEmitter;
   readonly #record: ClusterRecord;
@@ -105,13 +107,14 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
     });
     // Any number of libraries and calls may wait for the end.
     setMaxListeners(0, this.stopped);
-    this.#modules = new MachineModules({
+    const asking = {
       system: parts.system,
       nodes: () => this.#lifecycle.nodes,
-      modules: parts.options.stateMachines,
       retryAfterMs: 2 * tuning.electionTimeoutMs[1],
       stopped: this.stopped,
-    });
+    };
+    this.#modules = new MachineModules({ ...asking, modules: parts.options.stateMachines });
+    this.#services = new ServiceSpawner(asking);
     this.#named = new NamedGroups({
       client: (group) => this.#clients.of(group),
       machines: this.#modules,
@@ -281,6 +284,22 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
     return this.#named.members(options);
   }
 
+  /**
+   * Runs the actor that `module` exports on every node, until the cluster stops: also on nodes that restart or join
+   * later. An actor that throws is restarted, with a `warning`. It needs no quorum, and may be repeated.
+   *
+   * @param name 1 to 64 small letters, digits and dashes
+   * @throws CodedError `ERR_OPTION_INVALID`, also for a name that has another module or argument;
+   *   `ERR_MODULE_INVALID`; `ERR_ASK_TIMEOUT`, `ERR_ABORTED`: the actors may still start; `ERR_STOPPED`
+   */
+  spawn<M = unknown, R = unknown>(
+    name: string,
+    module: URL,
+    options: SpawnServiceOptions = {},
+  ): Promise<ServiceActors<M, R>> {
+    return this.#services.spawn(name, module, options);
+  }
+
   #group<G extends AnyDefinition>(number: number): Group<G> {
     let group = this.#groups.get(number);
     if (group === undefined) {
@@ -442,6 +461,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
       argument: {
         ...argument,
         stateMachines: this.#modules.supplied,
+        services: this.#services.spawned,
         loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
       },
       mailbox: { capacity: 1_000_000 },

@@ -2,16 +2,8 @@
  * Which module a key stands for in this process, and how its nodes come to know. The log holds only keys, because paths
  * differ between machines. Modules are loaded by the nodes, and never in the app's thread.
  */
-import {
-  type ActorSystem,
-  checkName,
-  hasCode,
-  type NodeId,
-  onAbort,
-  optionInvalid,
-  systemClock,
-} from '@quorate/core';
-import { nodeActorName } from '../replica/open-node.ts';
+import { type ActorSystem, checkName, type NodeId, optionInvalid } from '@quorate/core';
+import { askNode } from './ask-node.ts';
 import type { GroupMachine, GroupMachines } from './named-groups.ts';
 import type { MachineMessage } from './node-machines.ts';
 import { checkModule } from './options.ts';
@@ -38,10 +30,6 @@ export interface MachineModulesParts {
   readonly retryAfterMs: number;
   readonly stopped: AbortSignal;
 }
-
-/** The errors of an ask that say nothing about the module. */
-const unansweredCodes = ['ERR_ASK_TIMEOUT', 'ERR_DEAD_LETTER', 'ERR_STOPPED', 'ERR_OVERLOADED'] as const;
-const pauseMs = 20;
 
 export class MachineModules implements GroupMachines {
   readonly #parts: MachineModulesParts;
@@ -79,7 +67,9 @@ export class MachineModules implements GroupMachines {
     const isWanted = (): boolean => !isAnswered && !signal.aborted;
     const asked = this.#parts
       .nodes()
-      .map((node) => this.#ask(node, { type: 'try-machine', module }, isWanted));
+      .map((node) =>
+        askNode(this.#parts, node, { type: 'try-machine', module } satisfies MachineMessage, isWanted),
+      );
     try {
       const version = (await Promise.race(asked)) as number;
       this.#versions.set(module, version);
@@ -98,38 +88,14 @@ export class MachineModules implements GroupMachines {
     for (const node of nodes()) {
       // A node that is down gets the module when it starts.
       const isWanted = (): boolean => nodes().includes(node) && system.isUp(node);
-      this.#ask(node, { type: 'supply-machine', key, module }, isWanted).catch(() => undefined);
+      askNode(
+        this.#parts,
+        node,
+        { type: 'supply-machine', key, module } satisfies MachineMessage,
+        isWanted,
+      ).catch(() => undefined);
     }
   }
-
-  /** Asks until the node answers, because a link with faults loses messages. */
-  async #ask(node: NodeId, message: MachineMessage, isWanted: () => boolean): Promise<unknown> {
-    const { system, retryAfterMs, stopped } = this.#parts;
-    for (let waitMs = pauseMs; ; waitMs = Math.min(2 * waitMs, retryAfterMs)) {
-      try {
-        // Longer each time, or no answer would arrive over a link that is slower than the timeout.
-        return await system.local
-          .ref(`${node}/${nodeActorName}`)
-          .ask(message, { timeoutMs: retryAfterMs + 10 * waitMs });
-      } catch (error) {
-        if (!unansweredCodes.some((code) => hasCode(error, code)) || stopped.aborted || !isWanted())
-          throw error;
-      }
-      await pause(waitMs, stopped);
-    }
-  }
-}
-
-function pause(delayMs: number, stopped: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      unwatch();
-      resolve();
-    };
-    const timer = systemClock.after(delayMs, end);
-    const unwatch = onAbort(stopped, end);
-  });
 }
 
 function requireSameModule(

@@ -5,6 +5,9 @@ import {
   CodedError,
   defineActor,
   type LoadOptions,
+  loadModule,
+  messageOf,
+  type NodeId,
   outliveUnhandledRejections,
 } from '@quorate/core';
 import {
@@ -17,12 +20,15 @@ import {
   tracingFileSystem,
 } from '@quorate/storage';
 import { openNode } from '../replica/open-node.ts';
-import type { FirstEpoch } from '../replica/open-replica.ts';
+import type { FirstEpoch, OpenedReplica } from '../replica/open-replica.ts';
 import type { ReplicaTuning } from '../replica/tuning.ts';
 import { loadProtocol } from './algorithm.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
 import { loadMachine, type MachineMessage, NodeMachines } from './node-machines.ts';
 import { ProtocolCode } from './protocol-code.ts';
+import { asServiceActor } from './service-actor.ts';
+import { ServiceHost } from './service-host.ts';
+import type { SpawnMessage } from './service-spawner.ts';
 
 /** What the app's thread gives to a node's actor, as a structured clone. */
 export interface NodeArgument {
@@ -34,6 +40,8 @@ export interface NodeArgument {
   readonly stateMachine: string | undefined;
   /** The modules of named groups, by key. */
   readonly stateMachines?: ReadonlyMap<string, string>;
+  /** The service actors that the app has spawned so far. */
+  readonly services?: readonly SpawnMessage[];
   /** When the import of the modules has to be done, in milliseconds since 1970. Default: no limit. */
   readonly loadUntilMs?: number;
   readonly groups: number;
@@ -66,11 +74,13 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   let isOpen = false;
   const loadOptions = (): LoadOptions => (isOpen ? {} : { withinMs: loadUntilMs - context.clock.wallMs() });
   const machines = new NodeMachines(argument.stateMachines);
+  const directory = argument.directory ?? `/${context.node}`;
+  let first: OpenedReplica | undefined;
   const behavior = await openNode(context, {
     clusterId: argument.clusterId,
     diskId: argument.diskId,
     fileSystem: disk,
-    directory: argument.directory ?? `/${context.node}`,
+    directory,
     machine: stateMachine === undefined ? undefined : await loadMachine(stateMachine, loadOptions()),
     loadMachine: (key) => machines.load(key),
     groups: argument.groups,
@@ -81,14 +91,35 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       return loadProtocol(algorithm, loadOptions());
     },
     tuning: argument.tuning,
+    onOpened: (opened) => {
+      first ??= opened;
+    },
   });
   isOpen = true;
+  const services = new ServiceHost(context, {
+    fileSystem: disk,
+    directory,
+    members: (): readonly NodeId[] => first?.replica.run.epoch.members ?? [],
+    loadMachine: (key) => machines.load(key),
+    tuning: argument.tuning,
+  });
+  const spawn = async ({ name, module, argument: given }: SpawnMessage): Promise<void> =>
+    services.spawn(name, asServiceActor((await loadModule(module))['default'], module), given);
+  for (const service of argument.services ?? [])
+    spawn(service).catch((error) =>
+      context.log.error(`${service.name} cannot run`, { error: messageOf(error) }),
+    );
   return {
     ...behavior,
+    stopped() {
+      services.stop();
+      return behavior.stopped?.();
+    },
     receive(message, from) {
       if (!isOfApp(message)) return behavior.receive(message, from);
       if (!from.address.startsWith('app/'))
         throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
+      if (message.type === 'spawn-service') return spawn(message);
       if (message.type !== 'disk-conditions') return machines.receive(message);
       return disk.set(message.conditions);
     },
@@ -109,7 +140,12 @@ function ownDisk(): FileSystem {
   return diskThread.fileSystem;
 }
 
-function isOfApp(message: unknown): message is DiskFaultMessage | MachineMessage {
+function isOfApp(message: unknown): message is DiskFaultMessage | MachineMessage | SpawnMessage {
   const type = (message as { readonly type?: unknown } | null | undefined)?.type;
-  return type === 'disk-conditions' || type === 'try-machine' || type === 'supply-machine';
+  return (
+    type === 'disk-conditions' ||
+    type === 'try-machine' ||
+    type === 'supply-machine' ||
+    type === 'spawn-service'
+  );
 }

@@ -4,6 +4,7 @@ import {
   defaultTuning,
   type EpochOrder,
   type ReplicaTuning,
+  type ServiceActorDefinition,
   type StateMachineDefinition,
 } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
@@ -24,6 +25,9 @@ export interface ClusterSimulationOptions<D extends AnyDefinition = StateMachine
   readonly stateMachine?: D;
   /** What `openGroup` can open, by key. */
   readonly stateMachines?: Readonly<Record<string, AnyDefinition>>;
+  /** What `spawn` runs instead of the module that it is given, by name. */
+  // biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
+  readonly actors?: Readonly<Record<string, ServiceActorDefinition<any, any>>>;
   /**
    * The kinds of faults that the seed injects; default `true`, all. With `false` there are none, and all circumstances
    * are calm.
@@ -45,6 +49,7 @@ const optionNames = Object.keys({
   nodes: true,
   stateMachine: true,
   stateMachines: true,
+  actors: true,
   faults: true,
   calm: true,
   tuning: true,

@@ -1,18 +1,20 @@
 /** A client of a simulated cluster as a workload sees it: a process with its own clock and links. */
 import type {
+  ActorSource,
   AnswerOf,
   CallOptions,
   CommandOf,
   Group,
-  GroupSource,
   MemberStatus,
   OpenGroupOptions,
   QueryOf,
   QueryOptions,
   ResultOf,
+  ServiceActors,
+  SpawnServiceOptions,
   StateMachineDefinition,
 } from '@quorate/consensus';
-import { NamedGroups, statusOf } from '@quorate/consensus';
+import { checkSpawn, NamedGroups, serviceActorsOf, statusOf } from '@quorate/consensus';
 import { type Clock, optionInvalid } from '@quorate/core';
 import type { ClientNode } from '../simulated-cluster.ts';
 import { type AnyDefinition, checkAlgorithm } from './options.ts';
@@ -24,7 +26,7 @@ type GroupCalls<D extends AnyDefinition> = Pick<
 >;
 
 /** A process that uses a simulated cluster. The faults of the cluster know it by its `name`. */
-export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> implements GroupSource {
+export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> implements ActorSource {
   readonly name: string;
   /** Drifts as the seed says. Its timers wait while the client is paused, and end when it is killed. */
   readonly clock: Clock;
@@ -77,6 +79,27 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   /** As `Cluster.members`. */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
     return this.#named.members(options);
+  }
+
+  /** As `Cluster.spawn`, with the actor of this name in the option `actors`. */
+  async spawn<M = unknown, R = unknown>(
+    name: string,
+    _module: URL,
+    options: SpawnServiceOptions = {},
+  ): Promise<ServiceActors<M, R>> {
+    const { cluster, actors } = this.#run;
+    const { argument } = checkSpawn(name, options);
+    const definition = actors.get(name);
+    if (definition === undefined) throw optionInvalid('name', name, 'a key of the option actors');
+    this.stopped.throwIfAborted();
+    // The first client of a process makes its links.
+    cluster.clientOf(this.#node, 0);
+    cluster.spawn(name, { definition, argument });
+    return serviceActorsOf(
+      name,
+      () => cluster.members,
+      (address) => this.#node.runtime.ref<M, R>(address),
+    );
   }
 
   /** Resolves when so much time has passed on the clock of this client. */

@@ -1,6 +1,11 @@
 /** The parts of one run of `simulateCluster`: the cluster, its clients, the faults of the seed and the checks. */
 import { setMaxListeners } from 'node:events';
-import { defaultTuning, loadProtocol, type ReplicaTuning } from '@quorate/consensus';
+import {
+  defaultTuning,
+  loadProtocol,
+  type ReplicaTuning,
+  type ServiceActorDefinition,
+} from '@quorate/consensus';
 import {
   CodedError,
   checkName,
@@ -38,6 +43,7 @@ export class WorkloadRun {
   readonly random: Random;
   readonly trace: Trace;
   readonly machines: SimulatedMachines;
+  readonly actors: ReadonlyMap<string, ServiceActorDefinition>;
   readonly cluster: SimulatedCluster;
   readonly injector: FaultInjector;
   readonly clients = new Map<NodeId, ClientNode & { readonly stopping: AbortController }>();
@@ -68,6 +74,7 @@ export class WorkloadRun {
     this.random = seededRandom(seed);
     this.trace = new Trace(options.keepTrace ?? false);
     this.machines = new SimulatedMachines(options.stateMachines ?? {});
+    this.actors = new Map(Object.entries(options.actors ?? {}));
     this.#strikeKinds = faults === true ? workloadStrikeKinds : faults || [];
     const { tuning, clockRates, datasyncMs, tellsOfExits, networkConditions } = drawCircumstances(
       this.random.fork('circumstances'),

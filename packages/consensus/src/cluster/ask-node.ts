@@ -1,0 +1,45 @@
+/** Asks the actor of a node until it answers, because it may not be open yet, and a link with faults loses messages. */
+import { type ActorSystem, hasCode, type NodeId, onAbort, systemClock } from '@quorate/core';
+import { nodeActorName } from '../replica/open-node.ts';
+
+interface Asking {
+  readonly system: Pick<ActorSystem, 'local'>;
+  readonly retryAfterMs: number;
+  readonly stopped: AbortSignal;
+}
+
+/** The errors of an ask that say nothing about the module. */
+const unansweredCodes = ['ERR_ASK_TIMEOUT', 'ERR_DEAD_LETTER', 'ERR_STOPPED', 'ERR_OVERLOADED'] as const;
+const pauseMs = 20;
+
+export async function askNode(
+  { system, retryAfterMs, stopped }: Asking,
+  node: NodeId,
+  message: unknown,
+  isWanted: () => boolean,
+): Promise<unknown> {
+  for (let waitMs = pauseMs; ; waitMs = Math.min(2 * waitMs, retryAfterMs)) {
+    try {
+      // Longer each time, or no answer would arrive over a link that is slower than the timeout.
+      return await system.local
+        .ref(`${node}/${nodeActorName}`)
+        .ask(message, { timeoutMs: retryAfterMs + 10 * waitMs });
+    } catch (error) {
+      if (!unansweredCodes.some((code) => hasCode(error, code)) || stopped.aborted || !isWanted())
+        throw error;
+    }
+    await pause(waitMs, stopped);
+  }
+}
+
+function pause(delayMs: number, stopped: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      unwatch();
+      resolve();
+    };
+    const timer = systemClock.after(delayMs, end);
+    const unwatch = onAbort(stopped, end);
+  });
+}

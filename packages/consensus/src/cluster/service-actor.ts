@@ -1,0 +1,89 @@
+/** An actor that runs on every node, as its author writes it and as its callers reach it. */
+import {
+  type ActorContext,
+  type ActorOptions,
+  type ActorRef,
+  type Behavior,
+  moduleInvalid,
+} from '@quorate/core';
+import type { FileSystem } from '@quorate/storage';
+import type { GroupSource } from './group-source.ts';
+import type { CallOptions } from './waiting-call.ts';
+
+/** The actors of one name, one on each node. */
+export interface ServiceActors<M = unknown, R = unknown> {
+  /** The nodes of the cluster, up or down, as far as the caller knows them. It needs no quorum. */
+  readonly nodes: readonly string[];
+  /** While the node is down or starting, a tell is lost and an ask fails. */
+  at(node: string): ActorRef<M, R>;
+}
+
+/** What a service actor is given at each start. */
+export interface ServiceContext<M = unknown, R = unknown> extends ActorContext {
+  /** The disk of this node, which its log uses too. With `storage: 'memory'` it is blank after a restart. */
+  readonly fileSystem: FileSystem;
+  /** The folder of this actor on that disk. The actor makes it when it needs it. */
+  readonly directory: string;
+  /** The actors of this name, this one among them. */
+  readonly peers: ServiceActors<M, R>;
+  /** The named groups, through a client on this node. */
+  readonly cluster: GroupSource;
+}
+
+const definitionMark = Symbol.for('quorate.service-actor');
+
+/** What a module for `Cluster.spawn` exports as its default. */
+export interface ServiceActorDefinition<M = unknown, R = unknown> {
+  readonly [definitionMark]: true;
+  factory(context: ServiceContext<M, R>): Behavior<M, R> | Promise<Behavior<M, R>>;
+  readonly options: ActorOptions<M>;
+}
+
+/** Defines an actor for `Cluster.spawn`. It shares the thread of its node, so it must not compute for long. */
+export function defineServiceActor<M, R = void>(
+  factory: ServiceActorDefinition<M, R>['factory'],
+  options: ActorOptions<M> = {},
+): ServiceActorDefinition<M, R> {
+  return { [definitionMark]: true, factory, options };
+}
+
+/** @throws CodedError ERR_MODULE_INVALID */
+export function asServiceActor(exported: unknown, module: string): ServiceActorDefinition {
+  const definition = exported as ServiceActorDefinition | undefined;
+  if (definition?.[definitionMark] === true) return definition;
+  throw moduleInvalid(module, 'has no default export made by defineServiceActor');
+}
+
+/** The options of `spawn`. */
+export interface SpawnServiceOptions extends CallOptions {
+  /** A MessagePack value, which each actor gets as `context.argument`. */
+  readonly argument?: unknown;
+}
+
+/** A `Cluster`, or a simulated one, for libraries that run code on the nodes. */
+export interface ActorSource extends GroupSource {
+  /** Runs the module's actor on every node, also on those that restart or join later. */
+  spawn<M = unknown, R = unknown>(
+    name: string,
+    module: URL,
+    options?: SpawnServiceOptions,
+  ): Promise<ServiceActors<M, R>>;
+}
+
+/** @param ref makes a reference that the caller can send through */
+export function serviceActorsOf<M, R>(
+  name: string,
+  nodes: () => readonly string[],
+  ref: (address: string) => ActorRef<M, R>,
+): ServiceActors<M, R> {
+  return {
+    get nodes() {
+      return nodes();
+    },
+    at: (node) => ref(`${node}/${serviceActorName(name)}`),
+  };
+}
+
+export function serviceActorName(name: string): string {
+  return `service-${name}`;
+}
