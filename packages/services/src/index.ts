@@ -2,6 +2,21 @@
 
 export type { GuardOptions, LockToken } from './client/conditions.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
+export { default as blockActor } from './files/block-actor.ts';
+export { blockActorName } from './files/block-message.ts';
+export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';
+export type { FileInfo } from './files/file-info.ts';
+export { Files, filesGroupName } from './files/files.ts';
+export type {
+  CheckOptions,
+  FileData,
+  FilesOptions,
+  ReaddirOptions,
+  ReadFileOptions,
+  ReadStreamOptions,
+  RmOptions,
+  WriteFileOptions,
+} from './files/options.ts';
 export type { Entry } from './kv/entry.ts';
 export {
   type DeleteOptions,

@@ -1,4 +1,4 @@
-/** The leases that one `Kv` or `Locks` has taken, until the cluster has ended them: also those that were given up. */
+/** The leases that one `Kv`, `Locks` or `Files` has taken, until the cluster has ended them: also those that were given up. */
 import type { CallOptions } from '@quorate/consensus';
 import { whenAborted } from '../client/abort.ts';
 import type { CallLimits } from '../client/call.ts';
@@ -8,15 +8,18 @@ import { LeaseKeeper } from './lease-keeper.ts';
 
 export class OwnLeases {
   readonly #lifetime: Lifetime;
+  readonly #graceMs: number;
   readonly #keepers = new Set<LeaseKeeper>();
 
-  constructor(lifetime: Lifetime) {
+  /** @param graceMs see `LeaseTerms` */
+  constructor(lifetime: Lifetime, graceMs = 0) {
     this.#lifetime = lifetime;
+    this.#graceMs = graceMs;
   }
 
   async grant(group: ServiceGroup, ttlMs: number, limits: CallLimits): Promise<LeaseKeeper> {
     using call = this.#lifetime.call(limits);
-    const keeper = await LeaseKeeper.grant(group, { ttlMs, graceMs: 0 }, call);
+    const keeper = await LeaseKeeper.grant(group, { ttlMs, graceMs: this.#graceMs }, call);
     if (this.#lifetime.isClosed) keeper.end(call.signal.reason);
     this.#keepers.add(keeper);
     whenAborted(keeper.gone, () => this.#keepers.delete(keeper));

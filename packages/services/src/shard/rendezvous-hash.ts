@@ -11,6 +11,13 @@ import { checkNodes } from './node-list.ts';
 export function rendezvousHash(key: string, nodes: readonly string[]): string {
   checkName('key', key);
   checkNodes(nodes, 1);
-  const scored = nodes.map((node) => ({ node, score: hash('sha256', `${node}\0${key}`, 'hex') }));
-  return scored.reduce((best, other) => (other.score > best.score ? other : best)).node;
+  return rendezvousOrder(key, nodes)[0] as string;
+}
+
+/** All nodes, the highest score first. A node that comes or goes leaves the order of the others as it is. */
+export function rendezvousOrder(key: string, nodes: readonly string[]): string[] {
+  return nodes
+    .map((node) => ({ node, score: hash('sha256', `${node}\0${key}`, 'hex') }))
+    .sort((one, other) => (one.score > other.score ? -1 : 1))
+    .map(({ node }) => node);
 }

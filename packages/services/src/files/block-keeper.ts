@@ -1,0 +1,175 @@
+/** What a node does with its blocks. */
+import type { ServiceContext } from '@quorate/consensus';
+import { CodedError, hasCode } from '@quorate/core';
+import { BlockDisk, folderOf, type Lane } from './block-disk.ts';
+import {
+  askBlocks,
+  type BlockMessage,
+  type BlockPage,
+  type OpenUploads,
+  type RoundId,
+} from './block-message.ts';
+import { blockNameOf } from './manifest.ts';
+import { RemovalGuard } from './removal-guard.ts';
+import { Scrubber } from './scrubber.ts';
+
+const pageNamesMin = 4_096;
+const fetchTimeoutMs = 3_000;
+
+export class BlockKeeper {
+  readonly #context: ServiceContext<BlockMessage, unknown>;
+  readonly #disk: BlockDisk;
+  readonly #guard: RemovalGuard;
+  readonly #scrubber: Scrubber;
+  /** They stay on the disk until a good copy replaces them. */
+  readonly #damaged = new Set<string>();
+  #hasChanged = true;
+  #settledView: string | null = null;
+  #isStopped = false;
+
+  constructor(context: ServiceContext<BlockMessage, unknown>) {
+    const { fileSystem, directory, random, clock } = context;
+    this.#context = context;
+    this.#disk = new BlockDisk(fileSystem, directory);
+    this.#guard = new RemovalGuard(`${random.next()} ${clock.nowMs()}`);
+    this.#scrubber = new Scrubber(clock, (folder) => this.#scrub(folder));
+  }
+
+  put(name: string, bytes: Uint8Array, mark: number): Promise<null> {
+    return this.#inTurn(name, async (lane) => {
+      if ((await blockNameOf(bytes, this.#context.clock)) !== name)
+        throw new CodedError('ERR_FRAME_INVALID', `block ${name} has arrived with other bytes`, { name });
+      this.#guard.mark(name, mark);
+      await this.#write(lane, name, bytes);
+      return this.noteChange();
+    });
+  }
+
+  get(name: string): Promise<Uint8Array | null> {
+    return this.#inTurn(name, async (lane) => (await lane.read(name))?.slice() ?? null);
+  }
+
+  verify(name: string): Promise<boolean> {
+    return this.#inTurn(name, async (lane) => {
+      const bytes = await lane.read(name).catch((error: unknown) => {
+        if (hasCode(error, 'ERR_DISK_FAILED')) return 'unreadable' as const;
+        throw error;
+      });
+      if (bytes instanceof Uint8Array && (await blockNameOf(bytes, this.#context.clock)) === name) {
+        await lane.sync(name);
+        this.#damaged.delete(name);
+        return true;
+      }
+      if (!this.#damaged.has(name)) this.noteChange();
+      if (bytes === undefined) this.#damaged.delete(name);
+      else this.#damaged.add(name);
+      return false;
+    });
+  }
+
+  async copy(name: string, sources: readonly string[]): Promise<boolean> {
+    const { peers, clock } = this.#context;
+    for (const source of sources) {
+      const bytes = await askBlocks(
+        peers,
+        source,
+        { type: 'get', name },
+        { timeoutMs: fetchTimeoutMs },
+      ).catch(() => null);
+      if (bytes === null) continue;
+      if ((await blockNameOf(bytes, clock)) === name) {
+        await this.#inTurn(name, (lane) => this.#write(lane, name, bytes));
+        return true;
+      }
+      void askBlocks(peers, source, { type: 'verify', name }, { timeoutMs: fetchTimeoutMs }).catch(
+        () => false,
+      );
+    }
+    return false;
+  }
+
+  async list(from: string): Promise<BlockPage> {
+    const names: string[] = [];
+    const pageUntil = (next: string | null): BlockPage => ({
+      names,
+      damaged: names.filter((name) => this.#damaged.has(name)),
+      next,
+    });
+    for (const folder of await this.#disk.folders()) {
+      if (folder < from) continue;
+      if (names.length >= pageNamesMin) return pageUntil(folder);
+      for (const name of await this.#inTurn(folder, (lane) => lane.list(folder))) names.push(name);
+    }
+    return pageUntil(null);
+  }
+
+  async probe(): Promise<null> {
+    await this.#disk.drained();
+    await this.#disk.folders();
+    return null;
+  }
+
+  poll(scrubEveryMs: number): string | null {
+    void this.#scrubber.goOn(scrubEveryMs);
+    return this.#hasChanged ? null : this.#settledView;
+  }
+
+  noteChange(): null {
+    this.#hasChanged = true;
+    return null;
+  }
+
+  begin(token: number): string {
+    const life = this.#guard.begin(token);
+    this.#hasChanged = false;
+    this.#settledView = null;
+    return life;
+  }
+
+  /** @returns the names that stay */
+  async remove(round: RoundId, uploads: OpenUploads, names: readonly string[]): Promise<string[]> {
+    this.#guard.requireLatest(round);
+    this.#guard.noteEnded(uploads);
+    const kept: string[] = [];
+    for (const name of names) {
+      await this.#inTurn(name, async (lane) => {
+        // A later round may have counted on this copy since.
+        this.#guard.requireLatest(round);
+        if (this.#guard.mayBeNeeded(name, uploads)) return void kept.push(name);
+        await lane.remove(name);
+        this.#damaged.delete(name);
+      });
+    }
+    return kept;
+  }
+
+  settle(round: RoundId, view: string): null {
+    this.#guard.requireLatest(round);
+    this.#settledView = view;
+    return null;
+  }
+
+  /** The next life must not meet a write or a removal of this one. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.#disk.drained();
+  }
+
+  async #write(lane: Lane, name: string, bytes: Uint8Array): Promise<void> {
+    await lane.write(name, bytes);
+    this.#damaged.delete(name);
+  }
+
+  async #scrub(folder: string): Promise<void> {
+    // One round in each pass finds what nobody has told: a block that has vanished, or garbage whose notice was lost.
+    if (folder === '00') this.noteChange();
+    for (const name of await this.#inTurn(folder, (lane) => lane.list(folder))) await this.verify(name);
+  }
+
+  #inTurn<T>(nameOrFolder: string, work: (lane: Lane) => Promise<T>): Promise<T> {
+    return this.#disk.inTurn(folderOf(nameOrFolder), async (lane) => {
+      if (this.#isStopped) throw new CodedError('ERR_STOPPED', 'the block actor has stopped', {});
+      return work(lane);
+    });
+  }
+}

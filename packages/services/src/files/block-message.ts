@@ -1,0 +1,69 @@
+/** What the block actor of a node is asked, and what it answers. Each message may be lost, repeated or late. */
+import type { ServiceActors } from '@quorate/consensus';
+import type { AskOptions } from '@quorate/core';
+
+/** The name by which the actor is spawned, and of its folder on each node. */
+export const blockActorName = 'quorate-blocks';
+
+/** A round of repair as one node knows it. */
+export interface RoundId {
+  /** Of the repairer's lock. */
+  readonly token: number;
+  /** Differs with each start of the actor. */
+  readonly life: string;
+}
+
+/** The marks of the uploads that were open at `revision`. All others up to that revision had ended. */
+export interface OpenUploads {
+  readonly revision: number;
+  readonly marks: readonly number[];
+}
+
+export interface BlockPage {
+  readonly names: readonly string[];
+  /** Those of the names whose copy is known to be bad. */
+  readonly damaged: readonly string[];
+  /** The folder with which the next page begins. */
+  readonly next: string | null;
+}
+
+interface Exchanges {
+  /** Answered when the block is durable. */
+  put: [{ name: string; bytes: Uint8Array; mark: number }, null];
+  /** The bytes are not verified; the receiver does that. */
+  get: [{ name: string }, Uint8Array | null];
+  /** Whether an intact copy is durable here. */
+  verify: [{ name: string }, boolean];
+  /** Fetches the block from another node. False if none of them gave an intact copy. */
+  copy: [{ name: string; sources: readonly string[] }, boolean];
+  list: [{ from: string }, BlockPage];
+  /** Answered only if the disk answers. */
+  probe: [object, null];
+  /** Lets the scrubber go on. The answer is the `view` of the last round, if nothing has changed since it began. */
+  poll: [{ scrubEveryMs: number }, string | null];
+  /** Some blocks may be needed no more. */
+  changed: [object, null];
+  /** Ends all rounds with a lower token. The answer is the life. */
+  begin: [{ token: number }, string];
+  /** The answer is the names that stay, because an upload may need them. */
+  remove: [{ round: RoundId; uploads: OpenUploads; names: readonly string[] }, readonly string[]];
+  /** The round has left nothing to do while the nodes are as `view` says. */
+  settle: [{ round: RoundId; view: string }, null];
+}
+
+export type BlockMessage = {
+  [Type in keyof Exchanges]: Readonly<{ type: Type } & Exchanges[Type][0]>;
+}[keyof Exchanges];
+
+export type AnswerTo<Message extends BlockMessage> = Exchanges[Message['type']][1];
+
+export type BlockActors = ServiceActors<BlockMessage, unknown>;
+
+export function askBlocks<Message extends BlockMessage>(
+  actors: BlockActors,
+  node: string,
+  message: Message,
+  options: AskOptions,
+): Promise<AnswerTo<Message>> {
+  return actors.at(node).ask(message, options) as Promise<AnswerTo<Message>>;
+}

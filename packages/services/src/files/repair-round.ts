@@ -1,0 +1,188 @@
+/**
+ * One round of repair, by the holder of the lock: it gives each block its copies, and then removes those that nothing needs.
+ *
+ * The order matters. The nodes are told first, so that no earlier round removes anything from now on. The manifests are
+ * read before the nodes are listed, so that the blocks of each were written by then.
+ */
+import type { Clock } from '@quorate/core';
+import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
+import type { RoundId } from './block-message.ts';
+import type { CheckProgress, CheckReport, LackingBlock } from './check-report.ts';
+import type { NodeSurvey } from './node-survey.ts';
+import type { References } from './references.ts';
+import { breaksFor, forEachAtOnce } from './turns.ts';
+
+const blocksAtOnce = 8;
+const removalsAtOnce = 256;
+
+export interface RoundParts {
+  readonly clock: Clock;
+  readonly survey: NodeSurvey;
+  /** The members that are not lost. One that is only away keeps its places. */
+  readonly placed: readonly string[];
+  readonly members: readonly string[];
+  readonly token: number;
+  readonly readReferences: () => Promise<References>;
+}
+
+export class RepairRound {
+  readonly #parts: RoundParts;
+  readonly #survey: NodeSurvey;
+  readonly #ids: ReadonlyMap<string, RoundId>;
+  readonly #references: References;
+  /** By node. */
+  readonly #unneeded = new Map<string, string[]>();
+  readonly #counts = { damaged: 0, copied: 0, removed: 0 };
+  #isComplete = true;
+
+  static async begin(parts: RoundParts): Promise<RepairRound> {
+    const { survey, token } = parts;
+    const ids = new Map<string, RoundId>();
+    await Promise.all(
+      [...survey.reachable].map(async (node) => {
+        const life = await survey.ask(node, { type: 'begin', token });
+        if (life !== undefined) ids.set(node, { token, life });
+      }),
+    );
+    const references = await parts.readReferences();
+    await survey.listAll();
+    return new RepairRound(parts, ids, references);
+  }
+
+  private constructor(parts: RoundParts, ids: ReadonlyMap<string, RoundId>, references: References) {
+    this.#parts = parts;
+    this.#survey = parts.survey;
+    this.#ids = ids;
+    this.#references = references;
+    for (const copies of parts.survey.copies.values())
+      for (const isIntact of copies.values()) if (!isIntact) this.#counts.damaged += 1;
+  }
+
+  /** @param untilMs after this time no further block is begun */
+  async repair(untilMs: number, onProgress: (progress: CheckProgress) => void): Promise<void> {
+    const misplaced = await this.#misplaced();
+    let done = 0;
+    await forEachAtOnce(misplaced, blocksAtOnce, async ({ name, replicas }) => {
+      if (this.#parts.clock.nowMs() > untilMs) {
+        this.#isComplete = false;
+        return;
+      }
+      this.#discard(name, await this.place(name, replicas));
+      onProgress({ phase: 'repair', done: ++done, total: misplaced.length });
+    });
+    for (const name of this.#survey.copies.keys())
+      if (!this.#references.blocks.has(name)) this.#discard(name, this.#survey.holdersOf(name));
+    await Promise.all([...this.#ids].map(([node, round]) => this.#remove(node, round)));
+  }
+
+  /**
+   * Brings a block onto its first nodes; one that cannot take it is passed over.
+   * @returns the nodes whose copy can go, because enough others were just verified
+   */
+  async place(name: string, replicas: number): Promise<string[]> {
+    const survey = this.#survey;
+    const order = rendezvousOrder(name, this.#parts.placed);
+    const hasExcess = survey.holdersOf(name).some((node) => !order.slice(0, replicas).includes(node));
+    const kept: string[] = [];
+    let away = 0;
+    for (const node of order) {
+      if (kept.length + away === replicas) break;
+      const seemsIntact = survey.intactHoldersOf(name).includes(node);
+      const isIntact = seemsIntact && (!hasExcess || (await this.verify(name, node)));
+      if (isIntact || (await this.#copy(name, node))) kept.push(node);
+      else if (!survey.reachable.has(node)) away += 1;
+    }
+    return hasExcess && kept.length === replicas
+      ? survey.holdersOf(name).filter((node) => !kept.includes(node))
+      : [];
+  }
+
+  async verify(name: string, node: string): Promise<boolean> {
+    const isIntact = await this.#survey.ask(node, { type: 'verify', name });
+    if (isIntact === false) this.#counts.damaged += 1;
+    this.#survey.note(name, node, isIntact === true);
+    return isIntact === true;
+  }
+
+  /** Tells the nodes if no further round is needed. An open upload or reader may leave garbage without telling them. */
+  async settle(view: string): Promise<void> {
+    const { blocks, uploads } = this.#references;
+    if (!this.#isComplete || this.#survey.hasFailures || uploads.marks.length > 0) return;
+    for (const { paths } of blocks.values()) if (paths.length === 0) return;
+    await Promise.all(
+      [...this.#ids].map(([node, round]) => this.#survey.ask(node, { type: 'settle', round, view })),
+    );
+  }
+
+  async report(): Promise<CheckReport> {
+    const survey = this.#survey;
+    const { files, blocks } = this.#references;
+    const takeBreak = breaksFor(this.#parts.clock);
+    const lacking: LackingBlock[] = [];
+    for (const [block, { replicas, paths }] of blocks) {
+      const copies = survey.intactHoldersOf(block).length;
+      if (copies < replicas) lacking.push({ block, copies, missing: replicas - copies, paths });
+      await takeBreak();
+    }
+    lacking.sort((one, other) => one.copies - other.copies);
+    let excess = 0;
+    for (const name of survey.copies.keys()) {
+      excess += Math.max(0, survey.holdersOf(name).length - (blocks.get(name)?.replicas ?? 0));
+      await takeBreak();
+    }
+    const unreachable = this.#parts.members.filter((node) => !survey.reachable.has(node));
+    return { files, blocks: blocks.size, lacking, unreachable, excess, ...this.#counts };
+  }
+
+  /** The blocks that are not on just their first nodes; those with the fewest copies first. */
+  async #misplaced(): Promise<{ name: string; replicas: number }[]> {
+    const survey = this.#survey;
+    const takeBreak = breaksFor(this.#parts.clock);
+    const misplaced: { name: string; replicas: number; copies: number }[] = [];
+    for (const [name, { replicas }] of this.#references.blocks) {
+      const intact = survey.intactHoldersOf(name);
+      const wanted = rendezvousOrder(name, this.#parts.placed)
+        .slice(0, replicas)
+        .filter((node) => survey.reachable.has(node));
+      const isInPlace =
+        wanted.every((node) => intact.includes(node)) && survey.holdersOf(name).length <= replicas;
+      if (!isInPlace && intact.length > 0) misplaced.push({ name, replicas, copies: intact.length });
+      await takeBreak();
+    }
+    return misplaced.sort((one, other) => one.copies - other.copies);
+  }
+
+  async #copy(name: string, node: string): Promise<boolean> {
+    const sources = rendezvousOrder(name, this.#survey.intactHoldersOf(name));
+    if (sources.length === 0) return false;
+    const isCopied = await this.#survey.ask(node, { type: 'copy', name, sources });
+    if (isCopied === false) this.#isComplete = false;
+    if (isCopied !== true) return false;
+    this.#survey.note(name, node, true);
+    this.#counts.copied += 1;
+    return true;
+  }
+
+  #discard(name: string, nodes: readonly string[]): void {
+    for (const node of nodes) {
+      const names = this.#unneeded.get(node) ?? [];
+      this.#unneeded.set(node, names);
+      names.push(name);
+    }
+  }
+
+  /** Asks at least once, so that the node can forget the marks of uploads that have ended. */
+  async #remove(node: string, round: RoundId): Promise<void> {
+    const { uploads } = this.#references;
+    const all = this.#unneeded.get(node) ?? [];
+    for (let at = 0; at === 0 || at < all.length; at += removalsAtOnce) {
+      const names = all.slice(at, at + removalsAtOnce);
+      const kept = await this.#survey.ask(node, { type: 'remove', round, uploads, names });
+      if (kept === undefined) return;
+      if (kept.length > 0) this.#isComplete = false;
+      for (const name of names.filter((one) => !kept.includes(one)))
+        this.#survey.copies.get(name)?.delete(node);
+      this.#counts.removed += names.length - kept.length;
+    }
+  }
+}

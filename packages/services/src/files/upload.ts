@@ -1,0 +1,174 @@
+/** One write of a file: first its blocks, a few at a time, then its manifest. */
+import { type Clock, CodedError, hasCode } from '@quorate/core';
+import type { Call } from '../client/call.ts';
+import { conditionsOf } from '../client/conditions.ts';
+import type { BlockClient } from './block-client.ts';
+import type { FileInfo, StoredFile } from './file-info.ts';
+import type { FileTree } from './file-tree.ts';
+import { type Block, blockNameOf, blocksOf, checkBlockCount, manifestOf } from './manifest.ts';
+import type { UploadLease, UploadLeases } from './upload-leases.ts';
+
+/** Of one upload or reader. It bounds their memory. */
+export const blocksUnderWayMax = 4;
+
+export interface UploadParts {
+  readonly clock: Clock;
+  readonly tree: FileTree;
+  readonly blocks: BlockClient;
+  readonly uploadLeases: UploadLeases;
+  readonly replicas: number;
+  readonly blockBytes: number;
+}
+
+/** Its methods are called one after the other. */
+export class Upload implements Disposable {
+  readonly #parts: UploadParts;
+  readonly #call: Call;
+  /** In the order of the file. */
+  readonly #stored: Block[] = [];
+  readonly #underWay: Promise<Block>[] = [];
+  /** Buffers of blocks that were stored. */
+  readonly #spare: Uint8Array[] = [];
+  #buffer: Uint8Array = new Uint8Array(0);
+  #filled = 0;
+  #share: ReturnType<UploadLeases['share']> | undefined;
+  #lease: UploadLease | undefined;
+
+  /** It disposes of the call. */
+  constructor(parts: UploadParts, call: Call) {
+    this.#parts = parts;
+    this.#call = call;
+    call.lateError = () =>
+      new CodedError('ERR_ASK_TIMEOUT', 'the file was not written in time, and is as it was', {});
+  }
+
+  /** Resolves when the bytes are copied and there is room for more. */
+  async write(bytes: Uint8Array): Promise<void> {
+    const { blockBytes } = this.#parts;
+    this.#call.throwIfAborted();
+    for (let at = 0; at < bytes.length; ) {
+      const part = bytes.subarray(at, at + blockBytes - this.#filled);
+      this.#makeRoom(this.#filled + part.length);
+      this.#buffer.set(part, this.#filled);
+      this.#filled += part.length;
+      at += part.length;
+      if (this.#filled < blockBytes) return;
+      this.#sendBuffer();
+      await this.drainTo(blocksUnderWayMax - 1);
+    }
+  }
+
+  /** Waits until no more than so many blocks are under way. */
+  async drainTo(count: number): Promise<void> {
+    for (const block of this.#underWay.splice(0, this.#underWay.length - count))
+      this.#stored.push(await block);
+  }
+
+  /** Makes what was written the content of the file. */
+  async replace(path: string, ifRevision: number | undefined): Promise<FileInfo> {
+    this.#sendBuffer();
+    await this.drainTo(0);
+    return this.#commit(path, this.#stored, this.#parts.replicas, ifRevision);
+  }
+
+  /** Adds what was written to the file as it is then. The blocks that it had stay named, so they need no mark. */
+  async append(path: string, ifRevision: number | undefined): Promise<FileInfo> {
+    const { tree } = this.#parts;
+    if (this.#stored.length + this.#underWay.length > 0) this.#sendBuffer();
+    await this.drainTo(0);
+    for (;;) {
+      const file = await tree.find(path, this.#call);
+      const revision = file?.revision ?? 0;
+      const replicas = Math.max(this.#parts.replicas, file?.manifest.replicas ?? 0);
+      try {
+        // A write with an `ifRevision` that is not this one fails below, with the error that says so.
+        const blocks = (ifRevision ?? revision) === revision ? await this.#appendedTo(file) : [];
+        return await this.#commit(path, blocks, replicas, ifRevision ?? revision);
+      } catch (error) {
+        const mayHaveChanged = hasCode(error, 'ERR_DATA_LOST') || hasCode(error, 'ERR_CONFLICT');
+        if (!mayHaveChanged || ifRevision !== undefined) throw error;
+        if (((await tree.find(path, this.#call))?.revision ?? 0) === revision) throw error;
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#call.abort(uploadEnded);
+    this.#call[Symbol.dispose]();
+    this.#share?.[Symbol.dispose]();
+    this.#share = undefined;
+  }
+
+  /** A short addition joins the last block if it fits, so that many of them do not make many blocks. */
+  async #appendedTo(file: StoredFile | undefined): Promise<Block[]> {
+    const before = file === undefined ? [] : blocksOf(file.manifest);
+    if (this.#filled === 0) return [...before, ...this.#stored];
+    const added = this.#buffer.subarray(0, this.#filled);
+    const last = before.at(-1);
+    if (last === undefined || last.size + added.length > this.#parts.blockBytes)
+      return [...before, await this.#store(added)];
+    const joined = Buffer.concat([await this.#parts.blocks.get(last.name, this.#call), added]);
+    return [...before.slice(0, -1), await this.#store(joined)];
+  }
+
+  /** The buffer grows with the file, so that a small file takes little memory. */
+  #makeRoom(bytes: number): void {
+    if (bytes <= this.#buffer.length) return;
+    const { blockBytes } = this.#parts;
+    const isLarge = this.#stored.length + this.#underWay.length > 0;
+    const size = isLarge ? blockBytes : Math.min(blockBytes, Math.max(bytes, 2 * this.#buffer.length));
+    const grown = this.#spare.pop() ?? new Uint8Array(size);
+    grown.set(this.#buffer.subarray(0, this.#filled));
+    this.#buffer = grown;
+  }
+
+  #sendBuffer(): void {
+    if (this.#filled === 0) return;
+    checkBlockCount(this.#stored.length + this.#underWay.length + 1);
+    const buffer = this.#buffer;
+    const block = this.#store(buffer.subarray(0, this.#filled));
+    block.then(
+      () => this.#spare.push(buffer),
+      (error: unknown) => this.#call.abort(error),
+    );
+    this.#underWay.push(block);
+    this.#buffer = new Uint8Array(0);
+    this.#filled = 0;
+  }
+
+  async #store(bytes: Uint8Array): Promise<Block> {
+    const { clock, blocks, replicas } = this.#parts;
+    const { mark } = this.#lease ?? (await this.#takeLease());
+    const name = await blockNameOf(bytes, clock);
+    await blocks.put(name, bytes, mark, replicas, this.#call);
+    return { name, size: bytes.length };
+  }
+
+  async #takeLease(): Promise<UploadLease> {
+    const lease = await this.#call.unlessAborted(() => {
+      this.#share ??= this.#parts.uploadLeases.share();
+      return this.#share.lease;
+    });
+    this.#call.throwIfAborted();
+    if (this.#lease === undefined) this.#call.endsWith(lease.keeper.ended);
+    this.#lease = lease;
+    return lease;
+  }
+
+  /** Requires the lease: once that has ended, the blocks may have been collected. */
+  async #commit(
+    path: string,
+    blocks: readonly Block[],
+    replicas: number,
+    ifRevision: number | undefined,
+  ): Promise<FileInfo> {
+    const { tree, clock } = this.#parts;
+    const conditions = conditionsOf({ ifRevision, lease: this.#lease?.keeper });
+    const info = await tree.write(path, manifestOf(blocks, replicas, clock.wallMs()), conditions, this.#call);
+    // The nodes that were given a block know it already.
+    if (this.#lease === undefined) this.#parts.blocks.noteChange();
+    return info;
+  }
+}
+
+const uploadEnded = new CodedError('ERR_ABORTED', 'the upload was given up', {});
