@@ -64,7 +64,7 @@ export interface OperationFlags {
 /** What the operations of a workload are like, as `run` and `peers` take it. */
 export const operationOptions = () => [
   payloadOption(),
-  option('--keys <count>', 'registers, keys, locks, accounts or lists', count(1, 10_000_000), '1000'),
+  option('--keys <count>', 'registers, keys, locks, accounts, lists or files', count(1, 10_000_000), '1000'),
   option('--reads <share>', 'share of operations that read, 0 to 1', share, '0.5'),
   option('--cas <share>', 'share of the others that compare and set, 0 to 1', share, '0'),
   option(

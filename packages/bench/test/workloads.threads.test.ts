@@ -11,16 +11,17 @@ import { cleanExit, startBench, temporaryDirectory } from './start-bench.ts';
 
 const audit = { lost: 0, doubled: 0 };
 
-test('run: keys and locks hold while their leader is killed', async () => {
+test('run: keys, locks and files hold while their leader is killed', async () => {
   const load = '--keys 8 --clients 16 --cas 0.3 --duration 1s --faults leader-kill';
   const { exit, result, stdout } = await startBench<BenchResult>(
-    `run --algorithm raft --workload kv,lock ${load}`,
+    `run --algorithm raft --workload kv,lock,files ${load}`,
   ).ended;
   expect(exit).toEqual(cleanExit);
   const faults = [{ kind: 'leader-kill' }];
   expect(result?.runs).toMatchObject([
     { workload: 'kv', verified: true, faults, audit },
     { workload: 'lock', verified: true, faults },
+    { workload: 'files', verified: true, faults },
   ]);
   expect(stdout).toMatch(/raft kv: [\d,]+ writes acknowledged: 0 lost, 0 doubled/);
 });

@@ -74,6 +74,9 @@ by default, and ignore --payload, --cas and --consistency. migration is kv on 64
 shards with 3 replicas, while a node joins and takes its share of them. Of
 several --shards or --span, each is shown as a share of the rate of the first.
 
+files writes and reads --keys whole files of --payload bytes, in blocks of
+256 KiB, and ignores --cas and --consistency.
+
 Faults strike one after the other, each in the middle of its share of the run. With --storage memory a killed
 node stays away: all it had is gone, its vote too, and a blank node must not vote. So kills must leave a majority.
 

@@ -37,7 +37,7 @@ export interface WorkloadKind {
   /** Its defaults. Without this it has no shards, and it takes `span` and `preload` only if they stand here. */
   readonly layout?: Layout;
   /** Its operations in a few words, if they are not reads and writes of keys. */
-  describe?(settings: Pick<WorkloadSettings, 'keys' | 'reads'>): string;
+  describe?(settings: Pick<WorkloadSettings, 'keys' | 'reads' | 'payloadBytes'>): string;
   clusterOptions?(settings: WorkloadSettings): Pick<ClusterOptions, 'stateMachine'>;
   /** Resolves when the cluster serves it. What it opens ends with the cluster. */
   open(cluster: Cluster, settings: WorkloadSettings): Promise<OpenWorkload>;

@@ -2,6 +2,7 @@
 
 import { optionInvalid } from '@quorate/core';
 import { bankKind } from './bank.ts';
+import { filesKind } from './files.ts';
 import type { WorkloadKind } from './kind.ts';
 import { kvKind } from './kv.ts';
 import { listAppendKind } from './list-append.ts';
@@ -16,6 +17,7 @@ const kinds: readonly WorkloadKind[] = [
   bankKind,
   listAppendKind,
   migrationKind,
+  filesKind,
 ];
 
 export const workloadNames = kinds.map(({ name }) => name);

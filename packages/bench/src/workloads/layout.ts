@@ -46,8 +46,8 @@ export function requireUsed(
   layouts: readonly Layout[],
 ): void {
   const uses = [
-    ['shards', shards, 'a --workload other than register'],
-    ['replicas', replicas, 'a --workload other than register'],
+    ['shards', shards, 'a --workload other than register and files'],
+    ['replicas', replicas, 'a --workload other than register and files'],
     ['span', spans, '--workload bank'],
     ['preload', preload, '--workload migration'],
   ] as const;

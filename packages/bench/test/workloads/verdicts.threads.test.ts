@@ -2,11 +2,12 @@
 /** Each verdict is green for the real service, and red when a bug is put between it and the workload. */
 import { Cluster } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
-import { Kv, Locks } from '@quorate/services';
+import { Files, Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { carryOut } from '../../dist/load/workload.js';
 import { bankLoad } from '../../dist/workloads/bank.js';
 import type { TransactionalStore } from '../../dist/workloads/counted-transactions.js';
+import { type FileStore, filesLoad } from '../../dist/workloads/files.js';
 import type { Load, WorkloadSettings } from '../../dist/workloads/kind.js';
 import { type KvStore, kvLoad } from '../../dist/workloads/kv.js';
 import { listAppendLoad } from '../../dist/workloads/list-append.js';
@@ -258,5 +259,38 @@ describe('transactions over shards', () => {
       });
     await verdictOf(await loadWith(bankLoad, counting, { span, keys: 200 }));
     expect([...spans]).toEqual([span]);
+  });
+});
+
+describe('files', () => {
+  let files: Files;
+  beforeAll(async () => {
+    files = await Files.open(cluster, { replicas: 1 });
+  });
+
+  async function verdictWith(bug: Partial<FileStore>, changes: Partial<WorkloadSettings> = {}) {
+    await files.rm('/bench', { recursive: true, force: true });
+    const store: FileStore = {
+      writeFile: (...call) => files.writeFile(...call),
+      readFile: (...call) => files.readFile(...call),
+      ...bug,
+    };
+    return verdictOf(filesLoad(store, { ...settings, payloadBytes: 1_000, ...changes }));
+  }
+
+  test('without a bug', async () => expect(await verdictWith({})).toEqual({ verified: true }));
+
+  test('a wrong last byte', async () => {
+    const readFile: FileStore['readFile'] = async (...call) => (await files.readFile(...call)).fill(0, 999);
+    expect(await verdictWith({ readFile })).toEqual(red(/bytes that nobody wrote/));
+  });
+
+  test('lost writes that only the last reads see', async () => {
+    expect(await verdictWith({ writeFile: async () => undefined }, { reads: 0 })).toEqual(red(/./));
+  });
+
+  test('a lost block', async () => {
+    const readFile = () => Promise.reject(new CodedError('ERR_DATA_LOST', 'planted'));
+    expect(await verdictWith({ readFile }, { reads: 0 })).toEqual(red(/has lost a block/));
   });
 });
