@@ -221,6 +221,13 @@ function requireFeasible(plan: RunPlan): void {
       storage,
       'disk, since a node that is killed in a migration has to come back',
     );
+  const { shards = 1, replicas = 1, nodes } = plan;
+  if (plan.workload === migrationKind.name && shards * replicas <= nodes)
+    throw optionInvalid(
+      '--shards',
+      shards,
+      `more than ${Math.floor(nodes / replicas)}, or no copy has to move`,
+    );
   const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
   if (preload > preloadMax)
     throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);

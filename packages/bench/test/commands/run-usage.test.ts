@@ -60,6 +60,7 @@ test('a history of locks is refused, since there is none', async () => {
 });
 
 test.each([
+  ['--workload migration --shards 1', /--shards.*no copy has to move/],
   ['--shards 4', /--shards.*other than register/],
   ['--workload kv --shards 257', /--shards.*1 to 256/],
   ['--workload kv --replicas 4', /--replicas.*at most --nodes/],

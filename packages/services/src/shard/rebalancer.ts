@@ -28,6 +28,8 @@ const movesAtOnce = 2;
 const firstMoveTimeoutMs = 60_000;
 /** For `rebalance`, a node is lost after this time at the latest. */
 const lostOnOrderAfterMs = 3_000;
+/** A lost node that has just returned is heard within this time. */
+const returnMs = 1_000;
 /** A `rebalance` fails when it could move nothing for so long. */
 const stuckAfterMs = 30_000;
 /** A move is given up when a node that it needs has been silent for so long. */
@@ -65,6 +67,7 @@ export class Rebalancer {
     const { clock } = this.#cluster;
     let moved = 0;
     let movedAtMs = clock.nowMs();
+    const heardByMs = movedAtMs + returnMs;
     call.lateError = () =>
       new CodedError(
         'ERR_ASK_TIMEOUT',
@@ -72,7 +75,7 @@ export class Rebalancer {
         { moved },
       );
     const round = async (): Promise<boolean> => {
-      const members = await this.#settledMembers(Math.min(lostAfterMs, lostOnOrderAfterMs), call);
+      const members = await this.#settledMembers(Math.min(lostAfterMs, lostOnOrderAfterMs), heardByMs, call);
       const moves = this.#movesOf(this.plan(members, 0).level());
       const total = moved + moves.length;
       if (moves.length > 0) onProgress({ moved, total });
@@ -120,11 +123,20 @@ export class Rebalancer {
     return new PlacementPlan(present, living).replicate(this.#replicas, lost);
   }
 
-  /** Waits until each member is living or lost, so that a short pause of one moves no data. */
-  async #settledMembers(lostAfterMs: number, call: Call): Promise<readonly MemberStatus[]> {
+  /**
+   * Waits until each member is living or lost, so that a short pause of one moves no data.
+   * @param heardByMs until then none counts as lost
+   */
+  async #settledMembers(
+    lostAfterMs: number,
+    heardByMs: number,
+    call: Call,
+  ): Promise<readonly MemberStatus[]> {
     for (;;) {
+      const mayBeLost = this.#cluster.clock.nowMs() >= heardByMs;
       const members = await this.#members(call);
-      if (members.every(({ silentForMs }) => silentForMs === 0 || silentForMs > lostAfterMs)) return members;
+      if (members.every(({ silentForMs }) => silentForMs === 0 || (mayBeLost && silentForMs > lostAfterMs)))
+        return members;
       await pause(this.#cluster.clock, retryAfterMs, call.signal);
     }
   }

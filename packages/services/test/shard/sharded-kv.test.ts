@@ -384,3 +384,16 @@ test(
     await cluster.reconfigure({ members: [...'abcd'] });
   }),
 );
+
+test(
+  'a lost node gets its share from a rebalance that is called the moment it is back',
+  onFourNodes(async (cluster) => {
+    const kv = await Kv.open(cluster, { shards: 8, lostAfterMs: 1_000 });
+    const copiesOnD = async () => (await kv.shards()).filter(({ members }) => members.includes('d')).length;
+    await cluster.faults.isolate('d');
+    while ((await copiesOnD()) > 0) await cluster.sleep(500);
+    await cluster.faults.heal();
+    await kv.rebalance();
+    expect(await copiesOnD()).toBe(6);
+  }),
+);
