@@ -13,14 +13,14 @@ export function openingCall(cluster: GroupSource, options: CallOptions, names: r
   return new Call(cluster.clock, { ...options, timeoutMs }).endsWith(cluster.stopped);
 }
 
-export class Lifetime {
-  /** The root group. */
-  readonly group: ServiceGroup;
+export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = ServiceGroup> {
+  /** The root group; for a service without groups, the cluster. */
+  readonly group: Group;
   readonly #service: string;
   readonly #closing = new AbortController();
   #closedError: CodedError | undefined;
 
-  constructor(group: ServiceGroup, service: string) {
+  constructor(group: Group, service: string) {
     this.group = group;
     this.#service = service;
   }
