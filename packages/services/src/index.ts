@@ -1,5 +1,12 @@
 /** The public surface of `@quorate/services`. */
 
+export { availableActor, availableActorName } from './available/actor.ts';
+export {
+  AvailableKv,
+  type AvailableReadOptions,
+  type AvailableWriteOptions,
+  type Versioned,
+} from './available/available-kv.ts';
 export type { GuardOptions, LockToken } from './client/conditions.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
 export type { Entry } from './kv/entry.ts';

@@ -1,0 +1,155 @@
+/** The store that answers without a quorum, as the app uses it. */
+import type { ActorSource, CallOptions } from '@quorate/consensus';
+import { CodedError, messageOf } from '@quorate/core';
+import type { Call } from '../client/call.ts';
+import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
+import { checkName, invalid } from '../limits.ts';
+import { fromStored, sizeOf, toStored } from '../value.ts';
+import { availableActorName } from './actor.ts';
+import { deleteOf, type KeyState, putOf } from './key-state.ts';
+import { answers, type Request } from './message.ts';
+import { NodeCalls } from './node-calls.ts';
+import { nextPutId } from './put-id.ts';
+import { untilAllHavePulled } from './sync.ts';
+import { parseVersion, versionOf } from './version.ts';
+
+/** Who answers a call. */
+export interface AvailableReadOptions extends CallOptions {
+  /** Only this node is asked. Default: any that answers. */
+  readonly node?: string | undefined;
+}
+
+/** What a write replaces. */
+export interface AvailableWriteOptions extends AvailableReadOptions {
+  /** Of a `get` of the same key: the values that it gave go, and all others stay. */
+  readonly version?: string | undefined;
+}
+
+/** What one node has under a key. */
+export interface Versioned<T> {
+  /** None if the key does not exist; several if none of them replaced the others. Newest first. */
+  readonly values: T[];
+  /** Opaque text that is safe in JSON and in a URL. */
+  readonly version: string;
+}
+
+const allowed = { plain: optionNames(), read: optionNames('node'), write: optionNames('node', 'version') };
+
+const actorModule = new URL('./actor.js', import.meta.url);
+
+/**
+ * Keys and values as in `Kv`, in the memory of every node and without consensus: one living node is enough. Beside their
+ * own errors, all calls throw `ERR_OPTION_INVALID` before anything is sent, `ERR_ASK_TIMEOUT` if no node answers in time,
+ * `ERR_ABORTED` and `ERR_STOPPED`; none of these has had an effect.
+ */
+export class AvailableKv implements AsyncDisposable {
+  readonly #lifetime: Lifetime<ActorSource>;
+  readonly #calls: NodeCalls;
+
+  /** A cluster has one such store, which lasts until the cluster stops. */
+  static async open(cluster: ActorSource, options: CallOptions = {}): Promise<AvailableKv> {
+    using call = openingCall(cluster, options, allowed.plain);
+    if (typeof cluster.spawn !== 'function') throw invalid('cluster', cluster, 'one that has `spawn`');
+    call.lateError = () => new CodedError('ERR_ASK_TIMEOUT', 'no node started the store in time', {});
+    const actors = await call.step((step) => cluster.spawn<Request>(availableActorName, actorModule, step));
+    return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), new NodeCalls(actors, cluster.clock));
+  }
+
+  private constructor(lifetime: Lifetime<ActorSource>, calls: NodeCalls) {
+    this.#lifetime = lifetime;
+    this.#calls = calls;
+  }
+
+  /** What one node has; others may have newer values. */
+  async get<T = unknown>(key: string, options: AvailableReadOptions = {}): Promise<Versioned<T>> {
+    using call = this.#callFor(key, options, allowed.read);
+    const { node } = options;
+    const [seen, siblings] = await this.#calls.inTurn(call, node, () =>
+      this.#calls.ask(call, node, ['get', key], answers.get),
+    );
+    return { values: siblings.map(([, , value]) => fromStored<T>(value)), version: versionOf(key, seen) };
+  }
+
+  /**
+   * Resolves when one node has the value in its memory. Without `version` it replaces nothing.
+   * @throws CodedError `ERR_CONFLICT` if it replaces nothing and the key has 100 values or 8 MiB; `ERR_OUTCOME_UNKNOWN`
+   */
+  async put(key: string, value: unknown, options: AvailableWriteOptions = {}): Promise<void> {
+    using call = this.#callFor(key, options, allowed.write);
+    const { node, version } = options;
+    const stored = toStored(value);
+    const replaced = version === undefined ? [] : parseVersion(key, version);
+    const reserve: Request = [
+      'reserve',
+      key,
+      nextPutId(this.#lifetime.group.clock),
+      replaced,
+      sizeOf(stored),
+    ];
+    await this.#write(call, node, key, async () => {
+      // The dot is fixed first, so that all attempts to store the value are the same write, at whichever node.
+      const [dot, timeMs] = await this.#calls.ask(call, node, reserve, answers.reserve);
+      return putOf(replaced, [dot, timeMs, stored]);
+    });
+  }
+
+  /**
+   * Removes the values of `version`; without it, those that the answering node has.
+   * @throws CodedError ERR_OUTCOME_UNKNOWN
+   */
+  async delete(key: string, options: AvailableWriteOptions = {}): Promise<void> {
+    using call = this.#callFor(key, options, allowed.write);
+    const { node, version } = options;
+    const replaced = version === undefined ? undefined : parseVersion(key, version);
+    await this.#write(call, node, key, async () =>
+      deleteOf(replaced ?? (await this.#calls.ask(call, node, ['seen', key], answers.seen))),
+    );
+  }
+
+  /** Resolves when every node has all that any node had at the call. It needs all of them, and has no deadline unless given one. */
+  async sync(options: CallOptions = {}): Promise<void> {
+    this.#lifetime.admit(options, allowed.plain);
+    using call = this.#lifetime.call(options);
+    await untilAllHavePulled(this.#calls, call, this.#lifetime.group.clock);
+  }
+
+  /** Ends the calls that are under way. The data stays on the nodes. */
+  async close(): Promise<void> {
+    this.#lifetime.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #callFor(key: string, options: CallOptions, names: readonly string[]): Call {
+    const timeoutMs = this.#lifetime.admit(options, names);
+    checkName('key', key);
+    return this.#lifetime.call({ timeoutMs, signal: options.signal });
+  }
+
+  async #write(
+    call: Call,
+    node: string | undefined,
+    key: string,
+    prepare: () => Promise<KeyState>,
+  ): Promise<void> {
+    let isSent = false;
+    try {
+      await this.#calls.inTurn(call, node, async () => {
+        const state = await prepare();
+        call.throwIfAborted();
+        isSent = true;
+        await this.#calls.ask(call, node, ['write', key, state], answers.write);
+      });
+    } catch (cause) {
+      if (!isSent) throw cause;
+      throw new CodedError(
+        'ERR_OUTCOME_UNKNOWN',
+        `the write was sent: ${messageOf(cause)}`,
+        { key },
+        { cause },
+      );
+    }
+  }
+}

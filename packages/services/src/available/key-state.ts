@@ -1,0 +1,68 @@
+/** What a node knows of one key, and how two such states merge: dotted version vectors [DottedVersions]. Pure. */
+import { type StoredValue, sizeOf } from '../value.ts';
+import { compareDots, type Dot, includes, union, type VersionVector, without } from './version-vector.ts';
+
+/** A value that nothing has replaced. Its time only orders the values of a read. */
+export type Sibling = readonly [dot: Dot, timeMs: number, value: StoredValue];
+
+/**
+ * A write that is in `seen` and not among the siblings was replaced or deleted; without siblings the state is a
+ * tombstone. Siblings are sorted, newest first.
+ */
+export type KeyState = readonly [seen: VersionVector, siblings: readonly Sibling[]];
+
+export const neverWritten: KeyState = [[], []];
+
+/** A put is a state of its own, so merging it twice, or at two nodes, is the same as once. */
+export function putOf(replaced: VersionVector, sibling: Sibling): KeyState {
+  const [[writer, counter]] = sibling;
+  return [union(replaced, [[writer, counter, counter]]), [sibling]];
+}
+
+export function deleteOf(replaced: VersionVector): KeyState {
+  return [replaced, []];
+}
+
+/** A value stays unless one side has seen it and no longer has it. Commutative, associative and idempotent. */
+export function merge([seen, siblings]: KeyState, [otherSeen, others]: KeyState): KeyState {
+  const kept = siblings.filter(
+    ([dot]) => !includes(otherSeen, dot) || others.some(([other]) => compareDots(dot, other) === 0),
+  );
+  const added = others.filter(([dot]) => !includes(seen, dot));
+  return [union(seen, otherSeen), [...kept, ...added].sort(newestFirst)];
+}
+
+/**
+ * The part of a state for someone who has seen `known`: the newest values that are new to them, until `bytesMax` is
+ * reached. The other values are left out of the vector too, or they would count as replaced.
+ */
+export function partOf(
+  [seen, siblings]: KeyState,
+  known: VersionVector,
+  bytesMax: number,
+): { readonly part: KeyState; readonly isComplete: boolean } {
+  const sent: Sibling[] = [];
+  const omitted: Dot[] = [];
+  let bytes = 0;
+  let isComplete = true;
+  for (const sibling of siblings) {
+    const [dot, , value] = sibling;
+    if (includes(known, dot)) omitted.push(dot);
+    else if (bytes < bytesMax) {
+      sent.push(sibling);
+      bytes += sizeOf(value);
+    } else {
+      omitted.push(dot);
+      isComplete = false;
+    }
+  }
+  return { part: [without(seen, omitted), sent], isComplete };
+}
+
+export function bytesOf(siblings: readonly Sibling[]): number {
+  return siblings.reduce((sum, [, , value]) => sum + sizeOf(value), 0);
+}
+
+function newestFirst([dot, timeMs]: Sibling, [otherDot, otherTimeMs]: Sibling): number {
+  return otherTimeMs - timeMs || compareDots(otherDot, dot);
+}

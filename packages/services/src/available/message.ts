@@ -1,0 +1,100 @@
+/** What clients and peers ask the actor of `AvailableKv`, and what it answers. Each request may be repeated. */
+import {
+  finite,
+  flag,
+  integer,
+  list,
+  optional,
+  type Schema,
+  schemaViolation,
+  text,
+  tuple,
+} from '@quorate/core';
+import { nameBytesMax } from '../limits.ts';
+import { ownCopyOf, type StoredValue } from '../value.ts';
+import { fanOut, leafCount } from './hash-tree.ts';
+import type { KeyState } from './key-state.ts';
+import { type DotRange, union, type VersionVector } from './version-vector.ts';
+
+/** The most keys that one message of anti-entropy names. */
+export const pageKeysMax = 256;
+
+const anyLength = Number.MAX_SAFE_INTEGER;
+const key = text(nameBytesMax);
+const name = text(256);
+const hash = integer();
+const dot = tuple(name, integer(1));
+const rangeFields = tuple(name, integer(1), integer(1));
+
+const range: Schema<DotRange> = (value, path) => {
+  const fields = rangeFields(value, path);
+  if (fields[1] <= fields[2]) return fields;
+  throw schemaViolation(path, 'a range that does not end before it begins', value);
+};
+
+const ranges = list(range, anyLength);
+
+export const versionVector: Schema<VersionVector> = (value, path) => union(ranges(value, path), []);
+
+const storedValue: Schema<StoredValue> = (value, path) => {
+  if (value instanceof Uint8Array) return ownCopyOf(value);
+  if (value === null || typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean')
+    return value;
+  throw schemaViolation(path, 'a scalar or bytes', value);
+};
+
+const keyState: Schema<KeyState> = tuple(versionVector, list(tuple(dot, finite, storedValue), anyLength));
+
+function request<const Kind extends string, const Fields extends readonly Schema<unknown>[]>(
+  kind: Kind,
+  ...fields: Fields
+) {
+  return tuple((): Kind => kind, ...fields);
+}
+
+const requests = {
+  get: request('get', key),
+  seen: request('seen', key),
+  /** A dot for a put: its id, what it replaces, and the size of its value. */
+  reserve: request('reserve', key, name, versionVector, integer()),
+  write: request('write', key, keyState),
+  /** How far the node is with pulling from these nodes. */
+  progress: request('progress', list(name, anyLength)),
+  /** A write that a peer has taken. */
+  copy: request('copy', key, keyState),
+  /** With the asker's root. */
+  branches: request('branches', hash),
+  leaves: request('leaves', list(integer(0, fanOut - 1), fanOut)),
+  /** The keys of these leaves, without so many of the first leaf. */
+  keys: request('keys', list(integer(0, leafCount - 1), pageKeysMax), integer()),
+  /** For each key, what the asker has seen. */
+  states: request('states', list(tuple(key, versionVector), pageKeysMax)),
+};
+
+export type Request = ReturnType<(typeof requests)[keyof typeof requests]>;
+
+const requestsByKind = new Map<unknown, Schema<Request>>(Object.entries(requests));
+
+export const anyRequest: Schema<Request> = (value, path) => {
+  const schema = Array.isArray(value) ? requestsByKind.get(value[0]) : undefined;
+  if (schema === undefined) throw schemaViolation(path, 'a request of AvailableKv', value);
+  return schema(value, path);
+};
+
+export const answers = {
+  get: keyState,
+  seen: versionVector,
+  reserve: tuple(dot, finite),
+  write: flag,
+  /** The writer, the number of its latest pull, and the lowest number among its latest finished pulls from each node. */
+  progress: tuple(name, integer(), integer()),
+  /** Nothing if the roots are equal. */
+  branches: optional(list(hash, fanOut)),
+  leaves: list(list(hash, fanOut), fanOut),
+  /** Keys with their hashes, how many leaves are finished, and how many keys of the next. */
+  keys: tuple(list(tuple(key, hash), pageKeysMax), integer(), integer()),
+  /** States, and how many of the keys are finished. */
+  states: tuple(list(tuple(key, keyState), pageKeysMax), integer()),
+};
+
+export type Answer<Kind extends keyof typeof answers> = ReturnType<(typeof answers)[Kind]>;

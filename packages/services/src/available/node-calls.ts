@@ -1,0 +1,83 @@
+/** Sends a request until a node answers it: the node that the caller chose, or any. */
+import type { ServiceActors } from '@quorate/consensus';
+import { type Clock, CodedError, type Schema } from '@quorate/core';
+import { pause } from '../client/abort.ts';
+import type { Call } from '../client/call.ts';
+import { invalid } from '../limits.ts';
+import { CallQueue } from './call-queue.ts';
+import type { Request } from './message.ts';
+import { isUnanswered } from './unanswered.ts';
+
+/** In the first round over the nodes; each further round waits so much longer, for links that are slow. */
+const attemptMs = 400;
+const attemptMsMax = 4_000;
+const betweenRoundsMs = 50;
+
+export class NodeCalls {
+  readonly #actors: ServiceActors<Request>;
+  readonly #clock: Clock;
+  /** By chosen node, so that calls to a silent one hold up no others. */
+  readonly #queues = new Map<string | undefined, CallQueue>();
+  /** Calls stay with one node while it answers, so that they see their own writes. */
+  #preferred: string | undefined;
+
+  constructor(actors: ServiceActors<Request>, clock: Clock) {
+    this.#actors = actors;
+    this.#clock = clock;
+  }
+
+  get nodes(): readonly string[] {
+    return this.#actors.nodes;
+  }
+
+  /** Runs the requests of one call when its turn has come. @throws CodedError ERR_OPTION_INVALID */
+  inTurn<T>(call: Call, node: string | undefined, requests: () => Promise<T>): Promise<T> {
+    if (node !== undefined && !this.nodes.includes(node)) throw invalid('node', node, this.nodes.join(', '));
+    call.lateError = () => {
+      const nodes = node === undefined ? this.nodes : [node];
+      return new CodedError('ERR_ASK_TIMEOUT', `no answer in time from ${nodes.join(', ')}`, { nodes });
+    };
+    const queue = this.#queues.get(node) ?? new CallQueue();
+    this.#queues.set(node, queue);
+    return call.unlessAborted(() => queue.run(requests));
+  }
+
+  async ask<T>(call: Call, node: string | undefined, request: Request, answer: Schema<T>): Promise<T> {
+    for (let round = 1; ; round++) {
+      const timeoutMs = Math.min(round * attemptMs, attemptMsMax);
+      for (const asked of node === undefined ? this.#preferredFirst() : [node]) {
+        const answered = await this.askOnce(call, asked, request, answer, timeoutMs);
+        if (answered === undefined) continue;
+        if (node === undefined) this.#preferred = asked;
+        return answered;
+      }
+      await pause(this.#clock, betweenRoundsMs, call.signal);
+    }
+  }
+
+  /** @returns undefined if the node does not answer */
+  async askOnce<T>(
+    call: Call,
+    node: string,
+    request: Request,
+    answer: Schema<T>,
+    timeoutMs = attemptMsMax,
+  ): Promise<T | undefined> {
+    try {
+      return answer(
+        await call.unlessAborted(() => this.#actors.at(node).ask(request, { timeoutMs })),
+        'answer',
+      );
+    } catch (error) {
+      call.throwIfAborted();
+      if (isUnanswered(error)) return undefined;
+      throw error;
+    }
+  }
+
+  #preferredFirst(): string[] {
+    const { nodes } = this;
+    const at = Math.max(0, nodes.indexOf(this.#preferred ?? ''));
+    return [...nodes.slice(at), ...nodes.slice(0, at)];
+  }
+}
