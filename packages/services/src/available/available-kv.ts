@@ -86,7 +86,7 @@ export class AvailableKv implements AsyncDisposable {
       replaced,
       sizeOf(stored),
     ];
-    await this.#write(call, node, key, async () => {
+    await this.#write(call, { node, key, bytes: sizeOf(stored) }, async () => {
       // The dot is fixed first, so that all attempts to store the value are the same write, at whichever node.
       const [dot, timeMs] = await this.#calls.ask(call, node, reserve, answers.reserve);
       return putOf(replaced, [dot, timeMs, stored]);
@@ -101,7 +101,7 @@ export class AvailableKv implements AsyncDisposable {
     using call = this.#callFor(key, options, allowed.write);
     const { node, version } = options;
     const replaced = version === undefined ? undefined : parseVersion(key, version);
-    await this.#write(call, node, key, async () =>
+    await this.#write(call, { node, key, bytes: 0 }, async () =>
       deleteOf(replaced ?? (await this.#calls.ask(call, node, ['seen', key], answers.seen))),
     );
   }
@@ -130,18 +130,18 @@ export class AvailableKv implements AsyncDisposable {
 
   async #write(
     call: Call,
-    node: string | undefined,
-    key: string,
+    { node, key, bytes }: { node: string | undefined; key: string; bytes: number },
     prepare: () => Promise<KeyState>,
   ): Promise<void> {
     let isSent = false;
+    const requests = async (): Promise<void> => {
+      const state = await prepare();
+      call.throwIfAborted();
+      isSent = true;
+      await this.#calls.ask(call, node, ['write', key, state], answers.write);
+    };
     try {
-      await this.#calls.inTurn(call, node, async () => {
-        const state = await prepare();
-        call.throwIfAborted();
-        isSent = true;
-        await this.#calls.ask(call, node, ['write', key, state], answers.write);
-      });
+      await this.#calls.inTurn(call, node, requests, bytes);
     } catch (cause) {
       if (!isSent) throw cause;
       throw new CodedError(

@@ -1,23 +1,38 @@
 /** Lets a few calls run at a time, so that a burst of them does not make a living node look silent. */
 
-const runningMax = 64;
+/** 64 calls with small values, or 4 with the largest. */
+const runningBytesMax = 4 * 2 ** 20;
+const callBytesMin = runningBytesMax / 64;
 
 export class CallQueue {
-  #running = 0;
+  #runningBytes = 0;
   #arrived: (() => void)[] = [];
   /** The oldest is last. */
   #due: (() => void)[] = [];
 
-  async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#running < runningMax) this.#running++;
-    else await new Promise<void>((resolve) => this.#arrived.push(resolve));
+  async run<T>(valueBytes: number, work: () => Promise<T>): Promise<T> {
+    const bytes = Math.max(valueBytes, callBytesMin);
+    await new Promise<void>((resolve) => {
+      this.#arrived.push(() => {
+        this.#runningBytes += bytes;
+        resolve();
+      });
+      this.#startDue();
+    });
     try {
       return await work();
     } finally {
+      this.#runningBytes -= bytes;
+      this.#startDue();
+    }
+  }
+
+  #startDue(): void {
+    while (this.#runningBytes < runningBytesMax) {
       if (this.#due.length === 0) [this.#due, this.#arrived] = [this.#arrived.reverse(), []];
-      const next = this.#due.pop();
-      if (next === undefined) this.#running--;
-      else next();
+      const start = this.#due.pop();
+      if (start === undefined) return;
+      start();
     }
   }
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { type KeyState, merge, neverWritten } from './key-state.ts';
 
 /** The root has so many branches, and each branch so many leaves. */
-export const fanOut = 64;
+export const fanOut = 128;
 export const leafCount = fanOut * fanOut;
 
 const hashBytes = 6;

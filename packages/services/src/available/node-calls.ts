@@ -1,6 +1,6 @@
 /** Sends a request until a node answers it: the node that the caller chose, or any. */
 import type { ServiceActors } from '@quorate/consensus';
-import { type Clock, CodedError, type Schema } from '@quorate/core';
+import { type Clock, CodedError, inTime, type Schema } from '@quorate/core';
 import { pause } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
 import { invalid } from '../limits.ts';
@@ -10,7 +10,7 @@ import { isUnanswered } from './unanswered.ts';
 
 /** In the first round over the nodes; each further round waits so much longer, for links that are slow. */
 const attemptMs = 400;
-const attemptMsMax = 4_000;
+const askMs = 4_000;
 const betweenRoundsMs = 50;
 
 export class NodeCalls {
@@ -31,7 +31,7 @@ export class NodeCalls {
   }
 
   /** Runs the requests of one call when its turn has come. @throws CodedError ERR_OPTION_INVALID */
-  inTurn<T>(call: Call, node: string | undefined, requests: () => Promise<T>): Promise<T> {
+  inTurn<T>(call: Call, node: string | undefined, requests: () => Promise<T>, valueBytes = 0): Promise<T> {
     if (node !== undefined && !this.nodes.includes(node)) throw invalid('node', node, this.nodes.join(', '));
     call.lateError = () => {
       const nodes = node === undefined ? this.nodes : [node];
@@ -39,35 +39,48 @@ export class NodeCalls {
     };
     const queue = this.#queues.get(node) ?? new CallQueue();
     this.#queues.set(node, queue);
-    return call.unlessAborted(() => queue.run(requests));
+    return call.unlessAborted(() => queue.run(valueBytes, requests));
   }
 
-  async ask<T>(call: Call, node: string | undefined, request: Request, answer: Schema<T>): Promise<T> {
-    for (let round = 1; ; round++) {
-      const timeoutMs = Math.min(round * attemptMs, attemptMsMax);
-      for (const asked of node === undefined ? this.#preferredFirst() : [node]) {
-        const answered = await this.askOnce(call, asked, request, answer, timeoutMs);
-        if (answered === undefined) continue;
+  /** The first answer counts, also one that comes after the next attempt has begun. */
+  ask<T>(call: Call, node: string | undefined, request: Request, answer: Schema<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      let isSettled = false;
+      const fail = (error: unknown): void => {
+        isSettled = true;
+        reject(error);
+      };
+      const attempt = async (asked: string): Promise<void> => {
+        const answered = await this.askOnce(call, asked, request, answer);
+        if (answered === undefined || isSettled) return;
+        isSettled = true;
         if (node === undefined) this.#preferred = asked;
-        return answered;
-      }
-      await pause(this.#clock, betweenRoundsMs, call.signal);
-    }
+        resolve(answered);
+      };
+      const attempts = async (): Promise<void> => {
+        for (let round = 1; ; round++) {
+          for (const asked of node === undefined ? this.#preferredFirst() : [node]) {
+            await inTime(
+              this.#clock,
+              Math.min(round * attemptMs, askMs),
+              attempt(asked).catch(fail),
+              () => undefined,
+            );
+            if (isSettled) return;
+          }
+          await pause(this.#clock, betweenRoundsMs, call.signal);
+          if (isSettled) return;
+        }
+      };
+      attempts().catch(fail);
+    });
   }
 
   /** @returns undefined if the node does not answer */
-  async askOnce<T>(
-    call: Call,
-    node: string,
-    request: Request,
-    answer: Schema<T>,
-    timeoutMs = attemptMsMax,
-  ): Promise<T | undefined> {
+  async askOnce<T>(call: Call, node: string, request: Request, answer: Schema<T>): Promise<T | undefined> {
     try {
-      return answer(
-        await call.unlessAborted(() => this.#actors.at(node).ask(request, { timeoutMs })),
-        'answer',
-      );
+      const ask = () => this.#actors.at(node).ask(request, { timeoutMs: askMs });
+      return answer(await call.unlessAborted(ask), 'answer');
     } catch (error) {
       call.throwIfAborted();
       if (isUnanswered(error)) return undefined;

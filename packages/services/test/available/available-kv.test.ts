@@ -169,6 +169,19 @@ test('calls to a silent node hold up no others', () =>
     expect(new Set(await Promise.all(stuck))).toEqual(new Set(['ERR_ASK_TIMEOUT']));
   }));
 
+test('large puts go a few at a time, and an answer that is slower than an attempt counts', () =>
+  simulated(async ({ cluster }) => {
+    let [running, runningMax] = [0, 0];
+    await using slow = await openWatched(cluster, async (node, [kind]) => {
+      if (kind !== 'write') return;
+      if (node === 'a') runningMax = Math.max(runningMax, ++running);
+      await cluster.sleep(node === 'a' ? 600 : 60_000);
+      running--;
+    });
+    await Promise.all(range(12).map((at) => slow.put(`key/${at}`, large(at), { timeoutMs: 2_500 })));
+    expect(runningMax).toBe(4);
+  }));
+
 test('a node that has just started asks its peers for a key that is read', () =>
   simulated(async ({ cluster, available }) => {
     await available.put('key', 'kept');

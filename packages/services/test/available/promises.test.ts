@@ -114,7 +114,7 @@ const plantedBugs: Record<string, [promise: keyof typeof promises, plant: Remova
           message.consistency === 'linearizable' ? { ...message, consistency: 'eventual' } : message,
         ),
     ),
-    /the read in the minority: expected \{ status: 'fulfilled'/,
+    /the read in the minority: expected 'fulfilled' to be 'rejected'/,
   ],
   'each attempt of a put gets a dot': [
     'a put whose answer is lost goes to another node, and is one value',

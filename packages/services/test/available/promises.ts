@@ -117,7 +117,8 @@ export const promises = {
 
     const soon = { timeoutMs: 2_000 };
     const [read, write] = await Promise.allSettled([kv.get('cap', soon), kv.put('unsure', 1, soon)]);
-    expect(read, 'the read in the minority').toMatchObject({ reason: { code: 'ERR_NO_QUORUM' } });
+    expect(read.status, 'the read in the minority').toBe('rejected');
+    expect(read).toMatchObject({ reason: { code: 'ERR_NO_QUORUM' } });
     expect(write.status, 'the write in the minority').toBe('rejected');
     await available.put('cap', 'book');
     expect((await available.get('cap')).values).toEqual(['book']);
@@ -131,18 +132,16 @@ export const promises = {
 
   async 'a put whose answer is lost goes to another node, and is one value'(setting) {
     const { cluster } = setting;
-    const answersOfA = (partitioned: boolean) => cluster.faults.link({ from: 'a', to: 'app', partitioned });
-    await cluster.faults.partition(split);
-    const asked = new Set<string>();
+    const asked: string[] = [];
+    const loseAnswersOfFirst = (partitioned: boolean) =>
+      cluster.faults.link({ from: asked[0] ?? '', to: 'app', partitioned });
+    await cluster.faults.partition([]);
     await using available = await openWatched(cluster, async (node, [kind]) => {
-      if (kind !== 'write') return;
-      asked.add(node);
-      await answersOfA(true);
+      if (kind === 'write' && asked.push(node) === 1) await loseAnswersOfFirst(true);
     });
     await available.put('retried', 'once', patient);
-    await answersOfA(false);
-    expect(asked.size).toBeGreaterThan(1);
-    expect(await valuesAt(available, 'retried', [...asked].slice(0, 1))).toEqual([['once']]);
+    await loseAnswersOfFirst(false);
+    expect(await valuesAt(available, 'retried', asked.slice(0, 2))).toEqual([['once'], ['once']]);
     // Replaced on one side before the two copies meet.
     await available.put('retried', 'next', { version: (await available.get('retried')).version });
     await cluster.faults.heal();
