@@ -2,6 +2,15 @@
 
 export type { GuardOptions, LockToken } from './client/conditions.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
+export {
+  Jobs,
+  type JobsOptions,
+  type MapOptions,
+  type RunOptions,
+  type TaskOptions,
+} from './compute/jobs.ts';
+export { defineTask, type TaskContext, type TaskDefinition } from './compute/task.ts';
+export type { WorkerOptions } from './compute/worker-settings.ts';
 export type { Entry } from './kv/entry.ts';
 export {
   type DeleteOptions,

@@ -5,6 +5,7 @@
  * results, the text of a refusal included, in every later version.
  */
 import type { ErrorCode, ErrorDetails } from '@quorate/core';
+import type { JobTerms, Report } from './compute/job-messages.ts';
 import type { StoredValue } from './value.ts';
 
 export const commandKind = {
@@ -26,6 +27,10 @@ export const commandKind = {
   finish: 15,
   forget: 16,
   reserve: 17,
+  openJob: 18,
+  submit: 19,
+  endJob: 20,
+  work: 21,
 } as const;
 
 type Kind = typeof commandKind;
@@ -134,7 +139,13 @@ export type Command =
   | readonly [Kind['decide'], id: TransactionId, commits: boolean, conditions: Conditions]
   | readonly [Kind['finish'], id: TransactionId, commits: boolean]
   | readonly [Kind['forget'], id: TransactionId]
-  | readonly [Kind['reserve'], prefix: string, isReserved: boolean];
+  | readonly [Kind['reserve'], prefix: string, isReserved: boolean]
+  | readonly [Kind['openJob'], terms: JobTerms, inputs: readonly StoredValue[]]
+  /** `first` is the index of the first input. The events up to `read` go. */
+  | readonly [Kind['submit'], job: number, first: number, inputs: readonly StoredValue[], read: number]
+  | readonly [Kind['endJob'], job: number]
+  /** A worker reports on its attempts, and takes up to `count` further tasks. */
+  | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number];
 
 /** Keys and names each have a history of their own. */
 export type HistoryName = 'kv' | 'names';
@@ -154,7 +165,10 @@ export type Query =
   | readonly ['holders', name: string, seen: string | null]
   | readonly ['sequencer', path: string, mode: string, token: number]
   | readonly ['node', path: string]
-  | readonly ['children', path: string, after: string | null];
+  | readonly ['children', path: string, after: string | null]
+  | readonly ['jobEvents', job: number, after: number]
+  | readonly ['queuedTasks']
+  | readonly ['endedJobs', jobs: readonly number[]];
 
 export type EntryRow = readonly [key: string, revision: number, value: StoredValue];
 

@@ -4,6 +4,8 @@
  */
 import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
+import { type Failure, failureOf, type Put } from './compute/job-messages.ts';
+import { JobTable, type JobTableRow } from './compute/job-table.ts';
 import { Store, type StoredEntry, type StoreRow } from './kv/store.ts';
 import { checkReads, checkRevision } from './kv/validation.ts';
 import { type LeaseRow, LeaseTable } from './lease/lease-table.ts';
@@ -38,6 +40,7 @@ export class ServicesState {
   readonly #tree: Tree;
   readonly #locks: LockTable;
   readonly #participant: Participant;
+  readonly #jobs = new JobTable(this.#context, (puts) => this.#writePuts(puts));
   /** In the root group. Null: a client has asked, and none has fixed it yet. */
   #layout: Layout | null | undefined;
 
@@ -127,6 +130,19 @@ export class ServicesState {
         const [, path, conditions] = command;
         return this.#checkHeld(conditions) ?? this.#tree.delete(path, conditions);
       }
+      case commandKind.openJob: {
+        const [, terms, inputs] = command;
+        return this.#leases.check(terms.lease || undefined) ?? this.#jobs.open(terms, inputs);
+      }
+      case commandKind.submit:
+        return this.#jobs.submit(command[1], command[2], command[3], command[4]);
+      case commandKind.endJob:
+        return this.#jobs.end(command[1]);
+      case commandKind.work: {
+        const [, lease, reports, count] = command;
+        for (const report of reports) this.#jobs.report(report);
+        return this.#leases.check(lease) ?? this.#jobs.take(lease, count);
+      }
       default:
         throw optionInvalid('command', (command satisfies never)[0], 'a command of the services');
     }
@@ -178,13 +194,24 @@ export class ServicesState {
         return this.#tree.read(query[1]);
       case 'children':
         return this.#tree.children(query[1], query[2]);
+      case 'jobEvents':
+        return this.#jobs.eventsAfter(query[1], query[2]);
+      case 'queuedTasks':
+        return this.#jobs.hasQueued();
+      case 'endedJobs':
+        return this.#jobs.endedAmong(query[1]);
       default:
         throw optionInvalid('query', (query satisfies never)[0], 'a query of the services');
     }
   }
 
   wakeAtMs(): number {
-    return Math.min(this.#leases.wakeAtMs, this.#locks.wakeAtMs, this.#participant.wakeAtMs);
+    return Math.min(
+      this.#leases.wakeAtMs,
+      this.#locks.wakeAtMs,
+      this.#participant.wakeAtMs,
+      this.#jobs.wakeAtMs,
+    );
   }
 
   wake(entry: WakeContext): void {
@@ -192,6 +219,7 @@ export class ServicesState {
     this.#endLeases(this.#leases.due(), 'expired');
     this.#locks.endDueDelays();
     this.#participant.markOverdue();
+    this.#jobs.dropDueResults();
   }
 
   /** The names of the tables and the fields of their rows are a stored format. A new part adds a table. */
@@ -209,6 +237,7 @@ export class ServicesState {
       transactions: this.#participant.rows(),
       reservations: this.#participant.reservations.rows(),
       endedLeases: [...this.#participant.endedLeases],
+      jobs: this.#jobs.rows(),
     });
   }
 
@@ -231,6 +260,7 @@ export class ServicesState {
       transactions: (row: Prepared) => this.#participant.add(row),
       reservations: (row: ReservationRow) => this.#participant.reservations.add(row),
       endedLeases: (lease: number) => void this.#participant.endedLeases.add(lease),
+      jobs: (row: JobTableRow) => this.#jobs.add(row),
     });
   }
 
@@ -270,12 +300,24 @@ export class ServicesState {
     return this.#layout;
   }
 
+  /** Keys in the root group are those of an unsharded store, which has no prepared transactions that could lock them. */
+  #writePuts(puts: readonly Put[]): Failure | undefined {
+    this.#layout ??= unsharded;
+    if (this.#layout.replicas !== null)
+      return failureOf(
+        'a task cannot put into a sharded store: return the value, and let the caller write it',
+      );
+    this.#kv.writeAll(puts);
+    return undefined;
+  }
+
   /** Keys and files go before the locks, so that the next holder finds nothing of the last. */
   #endLeases(leases: readonly number[], cause: 'expired' | 'revoked'): void {
     for (const lease of leases) {
       this.#leases.end(lease);
       this.#participant.leaseEnded(lease);
       this.#tree.store.leaseEnded(lease);
+      this.#jobs.leaseEnded(lease, cause);
     }
     this.#locks.leasesEnded(leases, cause);
   }

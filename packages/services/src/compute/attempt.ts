@@ -1,0 +1,71 @@
+/** Runs the code of a task once, and keeps its puts for the command that completes it. */
+import { CodedError, encodableText, messageOf } from '@quorate/core';
+import { checkName, invalid } from '../limits.ts';
+import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
+import type { Failure, Outcome } from './job-messages.ts';
+import { withRelativePaths } from './module-path.ts';
+import type { TaskContext, TaskDefinition } from './task.ts';
+
+/** The worker, as an attempt sees it. */
+export interface AttemptHost {
+  readonly signal: AbortSignal;
+  progress(value: StoredValue): void;
+}
+
+const progressBytesMax = 1_024;
+const putsMax = 1_000;
+const putBytesMax = 4 * 2 ** 20;
+
+export async function runAttempt(
+  task: TaskDefinition,
+  input: StoredValue,
+  host: AttemptHost,
+): Promise<Outcome> {
+  const puts = new Map<string, StoredValue>();
+  let putBytes = 0;
+  let hasEnded = false;
+  const context: TaskContext = {
+    get signal() {
+      return host.signal;
+    },
+    progress(value) {
+      if (!hasEnded) host.progress(toStored(value, progressBytesMax));
+    },
+    put(key, value) {
+      if (hasEnded) throw new CodedError('ERR_STOPPED', 'put was called after its task had ended', { key });
+      checkName('key', key);
+      const stored = toStored(value);
+      const former = puts.get(key);
+      const bytes = putBytes + bytesOf(stored) + (former === undefined ? bytesOf(key) : -bytesOf(former));
+      if (bytes > putBytesMax || (former === undefined && puts.size === putsMax))
+        throw invalid('key', key, `at most ${putsMax} keys and ${putBytesMax} bytes in the puts of a task`);
+      puts.set(key, stored);
+      putBytes = bytes;
+    },
+  };
+  try {
+    const result = toStored(await task.run(fromStored(input), context));
+    return ['complete', result, [...puts]];
+  } catch (error) {
+    return ['fail', failureOfThrown(error)];
+  } finally {
+    hasEnded = true;
+  }
+}
+
+/** Bounded, and fit for the log whatever was thrown. */
+export function failureOfThrown(thrown: unknown): Failure {
+  const { name, code, stack }: Partial<NodeJS.ErrnoException> = thrown instanceof Error ? thrown : {};
+  const textOf = (text: unknown, lengthMax: number): string | null =>
+    typeof text === 'string' ? encodableText(withRelativePaths(text), lengthMax) : null;
+  return {
+    name: textOf(name, 100) ?? 'Error',
+    message: textOf(messageOf(thrown), 1_000) ?? '',
+    code: textOf(code, 100),
+    stack: textOf(stack, 3_000),
+  };
+}
+
+function bytesOf(stored: StoredValue): number {
+  return typeof stored === 'string' ? Buffer.byteLength(stored) : sizeOf(stored);
+}

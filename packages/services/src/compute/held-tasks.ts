@@ -1,0 +1,153 @@
+/**
+ * The tasks that a worker has taken: it runs them, and collects what it has to report.
+ *
+ * Short tasks are taken ahead, so that a thread does not wait for the log between two. Those that then wait for long are
+ * given back, since other nodes may be idle.
+ */
+import type { Clock, Timer } from '@quorate/core';
+import { type StoredValue, sizeOf } from '../value.ts';
+import { firstBatch, itemBytes } from './batch.ts';
+import type { Assignment, News, Outcome, Report } from './job-messages.ts';
+import type { RunningAttempt, TaskRunner } from './task-runner.ts';
+
+/** So much work is taken ahead for each thread. */
+const aheadMs = 100;
+const aheadMax = 512;
+const waitsMsMax = 3 * aheadMs;
+
+export class HeldTasks {
+  readonly #clock: Clock;
+  readonly #runner: TaskRunner;
+  readonly #concurrency: number;
+  readonly #onChange: () => void;
+  #waiting: { readonly assignment: Assignment; readonly sinceMs: number }[] = [];
+  readonly #running = new Map<Assignment, RunningAttempt>();
+  readonly #aborted = new WeakSet<Assignment>();
+  /** Those that have failed, until that is reported. */
+  readonly #backingOff = new Map<Assignment, Timer>();
+  readonly #progress = new Map<Assignment, StoredValue>();
+  readonly #reports: Report[] = [];
+  /** Of the latest tasks. Until some have ended, they count as long. */
+  #meanMs = waitsMsMax;
+
+  constructor(clock: Clock, runner: TaskRunner, concurrency: number, onChange: () => void) {
+    this.#clock = clock;
+    this.#runner = runner;
+    this.#concurrency = concurrency;
+    this.#onChange = onChange;
+  }
+
+  get isEmpty(): boolean {
+    return this.#running.size + this.#backingOff.size + this.#reports.length === 0;
+  }
+
+  get hasReports(): boolean {
+    return this.#reports.length > 0;
+  }
+
+  /** While it is not, reports and takes can wait, and so make larger batches. */
+  get isRunningLow(): boolean {
+    return this.#waiting.length <= this.#ahead / 2;
+  }
+
+  /** How many more it should take. */
+  get wanted(): number {
+    return Math.max(0, this.#concurrency + this.#ahead - this.#running.size - this.#waiting.length);
+  }
+
+  get jobs(): number[] {
+    const all = [...this.#running.keys(), ...this.#waiting.map(({ assignment }) => assignment)];
+    return [...new Set(all.map(([job]) => job))];
+  }
+
+  add(assignments: readonly Assignment[]): void {
+    const sinceMs = this.#clock.nowMs();
+    for (const assignment of assignments) this.#waiting.push({ assignment, sinceMs });
+    this.#startWaiting();
+  }
+
+  takeReports(): Report[] {
+    return this.#reports.splice(0, firstBatch(this.#reports, ([, , , news]) => sizeOfNews(news)).length);
+  }
+
+  /** Reports the latest progress, and gives back what has waited too long. */
+  review(): void {
+    for (const assignment of this.#progress.keys()) this.#reportProgress(assignment);
+    const [first] = this.#waiting;
+    if (first === undefined || this.#clock.nowMs() - first.sinceMs < waitsMsMax) return;
+    for (const { assignment } of this.#waiting.splice(0)) this.#report(assignment, ['release']);
+    this.#meanMs = waitsMsMax;
+  }
+
+  /** Stops the tasks of these jobs, and reports nothing of them. */
+  drop(jobs: readonly number[]): void {
+    const dropped = new Set(jobs);
+    this.#waiting = this.#waiting.filter(({ assignment }) => !dropped.has(assignment[0]));
+    for (const [assignment, attempt] of this.#running) {
+      if (!dropped.has(assignment[0]) || this.#aborted.has(assignment)) continue;
+      this.#aborted.add(assignment);
+      attempt.abort();
+    }
+  }
+
+  async close(): Promise<void> {
+    this.drop(this.jobs);
+    for (const timer of this.#backingOff.values()) timer.cancel();
+    await Promise.all(Array.from(this.#running.values(), ({ outcome }) => outcome));
+    await this.#runner.close();
+  }
+
+  get #ahead(): number {
+    return Math.min(aheadMax, this.#concurrency * Math.floor(aheadMs / this.#meanMs));
+  }
+
+  #startWaiting(): void {
+    while (this.#running.size < this.#concurrency) {
+      const next = this.#waiting.shift();
+      if (next === undefined) return;
+      const { assignment } = next;
+      const [, , , module, input] = assignment;
+      const startedAtMs = this.#clock.nowMs();
+      const attempt = this.#runner.start(module, input, (value) => this.#progress.set(assignment, value));
+      this.#running.set(assignment, attempt);
+      void attempt.outcome.then((outcome) => {
+        this.#meanMs += (Math.min(this.#clock.nowMs() - startedAtMs, 2 * waitsMsMax) - this.#meanMs) / 4;
+        this.#running.delete(assignment);
+        this.#reportProgress(assignment);
+        if (!this.#aborted.has(assignment)) this.#reportOutcome(assignment, outcome);
+        this.#startWaiting();
+        this.#onChange();
+      });
+    }
+  }
+
+  #reportOutcome(assignment: Assignment, outcome: Outcome): void {
+    const [, , , , , backOffMs] = assignment;
+    if (outcome[0] !== 'fail' || backOffMs === 0) return this.#report(assignment, outcome);
+    const timer = this.#clock.after(backOffMs, () => {
+      this.#backingOff.delete(assignment);
+      this.#report(assignment, outcome);
+      this.#onChange();
+    });
+    this.#backingOff.set(assignment, timer);
+  }
+
+  #reportProgress(assignment: Assignment): void {
+    const value = this.#progress.get(assignment);
+    if (value === undefined) return;
+    this.#progress.delete(assignment);
+    this.#report(assignment, ['progress', value]);
+  }
+
+  #report([job, index, attempt]: Assignment, news: News): void {
+    this.#reports.push([job, index, attempt, news]);
+  }
+}
+
+function sizeOfNews(news: News): number {
+  if (news[0] !== 'complete') return 0;
+  return news[2].reduce(
+    (sum, [key, value]) => sum + itemBytes / 4 + key.length + sizeOf(value),
+    sizeOf(news[1]),
+  );
+}

@@ -1,0 +1,120 @@
+/** The caller's side of one job: it opens it, submits inputs, reads what comes of them, and ends it. */
+import { CodedError, callApart, hasCode, inTime } from '@quorate/core';
+import type { Call } from '../client/call.ts';
+import type { Lifetime } from '../client/lifetime.ts';
+import { type Command, commandKind } from '../message.ts';
+import { fromStored, type StoredValue } from '../value.ts';
+import type { Failure, JobEvent, JobTerms } from './job-messages.ts';
+
+export type OnProgress = (value: unknown, index: number) => void;
+
+/** What has come of a task for good. */
+export type Finished = readonly [index: number, result: StoredValue | CodedError];
+
+/** How long a caller waits until the cluster has cancelled its job. After that it is told in the background. */
+const cancelMsMax = 1_000;
+
+export class JobClient {
+  readonly #lifetime: Lifetime;
+  readonly #terms: JobTerms;
+  readonly #call: Call;
+  readonly #number: Promise<number>;
+  #submitted: number;
+  #read = 0;
+  #readWhenSubmitted = 0;
+
+  constructor(lifetime: Lifetime, terms: JobTerms, inputs: readonly StoredValue[], call: Call) {
+    call.throwIfAborted();
+    this.#lifetime = lifetime;
+    this.#terms = terms;
+    this.#call = call;
+    this.#submitted = inputs.length;
+    this.#number = this.#proposeApart([commandKind.openJob, terms, inputs]);
+    this.#number.then(
+      () => {
+        call.lateError = () => new CodedError('ERR_ASK_TIMEOUT', `${terms.module} has not ended in time`, {});
+      },
+      () => undefined,
+    );
+  }
+
+  /** Whether the cluster keeps results that were read. The next `submit` drops them. */
+  get hasRead(): boolean {
+    return this.#read > this.#readWhenSubmitted;
+  }
+
+  /** One at a time. */
+  async submit(inputs: readonly StoredValue[]): Promise<void> {
+    const [first, read] = [this.#submitted, this.#read];
+    this.#submitted += inputs.length;
+    this.#readWhenSubmitted = read;
+    await this.#withJob((job) =>
+      this.#call.step((options) =>
+        this.#lifetime.group.proposeUntilKnown([commandKind.submit, job, first, inputs, read], options),
+      ),
+    );
+  }
+
+  /** Waits for the next events, which may be progress alone. One at a time. */
+  async read(onProgress: OnProgress | undefined): Promise<Finished[]> {
+    const events = await this.#withJob((job) =>
+      this.#lifetime.group.waitFor<readonly JobEvent[]>(['jobEvents', job, this.#read], this.#call),
+    );
+    const finished: Finished[] = [];
+    for (const event of events) {
+      const [position, index] = event;
+      this.#read = position;
+      if (event[2] === 'progress') callApart(onProgress, fromStored(event[3]), index);
+      else if (event[2] === 'result') finished.push([index, event[3]]);
+      else if (event.length === 5) finished.push([index, this.#errorOf(event[2], event[3], index, event[4])]);
+    }
+    return finished;
+  }
+
+  /** Drops the job with its results. If the cluster is not reached, the job ends with the lease of its caller. */
+  async end(): Promise<void> {
+    try {
+      await this.#proposeApart([commandKind.endJob, await this.#number]);
+    } catch {
+      // It was never opened, or the service is closed.
+    }
+  }
+
+  /** As `end`, but a caller need not wait for long, nor beyond its deadline. */
+  cancel(): Promise<void> {
+    const waitsMs = Math.max(0, Math.min(cancelMsMax, this.#call.leftMs));
+    return inTime(this.#lifetime.group.clock, waitsMs, this.end(), () => undefined);
+  }
+
+  /** Goes on when the call is aborted: a job whose opening was given up could not be cancelled. */
+  async #proposeApart<Result>(command: Command): Promise<Result> {
+    using call = this.#lifetime.call({});
+    return await call.step((options) => this.#lifetime.group.proposeUntilKnown<Result>(command, options));
+  }
+
+  async #withJob<Result>(step: (job: number) => Promise<Result>): Promise<Result> {
+    try {
+      return await step(await this.#call.unlessAborted(() => this.#number));
+    } catch (error) {
+      if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
+      const { key, lease } = this.#terms;
+      if (lease === 0)
+        throw new CodedError('ERR_ABORTED', `another caller has cancelled the job with ${key}`, {});
+      const line = 'the job was cancelled, because the cluster has not heard of this process for too long';
+      throw new CodedError('ERR_LEASE_EXPIRED', line, { lease });
+    }
+  }
+
+  #errorOf(type: 'fail' | 'invalid', failure: Failure, index: number, attempts: number): CodedError {
+    const { module } = this.#terms;
+    const { name, message, code, stack } = failure;
+    if (type === 'invalid') return new CodedError('ERR_MODULE_INVALID', message, { module });
+    const cause = Object.assign(
+      new Error(message),
+      { name, stack: stack ?? message },
+      code === null ? {} : { code },
+    );
+    const line = `${module} has failed after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}: ${message}`;
+    return new CodedError('ERR_TASK_FAILED', line, { module, index, attempts }, { cause });
+  }
+}

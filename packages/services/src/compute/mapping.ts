@@ -1,0 +1,127 @@
+/**
+ * One `map`: it reads inputs, submits them and receives results side by side, so that none of these waits for another.
+ * Only a window of inputs is between being read and being yielded.
+ */
+import { type Clock, CodedError } from '@quorate/core';
+import { whenAborted } from '../client/abort.ts';
+import type { Call } from '../client/call.ts';
+import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
+import { firstBatch } from './batch.ts';
+import type { Finished, JobClient, OnProgress } from './job-client.ts';
+import { Wakeup } from './wakeup.ts';
+
+export interface MappingParts {
+  readonly job: JobClient;
+  readonly call: Call;
+  readonly clock: Clock;
+  readonly ordered: boolean;
+  readonly onProgress: OnProgress | undefined;
+  /** Of all nodes together. */
+  readonly threads: number;
+}
+
+const windowMin = 32;
+const windowMax = 2_048;
+const windowBytes = 16 * 2 ** 20;
+
+export class Mapping {
+  readonly #parts: MappingParts;
+  readonly #wakeup = new Wakeup();
+  readonly #unsent: StoredValue[] = [];
+  /** By their place in what is yielded. */
+  readonly #results = new Map<number, Finished[1]>();
+  readonly #counts = { read: 0, received: 0, yielded: 0 };
+  /** About the size of the largest recent input or result. */
+  #largestBytes = 1;
+  /** Set when the inputs have ended. Their error is thrown after the results of those before it. */
+  #endOfInputs: { readonly error?: unknown } | undefined;
+
+  constructor(parts: MappingParts) {
+    this.#parts = parts;
+  }
+
+  async *over<Out>(inputs: Iterable<unknown> | AsyncIterable<unknown>): AsyncGenerator<Out> {
+    const { job, call } = this.#parts;
+    const counts = this.#counts;
+    let cancelled: Promise<void> | undefined;
+    // Here and not below, because the loop of the caller may be busy when its signal aborts.
+    whenAborted(call.signal, () => {
+      cancelled = job.cancel();
+      this.#wakeup.wake();
+    });
+    void this.#read(inputs);
+    for (const loop of [this.#send(), this.#receive()]) loop.catch((error: unknown) => call.abort(error));
+    try {
+      while (this.#endOfInputs === undefined || counts.yielded < counts.read) {
+        call.throwIfAborted();
+        const result = this.#results.get(counts.yielded);
+        if (result === undefined) await this.#wakeup.changed();
+        else if (result instanceof CodedError) throw result;
+        else {
+          this.#results.delete(counts.yielded++);
+          this.#wakeup.wake();
+          yield fromStored<Out>(result);
+        }
+      }
+      if ('error' in this.#endOfInputs) throw this.#endOfInputs.error;
+    } finally {
+      call.abort(new CodedError('ERR_ABORTED', 'the loop has ended', {}));
+      await cancelled;
+    }
+  }
+
+  /** It begins small, because the size of the results is not known before the first. */
+  window(): number {
+    const least = Math.max(windowMin, 2 * this.#parts.threads);
+    return Math.max(
+      least,
+      Math.min(least + this.#counts.yielded, windowMax, windowBytes / this.#largestBytes),
+    );
+  }
+
+  async #read(inputs: Iterable<unknown> | AsyncIterable<unknown>): Promise<void> {
+    const { signal } = this.#parts.call;
+    const counts = this.#counts;
+    try {
+      for await (const input of inputs) {
+        this.#unsent.push(this.#measured(toStored(input)));
+        counts.read += 1;
+        this.#wakeup.wake();
+        while (!signal.aborted && counts.read - counts.yielded >= this.window()) await this.#wakeup.changed();
+        if (signal.aborted) return;
+      }
+      this.#endOfInputs = {};
+    } catch (error) {
+      this.#endOfInputs = { error };
+    }
+    this.#wakeup.wake();
+  }
+
+  async #send(): Promise<void> {
+    const { job, call, clock } = this.#parts;
+    while (!call.signal.aborted) {
+      if (this.#unsent.length === 0 && !job.hasRead) await this.#wakeup.changed();
+      else {
+        // The inputs that are read in this turn go together.
+        await new Promise<void>((resolve) => clock.defer(resolve));
+        await job.submit(this.#unsent.splice(0, firstBatch(this.#unsent, sizeOf).length));
+      }
+    }
+  }
+
+  async #receive(): Promise<never> {
+    const { job, ordered, onProgress } = this.#parts;
+    for (;;) {
+      for (const [index, result] of await job.read(onProgress)) {
+        const place = ordered ? index : this.#counts.received++;
+        this.#results.set(place, result instanceof CodedError ? result : this.#measured(result));
+      }
+      this.#wakeup.wake();
+    }
+  }
+
+  #measured(value: StoredValue): StoredValue {
+    this.#largestBytes = Math.max(sizeOf(value), 0.99 * this.#largestBytes, 1);
+    return value;
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * The module of a task as the log names it: relative to the root of the app. So the log tells nothing of the machine, and
+ * each node finds the module in its own copy of the app, wherever that is.
+ */
+import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { invalid } from '../limits.ts';
+
+const installedAt = import.meta.url.indexOf('/node_modules/');
+
+/** The folder in whose `node_modules` this package is, or else the workspace that it is part of. */
+const root = new URL(
+  installedAt < 0 ? '../../../../' : import.meta.url.slice(0, installedAt + 1),
+  import.meta.url,
+);
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function modulePathOf(task: unknown): string {
+  if (!(task instanceof URL) || task.protocol !== 'file:' || task.host !== root.host)
+    throw invalid('task', task, "the URL of a file, as from new URL('./task.js', import.meta.url)");
+  return posix.relative(root.pathname, task.pathname) + task.search;
+}
+
+export function moduleUrlOf(path: string): string {
+  return new URL(`./${path}`, root).href;
+}
+
+/** For messages and stacks, which go to the log too. */
+export function withRelativePaths(text: string): string {
+  const relative = text.replaceAll(root.href, '');
+  if (root.pathname === '/') return relative;
+  return relative.replaceAll(` ${fileURLToPath(root)}`, ' ');
+}

@@ -1,0 +1,92 @@
+/** What a thread of the pool does with an attempt. `thread-pool.ts` is the node's side. */
+import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads';
+import { CodedError, hasCode, loadModule, systemClock, type Timer } from '@quorate/core';
+import type { StoredValue } from '../value.ts';
+import { type AttemptHost, failureOfThrown, runAttempt } from './attempt.ts';
+import type { Outcome } from './job-messages.ts';
+import { moduleUrlOf } from './module-path.ts';
+import { asTask, type TaskDefinition } from './task.ts';
+
+export interface ThreadOrder {
+  /** Tells the attempts of one pool apart. */
+  readonly run: number;
+  readonly module: string;
+  readonly input: StoredValue;
+}
+
+export interface ThreadAnswer {
+  readonly outcome: Outcome;
+  /** The last, which may not have been sent. */
+  readonly progress: StoredValue | undefined;
+}
+
+/** `listen`: the attempt has looked at its signal, and any message on the port aborts that. */
+export type ThreadMessage =
+  | { readonly type: 'progress'; readonly run: number; readonly value: StoredValue }
+  | { readonly type: 'listen'; readonly run: number; readonly port: MessagePort };
+
+/** A loop that tells its progress at each turn must not flood the node. */
+const progressEveryMs = 50;
+const loadingMsMax = 30_000;
+
+const loaded = new Map<string, TaskDefinition>();
+
+export default async function runOrder({ run, module, input }: ThreadOrder): Promise<ThreadAnswer> {
+  let task = loaded.get(module);
+  try {
+    task ??= asTask((await loadModule(moduleUrlOf(module), { withinMs: loadingMsMax }))['default'], module);
+  } catch (error) {
+    const type = hasCode(error, 'ERR_MODULE_INVALID') ? 'invalid' : 'fail';
+    return { outcome: [type, failureOfThrown(error)], progress: undefined };
+  }
+  loaded.set(module, task);
+  using host = new NodeLink(run);
+  return { outcome: await runAttempt(task, input, host), progress: host.latestProgress };
+}
+
+class NodeLink implements AttemptHost, Disposable {
+  latestProgress: StoredValue | undefined;
+  readonly #run: number;
+  /** Made when the task asks for it, because a port costs more than a small task. */
+  #listening: { readonly signal: AbortSignal; readonly port: MessagePort } | undefined;
+  #sentAtMs = Number.NEGATIVE_INFINITY;
+  #timer: Timer | undefined;
+
+  constructor(run: number) {
+    this.#run = run;
+  }
+
+  get signal(): AbortSignal {
+    if (this.#listening === undefined) {
+      const aborting = new AbortController();
+      const { port1, port2 } = new MessageChannel();
+      port1.once('message', () => aborting.abort(new CodedError('ERR_ABORTED', 'the task was aborted', {})));
+      tellNode({ type: 'listen', run: this.#run, port: port2 });
+      this.#listening = { signal: aborting.signal, port: port1 };
+    }
+    return this.#listening.signal;
+  }
+
+  progress(value: StoredValue): void {
+    this.latestProgress = value;
+    const dueInMs = this.#sentAtMs + progressEveryMs - systemClock.nowMs();
+    if (dueInMs <= 0) this.#sendProgress();
+    else this.#timer ??= systemClock.after(dueInMs, () => this.#sendProgress());
+  }
+
+  [Symbol.dispose](): void {
+    this.#timer?.cancel();
+    this.#listening?.port.close();
+  }
+
+  #sendProgress(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#sentAtMs = systemClock.nowMs();
+    tellNode({ type: 'progress', run: this.#run, value: this.latestProgress ?? null });
+  }
+}
+
+function tellNode(message: ThreadMessage): void {
+  parentPort?.postMessage(message, 'port' in message ? [message.port] : []);
+}

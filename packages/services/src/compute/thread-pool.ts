@@ -1,0 +1,105 @@
+/** Runs attempts in a piscina pool beside a node, each alone in its thread. `task-thread.ts` is the thread's side. */
+import { EventEmitter } from 'node:events';
+import type { MessagePort } from 'node:worker_threads';
+import type { ServiceContext } from '@quorate/consensus';
+import { messageOf, type Timer } from '@quorate/core';
+import { Piscina } from 'piscina';
+import { ownCopyOf, type StoredValue } from '../value.ts';
+import { failureOfThrown } from './attempt.ts';
+import type { Outcome } from './job-messages.ts';
+import type { RunningAttempt, TaskRunner } from './task-runner.ts';
+import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
+import type { WorkerSettings } from './worker-settings.ts';
+
+interface Run {
+  readonly onProgress: (value: StoredValue) => void;
+  /** To the signal of the task, if it has looked at that. */
+  port?: MessagePort;
+  grace?: Timer;
+}
+
+/** How long a task that was aborted has to end by itself. */
+const graceMs = 1_000;
+const idleThreadMs = 5_000;
+
+export class ThreadPool implements TaskRunner {
+  readonly #context: ServiceContext;
+  readonly #settings: WorkerSettings;
+  readonly #runs = new Map<number, Run>();
+  #pool: Piscina<ThreadOrder, ThreadAnswer> | undefined;
+  #lastRun = 0;
+
+  constructor(context: ServiceContext, settings: WorkerSettings) {
+    this.#context = context;
+    this.#settings = settings;
+  }
+
+  start(module: string, input: StoredValue, onProgress: Run['onProgress']): RunningAttempt {
+    const run: Run = { onProgress };
+    const ending = new EventEmitter();
+    const endThread = (): void => void ending.emit('abort');
+    return {
+      // A view would take the whole message that it is part of to the thread.
+      outcome: this.#run({ run: ++this.#lastRun, module, input: ownCopyOf(input) }, run, ending),
+      abort: () => {
+        if (run.port === undefined) return endThread();
+        run.port.postMessage(null);
+        run.grace ??= this.#context.clock.after(graceMs, endThread);
+      },
+    };
+  }
+
+  async close(): Promise<void> {
+    const pool = this.#pool;
+    this.#pool = undefined;
+    await pool?.destroy();
+  }
+
+  async #run(order: ThreadOrder, run: Run, signal: EventEmitter): Promise<Outcome> {
+    this.#runs.set(order.run, run);
+    try {
+      this.#pool ??= this.#open();
+      const { outcome, progress } = await this.#pool.run(order, { signal });
+      if (progress !== undefined) run.onProgress(progress);
+      return outcome;
+    } catch (error) {
+      return ['fail', failureOfThrown(error)];
+    } finally {
+      this.#runs.delete(order.run);
+      run.grace?.cancel();
+      run.port?.close();
+    }
+  }
+
+  #open(): Piscina<ThreadOrder, ThreadAnswer> {
+    const pool = new Piscina<ThreadOrder, ThreadAnswer>({
+      filename: new URL('./task-thread.js', import.meta.url).href,
+      minThreads: 0,
+      maxThreads: this.#settings.concurrency,
+      idleTimeout: idleThreadMs,
+      resourceLimits: { maxOldGenerationSizeMb: this.#settings.heapMiB },
+      // Otherwise a thread sleeps between tasks, and what one has left behind would run during the next.
+      atomics: 'disabled',
+      recordTiming: false,
+    });
+    pool.on('message', (message: ThreadMessage | undefined) => this.#receive(message));
+    pool.on('error', (error: unknown) => {
+      this.#context.log.warn('a thread for tasks has failed outside of a task', {
+        error: messageOf(error),
+      });
+      // Piscina would keep the attempts that wait for a thread which could not start.
+      if (pool.threads.length === 0 && this.#pool === pool) void this.close();
+    });
+    return pool;
+  }
+
+  /** The code of a task can send anything here. */
+  #receive(message: ThreadMessage | undefined): void {
+    if (message?.type === 'progress') this.#runs.get(message.run)?.onProgress(message.value);
+    else if (message?.type === 'listen') {
+      const run = this.#runs.get(message.run);
+      if (run === undefined) message.port?.close();
+      else run.port = message.port;
+    }
+  }
+}

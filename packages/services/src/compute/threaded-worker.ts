@@ -1,0 +1,5 @@
+/** The worker actor with real threads, as the module that each node loads. */
+import { ThreadPool } from './thread-pool.ts';
+import { defineWorkerActor } from './worker-actor.ts';
+
+export default defineWorkerActor((context, settings) => new ThreadPool(context, settings));
