@@ -6,14 +6,16 @@ import { wishOf } from '../src/lock/lock.ts';
 import { type ChangePage, commandKind } from '../src/message.ts';
 import { ServicesState } from '../src/services-state.ts';
 import { defaultHistoryLimits } from '../src/watch/history.ts';
-import { newState, runRandomCommands } from './random-commands.ts';
+import { newState, runRandomCommands, runRandomJobCommands } from './random-commands.ts';
 
 const context = { leaseTimeMs: 0, notify: () => undefined };
 
-test.each([1, 2, 3, 4])(
-  'a replica that restores snapshots goes on like one that never does, seed %i',
-  async (seed) => {
-    const restoring = await runRandomCommands(seed, async (state) => {
+test.each(
+  [1, 2, 3, 4].flatMap((seed) => [runRandomCommands, runRandomJobCommands].map((run) => ({ seed, run }))),
+)(
+  'a replica that restores snapshots goes on like one that never does, $run.name, seed $seed',
+  async ({ seed, run }) => {
+    const restoring = await run(seed, async (state) => {
       const snapshot = state.snapshot();
       // Nothing of this may get into the snapshot, which is read afterwards.
       for (const key of ['/a', '/b']) state.apply([commandKind.put, key, 'later'], context);
@@ -22,7 +24,7 @@ test.each([1, 2, 3, 4])(
       await restored.restore(snapshot);
       return restored;
     });
-    expect(restoring).toEqual(await runRandomCommands(seed));
+    expect(restoring).toEqual(await run(seed));
   },
 );
 
@@ -31,6 +33,12 @@ test('the commands that logs hold have the results that they had when they were 
   expect(createHash('sha256').update(told.join()).digest('hex')).toMatchInlineSnapshot(
     `"e0d3bcbc1d499fe670b98ecf2574914bc871ac44b80890493a2ccd2e48fecfae"`,
   );
+});
+
+test('so have the commands of jobs', async () => {
+  const told = [await runRandomJobCommands(1), await runRandomJobCommands(2)].join();
+  for (const type of ['result', 'progress', 'fail', 'invalid', 'ERR_CONFLICT']) expect(told).toContain(type);
+  expect(createHash('sha256').update(told).digest('hex')).toMatchInlineSnapshot();
 });
 
 test('a key that is written again and again is in a snapshot as it was then', async () => {

@@ -61,33 +61,21 @@ export class JobTable {
   open(terms: JobTerms, inputs: readonly StoredValue[]): number | Refusal {
     const known = this.#byKey.get(terms.key);
     if (known === undefined) {
-      const number = this.#context.nextRevision();
-      this.add(['job', [number, terms, 0, 0, null]]);
-      return this.submit(number, 0, inputs, 0) ?? number;
+      const job = new Job([this.#context.nextRevision(), terms, 0, 0, null]);
+      this.#addJob(job);
+      this.#addInputs(job, inputs);
+      return job.number;
     }
     if (known.terms.hash === terms.hash) return known.number;
     return refusal('ERR_CONFLICT', `the job with ${terms.key} has another task or input`, {});
   }
 
-  /** It may come twice: inputs that the job has already are passed over. */
+  /** It may come twice: inputs that the job has already are passed over. A job with an id takes no more. */
   submit(number: number, first: number, inputs: readonly StoredValue[], read: number): Refusal | undefined {
     const job = this.#jobs.get(number);
-    if (job === undefined) return jobEnded(number);
+    if (job === undefined || job.terms.lease === 0) return jobEnded(number);
     job.dropEventsThrough(read);
-    for (const input of inputs.slice(job.submitted - first)) {
-      const index = job.submitted++;
-      const task = {
-        job: number,
-        index,
-        input,
-        attempt: 0,
-        failures: 0,
-        losses: 0,
-        worker: 0,
-        progressAt: 0,
-      };
-      this.#queue(this.#addTask(task));
-    }
+    this.#addInputs(job, inputs.slice(job.submitted - first));
     return undefined;
   }
 
@@ -206,6 +194,11 @@ export class JobTable {
     this.#byKey.set(job.terms.key, job);
     if (job.terms.lease !== 0) addTo(this.#byCaller, job.terms.lease, job);
     if (job.endsAtMs !== null) this.#deadlines.add(job.endsAtMs, job.number);
+  }
+
+  #addInputs(job: Job, inputs: readonly StoredValue[]): void {
+    const fresh = { job: job.number, attempt: 0, failures: 0, losses: 0, worker: 0, progressAt: 0 };
+    for (const input of inputs) this.#queue(this.#addTask({ ...fresh, index: job.submitted++, input }));
   }
 
   #addTask(given: Task): Task {

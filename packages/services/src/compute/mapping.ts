@@ -59,6 +59,7 @@ export class Mapping {
         else if (result instanceof CodedError) throw result;
         else {
           this.#results.delete(counts.yielded++);
+          this.#largestBytes = Math.max(1, 0.99 * this.#largestBytes);
           this.#wakeup.wake();
           yield fromStored<Out>(result);
         }
@@ -121,7 +122,7 @@ export class Mapping {
   }
 
   #measured(value: StoredValue): StoredValue {
-    this.#largestBytes = Math.max(sizeOf(value), 0.99 * this.#largestBytes, 1);
+    this.#largestBytes = Math.max(sizeOf(value), this.#largestBytes);
     return value;
   }
 }

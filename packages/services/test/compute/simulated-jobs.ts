@@ -1,0 +1,82 @@
+/** Jobs on a simulated cluster: the real state machine, client and worker actor, with tasks that take virtual time. */
+import { basename } from 'node:path';
+import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
+import { pause } from '../../src/client/abort.ts';
+import { runAttempt } from '../../src/compute/attempt.ts';
+import { defineWorkerActor, workersName } from '../../src/compute/worker-actor.ts';
+import {
+  defineTask,
+  Jobs,
+  type JobsOptions,
+  serviceStateMachines,
+  type TaskContext,
+} from '../../src/index.ts';
+
+export interface SimulatedTaskContext extends TaskContext {
+  readonly node: string;
+  /** By the clock of the node, which stands still while that is paused. Ends early when the signal aborts. */
+  sleep(durationMs: number): Promise<void>;
+}
+
+export interface SimulatedJobs {
+  readonly cluster: WorkloadCluster;
+  /** With two tasks at a time on each node. */
+  open(options?: JobsOptions, client?: Parameters<typeof Jobs.open>[0]): Promise<Jobs>;
+  /** Gives the module that stands for this code. */
+  task<In>(run: (input: In, context: SimulatedTaskContext) => unknown): URL;
+  until(holds: () => boolean): Promise<void>;
+}
+
+export type Circumstances = Pick<
+  ClusterSimulationOptions,
+  'algorithm' | 'seed' | 'faults' | 'calm' | 'tuning'
+>;
+
+/** For states of megabytes. */
+export const largeTuning = {
+  snapshotEveryBytes: 2 ** 21,
+  snapshotChunkBytes: 2 ** 18,
+  segmentBytes: 2 ** 22,
+};
+
+export async function simulateJobs(
+  circumstances: Circumstances,
+  run: (simulated: SimulatedJobs) => Promise<void>,
+): Promise<void> {
+  const tasks: ((input: never, context: SimulatedTaskContext) => unknown)[] = [];
+  const workers = defineWorkerActor(({ node, clock }) => ({
+    start(module, input, progress) {
+      const aborting = new AbortController();
+      const task = defineTask((given: never, context) =>
+        tasks[Number(basename(module))]?.(given, {
+          ...context,
+          node,
+          sleep: (durationMs) => pause(clock, durationMs, context.signal),
+        }),
+      );
+      const outcome = runAttempt(task, input, { signal: aborting.signal, progress });
+      return { outcome, abort: () => aborting.abort() };
+    },
+    close: () => Promise.resolve(),
+  }));
+  const options = {
+    ...circumstances,
+    stateMachines: serviceStateMachines,
+    actors: { [workersName]: workers },
+  };
+  await simulateCluster(options, (cluster) =>
+    run({
+      cluster,
+      open: (given = {}, client = cluster) =>
+        Jobs.open(client, { concurrency: 2, timeoutMs: 120_000, ...given }),
+      task: (code) => new URL(String(tasks.push(code) - 1), import.meta.url),
+      async until(holds) {
+        const untilMs = cluster.clock.nowMs() + 120_000;
+        while (!holds()) {
+          if (cluster.clock.nowMs() > untilMs) throw new Error(`it never held that ${holds}`);
+          await cluster.sleep(20);
+        }
+      },
+    }),
+  );
+}
