@@ -1,6 +1,11 @@
 /** Runs the code of a task once, and keeps its puts for the command that completes it. */
+import { Readable } from 'node:stream';
+import { timeoutMsOf } from '@quorate/consensus';
 import { CodedError, encodableText, messageOf } from '@quorate/core';
+import type { ByteRange } from '../files/download.ts';
+import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
 import { checkName, invalid } from '../limits.ts';
+import { checkPath } from '../names/path.ts';
 import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
 import type { Failure, Outcome } from './job-messages.ts';
 import { withRelativePaths } from './module-path.ts';
@@ -10,6 +15,7 @@ import type { TaskContext, TaskDefinition } from './task.ts';
 export interface AttemptHost {
   readonly signal: AbortSignal;
   progress(value: StoredValue): void;
+  read(path: string, range: ByteRange): AsyncIterable<Uint8Array>;
 }
 
 const progressBytesMax = 1_024;
@@ -24,7 +30,10 @@ export async function runAttempt(
   const puts = new Map<string, StoredValue>();
   let putBytes = 0;
   let hasEnded = false;
+  const { readFile, createReadStream } = readingThrough(host);
   const context: TaskContext = {
+    readFile,
+    createReadStream,
     get signal() {
       return host.signal;
     },
@@ -51,6 +60,31 @@ export async function runAttempt(
   } finally {
     hasEnded = true;
   }
+}
+
+function readingThrough(host: AttemptHost): Pick<TaskContext, 'readFile' | 'createReadStream'> {
+  function readFile(path: string): Promise<Buffer>;
+  function readFile(path: string, encoding: BufferEncoding): Promise<string>;
+  async function readFile(path: string, given?: BufferEncoding): Promise<Buffer | string> {
+    checkPath(path);
+    const encoding = encodingOf({ encoding: given });
+    const pieces: Uint8Array[] = [];
+    for await (const bytes of host.read(path, {})) pieces.push(bytes);
+    return encoding === undefined ? Buffer.concat(pieces) : Buffer.concat(pieces).toString(encoding);
+  }
+  return {
+    readFile,
+    createReadStream(path, options: ReadStreamOptions = {}) {
+      checkPath(path);
+      timeoutMsOf(options, ['start', 'end', 'encoding']);
+      checkRange(options);
+      const { start, end } = options;
+      return Readable.from(host.read(path, { start, end }), {
+        objectMode: false,
+        encoding: encodingOf(options),
+      });
+    },
+  };
 }
 
 /** Bounded, and fit for the log whatever was thrown. */

@@ -11,9 +11,9 @@ import type { Assignment, News, Outcome, Report } from './job-messages.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 
 /** So much work is taken ahead for each thread. */
-const aheadMs = 100;
+const aheadMs = 200;
 const aheadMax = 512;
-const waitsMsMax = 3 * aheadMs;
+const waitsMsMax = 500;
 
 export class HeldTasks {
   readonly #clock: Clock;

@@ -183,7 +183,8 @@ export class JobTable {
     else if (row[0] === 'event') this.#jobOf({ job: row[1] }).addEvent(row[2]);
     else if (row[0] === 'turn') this.#turns.add(this.#jobOf({ job: row[1] }));
     else {
-      const task = this.#addTask(row[1]);
+      const task = { ...row[1], input: ownCopyOf(row[1].input) };
+      this.#jobOf(task).tasks.set(task.index, task);
       if (task.worker === 0) this.#jobOf(task).queued.set(task.index, task);
       else addTo(this.#byWorker, task.worker, task);
     }
@@ -197,14 +198,21 @@ export class JobTable {
   }
 
   #addInputs(job: Job, inputs: readonly StoredValue[]): void {
-    const fresh = { job: job.number, attempt: 0, failures: 0, losses: 0, worker: 0, progressAt: 0 };
-    for (const input of inputs) this.#queue(this.#addTask({ ...fresh, index: job.submitted++, input }));
-  }
-
-  #addTask(given: Task): Task {
-    const task = { ...given, input: ownCopyOf(given.input) };
-    this.#jobOf(task).tasks.set(task.index, task);
-    return task;
+    for (const given of inputs) {
+      const [index, input] = [job.submitted++, ownCopyOf(given)];
+      const task = {
+        job: job.number,
+        index,
+        input,
+        attempt: 0,
+        failures: 0,
+        losses: 0,
+        worker: 0,
+        progressAt: 0,
+      };
+      job.tasks.set(index, task);
+      this.#queue(task);
+    }
   }
 
   #jobOf({ job }: Pick<Task, 'job'>): Job {

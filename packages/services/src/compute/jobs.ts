@@ -131,9 +131,14 @@ export class Jobs implements AsyncDisposable {
   /** Cancels the jobs of this object that have no id. The threads of the nodes end as soon as they have no task. */
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
-    const wasOpen = !this.#lifetime.isClosed && !this.#lifetime.group.stopped.aborted;
     this.#lifetime.close();
-    if (wasOpen) for (const node of this.#workers.nodes) this.#workers.at(node).tell('end-when-idle');
+    if (this.#lifetime.group.stopped.aborted) return;
+    // An ask, because a tell to a node that is down would be reported as a dead letter.
+    for (const node of this.#workers.nodes)
+      this.#workers
+        .at(node)
+        .ask('end-when-idle', { timeoutMs: 1_000 })
+        .catch(() => undefined);
     await this.#lease?.revoke(options);
   }
 

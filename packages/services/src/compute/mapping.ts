@@ -2,7 +2,7 @@
  * One `map`: it reads inputs, submits them and receives results side by side, so that none of these waits for another.
  * Only a window of inputs is between being read and being yielded.
  */
-import { type Clock, CodedError } from '@quorate/core';
+import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
 import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
@@ -23,6 +23,8 @@ export interface MappingParts {
 const windowMin = 32;
 const windowMax = 2_048;
 const windowBytes = 16 * 2 ** 20;
+/** The longest that inputs wait for others to be submitted with. */
+const lingerMs = 100;
 
 export class Mapping {
   readonly #parts: MappingParts;
@@ -100,21 +102,40 @@ export class Mapping {
 
   async #send(): Promise<void> {
     const { job, call, clock } = this.#parts;
+    let isDue = false;
+    let linger: Timer | undefined;
     while (!call.signal.aborted) {
-      if (this.#unsent.length === 0 && !job.hasRead) await this.#wakeup.changed();
-      else {
+      if (isDue || this.#areInputsNeeded) {
+        linger?.cancel();
+        [isDue, linger] = [false, undefined];
         // The inputs that are read in this turn go together.
         await new Promise<void>((resolve) => clock.defer(resolve));
         await job.submit(this.#unsent.splice(0, firstBatch(this.#unsent, sizeOf).length));
+        continue;
       }
+      if (this.#unsent.length > 0 || job.hasRead)
+        linger ??= clock.after(lingerMs, () => {
+          isDue = true;
+          this.#wakeup.wake();
+        });
+      await this.#wakeup.changed();
     }
+    linger?.cancel();
+  }
+
+  /** Not while the cluster has many more than there are to send, so that a few do not cost a command. */
+  get #areInputsNeeded(): boolean {
+    const { read, received } = this.#counts;
+    const { length } = this.#unsent;
+    return length > 0 && (this.#endOfInputs !== undefined || 4 * length >= read - received);
   }
 
   async #receive(): Promise<never> {
     const { job, ordered, onProgress } = this.#parts;
     for (;;) {
       for (const [index, result] of await job.read(onProgress)) {
-        const place = ordered ? index : this.#counts.received++;
+        const place = ordered ? index : this.#counts.received;
+        this.#counts.received += 1;
         this.#results.set(place, result instanceof CodedError ? result : this.#measured(result));
       }
       this.#wakeup.wake();

@@ -27,7 +27,11 @@ export function moduleUrlOf(path: string): string {
 
 /** For messages and stacks, which go to the log too. */
 export function withRelativePaths(text: string): string {
-  const relative = text.replaceAll(root.href, '');
-  if (root.pathname === '/') return relative;
-  return relative.replaceAll(` ${fileURLToPath(root)}`, ' ');
+  if (root.pathname === '/') return text;
+  const path = fileURLToPath(root);
+  // Only at the start of a path: a short root such as `/app/` may also stand inside one.
+  return [...' ("\''].reduce(
+    (rest, before) => rest.replaceAll(before + path, before),
+    text.replaceAll(root.href, ''),
+  );
 }

@@ -1,8 +1,10 @@
 /** What a thread of the pool does with an attempt. `thread-pool.ts` is the node's side. */
 import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads';
 import { CodedError, hasCode, loadModule, systemClock, type Timer } from '@quorate/core';
+import type { ByteRange } from '../files/download.ts';
 import type { StoredValue } from '../value.ts';
 import { type AttemptHost, failureOfThrown, runAttempt } from './attempt.ts';
+import { receiveBytes } from './byte-port.ts';
 import type { Outcome } from './job-messages.ts';
 import { moduleUrlOf } from './module-path.ts';
 import { asTask, type TaskDefinition } from './task.ts';
@@ -23,7 +25,8 @@ export interface ThreadAnswer {
 /** `listen`: the attempt has looked at its signal, and any message on the port aborts that. */
 export type ThreadMessage =
   | { readonly type: 'progress'; readonly run: number; readonly value: StoredValue }
-  | { readonly type: 'listen'; readonly run: number; readonly port: MessagePort };
+  | { readonly type: 'listen'; readonly run: number; readonly port: MessagePort }
+  | { readonly type: 'read'; readonly path: string; readonly range: ByteRange; readonly port: MessagePort };
 
 /** A loop that tells its progress at each turn must not flood the node. */
 const progressEveryMs = 50;
@@ -48,7 +51,8 @@ class NodeLink implements AttemptHost, Disposable {
   latestProgress: StoredValue | undefined;
   readonly #run: number;
   /** Made when the task asks for it, because a port costs more than a small task. */
-  #listening: { readonly signal: AbortSignal; readonly port: MessagePort } | undefined;
+  #signal: AbortSignal | undefined;
+  readonly #ports = new Set<MessagePort>();
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
@@ -57,14 +61,14 @@ class NodeLink implements AttemptHost, Disposable {
   }
 
   get signal(): AbortSignal {
-    if (this.#listening === undefined) {
+    if (this.#signal === undefined) {
       const aborting = new AbortController();
-      const { port1, port2 } = new MessageChannel();
+      const { port1, port2 } = this.#channel();
       port1.once('message', () => aborting.abort(new CodedError('ERR_ABORTED', 'the task was aborted', {})));
       tellNode({ type: 'listen', run: this.#run, port: port2 });
-      this.#listening = { signal: aborting.signal, port: port1 };
+      this.#signal = aborting.signal;
     }
-    return this.#listening.signal;
+    return this.#signal;
   }
 
   progress(value: StoredValue): void {
@@ -74,9 +78,22 @@ class NodeLink implements AttemptHost, Disposable {
     else this.#timer ??= systemClock.after(dueInMs, () => this.#sendProgress());
   }
 
+  read(path: string, range: ByteRange): AsyncIterable<Uint8Array> {
+    const { port1, port2 } = this.#channel();
+    tellNode({ type: 'read', path, range, port: port2 });
+    return receiveBytes(port1);
+  }
+
   [Symbol.dispose](): void {
     this.#timer?.cancel();
-    this.#listening?.port.close();
+    for (const port of this.#ports) port.close();
+  }
+
+  #channel(): MessageChannel {
+    const channel = new MessageChannel();
+    const { port1 } = channel;
+    this.#ports.add(port1.once('close', () => this.#ports.delete(port1)));
+    return channel;
   }
 
   #sendProgress(): void {

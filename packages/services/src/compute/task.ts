@@ -1,5 +1,7 @@
 /** A task as its author writes it. */
+import type { Readable } from 'node:stream';
 import { moduleInvalid } from '@quorate/core';
+import type { ReadStreamOptions } from '../files/options.ts';
 import { checkFunction } from '../limits.ts';
 
 /** What one attempt of a task is given. Its functions need no `this`. */
@@ -13,6 +15,11 @@ export interface TaskContext {
    * 1,000 keys and 4 MiB. In a sharded store the task fails.
    */
   put(key: string, value: unknown): void;
+  /** Reads a file of the store through this node, as `Files.readFile` does. The app has to have opened `Files`. */
+  readFile(path: string): Promise<Buffer>;
+  readFile(path: string, encoding: BufferEncoding): Promise<string>;
+  /** As `Files.createReadStream`. It ends with the attempt at the latest. */
+  createReadStream(path: string, options?: Pick<ReadStreamOptions, 'start' | 'end' | 'encoding'>): Readable;
 }
 
 const definitionMark = Symbol.for('quorate.task');

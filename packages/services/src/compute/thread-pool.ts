@@ -1,12 +1,14 @@
 /** Runs attempts in a piscina pool beside a node, each alone in its thread. `task-thread.ts` is the thread's side. */
 import { EventEmitter } from 'node:events';
-import type { MessagePort } from 'node:worker_threads';
+import { MessagePort } from 'node:worker_threads';
 import type { ServiceContext } from '@quorate/consensus';
 import { messageOf, type Timer } from '@quorate/core';
 import { Piscina } from 'piscina';
 import { ownCopyOf, type StoredValue } from '../value.ts';
 import { failureOfThrown } from './attempt.ts';
+import { sendBytes } from './byte-port.ts';
 import type { Outcome } from './job-messages.ts';
+import { NodeFiles } from './node-files.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
 import type { WorkerSettings } from './worker-settings.ts';
@@ -25,6 +27,7 @@ const idleThreadMs = 5_000;
 export class ThreadPool implements TaskRunner {
   readonly #context: ServiceContext;
   readonly #settings: WorkerSettings;
+  readonly #files: NodeFiles;
   readonly #runs = new Map<number, Run>();
   #pool: Piscina<ThreadOrder, ThreadAnswer> | undefined;
   #lastRun = 0;
@@ -32,6 +35,7 @@ export class ThreadPool implements TaskRunner {
   constructor(context: ServiceContext, settings: WorkerSettings) {
     this.#context = context;
     this.#settings = settings;
+    this.#files = new NodeFiles(context);
   }
 
   start(module: string, input: StoredValue, onProgress: Run['onProgress']): RunningAttempt {
@@ -96,9 +100,11 @@ export class ThreadPool implements TaskRunner {
   /** The code of a task can send anything here. */
   #receive(message: ThreadMessage | undefined): void {
     if (message?.type === 'progress') this.#runs.get(message.run)?.onProgress(message.value);
-    else if (message?.type === 'listen') {
+    else if (message?.type === 'read' && message.port instanceof MessagePort)
+      sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
+    else if (message?.type === 'listen' && message.port instanceof MessagePort) {
       const run = this.#runs.get(message.run);
-      if (run === undefined) message.port?.close();
+      if (run === undefined) message.port.close();
       else run.port = message.port;
     }
   }

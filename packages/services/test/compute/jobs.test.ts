@@ -128,7 +128,7 @@ calmTest('the same id gives the same job, also when its first caller has died', 
   const { cluster, open, until } = simulated;
   const counts = counted(simulated);
   const dying = await open({}, cluster.addClient('dying'));
-  begun(dying.run(counts.module, 70_000, { id: 'once' }));
+  void begun(dying.run(counts.module, 70_000, { id: 'once' }));
   await until(() => counts.begun === 1);
   await cluster.faults.kill('dying');
   await using jobs = await open();
@@ -191,7 +191,7 @@ calmTest('long tasks that follow short ones are spread over all nodes', async ({
 calmTest('a job does not wait for all the tasks of an earlier one', async ({ cluster, open, task }) => {
   await using jobs = await open();
   const sleep = task(sleepFor);
-  begun(take(jobs.map(sleep, Array(100).fill(1_000))));
+  void begun(take(jobs.map(sleep, Array(100).fill(1_000))));
   await cluster.sleep(100);
   expect(await jobs.run(sleep, 1, { timeoutMs: 1_500 })).toBe(1);
 });
@@ -207,7 +207,7 @@ calmTest('large results make the window small', async ({ open, task }) => {
   expect(read).toBeLessThanOrEqual(20 + 36);
 });
 
-calmTest('idle workers write nothing to the log', async ({ cluster, open, task }) => {
+calmTest('after close no lease is left, so nothing is renewed', async ({ cluster, open, task }) => {
   const jobs = await open();
   await jobs.run(task(sleepFor), 1);
   await jobs.close();

@@ -1,6 +1,6 @@
 /** What jobs promise, each as a test for a simulated cluster. */
 import assert from 'node:assert/strict';
-import { Kv } from '../../src/index.ts';
+import { Files, Kv } from '../../src/index.ts';
 import { take } from '../calm-cluster.ts';
 import { begun, outcomeOf, range } from '../contract/steps.ts';
 import { chaos, patient } from '../contract/test-cluster.ts';
@@ -9,7 +9,7 @@ import { type Circumstances, largeTuning, type SimulatedJobs } from './simulated
 export interface JobsTest {
   readonly name: string;
   /** By default the seed chooses clocks, disks and limits, and all faults are the test's own. */
-  readonly simulation?: Circumstances;
+  readonly simulation?: Omit<Circumstances, 'algorithm' | 'seed'>;
   run(simulated: SimulatedJobs): Promise<void>;
 }
 
@@ -18,19 +18,21 @@ export const exactCount: JobsTest = {
   simulation: { faults: chaos.faults, calm: chaos.calm },
   async run({ cluster, open, task, until }) {
     await using kv = await Kv.open(cluster, patient);
+    await using files = await Files.open(cluster, patient);
     await using jobs = await open({ ttlMs: 3_000 });
-    const running = new Map<number, string>();
-    const countWords = task(async ([index, line]: [number, string], { put, sleep, node }) => {
-      running.set(index, node);
-      const { length } = line.split(' ');
-      put(`words/${index}`, length);
+    const running = new Map<string, string>();
+    const countWords = task(async (path: string, { put, readFile, sleep, node }) => {
+      const { length } = (await readFile(path, 'utf8')).split(' ');
+      put(`words${path}`, length);
+      running.set(path, node);
       await sleep(700);
-      running.delete(index);
+      running.delete(path);
       return length;
     });
     await using changes = kv.watch('words/');
-    const lines = range(30).map((index) => [index, `${'word '.repeat(index)}end`]);
-    const counts = begun(take(jobs.map<number>(countWords, lines)));
+    const paths = range(30).map((index) => `/${index}`);
+    await Promise.all(paths.map((path, index) => files.writeFile(path, `${'word '.repeat(index)}end`)));
+    const counts = begun(take(jobs.map<number>(countWords, paths, { retries: 100 })));
     await until(() => running.size > 0);
     const [victim = ''] = running.values();
     await cluster.faults.kill(victim);

@@ -3,8 +3,11 @@ import { basename } from 'node:path';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { pause } from '../../src/client/abort.ts';
 import { runAttempt } from '../../src/compute/attempt.ts';
+import { NodeFiles } from '../../src/compute/node-files.ts';
 import { defineWorkerActor, workersName } from '../../src/compute/worker-actor.ts';
 import {
+  blockActor,
+  blockActorName,
   defineTask,
   Jobs,
   type JobsOptions,
@@ -44,8 +47,9 @@ export async function simulateJobs(
   run: (simulated: SimulatedJobs) => Promise<void>,
 ): Promise<void> {
   const tasks: ((input: never, context: SimulatedTaskContext) => unknown)[] = [];
-  const workers = defineWorkerActor(({ node, clock }) => ({
+  const workers = defineWorkerActor((actor) => ({
     start(module, input, progress) {
+      const { node, clock } = actor;
       const aborting = new AbortController();
       const task = defineTask((given: never, context) =>
         tasks[Number(basename(module))]?.(given, {
@@ -54,7 +58,11 @@ export async function simulateJobs(
           sleep: (durationMs) => pause(clock, durationMs, context.signal),
         }),
       );
-      const outcome = runAttempt(task, input, { signal: aborting.signal, progress });
+      const outcome = runAttempt(task, input, {
+        signal: aborting.signal,
+        progress,
+        read: (path, range) => new NodeFiles(actor).read(path, range, aborting.signal),
+      });
       return { outcome, abort: () => aborting.abort() };
     },
     close: () => Promise.resolve(),
@@ -62,7 +70,7 @@ export async function simulateJobs(
   const options = {
     ...circumstances,
     stateMachines: serviceStateMachines,
-    actors: { [workersName]: workers },
+    actors: { [workersName]: workers, [blockActorName]: blockActor },
   };
   await simulateCluster(options, (cluster) =>
     run({

@@ -1,0 +1,47 @@
+/** Reads files of the store for the tasks of one node. It is no `Files`, which would also repair and collect blocks. */
+import { type ServiceContext, serviceActorsOf } from '@quorate/consensus';
+import { Call } from '../client/call.ts';
+import { Lifetime } from '../client/lifetime.ts';
+import { ServiceGroup } from '../client/service-group.ts';
+import { BlockClient } from '../files/block-client.ts';
+import { blockActorName } from '../files/block-message.ts';
+import { type ByteRange, Download, type DownloadParts } from '../files/download.ts';
+import { FileTree } from '../files/file-tree.ts';
+import { filesGroupName } from '../files/files.ts';
+import { ttlMsOf } from '../lease/lease-keeper.ts';
+import { OwnLeases } from '../lease/own-leases.ts';
+
+export class NodeFiles {
+  readonly #context: ServiceContext;
+  #parts: DownloadParts | undefined;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** One version of the file, a block at a time. */
+  async *read(path: string, range: ByteRange, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    const { cluster, clock } = this.#context;
+    using call = new Call(clock, { signal }).endsWith(cluster.stopped);
+    this.#parts ??= await this.#open(call);
+    await using download = new Download(this.#parts, path, call);
+    await download.open(range);
+    for (let bytes = await download.next(); bytes !== undefined; bytes = await download.next()) yield bytes;
+  }
+
+  async #open(call: Call): Promise<DownloadParts> {
+    const { cluster, clock, peers, actor } = this.#context;
+    const group = await ServiceGroup.open(cluster, filesGroupName, call.remaining());
+    return {
+      group,
+      tree: new FileTree(group),
+      blocks: new BlockClient(
+        serviceActorsOf(blockActorName, () => peers.nodes, actor),
+        clock,
+        cluster.stopped,
+      ),
+      leases: new OwnLeases(new Lifetime(group, 'Files'), Number.POSITIVE_INFINITY),
+      ttlMs: ttlMsOf({}),
+    };
+  }
+}

@@ -1,0 +1,2 @@
+/** A function, and not what `defineTask` makes of one. */
+export default (input) => input;

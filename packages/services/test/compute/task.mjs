@@ -1,0 +1,55 @@
+/** A task for real threads that does what its input names. */
+import { appendFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parentPort, threadId } from 'node:worker_threads';
+import { defineTask } from '@quorate/services';
+
+function compute(durationMs) {
+  for (const untilMs = performance.now() + durationMs; performance.now() < untilMs; );
+}
+
+const behaviors = {
+  echo: (value) => value,
+  compute,
+  async sign({ key, durationMs }, { put, progress }) {
+    put(key, threadId);
+    progress(threadId);
+    await sleep(durationMs);
+    return threadId;
+  },
+  block(durationMs, { progress }) {
+    progress(threadId);
+    compute(durationMs);
+  },
+  throw() {
+    throw new RangeError('no good');
+  },
+  exit: () => process.exit(3),
+  throwLater() {
+    setTimeout(() => {
+      throw new Error('from a timer');
+    });
+    return new Promise(() => undefined);
+  },
+  fillHeap() {
+    for (const kept = []; ; ) kept.push(Array(10_000).fill(kept.length));
+  },
+  chatter(_, { progress }) {
+    for (const message of [null, 7, { type: 'read' }]) parentPort.postMessage(message);
+    for (let step = 1; step <= 1_000_000; step++) progress(step);
+  },
+  async heed(file, { signal, progress }) {
+    progress('begun');
+    await sleep(60_000, undefined, { signal }).catch(() => appendFileSync(file, signal.reason.code));
+  },
+  ignore({ looksAtSignal }, context) {
+    context.progress(looksAtSignal && context.signal.aborted);
+    compute(Number.POSITIVE_INFINITY);
+  },
+  async read({ path, ...options }, { readFile, createReadStream }) {
+    const pieces = await createReadStream(path, { ...options, encoding: 'utf8' }).toArray();
+    return [(await readFile(path)).length, pieces.join('')];
+  },
+};
+
+export default defineTask(([behavior, input], context) => behaviors[behavior](input, context));
