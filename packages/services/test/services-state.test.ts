@@ -38,7 +38,9 @@ test('the commands that logs hold have the results that they had when they were 
 test('so have the commands of jobs', async () => {
   const told = [await runRandomJobCommands(1), await runRandomJobCommands(2)].join();
   for (const type of ['result', 'progress', 'fail', 'invalid', 'ERR_CONFLICT']) expect(told).toContain(type);
-  expect(createHash('sha256').update(told).digest('hex')).toMatchInlineSnapshot(`"5fe34a1ca8ab028806cd1137483d2783f43be53363b18a3eb36f3b73269cbc8d"`);
+  expect(createHash('sha256').update(told).digest('hex')).toMatchInlineSnapshot(
+    `"5fe34a1ca8ab028806cd1137483d2783f43be53363b18a3eb36f3b73269cbc8d"`,
+  );
 });
 
 test('a key that is written again and again is in a snapshot as it was then', async () => {
