@@ -9,6 +9,15 @@ export {
 } from './available/available-kv.ts';
 export type { GuardOptions, LockToken } from './client/conditions.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
+export {
+  Jobs,
+  type JobsOptions,
+  type MapOptions,
+  type RunOptions,
+  type TaskOptions,
+} from './compute/jobs.ts';
+export { defineTask, type TaskContext, type TaskDefinition } from './compute/task.ts';
+export type { WorkerOptions } from './compute/worker-settings.ts';
 export { default as blockActor } from './files/block-actor.ts';
 export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';

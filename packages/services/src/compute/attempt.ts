@@ -1,0 +1,105 @@
+/** Runs the code of a task once, and keeps its puts for the command that completes it. */
+import { Readable } from 'node:stream';
+import { timeoutMsOf } from '@quorate/consensus';
+import { CodedError, encodableText, messageOf } from '@quorate/core';
+import type { ByteRange } from '../files/download.ts';
+import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
+import { checkName, invalid } from '../limits.ts';
+import { checkPath } from '../names/path.ts';
+import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
+import type { Failure, Outcome } from './job-messages.ts';
+import { withRelativePaths } from './module-path.ts';
+import type { TaskContext, TaskDefinition } from './task.ts';
+
+/** The worker, as an attempt sees it. */
+export interface AttemptHost {
+  readonly signal: AbortSignal;
+  progress(value: StoredValue): void;
+  read(path: string, range: ByteRange): AsyncIterable<Uint8Array>;
+}
+
+const progressBytesMax = 1_024;
+const putsMax = 1_000;
+const putBytesMax = 4 * 2 ** 20;
+
+export async function runAttempt(
+  task: TaskDefinition,
+  input: StoredValue,
+  host: AttemptHost,
+): Promise<Outcome> {
+  const puts = new Map<string, StoredValue>();
+  let putBytes = 0;
+  let hasEnded = false;
+  const { readFile, createReadStream } = readingThrough(host);
+  const context: TaskContext = {
+    readFile,
+    createReadStream,
+    get signal() {
+      return host.signal;
+    },
+    progress(value) {
+      if (!hasEnded) host.progress(toStored(value, progressBytesMax));
+    },
+    put(key, value) {
+      if (hasEnded) throw new CodedError('ERR_STOPPED', 'put was called after its task had ended', { key });
+      checkName('key', key);
+      const stored = toStored(value);
+      const former = puts.get(key);
+      const bytes = putBytes + bytesOf(stored) + (former === undefined ? bytesOf(key) : -bytesOf(former));
+      if (bytes > putBytesMax || (former === undefined && puts.size === putsMax))
+        throw invalid('key', key, `at most ${putsMax} keys and ${putBytesMax} bytes in the puts of a task`);
+      puts.set(key, stored);
+      putBytes = bytes;
+    },
+  };
+  try {
+    const result = toStored(await task.run(fromStored(input), context));
+    return ['complete', result, [...puts]];
+  } catch (error) {
+    return ['fail', failureOfThrown(error)];
+  } finally {
+    hasEnded = true;
+  }
+}
+
+function readingThrough(host: AttemptHost): Pick<TaskContext, 'readFile' | 'createReadStream'> {
+  function readFile(path: string): Promise<Buffer>;
+  function readFile(path: string, encoding: BufferEncoding): Promise<string>;
+  async function readFile(path: string, given?: BufferEncoding): Promise<Buffer | string> {
+    checkPath(path);
+    const encoding = encodingOf({ encoding: given });
+    const pieces: Uint8Array[] = [];
+    for await (const bytes of host.read(path, {})) pieces.push(bytes);
+    return encoding === undefined ? Buffer.concat(pieces) : Buffer.concat(pieces).toString(encoding);
+  }
+  return {
+    readFile,
+    createReadStream(path, options: ReadStreamOptions = {}) {
+      checkPath(path);
+      timeoutMsOf(options, ['start', 'end', 'encoding']);
+      checkRange(options);
+      const { start, end } = options;
+      return Readable.from(host.read(path, { start, end }), {
+        objectMode: false,
+        encoding: encodingOf(options),
+      });
+    },
+  };
+}
+
+/** Bounded, and fit for the log whatever was thrown. */
+export function failureOfThrown(thrown: unknown): Failure {
+  const { name, code, stack }: Partial<NodeJS.ErrnoException> = thrown instanceof Error ? thrown : {};
+  const textOf = (text: unknown, lengthMax: number): string | null =>
+    typeof text === 'string' ? encodableText(withRelativePaths(text), lengthMax) : null;
+  return {
+    name: textOf(name, 100) ?? 'Error',
+    message: textOf(messageOf(thrown), 1_000) ?? '',
+    code: textOf(code, 100),
+    stack: textOf(stack, 3_000),
+  };
+}
+
+function bytesOf(stored: StoredValue): number {
+  return typeof stored === 'string' ? Buffer.byteLength(stored) : sizeOf(stored);
+}
