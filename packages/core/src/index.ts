@@ -76,6 +76,7 @@ export {
   frameBytesSoftMax,
   messageBytesMax,
 } from './wire/frame.ts';
+export { freeIfLarge } from './wire/large-bytes.ts';
 export { limitsAround, stateLimits, type ValueLimits, valueDepthMax, valueLimits } from './wire/limits.ts';
 export {
   anything,

@@ -253,7 +253,7 @@ test('large messages travel in frames of their own, and too large ones are refus
   for (const size of sizes) ref.tell(new Uint8Array(size));
   await clock.settle();
   expect(seen.map((bytes) => (bytes as Uint8Array).length)).toEqual(sizes);
-  expect(node('a').inspect().peers[0]).toMatchObject({ framesSent: 4 });
+  expect(node('a').inspect().peers[0]).toMatchObject({ framesSent: 6 });
   const refused = expect.objectContaining({ code: 'ERR_VALUE_INVALID' });
   expect(() => ref.tell(new Uint8Array(64 * 2 ** 20))).toThrowError(refused);
   expect(() => ref.tell(new Array(2 ** 22).fill(0))).toThrowError(refused);

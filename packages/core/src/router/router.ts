@@ -16,6 +16,7 @@ import {
   messageBytesMax,
   messageLimits,
 } from '../wire/frame.ts';
+import { freeIfLarge, smallBytesMax } from '../wire/large-bytes.ts';
 
 export interface PeerCounters {
   framesSent: number;
@@ -106,7 +107,10 @@ export class Router {
       const line = `message of ${packed.length} bytes, more than ${messageBytesMax}: send it in slices`;
       throw new CodedError('ERR_VALUE_INVALID', line, { bytes: packed.length, bytesMax: messageBytesMax });
     }
-    if (to.waiting.length > 0 && to.waitingBytes + packed.length > frameBytesSoftMax) this.#send(to);
+    const first = to.waiting[0];
+    const standsAlone = Math.max(first?.length ?? 0, packed.length) > smallBytesMax;
+    if (first !== undefined && (standsAlone || to.waitingBytes + packed.length > frameBytesSoftMax))
+      this.#send(to);
     if (to.waiting.length === 0) this.#dirty.push(to);
     to.waiting.push(packed);
     to.waitingBytes += packed.length;
@@ -157,6 +161,7 @@ export class Router {
     peer.counters.framesSent++;
     peer.counters.bytesSent += frame.length;
     peer.counters.messagesSent += peer.waiting.length;
+    for (const packed of peer.waiting) freeIfLarge(packed);
     peer.waiting = [];
     peer.waitingBytes = 0;
     peer.link.send(frame);

@@ -9,6 +9,7 @@
 import { Packr } from 'msgpackr/pack';
 import { CodedError } from '../coded-error.ts';
 import { checkEncodable } from './encodable.ts';
+import { smallBytesMax } from './large-bytes.ts';
 import { carriedLimits, type ValueLimits, valueLimits } from './limits.ts';
 import { scan } from './scan.ts';
 
@@ -21,7 +22,7 @@ const packr = new Packr({
 });
 
 /** A pool that has grown beyond this is dropped after use, because msgpackr would make every later pool as large. */
-const poolBytesMax = 2 ** 18;
+const poolBytesMax = smallBytesMax;
 const freshPoolBytes = 2 ** 13;
 
 /**

@@ -28,7 +28,7 @@ const typeEnvelopes = 1;
 export const headerBytes = 16;
 const arrayHeadBytes = 5;
 
-/** A frame gets no further envelopes beyond this size. A larger message has a frame of its own. */
+/** A frame gets no further envelopes beyond this size. A large message has a frame of its own: see `large-bytes.ts`. */
 export const frameBytesSoftMax = 4 * 2 ** 20;
 /** Largest encoded message. A large state has to be sent in parts. */
 export const messageBytesMax = 64 * 2 ** 20;

@@ -1,0 +1,23 @@
+/**
+ * Frees large byte arrays at once. The garbage collector lets some tens of megabytes of them pile up in each thread.
+ *
+ * A large message has a buffer to itself when it is packed, and a frame to itself when it is sent. So whoever has received
+ * one from another node may free its bytes.
+ */
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+
+/** What is longer is large. */
+export const smallBytesMax = 2 ** 18;
+
+let closedPort: MessagePort | undefined;
+
+/** If `bytes` is large, it is empty afterwards, and so is every other view of its buffer. */
+export function freeIfLarge({ buffer, length }: Uint8Array): void {
+  if (length <= smallBytesMax || !(buffer instanceof ArrayBuffer)) return;
+  if (closedPort === undefined) {
+    closedPort = new MessageChannel().port1;
+    closedPort.close();
+  }
+  // What is transferred to a closed port is freed. Node 20 has no `ArrayBuffer.transfer`.
+  closedPort.postMessage(null, [buffer]);
+}

@@ -1,0 +1,31 @@
+/** Large bytes can be freed at once, because no other message shares their buffer. */
+import assert from 'node:assert/strict';
+import { expect, test } from 'vitest';
+import { freeIfLarge, type NodeId } from '../../src/index.ts';
+import { Router } from '../../src/router/router.ts';
+import { kinds } from '../../src/wire/envelope.ts';
+import { decodeFrame } from '../../src/wire/frame.ts';
+import { smallBytesMax } from '../../src/wire/large-bytes.ts';
+
+test('only large bytes are freed', () => {
+  const both = [new Uint8Array(smallBytesMax), new Uint8Array(smallBytesMax + 1)];
+  for (const bytes of both) freeIfLarge(bytes);
+  expect(both.map(({ length }) => length)).toEqual([smallBytesMax, 0]);
+});
+
+test('a large message has a frame to itself, and those around it arrive whole and in order', () => {
+  const ignore = (): void => undefined;
+  const router = new Router({ onEnvelope: ignore, onFrameInvalid: ignore, onPosted: ignore });
+  const frames: Uint8Array[] = [];
+  const peer = 'b' as NodeId;
+  router.attach(peer, { send: (frame) => void frames.push(frame), close: ignore }, 0);
+  const sizes = [1, 2, smallBytesMax + 1, smallBytesMax + 2, 3, smallBytesMax / 2, 4];
+  const envelopes = sizes.map(
+    (size, at) => [kinds.tell, 'to', 'from', 0, new Uint8Array(size).fill(at)] as const,
+  );
+  for (const envelope of envelopes) router.post(peer, envelope);
+  router.flush();
+  const received = frames.map((frame) => decodeFrame(frame));
+  expect(received.map(({ length }) => length)).toEqual([2, 1, 1, 3]);
+  assert.deepEqual(received.flat(), envelopes);
+});
