@@ -2,7 +2,7 @@
 
 export type { GuardOptions, LockToken } from './client/conditions.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
-export { default as blockActor } from './files/block-actor.ts';
+export { blockActor } from './files/block-actor.ts';
 export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';
 export type { FileInfo } from './files/file-info.ts';

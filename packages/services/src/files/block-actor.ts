@@ -1,15 +1,28 @@
 /** The actor that keeps the blocks of a node, as the module that each node loads. */
 import { defineServiceActor } from '@quorate/consensus';
-import { assertNever, CodedError } from '@quorate/core';
+import { assertNever, CodedError, freeIfLarge, nodeOf } from '@quorate/core';
 import { isBlockName } from './block-disk.ts';
 import { BlockKeeper } from './block-keeper.ts';
 import type { BlockMessage } from './block-message.ts';
 
 /** For the option `actors` of a simulated cluster, under `blockActorName`. */
-export default defineServiceActor<BlockMessage, unknown>((context) => {
+export const blockActor = defineServiceActor<BlockMessage, unknown>((context) => {
   const keeper = new BlockKeeper(context);
-  return { receive: (message) => handle(keeper, message), stopped: () => keeper.stop() };
+  return {
+    async receive(message, from) {
+      const answer = await handle(keeper, message);
+      // On the same node bytes go by reference, and stay the sender's.
+      if (nodeOf(from) === context.node) return answer;
+      if (message.type === 'put') freeIfLarge(message.bytes);
+      // By then the answer is packed.
+      if (answer instanceof Uint8Array) context.clock.defer(() => freeIfLarge(answer));
+      return answer;
+    },
+    stopped: () => keeper.stop(),
+  };
 });
+
+export default blockActor;
 
 function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
   switch (message.type) {

@@ -12,7 +12,7 @@ type FileSystem = ServiceContext['fileSystem'];
 
 /** The log uses the same disk thread, and waits behind at most so many calls for blocks. */
 const laneCount = 2;
-const waitingMax = 256;
+const waitingMax = 64;
 const unfinishedName = 'incoming.tmp';
 /** Of a block. */
 export const blockBytesMax = 8 * 2 ** 20;
@@ -73,19 +73,24 @@ export class Lane {
     this.#directory = directory;
   }
 
+  /** A copy that nobody else can change, valid until the turn ends. */
+  stage(bytes: Uint8Array): Uint8Array {
+    const staged = this.#room(bytes.length);
+    staged.set(bytes);
+    return staged;
+  }
+
   /** Replaces a copy that is there. */
-  async write(name: string, bytes: Uint8Array): Promise<void> {
+  async write(name: string, staged: Uint8Array): Promise<void> {
     const folder = `${this.#directory}/${folderOf(name)}`;
     const unfinished = `${folder}/${unfinishedName}`;
     if (!this.#synced.delete(folder)) {
       await this.#makeDurable(folder);
       await this.#fileSystem.remove(unfinished);
     }
-    const shared = this.#room(bytes.length);
-    shared.set(bytes);
     const file = await this.#fileSystem.open(unfinished, 'create');
     try {
-      await file.write([shared], 0);
+      await file.write([staged], 0);
       await file.datasync();
     } catch (error) {
       // On a full disk the log needs the room.

@@ -1,6 +1,6 @@
 /** What a node does with its blocks. */
 import type { ServiceContext } from '@quorate/consensus';
-import { CodedError, hasCode } from '@quorate/core';
+import { CodedError, freeIfLarge, hasCode } from '@quorate/core';
 import { BlockDisk, folderOf, type Lane } from './block-disk.ts';
 import {
   askBlocks,
@@ -37,10 +37,11 @@ export class BlockKeeper {
 
   put(name: string, bytes: Uint8Array, mark: number): Promise<null> {
     return this.#inTurn(name, async (lane) => {
-      if ((await blockNameOf(bytes, this.#context.clock)) !== name)
+      const staged = lane.stage(bytes);
+      if ((await blockNameOf(staged, this.#context.clock)) !== name)
         throw new CodedError('ERR_FRAME_INVALID', `block ${name} has arrived with other bytes`, { name });
       this.#guard.mark(name, mark);
-      await this.#write(lane, name, bytes);
+      await this.#write(lane, name, staged);
       return this.noteChange();
     });
   }
@@ -78,7 +79,8 @@ export class BlockKeeper {
       ).catch(() => null);
       if (bytes === null) continue;
       if ((await blockNameOf(bytes, clock)) === name) {
-        await this.#inTurn(name, (lane) => this.#write(lane, name, bytes));
+        await this.#inTurn(name, (lane) => this.#write(lane, name, lane.stage(bytes)));
+        freeIfLarge(bytes);
         return true;
       }
       void askBlocks(peers, source, { type: 'verify', name }, { timeoutMs: fetchTimeoutMs }).catch(
@@ -155,8 +157,8 @@ export class BlockKeeper {
     return this.#disk.drained();
   }
 
-  async #write(lane: Lane, name: string, bytes: Uint8Array): Promise<void> {
-    await lane.write(name, bytes);
+  async #write(lane: Lane, name: string, staged: Uint8Array): Promise<void> {
+    await lane.write(name, staged);
     this.#damaged.delete(name);
   }
 

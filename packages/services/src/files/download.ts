@@ -74,7 +74,7 @@ export class Download implements AsyncDisposable {
       this.#call.throwIfAborted();
       throw error;
     });
-    if (signal.aborted) await this.#release();
+    if (signal.aborted) void this.#release();
     this.#call.throwIfAborted();
     const needed = manifestOf(this.#pieces, manifest.replicas, manifest.mtimeMs);
     return tree.pin(this.#path, revision, needed, this.#keeper.id, this.#call);
@@ -88,10 +88,13 @@ export class Download implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    const wasAborted = this.#call.signal.aborted;
     this.#call.abort(downloadEnded);
     this.#call[Symbol.dispose]();
     this.#underWay = [];
-    await this.#release();
+    const released = this.#release();
+    // After a deadline or an abort the caller does not wait for the cluster.
+    if (!wasAborted) await released;
   }
 
   /** A lease that cannot be revoked expires. */

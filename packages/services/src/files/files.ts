@@ -251,9 +251,13 @@ export class Files implements AsyncDisposable {
   #admitWrite(path: string, given: WriteFileOptions | BufferEncoding, data?: FileData): AdmittedWrite {
     const options: WriteFileOptions = optionsOf(given);
     this.#admit(path, options, allowed.write);
-    if (ArrayBuffer.isView(data)) checkBlockCount(Math.ceil(data.byteLength / this.#parts.blockBytes));
+    const encoding = encodingOf(options);
+    if (typeof data === 'string' || ArrayBuffer.isView(data)) {
+      const size = typeof data === 'string' ? Buffer.byteLength(data, encoding) : data.byteLength;
+      checkBlockCount(Math.ceil(size / this.#parts.blockBytes));
+    }
     const { ifRevision } = conditionsOf(options);
-    return { ifRevision, encoding: encodingOf(options), call: this.#lifetime.call(options) };
+    return { ifRevision, encoding, call: this.#lifetime.call(options) };
   }
 }
 

@@ -32,6 +32,8 @@ export class RepairRound {
   readonly #references: References;
   /** By node. */
   readonly #unneeded = new Map<string, string[]>();
+  /** Nodes that could not write a copy, which are not given another in this round. */
+  readonly #refusing = new Set<string>();
   readonly #counts = { damaged: 0, copied: 0, removed: 0 };
   #isComplete = true;
 
@@ -67,7 +69,7 @@ export class RepairRound {
         this.#isComplete = false;
         return;
       }
-      this.#discard(name, await this.place(name, replicas));
+      this.#discard(name, await this.#place(name, replicas));
       onProgress({ phase: 'repair', done: ++done, total: misplaced.length });
     });
     for (const name of this.#survey.copies.keys())
@@ -76,25 +78,33 @@ export class RepairRound {
   }
 
   /**
-   * Brings a block onto its first nodes; one that cannot take it is passed over.
-   * @returns the nodes whose copy can go, because enough others were just verified
+   * Brings a block onto its first nodes.
+   * @returns the nodes whose copy can go, because enough others were verified in this round
    */
-  async place(name: string, replicas: number): Promise<string[]> {
-    const survey = this.#survey;
-    const order = rendezvousOrder(name, this.#parts.placed);
-    const hasExcess = survey.holdersOf(name).some((node) => !order.slice(0, replicas).includes(node));
+  async #place(name: string, replicas: number): Promise<string[]> {
+    const verified = new Set<string>();
+    for (;;) {
+      const kept = await this.#fill(name, replicas, verified);
+      const excess = this.#survey.holdersOf(name).filter((node) => !kept.includes(node));
+      if (kept.length < replicas || excess.length === 0) return [];
+      for (const node of kept) if (verified.has(node) || (await this.verify(name, node))) verified.add(node);
+      if (kept.every((node) => verified.has(node))) return excess;
+    }
+  }
+
+  /** A node that cannot take the block is passed over; one that is away is not. @returns those that have it */
+  async #fill(name: string, replicas: number, verified: Set<string>): Promise<string[]> {
     const kept: string[] = [];
     let away = 0;
-    for (const node of order) {
+    for (const node of rendezvousOrder(name, this.#parts.placed)) {
       if (kept.length + away === replicas) break;
-      const seemsIntact = survey.intactHoldersOf(name).includes(node);
-      const isIntact = seemsIntact && (!hasExcess || (await this.verify(name, node)));
-      if (isIntact || (await this.#copy(name, node))) kept.push(node);
-      else if (!survey.reachable.has(node)) away += 1;
+      if (this.#survey.intactHoldersOf(name).includes(node)) kept.push(node);
+      else if (await this.#copy(name, node)) {
+        kept.push(node);
+        verified.add(node);
+      } else if (!this.#survey.reachable.has(node)) away += 1;
     }
-    return hasExcess && kept.length === replicas
-      ? survey.holdersOf(name).filter((node) => !kept.includes(node))
-      : [];
+    return kept;
   }
 
   async verify(name: string, node: string): Promise<boolean> {
@@ -154,8 +164,9 @@ export class RepairRound {
 
   async #copy(name: string, node: string): Promise<boolean> {
     const sources = rendezvousOrder(name, this.#survey.intactHoldersOf(name));
-    if (sources.length === 0) return false;
+    if (sources.length === 0 || this.#refusing.has(node)) return false;
     const isCopied = await this.#survey.ask(node, { type: 'copy', name, sources });
+    if (isCopied === undefined) this.#refusing.add(node);
     if (isCopied === false) this.#isComplete = false;
     if (isCopied !== true) return false;
     this.#survey.note(name, node, true);

@@ -26,7 +26,7 @@ const repairMsMax = 60_000;
 /** While files keep changing, reading the manifests and listing the nodes takes at most this share of the time. */
 const surveyShare = 1 / 10;
 const verifiedAtOnce = 8;
-/** How long a `check` waits for a member whose actor may still be starting. */
+/** How long a `check` waits for a member that may still be starting. */
 const startingMs = 1_000;
 
 export interface RepairerParts {
@@ -112,12 +112,12 @@ export class Repairer {
   /** Without the lock, so that it does not hold up a repair. The nodes remember what they find. */
   async #verifyAll(onProgress: (progress: CheckProgress) => void, call: Call): Promise<void> {
     const { actors, cluster } = this.#parts;
-    let { reachable } = await this.#poll(call);
-    if (this.#unansweredSinceMs.size > 0) {
+    let poll = await this.#poll(call);
+    if (poll.reachable.length < poll.placed.length) {
       await pause(cluster.clock, startingMs, call.signal);
-      ({ reachable } = await this.#poll(call));
+      poll = await this.#poll(call);
     }
-    const survey = new NodeSurvey(actors, reachable, call);
+    const survey = new NodeSurvey(actors, poll.reachable, call);
     await survey.listAll();
     const copies = [...survey.copies].flatMap(([name, holders]) =>
       [...holders.keys()].map((node) => ({ name, node })),

@@ -1,0 +1,20 @@
+/** What `Files` has stored opens whole: see `stored-data/write.ts`. */
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
+import { Files } from '@quorate/services';
+import { expect, onTestFinished, test } from 'vitest';
+
+test('manifests, blocks, and the entries of a reader and an upload', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-stored-files-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await cp(join(import.meta.dirname, 'stored-data', 'first'), directory, { recursive: true });
+  await using cluster = await Cluster.start({ storage: { directory } });
+  await using files = await Files.open(cluster, { timeoutMs: 30_000 });
+  expect(await files.readdir('/', { recursive: true })).toEqual(['empty', 'folder', 'folder/text']);
+  expect(await files.readFile('/folder/text', 'utf8')).toBe('ab'.repeat(600));
+  expect(await files.stat('/empty')).toMatchObject({ size: 0 });
+  // The reader needs the third block, and the upload may still name the excess one.
+  expect(await files.check()).toMatchObject({ files: 2, blocks: 3, lacking: [], excess: 1, removed: 0 });
+});
