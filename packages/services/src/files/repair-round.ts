@@ -60,6 +60,11 @@ export class RepairRound {
       for (const isIntact of copies.values()) if (!isIntact) this.#counts.damaged += 1;
   }
 
+  /** How many files and blocks the round had to look at. */
+  get entries(): number {
+    return this.#references.files + this.#survey.copies.size;
+  }
+
   /** @param untilMs after this time no further block is begun */
   async repair(untilMs: number, onProgress: (progress: CheckProgress) => void): Promise<void> {
     const misplaced = await this.#misplaced();

@@ -23,8 +23,8 @@ const pollTimeoutMs = 2_000;
 const membersTimeoutMs = 60_000;
 /** A longer repair goes on in the next round, which knows of the nodes that were lost meanwhile. */
 const repairMsMax = 60_000;
-/** While files keep changing, reading the manifests and listing the nodes takes at most this share of the time. */
-const surveyShare = 1 / 10;
+/** The pause between two rounds grows with the store, so that rounds take a small share of the time while files keep changing. */
+const restMsPerEntry = 0.25;
 const verifiedAtOnce = 8;
 /** How long a `check` waits for a member that may still be starting. */
 const startingMs = 1_000;
@@ -70,10 +70,9 @@ export class Repairer {
       const beganMs = clock.nowMs();
       if (!isSettled && (view !== last.view || beganMs >= last.restsUntilMs)) {
         await this.#inRound(false, call, async (round, poll) => {
-          const surveyMs = clock.nowMs() - beganMs;
           await round.repair(clock.nowMs() + repairMsMax, () => undefined);
           await round.settle(poll.view);
-          last = { view: poll.view, restsUntilMs: beganMs + surveyMs / surveyShare };
+          last = { view: poll.view, restsUntilMs: beganMs + round.entries * restMsPerEntry };
         });
       }
       return Math.max(1, Math.min(everyMs, beganMs + nextLossInMs - clock.nowMs()));

@@ -240,7 +240,8 @@ test('a node refuses the removals of an earlier round or life, and blocks that a
   }));
 
 describe.each(algorithms)('%s', (algorithm) => {
-  test.each(seedsOr(1))(
+  // In seed 3 of Multi-Paxos the faults hold up a round, which must not make the pause before the next one longer.
+  test.each(seedsOr(3))(
     'under the faults of seed %i no file is lost or mixed, and no garbage stays',
     (seed) =>
       runInSimulation({ algorithm, seed, ...chaos, virtualMsMax: 3_600_000 }, async (cluster) => {
