@@ -18,7 +18,7 @@ export {
 } from './compute/jobs.ts';
 export { defineTask, type TaskContext, type TaskDefinition } from './compute/task.ts';
 export type { WorkerOptions } from './compute/worker-settings.ts';
-export { default as blockActor } from './files/block-actor.ts';
+export { blockActor } from './files/block-actor.ts';
 export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';
 export type { FileInfo } from './files/file-info.ts';
