@@ -161,7 +161,8 @@ export class Router {
     peer.counters.framesSent++;
     peer.counters.bytesSent += frame.length;
     peer.counters.messagesSent += peer.waiting.length;
-    for (const packed of peer.waiting) freeIfLarge(packed);
+    // All users of msgpackr in a thread share its pool, so what lies before a message may be the app's.
+    for (const packed of peer.waiting) if (packed.byteOffset === 0) freeIfLarge(packed);
     peer.waiting = [];
     peer.waitingBytes = 0;
     peer.link.send(frame);

@@ -1,8 +1,7 @@
 /**
  * Frees large byte arrays at once. The garbage collector lets some tens of megabytes of them pile up in each thread.
  *
- * A large message has a buffer to itself when it is packed, and a frame to itself when it is sent. So whoever has received
- * one from another node may free its bytes.
+ * A large message has a frame to itself, so whoever has received one from another node may free its bytes.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 

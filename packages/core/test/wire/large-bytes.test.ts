@@ -1,5 +1,6 @@
 /** Large bytes can be freed at once, because no other message shares their buffer. */
 import assert from 'node:assert/strict';
+import { pack } from 'msgpackr/pack';
 import { expect, test } from 'vitest';
 import { freeIfLarge, type NodeId } from '../../src/index.ts';
 import { Router } from '../../src/router/router.ts';
@@ -28,4 +29,18 @@ test('a large message has a frame to itself, and those around it arrive whole an
   const received = frames.map((frame) => decodeFrame(frame));
   expect(received.map(({ length }) => length)).toEqual([2, 1, 1, 3]);
   assert.deepEqual(received.flat(), envelopes);
+});
+
+test('what the app has packed with msgpackr itself is not freed with a large message', () => {
+  const ignore = (): void => undefined;
+  const router = new Router({ onEnvelope: ignore, onFrameInvalid: ignore, onPosted: ignore });
+  const peer = 'b' as NodeId;
+  router.attach(peer, { send: ignore, close: ignore }, 0);
+  const large = new Uint8Array(smallBytesMax + 1).fill(7);
+  const own = pack(large);
+  const copy = Buffer.from(own);
+  router.post(peer, [kinds.tell, 'to', 'from', 0, large]);
+  router.flush();
+  expect(own.length).toBe(copy.length);
+  assert.deepEqual(own, copy);
 });
