@@ -68,7 +68,7 @@ export class FileTree {
     const reads = { keys: [...keys, ...expected], ranges };
     const revision = await this.#commit(reads, [[keyOf(path), encodeManifest(manifest)]], held, call).catch(
       (error: unknown) => {
-        throw noRoomFor(path, error) ?? otherRevision(path, error) ?? error;
+        throw noRoomFor(path, error) ?? (isConflict(error) ? otherRevision(path, error.details) : error);
       },
     );
     return new FileInfo(path, { manifest, revision });
@@ -245,9 +245,7 @@ function noRoomFor(path: string, error: unknown): CodedError | undefined {
   return isAbove ? notADirectory(pathOf(key)) : undefined;
 }
 
-function otherRevision(path: string, error: unknown): CodedError | undefined {
-  if (!isConflict(error)) return undefined;
-  const { expected, revision } = error.details;
+export function otherRevision(path: string, { expected, revision }: CodedError['details']): CodedError {
   const found = revision === 0 ? 'does not exist' : `has revision ${revision}`;
   const line = `the file ${JSON.stringify(path)} ${found}; expected: ${expected === 0 ? 'no such file' : expected}`;
   return new CodedError('ERR_CONFLICT', line, { path, expected, revision });

@@ -4,7 +4,7 @@ import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
 import type { BlockClient } from './block-client.ts';
 import type { FileInfo, StoredFile } from './file-info.ts';
-import type { FileTree } from './file-tree.ts';
+import { type FileTree, otherRevision } from './file-tree.ts';
 import { type Block, blockNameOf, blocksOf, checkBlockCount, manifestOf } from './manifest.ts';
 import type { UploadLease, UploadLeases } from './upload-leases.ts';
 
@@ -79,11 +79,11 @@ export class Upload implements Disposable {
     for (;;) {
       const file = await tree.find(path, this.#call);
       const revision = file?.revision ?? 0;
+      if (ifRevision !== undefined && ifRevision !== revision)
+        throw otherRevision(path, { expected: ifRevision, revision });
       const replicas = Math.max(this.#parts.replicas, file?.manifest.replicas ?? 0);
       try {
-        // A write with an `ifRevision` that is not this one fails below, with the error that says so.
-        const blocks = (ifRevision ?? revision) === revision ? await this.#appendedTo(file) : [];
-        return await this.#commit(path, blocks, replicas, ifRevision ?? revision);
+        return await this.#commit(path, await this.#appendedTo(file, replicas), replicas, revision);
       } catch (error) {
         const mayHaveChanged = hasCode(error, 'ERR_DATA_LOST') || hasCode(error, 'ERR_CONFLICT');
         if (!mayHaveChanged || ifRevision !== undefined) throw error;
@@ -100,15 +100,15 @@ export class Upload implements Disposable {
   }
 
   /** A short addition joins the last block if it fits, so that many of them do not make many blocks. */
-  async #appendedTo(file: StoredFile | undefined): Promise<Block[]> {
+  async #appendedTo(file: StoredFile | undefined, replicas: number): Promise<Block[]> {
     const before = file === undefined ? [] : blocksOf(file.manifest);
     if (this.#filled === 0) return [...before, ...this.#stored];
     const added = this.#buffer.subarray(0, this.#filled);
     const last = before.at(-1);
     if (last === undefined || last.size + added.length > this.#parts.blockBytes)
-      return [...before, await this.#store(added)];
+      return [...before, await this.#store(added, replicas)];
     const joined = Buffer.concat([await this.#parts.blocks.get(last.name, this.#call), added]);
-    return [...before.slice(0, -1), await this.#store(joined)];
+    return [...before.slice(0, -1), await this.#store(joined, replicas)];
   }
 
   /** The buffer grows with the file, so that a small file takes little memory. */
@@ -126,7 +126,7 @@ export class Upload implements Disposable {
     if (this.#filled === 0) return;
     checkBlockCount(this.#stored.length + this.#underWay.length + 1);
     const buffer = this.#buffer;
-    const block = this.#store(buffer.subarray(0, this.#filled));
+    const block = this.#store(buffer.subarray(0, this.#filled), this.#parts.replicas);
     block.then(
       () => this.#spare.push(buffer),
       (error: unknown) => this.#call.abort(error),
@@ -136,8 +136,8 @@ export class Upload implements Disposable {
     this.#filled = 0;
   }
 
-  async #store(bytes: Uint8Array): Promise<Block> {
-    const { clock, blocks, replicas } = this.#parts;
+  async #store(bytes: Uint8Array, replicas: number): Promise<Block> {
+    const { clock, blocks } = this.#parts;
     const { mark } = this.#lease ?? (await this.#takeLease());
     const name = await blockNameOf(bytes, clock);
     await blocks.put(name, bytes, mark, replicas, this.#call);
