@@ -4,7 +4,7 @@
  * A block gets its name only after its bytes are synced, so a crash leaves the whole block or none.
  */
 import type { ServiceContext } from '@quorate/consensus';
-import { CodedError } from '@quorate/core';
+import { CodedError, hasCode } from '@quorate/core';
 import { parentOf } from '../names/path.ts';
 import { Turns } from './turns.ts';
 
@@ -21,6 +21,19 @@ export function folderOf(name: string): string {
   return name.slice(0, 2);
 }
 
+/** Parts blocks or folders so that each part can be worked on in one turn. */
+export function byLane(names: readonly string[]): string[][] {
+  return Array.from({ length: laneCount }, (_, lane) => names.filter((name) => laneOf(name) === lane));
+}
+
+function laneOf(nameOrFolder: string): number {
+  return Number.parseInt(folderOf(nameOrFolder), 16) % laneCount;
+}
+
+function isMissing(error: unknown): boolean {
+  return error instanceof CodedError && error.details['errno'] === 'ENOENT';
+}
+
 export function isBlockName(name: string): boolean {
   return /^[0-9a-f]{64}$/.test(name);
 }
@@ -29,6 +42,8 @@ export class BlockDisk {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #lanes: readonly Lane[];
+  /** Settles when the latest turn of the lane has ended. */
+  readonly #latestTurns = new Map<Lane, Promise<unknown>>();
 
   constructor(fileSystem: FileSystem, directory: string) {
     this.#fileSystem = fileSystem;
@@ -46,10 +61,26 @@ export class BlockDisk {
    * @throws CodedError ERR_OVERLOADED, so that a disk that hangs does not fill the memory with blocks
    */
   async inTurn<T>(folder: string, work: (lane: Lane) => Promise<T>): Promise<T> {
-    const lane = this.#lanes[Number.parseInt(folder, 16) % laneCount] as Lane;
+    const lane = this.#lanes[laneOf(folder)] as Lane;
     if (lane.turns.length >= waitingMax)
       throw new CodedError('ERR_OVERLOADED', `${waitingMax} blocks wait for the disk`, { waitingMax });
-    return lane.turns.run(() => work(lane));
+    return lane.turns.run(() => {
+      const turn = work(lane);
+      this.#latestTurns.set(
+        lane,
+        turn.then(
+          () => undefined,
+          () => undefined,
+        ),
+      );
+      return turn;
+    });
+  }
+
+  /** Hangs or fails if the disk does. Unlike `drained` it does not take long when the disk is only busy. */
+  async requireWorking(): Promise<void> {
+    await Promise.all(this.#latestTurns.values());
+    await this.folders();
   }
 
   /** Resolves when all that was begun so far has ended. */
@@ -88,7 +119,13 @@ export class Lane {
       await this.#makeDurable(folder);
       await this.#fileSystem.remove(unfinished);
     }
-    const file = await this.#fileSystem.open(unfinished, 'create');
+    const file = await this.#fileSystem.open(unfinished, 'create').catch(async (error: unknown) => {
+      if (!isMissing(error)) throw error;
+      // Somebody has removed the folder, and perhaps all above it.
+      this.#synced.clear();
+      await this.#makeDurable(folder);
+      return this.#fileSystem.open(unfinished, 'create');
+    });
     try {
       await file.write([staged], 0);
       await file.datasync();
@@ -117,7 +154,7 @@ export class Lane {
   /** The bytes are valid until the turn ends. Undefined if there is no such block. */
   async read(name: string): Promise<Uint8Array | undefined> {
     const file = await this.#fileSystem.open(this.#pathOf(name), 'read').catch((error: unknown) => {
-      if (error instanceof CodedError && error.details['errno'] === 'ENOENT') return undefined;
+      if (isMissing(error)) return undefined;
       throw error;
     });
     if (file === undefined) return undefined;
@@ -134,10 +171,13 @@ export class Lane {
     return this.#fileSystem.remove(this.#pathOf(name));
   }
 
-  /** Also removes what an interrupted write has left. */
+  /** Also removes what an interrupted write has left. A folder that cannot be read has no copy to count on. */
   async list(folder: string): Promise<string[]> {
     const path = `${this.#directory}/${folder}`;
-    const names = await this.#fileSystem.list(path);
+    const names = await this.#fileSystem.list(path).catch((error: unknown): readonly string[] => {
+      if (hasCode(error, 'ERR_DISK_FAILED')) return [];
+      throw error;
+    });
     if (names.includes(unfinishedName))
       await this.#fileSystem.remove(`${path}/${unfinishedName}`).catch(() => undefined);
     return names.filter((name) => isBlockName(name) && folderOf(name) === folder);

@@ -1,7 +1,7 @@
 /** What a node does with its blocks. */
 import type { ServiceContext } from '@quorate/consensus';
 import { CodedError, freeIfLarge, hasCode } from '@quorate/core';
-import { BlockDisk, folderOf, type Lane } from './block-disk.ts';
+import { BlockDisk, byLane, folderOf, type Lane } from './block-disk.ts';
 import {
   askBlocks,
   type BlockMessage,
@@ -14,6 +14,7 @@ import { RemovalGuard } from './removal-guard.ts';
 import { Scrubber } from './scrubber.ts';
 
 const pageNamesMin = 4_096;
+const foldersAtOnce = 16;
 const fetchTimeoutMs = 3_000;
 
 export class BlockKeeper {
@@ -92,17 +93,13 @@ export class BlockKeeper {
 
   async list(from: string): Promise<BlockPage> {
     const names: string[] = [];
-    const pageUntil = (next: string | null): BlockPage => ({
-      names,
-      damaged: names.filter((name) => this.#damaged.has(name)),
-      next,
-    });
-    for (const folder of await this.#disk.folders()) {
-      if (folder < from) continue;
-      if (names.length >= pageNamesMin) return pageUntil(folder);
-      for (const name of await this.#inTurn(folder, (lane) => lane.list(folder))) names.push(name);
+    const folders = (await this.#disk.folders()).filter((folder) => folder >= from);
+    while (folders.length > 0 && names.length < pageNamesMin) {
+      await this.#inFewTurns(folders.splice(0, foldersAtOnce), async (lane, folder) => {
+        for (const name of await lane.list(folder)) names.push(name);
+      });
     }
-    return pageUntil(null);
+    return { names, damaged: names.filter((name) => this.#damaged.has(name)), next: folders[0] ?? null };
   }
 
   async probe(): Promise<null> {
@@ -111,7 +108,8 @@ export class BlockKeeper {
     return null;
   }
 
-  poll(scrubEveryMs: number): string | null {
+  async poll(scrubEveryMs: number): Promise<string | null> {
+    await this.#disk.requireWorking();
     void this.#scrubber.goOn(scrubEveryMs);
     return this.#hasChanged ? null : this.#settledView;
   }
@@ -133,15 +131,15 @@ export class BlockKeeper {
     this.#guard.requireLatest(round);
     this.#guard.noteEnded(uploads);
     const kept: string[] = [];
-    for (const name of names) {
-      await this.#inTurn(name, async (lane) => {
-        // A later round may have counted on this copy since.
-        this.#guard.requireLatest(round);
-        if (this.#guard.mayBeNeeded(name, uploads)) return void kept.push(name);
-        await lane.remove(name);
-        this.#damaged.delete(name);
-      });
-    }
+    await this.#inFewTurns(names, async (lane, name) => {
+      // A later round may have counted on this copy since.
+      this.#guard.requireLatest(round);
+      if (this.#guard.mayBeNeeded(name, uploads)) return void kept.push(name);
+      await lane.remove(name).then(
+        () => this.#damaged.delete(name),
+        () => kept.push(name),
+      );
+    });
     return kept;
   }
 
@@ -166,6 +164,22 @@ export class BlockKeeper {
     // One round in each pass finds what nobody has told: a block that has vanished, or garbage whose notice was lost.
     if (folder === '00') this.noteChange();
     for (const name of await this.#inTurn(folder, (lane) => lane.list(folder))) await this.verify(name);
+  }
+
+  /** A turn for each name would wait behind all uploads each time, and the round would give the node up. */
+  async #inFewTurns(
+    namesOrFolders: readonly string[],
+    work: (lane: Lane, name: string) => Promise<void>,
+  ): Promise<void> {
+    await Promise.all(
+      byLane(namesOrFolders).map(async (names) => {
+        const [first] = names;
+        if (first === undefined) return;
+        await this.#inTurn(first, async (lane) => {
+          for (const name of names) await work(lane, name);
+        });
+      }),
+    );
   }
 
   #inTurn<T>(nameOrFolder: string, work: (lane: Lane) => Promise<T>): Promise<T> {

@@ -39,13 +39,16 @@ interface Exchanges {
   list: [{ from: string }, BlockPage];
   /** Answered only if the disk answers. */
   probe: [object, null];
-  /** Lets the scrubber go on. The answer is the `view` of the last round, if nothing has changed since it began. */
+  /**
+   * Lets the scrubber go on. Answered only if the disk works, with the `view` of the last round if nothing has changed
+   * since it began.
+   */
   poll: [{ scrubEveryMs: number }, string | null];
   /** Some blocks may be needed no more. */
   changed: [object, null];
   /** Ends all rounds with a lower token. The answer is the life. */
   begin: [{ token: number }, string];
-  /** The answer is the names that stay, because an upload may need them. */
+  /** The answer is the names that stay, because an upload may need them or the disk has failed. */
   remove: [{ round: RoundId; uploads: OpenUploads; names: readonly string[] }, readonly string[]];
   /** The round has left nothing to do while the nodes are as `view` says. */
   settle: [{ round: RoundId; view: string }, null];

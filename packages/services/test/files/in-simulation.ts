@@ -13,7 +13,7 @@ export interface SimulatedFilesCluster extends FilesCluster {
 
 export interface SimulationOptions extends Partial<ClusterSimulationOptions> {
   /** Gives the block actors another disk than their node's. */
-  readonly spoilDisk?: (fileSystem: Disk['fileSystem']) => Disk['fileSystem'];
+  readonly spoilDisk?: (fileSystem: Disk['fileSystem'], node: string) => Disk['fileSystem'];
 }
 
 export async function runInSimulation(
@@ -23,7 +23,7 @@ export async function runInSimulation(
   const disks = new Map<string, Disk>();
   const actor = defineServiceActor<BlockMessage, unknown>((context) => {
     disks.set(context.node, context);
-    return blockActor.factory({ ...context, fileSystem: spoilDisk(context.fileSystem) });
+    return blockActor.factory({ ...context, fileSystem: spoilDisk(context.fileSystem, context.node) });
   });
   const parts = { stateMachines: serviceStateMachines, actors: { [blockActorName]: actor } };
   await simulateCluster({ seed: 1, nodes: 4, faults: false, ...parts, ...options }, (simulated) => {
