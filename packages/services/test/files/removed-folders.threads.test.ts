@@ -1,5 +1,5 @@
 // @module-tag slow
-/** On a real disk, because the simulated one creates files also in a folder that is gone. */
+/** On a real disk, because the simulated one never removes a folder. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
