@@ -64,7 +64,8 @@ export class AvailableNode {
   /** A node that has just started would otherwise answer that nothing exists. */
   #read(key: string, answer: (state: KeyState) => unknown): unknown {
     const fromHere = (): unknown => answer(this.#tree.stateOf(key));
-    return this.#antiEntropy.hasCaughtUp ? fromHere() : this.#antiEntropy.fetch(key).then(fromHere);
+    const { unpulled } = this.#antiEntropy;
+    return unpulled.length === 0 ? fromHere() : this.#antiEntropy.fetch(key, unpulled).then(fromHere);
   }
 }
 

@@ -34,9 +34,15 @@ export class AntiEntropy {
     return this.#context.peers.nodes.filter((node) => node !== this.#context.node);
   }
 
-  /** Whether this node has had all the data of some peer since it started. */
-  get hasCaughtUp(): boolean {
-    return this.#finished.size > 0;
+  /**
+   * The peers whose data this node has not had since it started. One finished pull is not enough, since that peer may
+   * be blank too; but after it, reads no longer wait for silent ones.
+   */
+  get unpulled(): string[] {
+    const finished = this.#finished;
+    return this.#peers.filter(
+      (peer) => !finished.has(peer) && (finished.size === 0 || !this.#silent.has(peer)),
+    );
   }
 
   /** Sends a write to the peers once. Not to silent ones: what is sent to a paused node piles up in memory. */
@@ -68,9 +74,9 @@ export class AntiEntropy {
     return [this.#pulls, Math.min(this.#pulls + 1, ...others.map((node) => this.#finished.get(node) ?? 0))];
   }
 
-  /** Pulls one key from the peers that answer soon. */
-  async fetch(key: string): Promise<void> {
-    await Promise.allSettled(this.#peers.map((peer) => this.#pullKeys(peer, [key], [fetchMs])));
+  /** Pulls one key from those of the peers that answer soon. */
+  async fetch(key: string, peers: readonly string[]): Promise<void> {
+    await Promise.allSettled(peers.map((peer) => this.#pullKeys(peer, [key], [fetchMs])));
   }
 
   stop(): void {

@@ -192,6 +192,17 @@ test('a node that has just started asks its peers for a key that is read', () =>
     expect((await available.get('key', { node: 'a' })).values).toEqual(['kept']);
   }));
 
+test('two nodes that have started together do not take what the other has for everything', () =>
+  simulated(async ({ cluster, available }) => {
+    await available.put('key', 'kept', { node: 'c' });
+    for (const node of ['a', 'b']) await cluster.faults.kill(node);
+    await cluster.faults.partition([['a', 'b'], ['c']]);
+    for (const node of ['a', 'b']) await cluster.faults.restart(node);
+    await cluster.sleep(1_100);
+    await cluster.faults.heal();
+    expect((await available.get('key', { node: 'a' })).values).toEqual(['kept']);
+  }));
+
 test('equal nodes exchange one hash a second, and a blank one is filled in small messages', () =>
   simulated(async ({ cluster, available }) => {
     const keys = range(3_000).map((at) => `key/${at}`);
