@@ -44,7 +44,10 @@ export default async function runOrder({ run, module, input }: ThreadOrder): Pro
   }
   loaded.set(module, task);
   using host = new NodeLink(run);
-  return { outcome: await runAttempt(task, input, host), progress: host.latestProgress };
+  const outcome = await runAttempt(task, input, host);
+  // A rejection that the task has not handled ends the thread in this turn, which must fail this attempt and not the next.
+  await new Promise<void>((resolve) => systemClock.defer(resolve));
+  return { outcome, progress: host.latestProgress };
 }
 
 class NodeLink implements AttemptHost, Disposable {

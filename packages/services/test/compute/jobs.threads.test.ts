@@ -105,6 +105,7 @@ describe('on one cluster', () => {
   test.each([
     ['exit', /exited with code: 3/],
     ['throwLater', /from a timer/],
+    ['forgetToAwait', /not awaited/],
     ['fillHeap', /memory limit/],
   ])('a task that ends its thread by %s fails alone', async (behavior, message) => {
     const beside = jobs.run(task, ['compute', 200], { retries: 0 });

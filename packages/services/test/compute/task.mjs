@@ -31,6 +31,7 @@ const behaviors = {
     });
     return new Promise(() => undefined);
   },
+  forgetToAwait: () => void Promise.reject(new Error('not awaited')),
   fillHeap() {
     for (const kept = []; ; ) kept.push(Array(10_000).fill(kept.length));
   },
