@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { invalid } from '../limits.ts';
+import { fitsIn, invalid, nameBytesMax } from '../limits.ts';
 
 const installedAt = import.meta.url.indexOf('/node_modules/');
 
@@ -18,7 +18,10 @@ const root = new URL(
 export function modulePathOf(task: unknown): string {
   if (!(task instanceof URL) || task.protocol !== 'file:' || task.host !== root.host)
     throw invalid('task', task, "the URL of a file, as from new URL('./task.js', import.meta.url)");
-  return posix.relative(root.pathname, task.pathname) + task.search;
+  const path = posix.relative(root.pathname, task.pathname) + task.search;
+  // Each assignment carries it, and the size of a batch does not count it.
+  if (fitsIn(path, nameBytesMax)) return path;
+  throw invalid('task', path, `a URL with at most ${nameBytesMax} bytes after the root of the app`);
 }
 
 export function moduleUrlOf(path: string): string {

@@ -267,6 +267,7 @@ calmTest('bad arguments are refused', async ({ cluster, open, task }) => {
     () => Jobs.open(wrong(undefined)),
     () => jobs.run(wrong('./task.js'), 1),
     () => jobs.run(new URL('data:text/javascript,'), 1),
+    () => jobs.run(new URL(`?${'x'.repeat(1_024)}`, module), 1),
     () => jobs.run(module, new Uint8Array(2 ** 20 + 1)),
     ...[{ retries: -1 }, { retries: 101 }, { id: '' }, { onProgress: 1 }, { ordered: true }].map(
       (options) => () => jobs.run(module, 1, wrong(options)),
