@@ -45,6 +45,11 @@ test('it takes photos and likes while its leader dies and a node joins', { timeo
   ]);
   expect((await bytes(`/originals/${first}`)).equals(photo)).toBe(true);
 
+  const transparent = PNG.sync.write(new PNG({ width: 8, height: 8 }));
+  const cutInTwo = encodeURIComponent(`${'a'.repeat(99)}😀`);
+  const third = await json<string>('PUT', `/photos?title=${cutInTwo}`, transparent);
+  expect(Math.min(...jpeg.decode(await bytes(`/thumbnails/${third}`)).data)).toBeGreaterThan(250);
+
   app.kill('SIGTERM');
   expect(await once(app, 'exit')).toEqual([0, null]);
 });

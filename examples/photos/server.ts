@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { Cluster } from '@quorate/consensus';
-import { hasCode, messageOf } from '@quorate/core';
+import { encodableText, hasCode, messageOf } from '@quorate/core';
 import type { Album } from './album.ts';
 
 const page = new URL('../../photos/page.html', import.meta.url);
@@ -27,7 +27,7 @@ export function albumServer(album: Album, cluster: Cluster): Server {
         return sendJson(await album.list());
       case 'PUT /photos':
         if (Number(request.headers['content-length']) <= uploadBytesMax)
-          return sendJson(await album.add((searchParams.get('title') ?? '').slice(0, 100), request));
+          return sendJson(await album.add(encodableText(searchParams.get('title') ?? '', 100), request));
         return void response.writeHead(413).end('a photo has a known length of at most 20 MiB');
       case 'GET /thumbnails':
         return send('image/jpeg', await album.thumbnail(id));

@@ -39,7 +39,17 @@ export default defineTask<Upload, void>(async ({ id, title, path }, { readFile, 
 function decodePng(bytes: Buffer): Image {
   if (bytes.readUInt32BE(16) * bytes.readUInt32BE(20) > megapixelsMax * 1e6)
     throw new Error(`the image has more than ${megapixelsMax} megapixels`);
-  return PNG.sync.read(bytes);
+  return onWhite(PNG.sync.read(bytes));
+}
+
+/** A JPEG has no transparency, and transparent pixels are mostly stored as black. */
+function onWhite(image: Image): Image {
+  const { data } = image;
+  for (let at = 0; at < data.length; at += 4) {
+    const opacity = (data[at + 3] ?? 255) / 255;
+    for (let color = at; color < at + 3; color++) data[color] = 255 - (255 - (data[color] ?? 0)) * opacity;
+  }
+  return image;
 }
 
 /** Each pixel becomes the average of a square. */
