@@ -223,7 +223,7 @@ describe('the STOP is proposed', () => {
   test('for any way of asking, exactly when every joiner has caught up', async () => {
     const step = fc.oneof(
       fc.record({ learner: fc.constantFrom('d', 'e'), from: fc.integer({ min: 1, max: 8 }) }),
-      fc.record({ commitTo: fc.integer({ min: 1, max: 7 }) }),
+      fc.record({ commitTo: fc.integer({ min: 1, max: 7 }), passMs: fc.constantFrom(0, 100, 300) }),
     );
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
@@ -231,23 +231,36 @@ describe('the STOP is proposed', () => {
         at.commitIndex = 0;
         await order(1, change({ members: ['a', 'd', 'e'].map(node) }));
         // The naive twin: what each has said, beside what was committed then.
-        const askings: Record<string, { from: number; commitIndex: number }[]> = { d: [], e: [] };
+        const askings: Record<string, { from: number; commitIndex: number; atMs: number }[]> = {
+          d: [],
+          e: [],
+        };
         let wasReady = false;
         for (const one of steps) {
           if ('commitTo' in one) {
             at.commitIndex = Math.max(at.commitIndex, one.commitTo);
+            at.nowMs += one.passMs;
             continue;
           }
-          askings[one.learner]?.push({ from: one.from, commitIndex: at.commitIndex });
+          askings[one.learner]?.push({ from: one.from, commitIndex: at.commitIndex, atMs: at.nowMs });
           asks(one.learner, one.from);
           const isUp = (name: string): boolean => {
-            const [before, last] = askings[name]?.slice(-2) ?? [];
-            return before !== undefined && last !== undefined && last.from > before.commitIndex;
+            const [first, ...later] = askings[name] ?? [];
+            if (first === undefined) return false;
+            let [before, round] = [first, first];
+            return later.some((asking) => {
+              const endsRound = asking.from > round.commitIndex;
+              const isCaughtUp =
+                asking.from > before.commitIndex || (endsRound && asking.atMs - round.atMs < 300);
+              [before, round] = [asking, endsRound ? asking : round];
+              return isCaughtUp && at.nowMs - asking.atMs < 300;
+            });
           };
           wasReady ||= isUp('d') && isUp('e');
           expect(proposed.length).toBe(wasReady ? 1 : 0);
         }
       }),
+      { seed: 1, numRuns: 2_000 },
     );
   });
 });
