@@ -15,6 +15,8 @@ import { RegisterZones } from '../src/register-zones.ts';
 import { constrains, observableOperations } from '../src/unknown-outcome.ts';
 import { arbitraryHistory, firstUnplaceableLineByTrying, isLinearizableByTrying } from './history-twin.ts';
 
+fc.configureGlobal({ seed: 1 });
+
 function build(events: readonly HistoryEvent[]) {
   const builder = new HistoryBuilder();
   for (const event of events) builder.add(event);
