@@ -220,7 +220,8 @@ test('every function of a protocol that cites a paper stands in the table of rul
 function exported(entry: string): { readonly name: string; readonly file: string }[] {
   const passedOn = [...read(entry).matchAll(/export (?:type )?(\{[^}]*\}|\*) from '([^']+)'/g)];
   return passedOn.flatMap(([, names = '', target = '']) => {
-    const file = join(dirname(entry), target);
+    const [, other] = target.split('@quorate/');
+    const file = other === undefined ? join(dirname(entry), target) : `packages/${other}/src/index.ts`;
     if (names === '*') return declaredIn(file).map((name) => ({ name, file }));
     return namesIn(names).flatMap((name) => {
       const further = exported(file).find((one) => one.name === name);

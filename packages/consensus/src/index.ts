@@ -1,4 +1,5 @@
 /** The public surface of `@quorate/consensus`. */
+export { CodedError, type ErrorCode, hasCode } from '@quorate/core';
 export { algorithms, loadProtocol } from './cluster/algorithm.ts';
 export { Client, type ClientOptions } from './cluster/client.ts';
 export { Cluster } from './cluster/cluster.ts';

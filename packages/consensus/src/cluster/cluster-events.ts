@@ -1,5 +1,4 @@
 /** The events of a cluster, and how the reports of its nodes become events. */
-import type { EventEmitter } from 'node:events';
 import { callApart, type ErrorCode, type Log, type LogFields, messageOf, silentLog } from '@quorate/core';
 import type { GroupClientsParts } from './group-clients.ts';
 
@@ -38,17 +37,18 @@ export function warningsOnly(tell: (node: string, message: string) => void): Log
 }
 
 export function tellListeners<Name extends keyof ClusterEvents>(
-  events: EventEmitter,
+  events: Pick<NodeJS.EventEmitter, 'rawListeners'>,
   name: Name,
   ...event: ClusterEvents[Name]
 ): void {
-  const listeners = events.listeners(name) as ((...event: ClusterEvents[Name]) => unknown)[];
+  // The raw ones, because that of a `once` removes itself.
+  const listeners = events.rawListeners(name) as ((...event: ClusterEvents[Name]) => unknown)[];
   for (const listener of listeners) callApart(listener, ...event);
 }
 
 /** Turns the status reports of replicas into events of the cluster. */
 export function statusEvents(
-  events: EventEmitter,
+  events: Pick<NodeJS.EventEmitter, 'rawListeners'>,
   nameOf: (group: number) => string | undefined,
 ): Pick<GroupClientsParts, 'onStatus' | 'onLeader'> {
   const failed = new Set<string>();

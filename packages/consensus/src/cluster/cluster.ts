@@ -64,7 +64,10 @@ const slowDiskMs = 5_000;
 const lettingGoMs = 1_000;
 
 /** A replicated state machine of type `D`, embedded in this process. */
-export class Cluster<D extends AnyDefinition = StateMachineDefinition> implements ActorSource {
+export class Cluster<D extends AnyDefinition = StateMachineDefinition>
+  extends EventEmitter
+  implements ActorSource
+{
   /** The clock of the client, for libraries that also run in the simulation. */
   readonly clock: Clock = systemClock;
   /** Injects faults: for tests, benchmarks and drills. */
@@ -76,15 +79,14 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
   readonly #named: NamedGroups;
   readonly #services: ServiceSpawner;
   readonly #stopped = new AbortController();
-  readonly #events: EventEmitter;
   readonly #record: ClusterRecord;
   readonly #lifecycle: NodeLifecycle;
   readonly #epochs: EpochControl;
   #stopping: Promise<void> | undefined;
 
-  private constructor(parts: Parts, events: EventEmitter) {
+  private constructor(parts: Parts) {
+    super();
     this.#parts = parts;
-    this.#events = events;
     const { storage, tuning } = parts.options;
     const onDisk =
       storage === 'memory' ? undefined : { fileSystem: nodeFileSystem(), directory: storage.directory };
@@ -95,7 +97,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
       tuning,
       record: this.#record,
       outageOf: (node) => this.#lifecycle.outageOf(node),
-      ...statusEvents(events, (group) => this.#named.nameOf(group)),
+      ...statusEvents(this, (group) => this.#named.nameOf(group)),
     });
     this.#lifecycle = new NodeLifecycle({
       system: parts.system,
@@ -183,12 +185,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
     let system: ActorSystem | undefined;
     let cluster: Cluster<D> | undefined;
     try {
-      const events = new EventEmitter();
       // Warnings during the start are kept until the app has the cluster and can listen.
       let early: { readonly node: string; readonly message: string }[] | undefined = [];
       const warn = (node: string, message: string): void => {
-        if (early === undefined) tellListeners(events, 'warning', { message });
-        else early.push({ node, message });
+        if (early !== undefined) early.push({ node, message });
+        else if (cluster !== undefined) cluster.#emit('warning', { message });
       };
       system = await ActorSystem.start({
         nodes: nodesOf(identity),
@@ -197,7 +198,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
         stopTimeoutMs: checked.stopTimeoutMs,
       });
       const parts = { system, identity, options: { ...checked, storage }, release };
-      const started = new Cluster<D>(parts, events);
+      const started = new Cluster<D>(parts);
       cluster = started;
       started.#clients.of(0);
       const failures = await started.#openNodes();
@@ -408,15 +409,27 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
   }
 
   /** Calls `listener` on each such event. What it throws reaches `uncaughtException` and does not stop the cluster. */
-  on<Name extends keyof ClusterEvents>(name: Name, listener: (...event: ClusterEvents[Name]) => void): this {
-    this.#events.on(name, listener as (...event: unknown[]) => void);
-    return this;
+  override on<Name extends keyof ClusterEvents>(
+    name: Name,
+    listener: (...event: ClusterEvents[Name]) => void,
+  ): this {
+    return super.on(name, listener as (...event: unknown[]) => void);
+  }
+
+  /** As {@link on}, for the next such event only. */
+  override once<Name extends keyof ClusterEvents>(
+    name: Name,
+    listener: (...event: ClusterEvents[Name]) => void,
+  ): this {
+    return super.once(name, listener as (...event: unknown[]) => void);
   }
 
   /** Removes a listener. */
-  off<Name extends keyof ClusterEvents>(name: Name, listener: (...event: ClusterEvents[Name]) => void): this {
-    this.#events.off(name, listener as (...event: unknown[]) => void);
-    return this;
+  override off<Name extends keyof ClusterEvents>(
+    name: Name,
+    listener: (...event: ClusterEvents[Name]) => void,
+  ): this {
+    return super.off(name, listener as (...event: unknown[]) => void);
   }
 
   /**
@@ -537,7 +550,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition> implement
   }
 
   #emit<Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]): void {
-    tellListeners(this.#events, name, ...event);
+    tellListeners(this, name, ...event);
   }
 }
 

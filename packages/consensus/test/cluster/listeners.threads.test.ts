@@ -1,4 +1,6 @@
 /** Listeners of the app that throw or reject do not disturb the cluster. */
+import { once } from 'node:events';
+import { CodedError, hasCode } from '@quorate/consensus';
 import { invariant } from '@quorate/core';
 import { expect, test, vi } from 'vitest';
 import { uncaughtErrors } from '../../../core/test/uncaught-errors.ts';
@@ -37,3 +39,20 @@ test.each(Object.entries(throwers))(
     });
   },
 );
+
+test('a listener of `once` hears one event, also through `node:events`', async () => {
+  const cluster = await startLedger({ nodes: 3, storage: 'memory' });
+  const heard: string[] = [];
+  cluster.once('node-down', ({ node }) => heard.push(node));
+  for (const node of ['a', 'b']) {
+    const [[event]] = await Promise.all([once(cluster, 'node-down'), cluster.faults.kill(node)]);
+    expect(event).toMatchObject({ node });
+  }
+  expect(heard).toEqual(['a']);
+});
+
+test('the package of the cluster has the means to tell its errors', async () => {
+  const cluster = await startLedger({ nodes: 1, storage: 'memory' });
+  const error = await cluster.faults.kill('nobody').catch((thrown: unknown) => thrown);
+  expect([error instanceof CodedError, hasCode(error, 'ERR_OPTION_INVALID')]).toEqual([true, true]);
+});
