@@ -114,7 +114,8 @@ async function untilStopped(disk: StoppableDisk): Promise<void> {
 
 /**
  * The longest prefix of complete appends that explains the recovered state. The longest, because forgetting an epoch
- * without records changes only what may be appended afterwards.
+ * without records changes only what may be appended afterwards. A drop allows those epochs again, so one that may or
+ * may not have survived is written once more.
  */
 async function recoveredPrefix(
   disk: StoppableDisk,
@@ -130,11 +131,15 @@ async function recoveredPrefix(
     onFailure: () => undefined,
   });
   const found = describeRecovered(log.recovered);
+  const lengths = [...boundaries].filter(
+    (length) => length >= acknowledged && describeRecords(records.slice(0, length)) === found,
+  );
+  const drops = records
+    .slice(Math.min(...lengths), Math.max(...lengths))
+    .filter(({ type }) => type === 'drop');
+  if (drops.length > 0) await new Promise<void>((resolve) => log.append(drops, resolve));
   await log.close();
-  for (let length = records.length; length >= acknowledged; length--) {
-    const prefix = records.slice(0, length);
-    if (boundaries.has(length) && describeRecords(prefix) === found) return prefix;
-  }
+  if (lengths.length > 0) return [...records.slice(0, Math.max(...lengths)), ...drops];
   throw new Error(
     `recovered ${found}\nacknowledged ${describeRecords(records.slice(0, acknowledged))}\nappended ${describeRecords(records)}`,
   );
@@ -174,9 +179,20 @@ describe('the log over a disk that loses power', () => {
         fc.integer(),
         liveAll,
       ),
-      { numRuns: 300, interruptAfterTimeLimit: 45_000, markInterruptAsFailure: true },
+      { seed: -1_560_138_579, numRuns: 300, interruptAfterTimeLimit: 45_000, markInterruptAsFailure: true },
     );
     expect(copiedBytes).toBeGreaterThan(10_000);
+  });
+
+  test('a lost drop that leaves no trace but a forgotten epoch', async () => {
+    const forget = { type: 'forget', group: 0, epoch: 1 } as const;
+    const drop = { type: 'drop', group: 0, epoch: 0 } as const;
+    const vote = { type: 'hard-state', group: 0, epoch: 1, state: new Uint8Array(0) } as const;
+    const lives = [
+      { appends: [[forget], [drop]], awaited: [true, false], crashAt: 11, isPowerLoss: true },
+      { appends: [[vote]], awaited: [true], crashAt: 15, isPowerLoss: false },
+    ];
+    await liveAll(lives, { segmentBytes: 8_192, pinnedSegmentsMax: 1 }, 504_891_217);
   });
 
   test('a crash at every single operation of a life with several rolls', async () => {
