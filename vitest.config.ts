@@ -1,9 +1,11 @@
 /**
- * Two projects. `unit` reads every package's sources, so nothing has to be built between an edit and
+ * Three projects. `unit` and `isolated` read every package's sources, so nothing has to be built between an edit and
  * its test. `threads` starts real workers, which can only load JavaScript: it runs against `dist/`,
  * which `npm test` builds first. A test never mixes the two.
  *
- * The unit project computes and waits for nothing, so it takes every core. The threads project measures time
+ * The files of `unit` share their processes, because loading the sources takes longer than most of them.
+ *
+ * The first two compute and wait for nothing, so they take every core. The threads project measures time
  * on workers and disks of its own: it runs afterwards, one file at a time, with the machine to itself.
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a few seconds says
@@ -13,47 +15,67 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 const sources = ['quorate-source', 'node', 'import', 'default'];
+
+const root = import.meta.dirname;
+const testFiles = ['packages', 'examples', 'tidy']
+  .flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`),
+  )
+  .filter((file) => file.endsWith('.test.ts') && !file.includes('/node_modules/'));
+
+function filesWhere(holds: (text: string) => boolean): string[] {
+  return testFiles.filter((file) => holds(readFileSync(join(root, file), 'utf8')));
+}
 
 /** The files that a filter on `slow` skips. Vitest would import each of them first, which takes a minute in all. */
 function filteredOut(): string[] {
   const filter = process.argv.find((argument) => /^--tags-filter=!?slow$/.test(argument));
   if (filter === undefined) return [];
-  const root = import.meta.dirname;
-  return ['packages', 'examples', 'tidy']
-    .flatMap((folder) =>
-      readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`),
-    )
-    .filter((file) => file.endsWith('.test.ts'))
-    .filter((file) => {
-      const text = readFileSync(join(root, file), 'utf8');
-      return filter.includes('!')
-        ? text.includes('@module-tag slow')
-        : !/@module-tag slow|tags:.*'slow'/.test(text);
-    });
+  return filesWhere((text) =>
+    filter.includes('!') ? text.includes('@module-tag slow') : !/@module-tag slow|tags:.*'slow'/.test(text),
+  );
 }
 
+/** Files that replace modules or globals, or measure the heap, cannot share a process with others. */
+const needingIsolation = filesWhere((text) =>
+  /take-out\.ts|uncaught-errors\.ts|\bvi\.|memoryUsage|expose.gc|mock\.timers|process\.(on|chdir)/.test(text),
+);
+
 const skipped = ['**/node_modules/**', '**/dist/**', ...filteredOut()];
+
+function onSources(
+  name: string,
+  { include, exclude, isolate }: { include: string[]; exclude: string[]; isolate: boolean },
+): TestProjectInlineConfiguration {
+  return {
+    resolve: { conditions: sources },
+    ssr: { resolve: { conditions: sources, externalConditions: sources } },
+    test: {
+      name,
+      include,
+      exclude: ['**/*.threads.test.ts', '**/*.etcd.test.ts', ...exclude, ...skipped],
+      isolate,
+      testTimeout: 180_000,
+      hookTimeout: 60_000,
+      maxWorkers: '100%',
+      sequence: { groupOrder: 0 },
+    },
+  };
+}
 
 const selfContained = defineConfig({
   test: {
     tags: [{ name: 'slow', description: 'Takes longer than four seconds; `npm test` leaves it out.' }],
     projects: [
-      {
-        resolve: { conditions: sources },
-        ssr: { resolve: { conditions: sources, externalConditions: sources } },
-        test: {
-          name: 'unit',
-          include: ['packages/*/test/**/*.test.ts', 'tidy/**/*.test.ts'],
-          exclude: ['**/*.threads.test.ts', '**/*.etcd.test.ts', ...skipped],
-          testTimeout: 180_000,
-          hookTimeout: 60_000,
-          maxWorkers: '100%',
-          sequence: { groupOrder: 0 },
-        },
-      },
+      onSources('unit', {
+        include: ['packages/*/test/**/*.test.ts', 'tidy/**/*.test.ts'],
+        exclude: needingIsolation,
+        isolate: false,
+      }),
+      onSources('isolated', { include: needingIsolation, exclude: [], isolate: true }),
       {
         test: {
           name: 'threads',

@@ -4,7 +4,7 @@
  * Normally there are a few thousand mutations. `QUORATE_FUZZ_MUTATIONS=1000000` makes a million for each decoder, and
  * `QUORATE_FUZZ_SEED=7` makes others than usual:
  *
- *     QUORATE_FUZZ_MUTATIONS=1000000 npx vitest run --project unit fuzz
+ *     QUORATE_FUZZ_MUTATIONS=1000000 npx vitest run fuzz
  */
 import { hasCode, type Random, seededRandom } from '../../src/index.ts';
 import { countCost, watchGrowth } from './decode-cost.ts';
