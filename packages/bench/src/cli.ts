@@ -1,11 +1,10 @@
 #!/usr/bin/env node
 /**
- * The command line `quorate-bench`: runs a subcommand, and turns its errors into one line on stderr and an exit code.
+ * The command line `quorate-bench`: runs a subcommand, and turns its errors into a message on stderr and an exit code.
  *
  * 0: all is well. 1: a check has failed; the subcommand sets this code. 2: wrong usage, or an error with a code, such
  * as a full disk. An error without a code is a bug, and is shown with its stack.
  */
-import { readFileSync } from 'node:fs';
 import { CodedError } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { isInterrupted } from './cleanup.ts';
@@ -17,6 +16,8 @@ import { peersCommand } from './commands/peers.ts';
 import { runCommand } from './commands/run.ts';
 import { simCommand } from './commands/sim.ts';
 import { swapCommand } from './commands/swap.ts';
+import { packageVersion } from './machine.ts';
+import { printError, terminalWidth } from './terminal/lines.ts';
 
 const subcommands: readonly Command[] = [
   runCommand(),
@@ -28,11 +29,6 @@ const subcommands: readonly Command[] = [
   checkCommand(),
   simCommand(),
 ];
-
-function packageVersion(): string {
-  const manifest: unknown = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-  return (manifest as { readonly version: string }).version;
-}
 
 /** Commander sometimes adds a suggestion to an error of usage, on a line of its own. */
 function onOneLine(text: string): string {
@@ -46,9 +42,12 @@ function createProgram(): Command {
   for (const subcommand of subcommands) program.addCommand(subcommand);
   // Commands that are added with `addCommand()` do not inherit settings.
   for (const command of [program, ...subcommands]) {
-    command.exitOverride().configureOutput({
-      outputError: (text, write) => write(`${program.name()}: ${onOneLine(text).replace(/^error: /, '')}\n`),
-    });
+    command
+      .exitOverride()
+      .configureHelp({ helpWidth: terminalWidth })
+      .configureOutput({
+        outputError: (text) => printError(`${program.name()}: ${onOneLine(text).replace(/^error: /, '')}`),
+      });
   }
   return program;
 }
@@ -62,7 +61,7 @@ async function main(argv: readonly string[]): Promise<void> {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? 0 : 2;
     } else if (error instanceof CodedError) {
-      process.stderr.write(`${program.name()}: ${onOneLine(error.message)}\n`);
+      printError(`${program.name()}: ${onOneLine(error.message)}`);
       process.exitCode = 2;
     } else {
       throw error;

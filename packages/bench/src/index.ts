@@ -7,6 +7,7 @@ export { renderReport, writeReport } from './report/page.ts';
 export type {
   BenchResult,
   ConflictCounts,
+  DiskSync,
   FaultRecord,
   KeysSample,
   LatencySummary,
@@ -21,6 +22,7 @@ export type {
   StorageKind,
   TimelineSecond,
   TimelineSlice,
+  Timeouts,
   WriteAudit,
 } from './result.ts';
 export { measureRuns } from './run/measure-runs.ts';

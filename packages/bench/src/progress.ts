@@ -1,6 +1,7 @@
 /** The progress bar: on a terminal only, on standard error, and removed when the work is done. */
 import { Presets, SingleBar } from 'cli-progress';
 import { undoOnInterrupt } from './cleanup.ts';
+import { wrapped } from './terminal/lines.ts';
 
 /** Told how far the whole work is, 0 to 1, and in a few words what is being done. */
 export type OnProgress = (fraction: number, note: string) => void;
@@ -26,12 +27,14 @@ export async function withProgress<T>(work: (progress: Progress) => Promise<T>):
 
 export function startProgress(stream: NodeJS.WriteStream = process.stderr): Progress {
   const say = (text: string): void => {
-    stream.write(`${text}\n`);
+    stream.write(`${wrapped(text)}\n`);
   };
   if (!stream.isTTY) return { update: () => {}, say, stop: () => {} };
   const bar = new SingleBar(
     {
       format: ' {bar} {percentage}%  {duration_formatted}  {note}',
+      // Short, so that the longest note still fits the line.
+      barsize: 12,
       stream,
       hideCursor: true,
       clearOnComplete: true,

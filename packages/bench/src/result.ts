@@ -180,6 +180,8 @@ export interface LimitRow extends Measurement {
 /** Where a result comes from. Every command writes this. */
 export interface ResultContext {
   readonly machine: Machine;
+  /** Of Quorate. Absent in results of earlier versions. */
+  readonly version?: string;
   /** The commit as Git names it, with `-dirty` if files had changed; null outside a checkout. */
   readonly commit: string | null;
   /** The command that was typed. */
@@ -193,10 +195,31 @@ export interface LimitResult extends ResultContext {
   readonly limits: readonly LimitRow[];
 }
 
+/** The timeouts that all runs had, in milliseconds. */
+export interface Timeouts {
+  readonly electionTimeoutMs: readonly [min: number, max: number];
+  readonly heartbeatMs: number;
+  /** Each operation's own deadline. */
+  readonly operationTimeoutMs: number;
+}
+
+/** How long a small write and its `fdatasync` took on the disk of the runs, before they began. */
+export interface DiskSync {
+  readonly writeBytes: number;
+  /** How many were timed, one after the other. */
+  readonly syncs: number;
+  readonly p50Ms: number | null;
+  readonly maxMs: number | null;
+}
+
 /** What `run --json` writes. */
 export interface BenchResult extends ResultContext {
   readonly seed: number;
   readonly runs: readonly RunResult[];
+  /** Absent in results of earlier versions. */
+  readonly timeouts?: Timeouts;
+  /** Null with storage in memory. Absent in results of earlier versions. */
+  readonly diskSync?: DiskSync | null;
   /** Empty without `--limit`. */
   readonly limits: readonly LimitRow[];
 }

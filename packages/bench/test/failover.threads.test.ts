@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { FailoverResult } from '../src/failover/result.ts';
+import { wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
@@ -22,6 +23,7 @@ function failover(...args: readonly string[]) {
     env: { ...process.env, TMPDIR: directory },
     encoding: 'utf8',
   });
+  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
   return { status, stdout, stderr, result: JSON.parse(readFileSync(json, 'utf8')) as FailoverResult };
 }
 

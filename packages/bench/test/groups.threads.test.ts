@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { GroupsResult } from '../src/groups/result.ts';
+import { wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
@@ -36,6 +37,7 @@ test('a group and two dozen are started, written to and left alone, and the figu
     // Nodes that rest leave their signs of life in memory; a group that has just been written to still talks.
     expect(row.idleMessagesPerSecond).toBeLessThan(200);
   }
+  expect(wideLines(stdout)).toEqual([]);
   expect(stdout).toMatch(/│ raft +│ +24 │/);
   expect(readdirSync(directory).filter((name) => name.startsWith('quorate-'))).toEqual([]);
 });

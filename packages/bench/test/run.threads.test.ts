@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BenchResult } from '@quorate/bench';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { unwrapped, wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
@@ -27,7 +28,8 @@ function commandLine(...args: readonly string[]) {
 function run(...args: readonly string[]) {
   const { command, args: all, options } = commandLine(...args);
   const { status, stdout, stderr } = spawnSync(command, all, { ...options, encoding: 'utf8' });
-  return { status, stdout, stderr };
+  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
+  return { status, stdout: unwrapped(stdout), stderr: unwrapped(stderr) };
 }
 
 const path = (name: string): string => join(directory, name);
@@ -65,6 +67,17 @@ describe('both algorithms, on a disk, with their leader killed', () => {
     expect(commit === null || /^[0-9a-f]{12}(-dirty)?$/.test(commit)).toBe(true);
     expect(runs.map(({ algorithm }) => algorithm)).toEqual(['raft', 'multi-paxos']);
     expect(limits).toEqual([]);
+  });
+
+  test('the result tells the version, the timeouts and how long the disk takes to sync', () => {
+    expect(`${result.version}\n`).toBe(run('--version').stdout);
+    expect(result.timeouts).toEqual({
+      electionTimeoutMs: [150, 300],
+      heartbeatMs: 50,
+      operationTimeoutMs: 5_000,
+    });
+    expect(result.diskSync?.syncs).toBeGreaterThan(0);
+    expect(result.diskSync?.maxMs).toBeGreaterThan(0);
   });
 
   test.each([0, 1])('run %i has every field of the contract', (at) => {
@@ -146,6 +159,7 @@ test('what cannot be judged is not called good, and the figures say that nothing
   });
   const blind = run('run', ...args, '--no-verify', '--json', path('blind.json'));
   expect(blind.status).toBe(0);
+  expect(readJson('blind.json').diskSync).toBeNull();
   expect(readJson('blind.json').runs[0]).toMatchObject({ recorded: false, verified: null });
   expect(readJson('blind.json').runs[0]).not.toHaveProperty('recordingMicrosecondsPerOperation');
 });
@@ -192,7 +206,7 @@ test.each([
   [['--duration', '10'], /option --duration: "10" is not allowed; allowed: a duration such as .*10s/],
   [['--jsno', 'x'], /unknown option '--jsno'/],
   [['--storage', 'memory', '--nodes', '2', '--faults', 'leader-kill'], /option --faults: .*majority/],
-])('wrong usage exits with 2 and one line that names the option: %j', (args, reason) => {
+])('wrong usage exits with 2 and one message that names the option: %j', (args, reason) => {
   const { status, stderr } = run('run', ...args);
   expect(status).toBe(2);
   expect(stderr).toMatch(/^quorate-bench: [^\n]+\n$/);

@@ -57,11 +57,14 @@ export const sampleLimit: LimitRow = {
 export function sampleResult(changes: Partial<BenchResult> = {}): BenchResult {
   return {
     machine: { cpu: 'Some CPU', cores: 2, memoryBytes: 8 * 2 ** 30, node: 'v20.19.0', platform: 'linux x64' },
+    version: '1.2.3',
     commit: '0123456789ab',
     commandLine: 'quorate-bench run --faults leader-kill',
     startedAt: '2026-11-20T22:42:00.000Z',
     seed: 7,
     runs: [sampleRun(), sampleRun({ algorithm: 'multi-paxos', faults: [] })],
+    timeouts: { electionTimeoutMs: [150, 300], heartbeatMs: 50, operationTimeoutMs: 5_000 },
+    diskSync: { writeBytes: 4_096, syncs: 100, p50Ms: 0.412, maxMs: 3.5 },
     limits: [],
     ...changes,
   };

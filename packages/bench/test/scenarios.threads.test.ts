@@ -2,11 +2,16 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
 function sim(...args: readonly string[]) {
-  return spawnSync(process.execPath, [cli, 'sim', '--scenario', ...args], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, 'sim', '--scenario', ...args], {
+    encoding: 'utf8',
+  });
+  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
+  return { status, stdout, stderr };
 }
 
 test('tells all of them, each with its story and its source', () => {

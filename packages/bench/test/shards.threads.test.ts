@@ -8,12 +8,6 @@ import type { SwapResult } from '../src/swap/result.ts';
 import { cleanExit, startBench } from './start-bench.ts';
 
 const audit = { lost: 0, doubled: 0 };
-/** The first line names the machine. */
-const wideLines = (stdout: string) =>
-  stdout
-    .split('\n')
-    .slice(1)
-    .filter((line) => line.length > 80);
 
 test('run: transfers over two shards are shown beside those within one', async () => {
   const { exit, result, stdout } = await startBench<BenchResult>(
@@ -22,7 +16,6 @@ test('run: transfers over two shards are shown beside those within one', async (
   expect(exit).toEqual(cleanExit);
   expect(result?.runs).toMatchObject([1, 2].map((span) => ({ span, verified: true, audit })));
   expect(stdout).toMatch(/% of the rate with 8 shards, span 1\n +conflicts: [\d,]+ re-runs/);
-  expect(wideLines(stdout)).toEqual([]);
 });
 
 test('run: a fifth node takes about a fifth of the copies and their keys', async () => {
@@ -38,17 +31,15 @@ test('run: a fifth node takes about a fifth of the copies and their keys', async
   expect(samples[0]?.keysByNode['new']).toBeUndefined();
   expect(samples.at(-1)?.keysByNode['new']).toBeGreaterThan(800);
   expect(stdout).toMatch(/p99 [\d.,]+ ms before, [\d.,]+ ms during the move/);
-  expect(wideLines(stdout)).toEqual([]);
   expect(renderReport(result as BenchResult)).toContain('data-node="new"');
 });
 
 test('failover: a leader crashes amid a migration', async () => {
-  const { exit, result, stdout } = await startBench<FailoverResult>(
+  const { exit, result } = await startBench<FailoverResult>(
     'failover --algorithm multi-paxos --workload migration --shards 5 --preload 500 --kind crash --trials 1',
   ).ended;
   expect(exit).toEqual(cleanExit);
   expect(result?.failovers).toMatchObject([{ verified: true, audit, migrations: { length: 1 } }]);
-  expect(wideLines(stdout)).toEqual([]);
 });
 
 test('swap: lists stay serializable there and back', async () => {

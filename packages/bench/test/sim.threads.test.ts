@@ -7,13 +7,21 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { strikeKinds } from '@quorate/simulation';
 import { expect, onTestFinished, test } from 'vitest';
+import { wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
 const timeoutMs = 180_000;
 
 function bench(args: readonly string[]) {
-  return spawnSync(process.execPath, [cli, ...args], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, ...args], { encoding: 'utf8' });
+  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
+  return { status, stdout: unbroken(stdout), stderr: unbroken(stderr) };
+}
+
+/** Joins what was broken to fit: the rest of a line is indented by four or more. */
+function unbroken(text: string): string {
+  return text.replaceAll(/( \\)?\n {4,}/g, ' ');
 }
 
 test(

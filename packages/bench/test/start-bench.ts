@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
+import { wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
@@ -25,7 +26,7 @@ export function startBench<Result>(line: string, env: NodeJS.ProcessEnv = {}) {
   onTestFinished(() => void child.kill());
   const ended = Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)]).then(
     ([[status], stdout, stderr]) => ({
-      exit: { status, stderr, left: readdirSync(directory) },
+      exit: { status, stderr, left: readdirSync(directory), wide: wideLines(`${stdout}\n${stderr}`) },
       stdout,
       result: existsSync(json) ? (JSON.parse(readFileSync(json, 'utf8')) as Result) : undefined,
     }),
@@ -33,4 +34,4 @@ export function startBench<Result>(line: string, env: NodeJS.ProcessEnv = {}) {
   return { child, directory, ended };
 }
 
-export const cleanExit = { status: 0, stderr: '', left: [] };
+export const cleanExit = { status: 0, stderr: '', left: [], wide: [] };

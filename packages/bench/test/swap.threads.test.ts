@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { SwapResult } from '../src/swap/result.ts';
+import { wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 
@@ -47,6 +48,7 @@ test('there and back under load, with every write accounted for', () => {
     verified: true,
   });
   expect(series.operations.ok).toBeGreaterThan(1_000);
+  expect(wideLines(stdout)).toEqual([]);
   expect(stdout).toMatch(/│ all +│ +4 │/);
   expect(readdirSync(directory).filter((name) => name.startsWith('quorate-'))).toEqual([]);
 });

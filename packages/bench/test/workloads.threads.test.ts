@@ -8,6 +8,7 @@ import type { PeersResult } from '../src/peers/result.ts';
 import type { BenchResult } from '../src/result.ts';
 import type { SwapResult } from '../src/swap/result.ts';
 import { cleanExit, startBench, temporaryDirectory } from './start-bench.ts';
+import { unwrapped } from './terminal-text.ts';
 
 const audit = { lost: 0, doubled: 0 };
 
@@ -50,13 +51,11 @@ test('swap: no key is lost there and back', async () => {
 
 const peers = 'peers --algorithm multi-paxos --clients 4 --duration 500ms --workload';
 
-test('peers: without etcd its row says what to install, and Quorate runs', async () => {
+test('peers: without etcd it says what to install, and Quorate runs', async () => {
   const { exit, stdout } = await startBench(`${peers} kv`, { PATH: temporaryDirectory() }).ended;
   expect(exit).toEqual(cleanExit);
   expect(stdout).toMatch(/│ Quorate multi-paxos │ +4 │.* yes /);
-  expect(stdout).toMatch(/│ etcd +│ not installed.*\n.*apt install etcd-server/);
-  const [_machine, ...lines] = stdout.split('\n');
-  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect(stdout).toContain('etcd is not installed: apt install etcd-server');
 });
 
 test('peers: an etcd that does not start is quoted, and Quorate runs', async () => {
@@ -64,6 +63,7 @@ test('peers: an etcd that does not start is quoted, and Quorate runs', async () 
   const script = '#!/bin/sh\necho "etcd Version: 0.1"\necho "no room" >&2\n[ "$1" = --version ]\n';
   writeFileSync(join(PATH, 'etcd'), script, { mode: 0o755 });
   const { exit, result } = await startBench<PeersResult>(`${peers} lock`, { PATH }).ended;
-  expect(exit).toEqual({ status: 1, stderr: expect.stringContaining('code 1: no room'), left: [] });
+  expect(exit).toMatchObject({ status: 1, left: [], wide: [] });
+  expect(unwrapped(exit.stderr)).toContain('code 1: no room');
   expect(result?.rows).toMatchObject([{ verified: true }, { system: 'etcd 0.1' }]);
 });

@@ -4,6 +4,7 @@ import { type LinearizabilityVerdict, type ModelName, modelNames } from '@quorat
 import { Command, Option } from 'commander';
 import { durationMs, option } from '../options.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { print, printError } from '../terminal/lines.ts';
 import { checkFiles } from '../verification/check-files.ts';
 import type { Malformed } from '../verification/file-worker.ts';
 
@@ -50,9 +51,9 @@ async function runCheck(files: readonly string[], options: CheckOptions): Promis
     results.push({ file, ...judgement });
     if ('malformed' in judgement) {
       const { unit, line, reason } = judgement.malformed;
-      process.stderr.write(`${file}: ${unit} ${line}: ${reason}\n`);
+      printError(`${file}: ${unit} ${line}: ${reason}`);
     } else {
-      process.stdout.write(`${file}: ${verdictLine(judgement)}\n`);
+      print(`${file}: ${verdictLine(judgement)}`);
     }
   }
   if (json !== undefined) writeJsonFile(json, { model, files: results });

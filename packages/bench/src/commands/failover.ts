@@ -21,9 +21,9 @@ import {
 import { showSteadyLoad, steadyLoad } from '../outage/audited-load.ts';
 import { chosenLayout, type LayoutFlags, layoutOptions } from '../outage/layout-options.ts';
 import { withProgress } from '../progress.ts';
-import { showLayout, showMachine, wrapped } from '../report/figures.ts';
-import { widthFor } from '../report/table.ts';
+import { showLayout, showMachine } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { print, printError } from '../terminal/lines.ts';
 
 interface FailoverFlags extends ElectionFlags, LayoutFlags {
   readonly algorithm: string[];
@@ -39,19 +39,22 @@ interface FailoverFlags extends ElectionFlags, LayoutFlags {
 const kindNames = failoverKinds.map(({ name }) => name);
 
 const notes = `
-Each trial strikes a whole cluster at a random moment of the heartbeat, and takes the time from
-the order to strike to the first write acknowledged under another leader; of a transfer, the longest time
-between two acknowledgements around it. Then the node restarts, resumes or is reachable again, and the next
-trial begins once all have caught up. For figures that can be relied on take --trials 500: all four kinds of one
-algorithm then take about a quarter of an hour where nothing else runs, and much of that is a dead node's restart.
+Each trial strikes a whole cluster at a random moment of the heartbeat, and
+takes the time from the order to strike to the first write acknowledged under
+another leader; of a transfer, the longest time between two acknowledgements
+around it. Then the node restarts, resumes or is reachable again, and the next
+trial begins once all have caught up. For figures that can be relied on take
+--trials 500: all four kinds of one algorithm then take about a quarter of an
+hour where nothing else runs, and much of that is a dead node's restart.
 
-Every write is accounted for: none acknowledged may be lost, none carried out twice, and the history must be
-linearizable. The disk is that of the temporary directory; TMPDIR names another place.
-With --workload lock, each lock must have one holder at a time and growing tokens.
-The other workloads are described by run --help.
+Every write is accounted for: none acknowledged may be lost, none carried out
+twice, and the history must be linearizable. The disk is that of the temporary
+directory; TMPDIR names another place. With --workload lock, each lock must have
+one holder at a time and growing tokens. The other workloads are described by
+run --help.
 
-Exit code: 0 all is well; 1 a trial could not be carried out, or a write, a lock or the history is at fault;
-2 wrong usage, or an error such as a full disk.`;
+Exit code: 0 all is well; 1 a trial could not be carried out, or a write, a lock
+or the history is at fault; 2 wrong usage, or an error such as a full disk.`;
 
 export function failoverCommand(): Command {
   const command = new Command('failover')
@@ -100,7 +103,7 @@ async function run(flags: FailoverFlags): Promise<void> {
     failovers,
   };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
-  print(result, options.workload);
+  printResult(result, options.workload);
   if (result.failovers.some((series) => whatDoesNotHold(series) !== undefined)) process.exitCode = 1;
 }
 
@@ -121,10 +124,9 @@ function checkedOptions(flags: FailoverFlags): FailoverOptions {
   };
 }
 
-function print({ machine, seed, conditions, failovers }: FailoverResult, workload: string): void {
+function printResult({ machine, seed, conditions, failovers }: FailoverResult, workload: string): void {
   const { nodes, storage, outstanding, electionTimeoutMs, heartbeatMs, peerDownHints } = conditions;
-  console.log(`${showMachine(machine)}, seed ${seed}`);
-  const width = widthFor([conditions]);
+  print(`${showMachine(machine)}, seed ${seed}`);
   const line = [
     `${nodes} nodes`,
     storage,
@@ -133,11 +135,11 @@ function print({ machine, seed, conditions, failovers }: FailoverResult, workloa
     `heartbeat ${heartbeatMs} ms`,
     peerDownHints ? 'peer-down notices' : 'no peer-down notices',
   ].join(' · ');
-  console.log(wrapped(line, width));
-  if (conditions.shards !== undefined) console.log(showLayout(conditions).join(' · '));
-  console.log(failoverTable(failovers, width));
+  print(line);
+  if (conditions.shards !== undefined) print(showLayout(conditions).join(' · '));
+  print(failoverTable(failovers));
   for (const series of failovers) {
     const failure = whatDoesNotHold(series);
-    if (failure !== undefined) console.error(`${series.algorithm}, ${series.kind}: ${failure}`);
+    if (failure !== undefined) printError(`${series.algorithm}, ${series.kind}: ${failure}`);
   }
 }

@@ -7,6 +7,7 @@ import { algorithmsOption, count, durationMs, listOf, option } from '../options.
 import { withProgress } from '../progress.ts';
 import { showMachine } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { print } from '../terminal/lines.ts';
 
 interface GroupsFlags {
   readonly algorithm: string[];
@@ -20,10 +21,12 @@ interface GroupsFlags {
 const groupCount = count(1, 4_096);
 
 const notes = `
-Each number of groups is measured on a fresh cluster of three nodes on disk, in a process of its own: how long it
-takes to start, and until every group has a leader and has acknowledged a first write; then one more write of each
-group, all at once; and then, while nobody asks for anything, the messages between the nodes, the CPU time, and the
-memory of the whole process. What a group costs in memory is what it adds to the smallest cluster.
+Each number of groups is measured on a fresh cluster of three nodes on disk, in
+a process of its own: how long it takes to start, and until every group has a
+leader and has acknowledged a first write; then one more write of each group,
+all at once; and then, while nobody asks for anything, the messages between the
+nodes, the CPU time, and the memory of the whole process. What a group costs in
+memory is what it adds to the smallest cluster.
 
 The disk is that of the temporary directory; TMPDIR names another place.
 
@@ -92,7 +95,7 @@ async function run(flags: GroupsFlags): Promise<void> {
   });
   const result: GroupsResult = { ...context, idleMs: flags.idle, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
-  console.log(showMachine(result.machine));
-  console.log(groupsTable(rows));
-  if (flags.clients !== undefined) console.log(loadsTable(rows));
+  print(showMachine(result.machine));
+  print(groupsTable(rows));
+  if (flags.clients !== undefined) print(loadsTable(rows));
 }

@@ -5,9 +5,10 @@ import { describeContext } from '../machine.ts';
 import { choice, count, durationMs, listOf, option, payloadOption } from '../options.ts';
 import { withProgress } from '../progress.ts';
 import { showMachine, showPayload } from '../report/figures.ts';
-import { limitTable } from '../report/table.ts';
 import type { LimitResult, StorageKind } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { print } from '../terminal/lines.ts';
+import { limitTable } from '../terminal/run-tables.ts';
 
 interface LimitFlags {
   readonly clients: number[];
@@ -62,7 +63,7 @@ async function runLimit(flags: LimitFlags): Promise<void> {
   const limits = await withProgress(({ update }) => measureLimit(load, update));
   const result: LimitResult = { ...context, limits };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
-  console.log(showMachine(result.machine));
-  console.log(`no protocol; nodes: ${nodes}, storage: ${storage}, ${showPayload(payloadBytes)}`);
-  console.log(limitTable(result.limits));
+  print(showMachine(result.machine));
+  print(`no protocol; nodes: ${nodes}, storage: ${storage}, ${showPayload(payloadBytes)}`);
+  print(limitTable(result.limits));
 }

@@ -23,6 +23,7 @@ import { withProgress } from '../progress.ts';
 import { showMachine } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { whatDoesNotHold } from '../run/verdict.ts';
+import { print, printError } from '../terminal/lines.ts';
 
 interface PeersFlags extends OperationFlags {
   readonly algorithm: string[];
@@ -87,16 +88,14 @@ async function run(flags: PeersFlags): Promise<void> {
   const rows = await withProgress(({ update }) => measurePeers(options, update));
   const result: PeersResult = { ...context, conditions, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
-  console.log(showMachine(context.machine));
-  console.log(
-    `${members} members · fdatasync on a quorum · ${flags.duration / 1_000} s · seed ${conditions.seed}`,
-  );
-  console.log(`\n${peerTables(result)}\n\n${difference}`);
+  print(showMachine(context.machine));
+  print(`${members} members · fdatasync on a quorum · ${flags.duration / 1_000} s · seed ${conditions.seed}`);
+  print(`\n${peerTables(result)}\n\n${difference}`);
   for (const row of rows) {
     if ('install' in row) continue;
     const failure = 'failure' in row ? row.failure : whatDoesNotHold(row, conditions);
     if (failure === undefined) continue;
-    console.error(`${row.system}, ${row.workload} with ${row.clients}: ${failure}`);
+    printError(`${row.system}, ${row.workload} with ${row.clients}: ${failure}`);
     process.exitCode = 1;
   }
 }

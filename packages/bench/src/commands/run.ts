@@ -25,14 +25,15 @@ import {
   workloadsOption,
 } from '../options.ts';
 import { withProgress } from '../progress.ts';
-import { showConditions, showLoad, showMachine, showRunName, wrapped } from '../report/figures.ts';
+import { showConditions, showLoad, showMachine, showRunName } from '../report/figures.ts';
 import { writeReport } from '../report/page.ts';
-import { limitTable, runTable, widthFor } from '../report/table.ts';
 import type { BenchResult, StorageKind } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { measureRuns } from '../run/measure-runs.ts';
 import { planRuns, type RunOptions, type RunPlan } from '../run/plan.ts';
 import { whatDoesNotHold } from '../run/verdict.ts';
+import { print, printError, terminalWidth } from '../terminal/lines.ts';
+import { limitTable, runTable } from '../terminal/run-tables.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
 import { nodesDefault, requireUsed } from '../workloads/layout.ts';
 import { migrationKind } from '../workloads/migration.ts';
@@ -77,13 +78,15 @@ several --shards or --span, each is shown as a share of the rate of the first.
 files writes and reads --keys whole files of --payload bytes, in blocks of
 256 KiB, and ignores --cas and --consistency.
 
-Faults strike one after the other, each in the middle of its share of the run. With --storage memory a killed
-node stays away: all it had is gone, its vote too, and a blank node must not vote. So kills must leave a majority.
+Faults strike one after the other, each in the middle of its share of the run.
+With --storage memory a killed node stays away: all it had is gone, its vote
+too, and a blank node must not vote. So kills must leave a majority.
 
 The disk is that of the temporary directory; TMPDIR names another place.
 
-Exit code: 0 all is well; 1 a check failed or came to no verdict, a run acknowledged nothing, or no quorum was left;
-2 wrong usage, or an error such as a full disk.`;
+Exit code: 0 all is well; 1 a check failed or came to no verdict, a run
+acknowledged nothing, or no quorum was left; 2 wrong usage, or an error such as
+a full disk.`;
 
 export function runCommand(): Command {
   const command = new Command('run')
@@ -162,14 +165,14 @@ export function runCommand(): Command {
 }
 
 async function run(flags: RunFlags): Promise<void> {
-  if (flags.faults === 'list') return console.log(faultList());
+  if (flags.faults === 'list') return print(faultList());
   const options = checkedOptions(flags, flags.faults);
   const context = describeContext(process.argv.slice(2));
   const measured = await withProgress(({ update }) => measureRuns(options, update));
   const result: BenchResult = { ...context, seed: options.seed, ...measured };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   if (flags.report !== undefined) writeReport(result, flags.report);
-  print(result, options, flags.report);
+  printResult(result, options, flags.report);
   if (result.runs.some((one) => whatDoesNotHold(one, options) !== undefined)) process.exitCode = 1;
 }
 
@@ -234,22 +237,24 @@ function requireFeasible(plan: RunPlan): void {
   if (historyFile !== undefined) requireWritable('--history', historyFile);
 }
 
-function print(result: BenchResult, options: RunOptions, report: string | undefined): void {
+function printResult(result: BenchResult, options: RunOptions, report: string | undefined): void {
   const { machine, runs, limits, seed } = result;
-  console.log(`${showMachine(machine)}, seed ${seed}`);
+  print(`${showMachine(machine)}, seed ${seed}`);
   for (const workload of new Set(runs.map((one) => one.workload))) {
     const first = runs.find((one) => one.workload === workload);
-    if (first !== undefined)
-      console.log(wrapped(showConditions(first, showLoad(first, ...runs)), widthFor(runs)));
+    if (first !== undefined) print(showConditions(first, showLoad(first, ...runs)));
   }
-  console.log(runTable(runs));
-  if (limits.length > 0) console.log(`the limit, with no protocol at all:\n${limitTable(limits)}`);
+  print(runTable(runs));
+  if (limits.length > 0) print(`the limit, with no protocol at all:\n${limitTable(limits)}`);
   for (const { historyFile } of planRuns(options)) {
-    if (historyFile !== undefined) console.log(`history: ${historyFile}`);
+    if (historyFile !== undefined) print(`history: ${historyFile}`);
   }
-  if (report !== undefined) console.log(`report: ${report} (${pathToFileURL(report).href})`);
+  if (report !== undefined) {
+    const link = `(${pathToFileURL(report).href})`;
+    print(link.length <= terminalWidth ? `report: ${report} ${link}` : `report: ${report}`);
+  }
   for (const one of runs) {
     const failure = whatDoesNotHold(one, options);
-    if (failure !== undefined) console.error(wrapped(`${showRunName(one)}: ${failure}`, widthFor(runs)));
+    if (failure !== undefined) printError(`${showRunName(one)}: ${failure}`);
   }
 }

@@ -17,6 +17,7 @@ import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { listScenarios, playScenarios } from '../sim/play-scenarios.ts';
 import { describeFailure, describeSeeds } from '../sim/seeds-report.ts';
 import { type SeedsOptions, type SeedsResult, simulateSeeds } from '../sim/simulate-seeds.ts';
+import { print } from '../terminal/lines.ts';
 
 interface SimFlags {
   readonly algorithm: string[];
@@ -138,7 +139,7 @@ async function runSim(flags: SimFlags): Promise<void> {
       },
     ),
   );
-  for (const result of results) console.log(describeSeeds(result, flags.seed));
+  for (const result of results) print(describeSeeds(result, flags.seed));
   if (flags.trace !== undefined && last !== undefined) writeFileSync(flags.trace, last.trace);
   if (flags.json !== undefined) {
     writeJsonFile(flags.json, { ...context, firstSeed: flags.seed, results: results.map(withoutTraces) });

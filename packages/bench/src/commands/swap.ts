@@ -18,10 +18,10 @@ import { showSteadyLoad, steadyLoad } from '../outage/audited-load.ts';
 import { chosenLayout, type LayoutFlags, layoutOptions } from '../outage/layout-options.ts';
 import { withProgress } from '../progress.ts';
 import { showLayout, showMachine } from '../report/figures.ts';
-import { widthFor } from '../report/table.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { measureSwaps, type SwapOptions } from '../swap/measure-swaps.ts';
 import { type SwapResult, swapTable, whatDoesNotHold } from '../swap/result.ts';
+import { print, printError } from '../terminal/lines.ts';
 
 interface SwapFlags extends ElectionFlags, LayoutFlags {
   readonly algorithm: string[];
@@ -33,14 +33,15 @@ interface SwapFlags extends ElectionFlags, LayoutFlags {
 }
 
 const notes = `
-The stall of a swap is the longest time between two acknowledgements, from the order until soon after the new
-algorithm has a leader. Every write is accounted for: none acknowledged may be lost, none carried out twice, and
-the history must be linearizable. The disk is that of the temporary directory; TMPDIR names another place.
-With --workload lock, each lock must have one holder at a time and growing tokens.
-The other workloads are described by run --help.
+The stall of a swap is the longest time between two acknowledgements, from the
+order until soon after the new algorithm has a leader. Every write is accounted
+for: none acknowledged may be lost, none carried out twice, and the history must
+be linearizable. The disk is that of the temporary directory; TMPDIR names
+another place. With --workload lock, each lock must have one holder at a time
+and growing tokens. The other workloads are described by run --help.
 
-Exit code: 0 all is well; 1 a swap could not be carried out, or a write, a lock or the history is at fault;
-2 wrong usage, or an error such as a full disk.`;
+Exit code: 0 all is well; 1 a swap could not be carried out, or a write, a lock
+or the history is at fault; 2 wrong usage, or an error such as a full disk.`;
 
 export function swapCommand(): Command {
   const command = new Command('swap')
@@ -79,13 +80,13 @@ async function run(flags: SwapFlags): Promise<void> {
   };
   const result: SwapResult = { ...context, seed, conditions, series };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
-  console.log(`${showMachine(context.machine)}, seed ${seed}`);
-  console.log(`${conditions.nodes} nodes · ${storage} · ${showSteadyLoad(options.workload, outstanding)}`);
-  if (conditions.shards !== undefined) console.log(showLayout(conditions).join(' · '));
-  console.log(swapTable(series, widthFor([conditions])));
+  print(`${showMachine(context.machine)}, seed ${seed}`);
+  print(`${conditions.nodes} nodes · ${storage} · ${showSteadyLoad(options.workload, outstanding)}`);
+  if (conditions.shards !== undefined) print(showLayout(conditions).join(' · '));
+  print(swapTable(series));
   const failure = whatDoesNotHold(series);
   if (failure === undefined) return;
-  console.error(failure);
+  printError(failure);
   process.exitCode = 1;
 }
 

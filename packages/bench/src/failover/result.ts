@@ -2,8 +2,10 @@
 import { type Account, faultOf } from '../outage/account.ts';
 import { distributionLines, type OutageSummary } from '../outage/distribution.ts';
 import { accountLines, showCount, showMs } from '../report/figures.ts';
-import { type Column, tablesWithin, verdictColumn } from '../report/table.ts';
 import type { Layout, ResultContext } from '../result.ts';
+import { wrapped } from '../terminal/lines.ts';
+import { verdictColumn } from '../terminal/run-tables.ts';
+import { type Column, renderTable } from '../terminal/table.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 
 /**
@@ -82,16 +84,21 @@ export function whatDoesNotHold(series: FailoverSeries): string | undefined {
 
 const nameColumns: readonly Column<FailoverSeries>[] = [
   { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
-  { head: 'leader lost by', align: 'left', cell: ({ kind }) => kind },
+  { head: 'leader\nlost by', align: 'left', cell: ({ kind }) => kind },
 ];
 
-const columns: readonly Column<FailoverSeries>[] = [
-  { head: 'trials', align: 'right', cell: ({ trials }) => showCount(trials.length) },
+const trialsColumn: Column<FailoverSeries> = {
+  head: 'trials',
+  align: 'right',
+  cell: ({ trials }) => showCount(trials.length),
+};
+
+const outageColumns: readonly Column<FailoverSeries>[] = [
   { head: 'measured', align: 'left', cell: ({ measure }) => measures[measure] },
-  { head: 'median ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.median) },
-  { head: 'p99 ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.p99) },
-  { head: 'max ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.max) },
-  { head: 'mean ms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.mean) },
+  { head: 'median\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.median) },
+  { head: 'p99\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.p99) },
+  { head: 'max\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.max) },
+  { head: 'mean\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.mean) },
 ];
 
 const auditColumn: Column<FailoverSeries> = {
@@ -110,8 +117,8 @@ function calmLine({ calmGapMs: { median, p99, max } }: FailoverSeries): string {
   return `  in the calm before each: median ${showMs(median)}, p99 ${showMs(p99)}, max ${showMs(max)} ms`;
 }
 
-/** The table for the terminal, and under it how the outages of each series are distributed. */
-export function failoverTable(all: readonly FailoverSeries[], width = Number.POSITIVE_INFINITY): string {
+/** The tables for the terminal, and under them how the outages of each series are distributed. */
+export function failoverTable(all: readonly FailoverSeries[]): string {
   const blocks = all.map((series) => {
     const { algorithm, kind, measure, trials } = series;
     const lines = distributionLines(trials.map((trial) => outageOf(trial, measure)));
@@ -120,11 +127,7 @@ export function failoverTable(all: readonly FailoverSeries[], width = Number.POS
     return [`${algorithm}, ${kind}: ${measures[measure]}`, ...lines, ...notes].join('\n');
   });
   const hasWrites = all.some(({ workload, audit }) => audit !== null || workloadNamed(workload).hasHistory);
-  const table = tablesWithin(
-    width,
-    nameColumns,
-    [...columns, verdictColumn(all), ...(hasWrites ? [auditColumn] : [])],
-    all,
-  ).join('\n');
-  return [table, ...blocks].join('\n\n');
+  const checks = [trialsColumn, verdictColumn(all), ...(hasWrites ? [auditColumn] : [])];
+  const tables = [outageColumns, checks].map((columns) => renderTable(nameColumns, columns, all));
+  return wrapped([tables.join('\n'), ...blocks].join('\n\n'));
 }

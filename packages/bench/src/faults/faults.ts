@@ -4,7 +4,9 @@
 import { type ClusterFaults, majoritySize } from '@quorate/consensus';
 import { invariant, optionInvalid, type Random } from '@quorate/core';
 import { choice, listOf } from '../options.ts';
+import { wordsOf } from '../report/words.ts';
 import type { StorageKind } from '../result.ts';
+import { filled, terminalWidth } from '../terminal/lines.ts';
 
 /** The cluster at the moment at which a fault strikes. */
 export interface Scene {
@@ -99,10 +101,15 @@ const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPau
 const none = { name: 'none', sentence: 'nothing is done to the cluster' };
 const names = [none, ...faults].map(({ name }) => name);
 
-/** What `--faults list` prints: a line for each, with what it does. */
+/** What `--faults list` prints: the name of each, and what it does. */
 export function faultList(): string {
   const width = Math.max(...names.map((name) => name.length));
-  return [none, ...faults].map(({ name, sentence }) => `${name.padEnd(width)}  ${sentence}`).join('\n');
+  const indent = ' '.repeat(width + 2);
+  return [none, ...faults]
+    .flatMap(({ name, sentence }) =>
+      filled([name.padEnd(width + 1), ...wordsOf(` ${sentence}`)], indent, terminalWidth),
+    )
+    .join('\n');
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The result of `groups`: its shape in `--json` (fields are added, never renamed), and its table. */
 import { absent, showBytes, showCount, showMs, showShare } from '../report/figures.ts';
-import { type Column, renderTable } from '../report/table.ts';
 import type { ResultContext } from '../result.ts';
+import { type Column, renderTable } from '../terminal/table.ts';
 
 /** What a number of groups costs on three nodes. CPU time is that of the whole process: nodes, disks and client. */
 export interface GroupsRow {
@@ -34,20 +34,26 @@ export interface GroupsResult extends ResultContext {
   readonly rows: readonly GroupsRow[];
 }
 
+const nameColumns: readonly Column<GroupsRow>[] = [
+  { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
+  { head: 'groups', align: 'right', cell: ({ groups }) => showCount(groups) },
+];
+
+/** A table of what it takes to start and to write, and one of what idle groups cost. */
 export function groupsTable(rows: readonly GroupsRow[]): string {
-  const columns: readonly Column<GroupsRow>[] = [
-    { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
-    { head: 'groups', align: 'right', cell: ({ groups }) => showCount(groups) },
+  const busy: readonly Column<GroupsRow>[] = [
     { head: 'start ms', align: 'right', cell: ({ startMs }) => showMs(startMs) },
     { head: 'first writes ms', align: 'right', cell: ({ firstWritesMs }) => showMs(firstWritesMs) },
     { head: 'CPU ms', align: 'right', cell: ({ cpuMs }) => showMs(cpuMs) },
     { head: 'a write each ms', align: 'right', cell: ({ writesMs }) => showMs(writesMs) },
+  ];
+  const idle: readonly Column<GroupsRow>[] = [
     { head: 'idle messages/s', align: 'right', cell: (row) => showCount(row.idleMessagesPerSecond) },
     { head: 'idle CPU', align: 'right', cell: ({ idleCpuShare }) => showShare(idleCpuShare) },
     { head: 'memory', align: 'right', cell: ({ residentBytes }) => showBytes(residentBytes) },
     { head: 'a group', align: 'right', cell: (row) => memoryOfOne(row, rows) },
   ];
-  return renderTable(columns, rows);
+  return [busy, idle].map((columns) => renderTable(nameColumns, columns, rows)).join('\n');
 }
 
 export function loadsTable(rows: readonly GroupsRow[]): string {
@@ -55,10 +61,9 @@ export function loadsTable(rows: readonly GroupsRow[]): string {
     const fewest = ratesOf(fewestLike(row, rows));
     return ratesOf(row).map((rate, at) => ({ ...row, ...rate, fewest: fewest[at] ?? rate }));
   });
-  const columns: readonly Column<(typeof lines)[number]>[] = [
-    { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
-    { head: 'groups', align: 'right', cell: ({ groups }) => showCount(groups) },
-    { head: 'clients', align: 'right', cell: ({ clients }) => clients },
+  type Line = (typeof lines)[number];
+  const clients: Column<Line> = { head: 'clients', align: 'right', cell: (line) => line.clients };
+  const columns: readonly Column<Line>[] = [
     { head: 'writes/s', align: 'right', cell: ({ writesPerSecond }) => showCount(writesPerSecond) },
     {
       head: 'of the fewest groups',
@@ -66,7 +71,7 @@ export function loadsTable(rows: readonly GroupsRow[]): string {
       cell: (line) => showShare(line.writesPerSecond / line.fewest.writesPerSecond),
     },
   ];
-  return renderTable(columns, lines);
+  return renderTable([...nameColumns, clients], columns, lines);
 }
 
 /** Of each load, and of the best of several: few groups and many are at their fastest under different loads. */

@@ -1,8 +1,18 @@
 /** The result of `peers`: its shape in `--json` (fields are added, never renamed), and its tables. */
-import { notesOf, showCount, showMs, showOperations, showProperty, showVerdict } from '../report/figures.ts';
-import { plainTable } from '../report/table.ts';
+import {
+  absent,
+  notesOf,
+  showCount,
+  showMs,
+  showOperations,
+  showProperty,
+  showVerdict,
+} from '../report/figures.ts';
 import type { ResultContext, RunResult, WriteAudit } from '../result.ts';
 import type { RunConditions } from '../run/plan.ts';
+import { wrapped } from '../terminal/lines.ts';
+import { clientsColumn } from '../terminal/run-tables.ts';
+import { type Column, renderTable } from '../terminal/table.ts';
 
 export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults'>;
 
@@ -32,44 +42,42 @@ export interface PeersResult extends ResultContext {
   readonly rows: readonly PeerRow[];
 }
 
-/** A table for each workload, within 80 columns. */
+/** A table for each workload, and at the end what is to be installed. */
 export function peerTables({ conditions, rows }: Pick<PeersResult, 'conditions' | 'rows'>): string {
   const blocks = [...new Set(rows.map(({ workload }) => workload))].map((workload) => {
     const own = rows.filter((row) => row.workload === workload);
     return [
       `${workload}: ${showOperations({ ...conditions, workload })}`,
-      tableOf(own),
+      tableOf(own.filter((row) => !('install' in row))),
       ...own.flatMap(noteLines),
     ].join('\n');
   });
-  return blocks.join('\n\n');
+  const missing = rows.flatMap((row) =>
+    'install' in row ? `${row.system} is not installed: ${row.install}` : [],
+  );
+  return wrapped([...blocks, ...new Set(missing)].join('\n\n'));
 }
 
 function tableOf(rows: readonly PeerRow[]): string {
-  const table = plainTable([
-    { head: 'system', align: 'left' },
-    ...['clients', 'ok/s', 'p50 ms', 'p99 ms'].map((head) => ({ head, align: 'right' as const })),
-    { head: showProperty(rows), align: 'left' },
-  ]);
-  const missing = new Map<string, string>();
-  for (const row of rows) {
-    if ('install' in row) missing.set(row.system, row.install);
-    else if ('failure' in row)
-      table.push([row.system, showCount(row.clients), { content: 'failed', colSpan: 4, hAlign: 'left' }]);
-    else table.push([row.system, showCount(row.clients), ...figureCells(row)]);
-  }
-  for (const [system, install] of missing)
-    table.push([system, { content: `not installed:\n${install}`, colSpan: 5, hAlign: 'left' }]);
-  return table.toString();
-}
-
-function figureCells({ throughputPerSecond, latencyMs, verified }: PeerFigures): string[] {
-  return [
-    showCount(Math.round(throughputPerSecond)),
-    showMs(latencyMs.p50),
-    showMs(latencyMs.p99),
-    showVerdict(verified),
-  ];
+  const figure = (head: string, show: (figures: PeerFigures) => string): Column<PeerRow> => ({
+    head,
+    align: 'right',
+    cell: (row) => ('verified' in row ? show(row) : absent),
+  });
+  return renderTable<PeerRow>(
+    [{ head: 'system', align: 'left', cell: ({ system }) => system }, clientsColumn],
+    [
+      figure('ok/s', ({ throughputPerSecond }) => showCount(Math.round(throughputPerSecond))),
+      figure('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
+      figure('p99\nms', ({ latencyMs }) => showMs(latencyMs.p99)),
+      {
+        head: showProperty(rows),
+        align: 'left',
+        cell: (row) => ('verified' in row ? showVerdict(row.verified) : 'not measured'),
+      },
+    ],
+    rows,
+  );
 }
 
 function noteLines(row: PeerRow): string[] {

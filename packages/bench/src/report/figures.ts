@@ -166,21 +166,7 @@ function migrationLines(migration: MigrationRecord | undefined): string[] {
 export function accountLines(account: Account): string[] {
   const { conflicts, migrations = [] } = account;
   const lines = [...conflictLines(conflicts), ...migrations.flatMap(migrationLines), ...notesOf(account)];
-  return lines.map((line) => wrapped(`  ${line}`, terminalWidth));
-}
-
-export const terminalWidth = 80;
-
-/** Breaks a line between words, and indents the rest by two more than its beginning. */
-export function wrapped(line: string, width: number): string {
-  const indent = line.slice(0, line.length - line.trimStart().length);
-  const [first, ...words] = line.trimStart().split(' ');
-  const lines = [`${indent}${first}`];
-  for (const word of words) {
-    const fits = `${lines.at(-1)} ${word}`.length <= width;
-    lines.push(fits ? `${lines.pop()} ${word}` : `${indent}  ${word}`);
-  }
-  return lines.join('\n');
+  return lines.map((line) => `  ${line}`);
 }
 
 /** `16 B values`, and of small ones how many bytes are really sent. */

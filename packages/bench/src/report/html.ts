@@ -5,6 +5,8 @@
  * which escapes every string. Markup has a type of its own, {@link Html}.
  */
 
+import { wordsOf } from './words.ts';
+
 declare const markup: unique symbol;
 
 /** Markup made by {@link html}. */
@@ -42,6 +44,24 @@ function markupOf(value: Interpolated): string {
 export function html(fixed: TemplateStringsArray, ...values: readonly Interpolated[]): Html {
   const parts = values.map((value, at) => `${markupOf(value)}${fixed[at + 1] ?? ''}`);
   return trustedMarkup(`${fixed[0] ?? ''}${parts.join('')}`);
+}
+
+/**
+ * Text that a browser breaks only between words: not at a hyphen, and not between a number and its unit. A path or a
+ * list that is wider than the page is broken after a slash or a comma.
+ */
+export function wholeWords(text: string): Html[] {
+  return wordsOf(text).map((spaced) => {
+    const word = spaced.trimStart();
+    if (!/[-/, ]./.test(word)) return html`${spaced}`;
+    const parts = word.split(/(?<=\/)|(?<=,)(?!\d{3}\b)/);
+    return html`${spaced.slice(0, -word.length)}${parts.length === 1 ? together(word) : together(parts.map(together))}`;
+  });
+}
+
+/** Stays on one line, unless it is wider than a whole one. */
+export function together(content: Interpolated): Html {
+  return html`<span class="word">${content}</span>`;
 }
 
 /** JSON for the inside of a `script` element, which it can neither end nor turn into a comment. */

@@ -9,8 +9,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { BenchResult } from '../result.ts';
 import { writeTextFile } from '../result-file.ts';
-import { showMachine } from './figures.ts';
-import { type Html, html, jsonForScript, trustedMarkup } from './html.ts';
+import { showBytes, showCount, showMachine, showMs } from './figures.ts';
+import { headlineOf } from './headline.ts';
+import { type Html, html, jsonForScript, trustedMarkup, wholeWords } from './html.ts';
 import { limitSection, runSection, summaryTable, verdictBanner } from './sections.ts';
 
 const require = createRequire(import.meta.url);
@@ -42,6 +43,7 @@ export function renderReport(result: BenchResult): string {
   const scripts = [inlineScript(chartLibraryAsset('uPlot.iife.min.js')), inlineScript(ownAsset('charts.js'))];
   const styles = trustedMarkup(`${chartLibraryAsset('uPlot.min.css')}\n${ownAsset('report.css')}`);
   const title = `Quorate bench: ${[...new Set(result.runs.map(({ algorithm }) => algorithm))].join(', ')}`;
+  const headline = headlineOf(result.runs);
   const page = html`<!doctype html>
 <html lang="en">
 <head>
@@ -58,14 +60,15 @@ export function renderReport(result: BenchResult): string {
 <h1>Quorate bench</h1>
 <p class="when">${showMoment(result.startedAt)}</p>
 </header>
+<p class="headline ${headline.tone}">${wholeWords(headline.text)}</p>
 ${verdictBanner(result.runs)}
 ${summaryTable(result.runs)}
 ${result.runs.map(runSection)}
 ${limitSection(result.limits)}
-${provenance(result)}
-${readingNotes()}
-</main>
 <noscript><p class="notice">The charts need JavaScript; every figure also stands in the tables.</p></noscript>
+${readingNotes()}
+${provenance(result)}
+</main>
 <script type="application/json" id="result">${jsonForScript(result)}</script>
 ${scripts}
 </body>
@@ -79,23 +82,44 @@ function showMoment(iso: string): string {
   return `${iso.slice(0, 10)} ${iso.slice(11, 16)} UTC`;
 }
 
-function provenance({ machine, commit, seed, commandLine }: BenchResult): Html {
+function provenance(result: BenchResult): Html {
+  const { machine, version, commit, seed, commandLine } = result;
   return html`<section>
 <h2>Where these figures come from</h2>
 <dl class="facts">
-<dt>Command</dt><dd><code>${commandLine}</code></dd>
+<dt>Command</dt><dd><code>${wholeWords(commandLine)}</code></dd>
 <dt>Seed</dt><dd><code>${seed}</code></dd>
-<dt>Commit</dt><dd><code>${commit ?? 'not known'}</code></dd>
-<dt>Machine</dt><dd>${showMachine(machine)}</dd>
+<dt>Machine</dt><dd>${wholeWords(showMachine(machine))}</dd>
+<dt>Commit</dt><dd><code>${commit ?? notKnown}</code></dd>
+<dt>Version</dt><dd>${version === undefined ? notKnown : `Quorate ${version}`}</dd>
+<dt>Timeouts</dt><dd>${wholeWords(showTimeouts(result))}</dd>
+<dt>Disk sync</dt><dd>${wholeWords(showDiskSync(result))}</dd>
 </dl>
 </section>`;
 }
 
+const notKnown = 'not known';
+
+function showTimeouts({ timeouts }: BenchResult): string {
+  if (timeouts === undefined) return notKnown;
+  const { electionTimeoutMs, heartbeatMs, operationTimeoutMs } = timeouts;
+  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms, operation ${showCount(operationTimeoutMs)} ms`;
+}
+
+function showDiskSync({ diskSync }: BenchResult): string {
+  if (diskSync === undefined) return notKnown;
+  if (diskSync === null) return 'none: the nodes kept their data in memory';
+  const { p50Ms, maxMs, syncs, writeBytes } = diskSync;
+  return `median ${showMs(p50Ms)} ms, max ${showMs(maxMs)} ms for a write of ${showBytes(writeBytes)} and its fdatasync (${syncs} timed before the runs)`;
+}
+
 function readingNotes(): Html {
   return html`<section class="notes">
-<h2>How to read them</h2>
+<h2>How to read the figures</h2>
 <ul>
-<li>An operation counts at the moment it ends. The charts have a step for every 100 ms; where none ended well,
+<li>The <em>leader</em> is the server that puts all requests in order; the others stand by to take over. A history is
+<em>linearizable</em> if one copy of the data, serving one request at a time, could have given the same answers.</li>
+<li>An operation counts at the moment it ends. The charts have a step for every 100&nbsp;ms; where none ended well,
 throughput is zero and the latency lines have a gap.</li>
 <li>Latency is drawn on a logarithmic scale. Runs of one workload with as many operations outstanding share their
 scales, so that their charts can be compared by eye.</li>

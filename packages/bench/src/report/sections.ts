@@ -15,7 +15,7 @@ import {
   showShare,
   showVerdict,
 } from './figures.ts';
-import { type Html, html } from './html.ts';
+import { type Html, html, together, wholeWords } from './html.ts';
 
 /** The CSS class that colours a verdict. */
 function verdictClass(verified: boolean | null): string {
@@ -38,13 +38,14 @@ export function verdictBanner(runs: readonly RunResult[]): Html {
   const scope = `${showCount(runs.length)} ${runs.length === 1 ? 'run' : 'runs'}, ${showCount(faults)} ${faults === 1 ? 'fault' : 'faults'}`;
   if (bad.length > 0) {
     const names = bad.map(showRunName).join(', ');
-    return html`<p class="verdict bad"><strong>Not ${showProperty(bad)}: ${names}.</strong> ${scope}.</p>`;
+    return html`<p class="verdict bad"><strong>Not ${showProperty(bad)}: ${wholeWords(names)}.</strong> ${scope}.</p>`;
   }
   const [fault] = runs.flatMap((run) => {
     const how = migrationFault(run.migration, { wasStruck: run.faults.length > 0 });
     return how === undefined ? [] : `${showRunName(run)}: ${how}`;
   });
-  if (fault !== undefined) return html`<p class="verdict bad"><strong>${fault}.</strong> ${scope}.</p>`;
+  if (fault !== undefined)
+    return html`<p class="verdict bad"><strong>${wholeWords(fault)}.</strong> ${scope}.</p>`;
   const words = showProperty(runs) === 'linearizable' ? ofHistories : ofAnyCheck;
   if (unchecked.length === runs.length) {
     return html`<p class="verdict unchecked"><strong>${words.none}.</strong> ${scope}.</p>`;
@@ -55,16 +56,31 @@ export function verdictBanner(runs: readonly RunResult[]): Html {
   return html`<p class="verdict good"><strong>${words.all}.</strong> ${scope}.</p>`;
 }
 
-/** The cells that a run and a row of the limit have in common. */
-function figureCells(row: RunResult | LimitRow): Html {
-  const { latencyMs } = row;
-  return html`<td>${showCount(row.clients)}</td>
-<td class="main">${showCount(Math.round(row.throughputPerSecond))}</td>
-<td>${showMs(latencyMs.p50)}</td><td>${showMs(latencyMs.p90)}</td><td>${showMs(latencyMs.p99)}</td><td>${showMs(latencyMs.p999)}</td><td>${showMs(latencyMs.max)}</td>
-<td>${showMicroseconds(row.cpuMicrosecondsPerOperation)}</td>`;
+/** Broken only at its commas, so that `8 shards` and `span 2` stay together. */
+function nameOf(run: RunResult): Html[] {
+  return showRunName(run)
+    .split(/(?<=,) /)
+    .map((part) => html`${together(wholeWords(part))} `);
 }
 
-const figureGroups = html`<th rowspan="2">out-<br>standing</th><th rowspan="2">ok per<br>second</th>
+/** On a narrow screen a row is a card without the table's head, so each cell carries its own label. */
+function cell(label: string, text: string, kind = ''): Html {
+  return html`<td class="${kind}" data-label="${label}">${text}</td>`;
+}
+
+/** The cells that a run and a row of the limit have in common. */
+function figureCells(row: RunResult | LimitRow): Html[] {
+  const { p50, p90, p99, p999, max } = row.latencyMs;
+  const latencies = Object.entries({ p50, p90, p99, 'p99.9': p999, max });
+  return [
+    cell('outstanding', showCount(row.clients)),
+    cell('ok per second', showCount(Math.round(row.throughputPerSecond)), 'main'),
+    ...latencies.map(([name, milliseconds]) => cell(`${name} ms`, showMs(milliseconds))),
+    cell('CPU µs per op', showMicroseconds(row.cpuMicrosecondsPerOperation)),
+  ];
+}
+
+const figureGroups = html`<th rowspan="2">outstanding</th><th rowspan="2">ok per<br>second</th>
 <th colspan="5" class="group">latency, ms</th><th rowspan="2">CPU µs<br>per op</th>`;
 
 const latencyHeads = html`<th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>max</th>`;
@@ -72,15 +88,16 @@ const latencyHeads = html`<th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>
 export function summaryTable(runs: readonly RunResult[]): Html {
   const hasLimit = runs.some(({ limitRatio }) => limitRatio !== null);
   const limitHead = hasLimit ? html`<th rowspan="2">of the<br>limit</th>` : html``;
-  const limitCell = (ratio: number | null): Html => (hasLimit ? html`<td>${showShare(ratio)}</td>` : html``);
+  const limitCell = (ratio: number | null): Html =>
+    hasLimit ? cell('of the limit', showShare(ratio)) : html``;
   const row = (run: RunResult): Html => html`<tr>
-<th scope="row">${showRunName(run)}</th>
-<td class="verdict-cell"><span class="badge ${verdictClass(run.verified)}">${showVerdict(run.verified)}</span></td>
+<th scope="row">${nameOf(run)}</th>
+<td class="verdict-cell" data-label="${showProperty([run])}"><span class="badge ${verdictClass(run.verified)}">${showVerdict(run.verified)}</span></td>
 ${figureCells(run)}
 ${limitCell(run.limitRatio)}
-<td>${showCount(run.operations.ok)}</td><td>${showCount(run.operations.failed)}</td><td>${showCount(run.operations.unknown)}</td>
+${(['ok', 'failed', 'unknown'] as const).map((end) => cell(end, showCount(run.operations[end])))}
 </tr>`;
-  return html`<div class="scroll"><table class="figures">
+  return html`<div class="scroll"><table class="figures cards">
 <thead>
 <tr><th rowspan="2" class="name">algorithm</th><th rowspan="2" class="verdict-cell">${showProperty(runs)}</th>${figureGroups}${limitHead}<th colspan="3" class="group">operations</th></tr>
 <tr>${latencyHeads}<th>ok</th><th>failed</th><th>unknown</th></tr>
@@ -98,7 +115,7 @@ export function limitSection(rows: readonly LimitRow[]): Html {
 <h2>The limit of this machine</h2>
 <p>The same bytes through the same threads and the same disk, with no protocol at all: commands as opaque bytes, and
 decoded at each replica. Runs are compared with the decoded row of the same load.</p>
-<div class="scroll"><table class="figures">
+<div class="scroll"><table class="figures cards">
 <thead>
 <tr><th rowspan="2" class="name">commands</th>${figureGroups}</tr>
 <tr>${latencyHeads}</tr>
@@ -113,9 +130,9 @@ export function runSection(run: RunResult, at: number): Html {
   const { verified } = run;
   const name = showRunName(run);
   return html`<section class="run">
-<h2>${name} <span class="badge ${verdictClass(verified)}">${showProperty([run])}: ${showVerdict(verified)}</span></h2>
-<p class="options">${showConditions(run)}</p>
-${findingsOf(run).map((finding) => html`<p class="options">${finding}</p>`)}
+<h2>${nameOf(run)}<span class="badge ${verdictClass(verified)}">${showProperty([run])}: ${showVerdict(verified)}</span></h2>
+<p class="options">${wholeWords(showConditions(run))}</p>
+${findingsOf(run).map((finding) => html`<p class="options">${wholeWords(finding)}</p>`)}
 ${notices(run)}
 <figure>
 <figcaption><span class="caption">Throughput, operations acknowledged per second</span><span class="readout" data-readout="throughput" data-run="${at}"></span></figcaption>
@@ -139,34 +156,36 @@ function migrationFigure({ migration }: RunResult, at: number): Html {
   const { samples, newNode } = migration;
   const holders = new Set(samples.flatMap(({ keysByNode }) => Object.keys(keysByNode)));
   const nodes = [...[...holders].filter((node) => node !== newNode).sort(), newNode];
-  const head = (node: string, place: number): Html => {
+  const row = (node: string, place: number): Html => {
     const colour = node === newNode ? 'node-new' : `node-${place % nodeColours}`;
-    return html`<th><span class="key" data-run="${at}" data-node="${node}" data-colour="${colour}" style="color: var(--${colour})">${node}</span></th>`;
+    const keys = [0, -1].map(
+      (sample) => html`<td>${showCount(samples.at(sample)?.keysByNode[node] ?? 0)}</td>`,
+    );
+    return html`<tr><th scope="row"><span class="key" data-run="${at}" data-node="${node}" data-colour="${colour}" style="color: var(--${colour})">${node}</span></th>${keys}</tr>`;
   };
-  const row = (when: string, sample: number): Html =>
-    html`<tr><td class="name">${when}</td>${nodes.map((node) => html`<td>${showCount(samples.at(sample)?.keysByNode[node] ?? 0)}</td>`)}</tr>`;
   return html`<figure>
 <figcaption><span class="caption">Keys on each node; the blue band is the move</span><span class="readout" data-readout="keys" data-run="${at}"></span></figcaption>
 <div class="chart" data-chart="keys" data-run="${at}" role="img" aria-label="Keys on each node over time"></div>
 </figure>
-<div class="scroll"><table class="figures faults">
-<thead><tr><th class="name">keys on node</th>${nodes.map(head)}</tr></thead>
-<tbody>${row('before', 0)}${row('after', -1)}</tbody>
-</table></div>`;
+<table class="figures nodes">
+<thead><tr><th class="name">keys on node</th><th>before</th><th>after</th></tr></thead>
+<tbody>${nodes.map(row)}</tbody>
+</table>`;
 }
 
 function notices(run: RunResult): Html[] {
-  return notesOf(run).map((note) => html`<p class="notice">${note}</p>`);
+  return notesOf(run).map((note) => html`<p class="notice">${wholeWords(note)}</p>`);
 }
 
 function faultTable(faults: readonly FaultRecord[]): Html {
   if (faults.length === 0) return html`<p class="options">No faults were injected.</p>`;
   const row = (fault: FaultRecord, at: number): Html => html`<tr>
-<td class="name"><span class="mark">${at + 1}</span> ${fault.kind}</td><td class="name">${fault.target}</td>
-<td>${showSeconds(fault.atMs)}</td><td>${showSeconds(fault.healedAtMs)}</td>
-<td class="main">${fault.firstAckAfterMs === null ? 'none' : showOutage(fault.firstAckAfterMs)}</td>
+<th scope="row"><span class="mark">${at + 1}</span> ${wholeWords(fault.kind)}</th>
+<td class="name" data-label="target">${wholeWords(fault.target)}</td>
+${cell('at', showSeconds(fault.atMs))}${cell('healed at', showSeconds(fault.healedAtMs))}
+${cell('first ack after', fault.firstAckAfterMs === null ? 'none' : showOutage(fault.firstAckAfterMs), 'main')}
 </tr>`;
-  return html`<table class="figures faults">
+  return html`<table class="figures faults cards">
 <thead><tr><th class="name">fault</th><th class="name">target</th><th>at</th><th>healed at</th><th>first ack after</th></tr></thead>
 <tbody>${faults.map(row)}</tbody>
 </table>`;

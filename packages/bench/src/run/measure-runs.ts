@@ -1,8 +1,11 @@
 /**
  * Carries out all runs that were planned, one after the other, and measures the limit of the machine beside them.
  */
+
+import { defaultTuning } from '@quorate/consensus';
 import { callApart } from '@quorate/core';
 import { measureLimit } from '../limit/measure-limit.ts';
+import { measureDiskSync } from '../measurement/disk-sync.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
 import type { BenchResult, LimitRow, RunResult } from '../result.ts';
@@ -23,7 +26,7 @@ const overheadMs = 1_500;
 export async function measureRuns(
   options: RunOptions,
   onProgress: OnProgress = () => {},
-): Promise<Pick<BenchResult, 'runs' | 'limits'>> {
+): Promise<Pick<BenchResult, 'runs' | 'limits' | 'timeouts' | 'diskSync'>> {
   const { nodes, storage, payloadBytes, clients } = options;
   const plans = planRuns(options);
   const rowMs = Math.min(limitRowMsMax, options.durationMs);
@@ -31,6 +34,9 @@ export async function measureRuns(
   const limitMs = options.limit ? 2 * clients.length * (rowMs + overheadMs) : 0;
   const totalMs = plans.length * runMs + limitMs;
 
+  const { electionTimeoutMs, heartbeatMs } = defaultTuning;
+  const timeouts = { electionTimeoutMs, heartbeatMs, operationTimeoutMs: options.timeoutMs };
+  const diskSync = storage === 'disk' ? await measureDiskSync() : null;
   const limits = options.limit
     ? await measureLimit({ nodes, storage, payloadBytes, clients, durationMs: rowMs }, (fraction, note) =>
         onProgress((fraction * limitMs) / totalMs, note),
@@ -44,7 +50,7 @@ export async function measureRuns(
     );
     runs.push(withLimitShare(run, limits));
   }
-  return { runs: runs.map((run) => withShares(run, runs)), limits };
+  return { runs: runs.map((run) => withShares(run, runs)), limits, timeouts, diskSync };
 }
 
 /** Both get the run itself and no copy, or it would be compared with itself. */

@@ -14,12 +14,17 @@ export function whatDoesNotHold(
 ): string | undefined {
   if (run.operations.ok === 0) return 'no operation was acknowledged';
   if (run.verified === false) return `NOT ${workloadNamed(run.workload).property}`;
-  const stopped = stoppedForGood.find((code) => (run.errors[code] ?? 0) > 0);
+  const stopped = whyStoppedForGood(run);
   if (stopped !== undefined) return `replicas stopped for good, and no quorum was left: ${stopped}`;
   const isExempt = workloadNamed(run.workload).hasHistory && whyNotJudged(options) !== undefined;
   if (run.verified === null && options.verify && !isExempt)
     return 'the check of its history came to no verdict';
   return migrationFault(run.migration, { wasStruck: Boolean(run.faults?.length) });
+}
+
+/** The code of the error that left the cluster without a quorum for good, if there was one. */
+export function whyStoppedForGood({ errors }: Pick<RunResult, 'errors'>): string | undefined {
+  return stoppedForGood.find((code) => (errors[code] ?? 0) > 0);
 }
 
 /** Errors that a client sees only when a majority of the replicas has stopped for good. */

@@ -9,6 +9,8 @@ import {
   scenarioNames,
   type Transcript,
 } from '@quorate/simulation';
+import { wordsOf } from '../report/words.ts';
+import { filled, print, terminalWidth } from '../terminal/lines.ts';
 
 interface ScenarioResult {
   readonly scenario: string;
@@ -23,7 +25,7 @@ interface ScenarioResult {
 export function listScenarios(): void {
   for (const name of scenarioNames()) {
     const { title, source, protocols } = readScenario(name);
-    console.log(`${name} (${protocols.join(', ')})\n  ${title}\n  source: ${source}`);
+    print(`${name} (${protocols.join(', ')})\n  ${title}\n  source: ${source}`);
   }
 }
 
@@ -43,15 +45,23 @@ export async function playScenarios(options: {
   const results: ScenarioResult[] = [];
   for (const name of names) {
     const transcript = readScenario(name);
-    if (names.length === 1) console.log(transcript.text);
+    if (names.length === 1) print(withCommentsRefilled(transcript.text));
     for (const algorithm of transcript.protocols) {
       if (!options.algorithms.includes(algorithm)) continue;
       const why = await play(transcript, algorithm, options);
       results.push({ scenario: name, title: transcript.title, algorithm, passed: why === undefined, why });
-      console.log(`${name} under ${algorithm}: ${why === undefined ? 'passed' : `FAILED\n${why}`}`);
+      print(`${name} under ${algorithm}: ${why === undefined ? 'passed' : `FAILED\n${why}`}`);
     }
   }
   return results;
+}
+
+/** The files are wider than a terminal. A comment line that is too long is filled anew with the rest of its paragraph. */
+function withCommentsRefilled(text: string): string {
+  const paragraph = new RegExp(`^# .{${terminalWidth - 1},}(?:\\n# (?!Source:|Protocols:).+)*`, 'gm');
+  return text.replaceAll(paragraph, (comment) =>
+    filled(wordsOf(comment.replaceAll('\n# ', ' ')), '# ', terminalWidth).join('\n'),
+  );
 }
 
 /** @returns why it failed, or undefined */

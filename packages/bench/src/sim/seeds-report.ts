@@ -1,5 +1,6 @@
 /** The results of simulated seeds as text for the terminal. */
 import type { SimulationOptions, SimulationResult } from '@quorate/simulation';
+import { wrappedCommand } from '../terminal/lines.ts';
 import type { SeedsResult } from './simulate-seeds.ts';
 
 /** The results of all seeds of an algorithm, with a command for each failure that repeats it. */
@@ -56,7 +57,8 @@ export function describeFailure(
 ): readonly string[] {
   return [
     `  seed ${seed} (${nodes} nodes) FAILED: ${violation ?? ''}`,
-    `  repeat it: ${repeatCommand({ ...asked, algorithm, seed })}`,
+    '  repeat it:',
+    repeatCommand({ ...asked, algorithm, seed }),
   ];
 }
 
@@ -65,14 +67,15 @@ function describeShrunk({ shrunk }: SeedsResult): readonly string[] {
   const { options, result, attempts } = shrunk;
   return [
     `  seed ${options.seed}, made small in ${attempts} runs (${result.nodes} nodes): ${result.violation ?? ''}`,
-    `  repeat it: ${repeatCommand(options)}`,
+    '  repeat it:',
+    repeatCommand(options),
   ];
 }
 
 /** The command that repeats exactly this simulation. */
 function repeatCommand(options: SimulationOptions): string {
   const { algorithm, seed, operations, nodes, strikes, calm, leaderChanges, plantedBug } = options;
-  return [
+  const parts = [
     `quorate-bench sim --algorithm ${algorithm} --seeds 1 --seed ${seed}`,
     ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
     ...(strikes === undefined ? [] : [`--strikes ${strikes.length === 0 ? 'none' : strikes.join(',')}`]),
@@ -80,5 +83,6 @@ function repeatCommand(options: SimulationOptions): string {
     ...(operations === undefined ? [] : [`--operations ${operations}`]),
     ...(leaderChanges === undefined ? [] : [`--leader-changes ${leaderChanges}`]),
     ...(plantedBug === undefined ? [] : [`--plant ${plantedBug}`]),
-  ].join(' ');
+  ];
+  return wrappedCommand(parts, '    ');
 }

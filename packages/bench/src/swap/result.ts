@@ -3,9 +3,10 @@
  */
 import { type Account, faultOf } from '../outage/account.ts';
 import { distributionLines, type OutageSummary } from '../outage/distribution.ts';
-import { accountLines, showAudit, showCount, showMs, showVerdict, wrapped } from '../report/figures.ts';
-import { type Column, renderTable } from '../report/table.ts';
+import { accountLines, showAudit, showCount, showMs, showVerdict } from '../report/figures.ts';
 import type { Layout, ResultContext } from '../result.ts';
+import { wrapped } from '../terminal/lines.ts';
+import { type Column, renderTable } from '../terminal/table.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 
 /** One swap of the algorithm. Times are in milliseconds since it was ordered. */
@@ -67,17 +68,18 @@ interface Row {
   readonly stallMs: OutageSummary;
 }
 
+const nameColumn: Column<Row> = { head: 'swaps', align: 'left', cell: ({ to }) => to };
+
 const columns: readonly Column<Row>[] = [
-  { head: 'swaps', align: 'left', cell: ({ to }) => to },
   { head: 'count', align: 'right', cell: ({ swaps }) => showCount(swaps) },
-  { head: 'stall p50 ms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.median) },
-  { head: 'p99 ms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.p99) },
-  { head: 'max ms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.max) },
-  { head: 'mean ms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.mean) },
+  { head: 'stall p50\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.median) },
+  { head: 'p99\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.p99) },
+  { head: 'max\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.max) },
+  { head: 'mean\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.mean) },
 ];
 
 /** The table for the terminal, and under it how the stalls are distributed. */
-export function swapTable(series: SwapSeries, width = Number.POSITIVE_INFINITY): string {
+export function swapTable(series: SwapSeries): string {
   const { swaps, stallMs, stallMsTo, calmGapMs, audit, verified, operations } = series;
   const rows: Row[] = Object.entries(stallMsTo).map(([to, stall]) => ({
     to: `to ${to}`,
@@ -87,19 +89,18 @@ export function swapTable(series: SwapSeries, width = Number.POSITIVE_INFINITY):
   const { property, hasHistory } = workloadNamed(series.workload);
   const unaudited = hasHistory ? 'writes not checked' : `${showCount(operations.ok)} operations`;
   const writes = audit === null ? unaudited : showAudit(audit);
-  return [
-    renderTable(columns, [
+  const lines = [
+    renderTable([nameColumn], columns, [
       ...rows,
       { to: 'all', swaps: swaps.length, stallMs },
       { to: 'the calm before each', swaps: swaps.length, stallMs: calmGapMs },
     ]),
-    wrapped(
-      `${writes}; ${showCount(operations.failed)} failed, ${showCount(operations.unknown)} unknown; ${property}: ${showVerdict(verified)}`,
-      width,
-    ),
+    `${writes}; ${showCount(operations.failed)} failed, ${showCount(operations.unknown)} unknown`,
+    `${property}: ${showVerdict(verified)}`,
     '',
     'stalls:',
     ...distributionLines(swaps.map((swap) => swap.stallMs)),
     ...accountLines(series),
-  ].join('\n');
+  ];
+  return wrapped(lines.join('\n'));
 }

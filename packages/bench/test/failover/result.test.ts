@@ -7,6 +7,7 @@ import {
   whatDoesNotHold,
 } from '../../src/failover/result.ts';
 import { distributionLines } from '../../src/outage/distribution.ts';
+import { rowsOf, wideLines } from '../terminal-text.ts';
 
 const trial: FailoverTrial = {
   target: 'a',
@@ -53,9 +54,31 @@ test('an outage on an edge belongs to the range above it, and none is beyond all
 
 test('the table has a row a series, its distribution and its notes', () => {
   const text = failoverTable([good]);
-  expect(text).toMatch(/│ raft +│ crash +│ +2 │ to first ack │ +25\.0 │ +310 │ +310 │ +168 │ yes +│ 0, 0 +│/);
+  expect(rowsOf(text)).toEqual([
+    {
+      algorithm: 'raft',
+      'leader lost by': 'crash',
+      trials: '2',
+      measured: 'to first ack',
+      'median ms': '25.0',
+      'p99 ms': '310',
+      'max ms': '310',
+      'mean ms': '168',
+      linearizable: 'yes',
+      'lost, doubled': '0, 0',
+    },
+  ]);
   expect(text).toContain('300 to 400 ms │');
   expect(text).toContain('1 × ERR_OUTCOME_UNKNOWN');
+});
+
+test('long outages and long notes fit 80 columns', () => {
+  const outageMs = { median: 10_001, p99: 20_002, max: 30_003, mean: 10_004 };
+  const text = failoverTable([
+    { ...good, algorithm: 'multi-paxos', kind: 'partition', outageMs, warnings: ['slow disk '.repeat(20)] },
+  ]);
+  expect(wideLines(text)).toEqual([]);
+  expect(rowsOf(text)).toMatchObject([{ 'median ms': '10,001', 'mean ms': '10,004', linearizable: 'yes' }]);
 });
 
 test('a longest gap stands beside the one of the calm, and a time to the first acknowledgement alone', () => {

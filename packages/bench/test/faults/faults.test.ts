@@ -11,6 +11,7 @@ import {
   type Scene,
 } from '../../src/faults/faults.ts';
 import { scheduleFaults } from '../../src/faults/inject.ts';
+import { unwrapped } from '../terminal-text.ts';
 
 /** A cluster led by `a` that only writes down what is done to it. */
 function sceneOf(nodes: number, changes: Partial<Scene> = {}) {
@@ -118,7 +119,7 @@ describe('faults by name', () => {
   );
 
   test('are listed with a sentence each', () => {
-    const lines = faultList().split('\n');
+    const lines = unwrapped(faultList()).split('\n');
     expect(lines.map((line) => line.split(' ')[0])).toEqual([
       'none',
       'leader-kill',

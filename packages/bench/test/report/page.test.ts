@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { html, jsonForScript } from '../../src/report/html.ts';
+import { html, jsonForScript, wholeWords } from '../../src/report/html.ts';
 import { renderReport, writeReport } from '../../src/report/page.ts';
 import { sampleLimit, sampleResult, sampleRun } from '../sample-result.ts';
 
@@ -20,7 +20,46 @@ function markupOf(page: string): string {
   return page.replaceAll(/<style>.*?<\/style>/gs, '').replaceAll(/<script[^>]*>.*?<\/script>/gs, '');
 }
 
+function textOf(page: string): string {
+  const [, main = ''] = /<main>(.*)<\/main>/s.exec(page) ?? [];
+  return main
+    .replaceAll(/<\/?span[^>]*>/g, '')
+    .replaceAll(/(<[^>]+>|\s)+/g, ' ')
+    .trim();
+}
+
 describe('the page', () => {
+  test('opens with a sentence for anybody, and ends with version, timeouts and sync time', () => {
+    const text = textOf(renderReport(sampleResult({ runs: [sampleRun()] })));
+    expect(text).toMatch(
+      /^Quorate bench 2026-11-20 22:42 UTC A leader died, service was back in 288 ms, and nothing/,
+    );
+    expect(text.slice(text.indexOf('Version'))).toBe(
+      'Version Quorate 1.2.3 Timeouts election 150-300 ms, heartbeat 50 ms, operation 5,000 ms ' +
+        'Disk sync median 0.412 ms, max 3.50 ms for a write of 4 KiB and its fdatasync (100 timed before the runs)',
+    );
+  });
+
+  test('makes up no sync time for a run in memory, nor for the result of an earlier version', () => {
+    expect(textOf(renderReport(sampleResult({ diskSync: null })))).toContain('Disk sync none');
+    const { version: _version, timeouts: _timeouts, diskSync: _diskSync, ...earlier } = sampleResult();
+    expect(textOf(renderReport(earlier))).toMatch(
+      /Version not known Timeouts not known Disk sync not known$/,
+    );
+  });
+
+  test('labels every figure of a table that a phone shows without its head', () => {
+    const page = renderReport(sampleResult({ limits: [sampleLimit] }));
+    const tables = page.match(/<table class="[^"]*cards">.*?<\/table>/gs) ?? [];
+    expect(tables).toHaveLength(3);
+    expect(tables.join('').match(/<td(?![^>]*data-label="\w)[^>]*>/g)).toBeNull();
+  });
+
+  test('keeps a browser from breaking at a hyphen, or between a number and its unit', () => {
+    const { text } = html`${wholeWords('multi-paxos took 1,204 ms')}`;
+    expect(text).toBe('<span class="word">multi-paxos</span> took <span class="word">1,204 ms</span>');
+  });
+
   test('holds the whole result as data', () => {
     const result = sampleResult({ limits: [sampleLimit] });
     expect(embeddedData(renderReport(result))).toEqual(result);
@@ -60,7 +99,7 @@ describe('the page', () => {
     for (const fact of ['Every history is linearizable', 'Some CPU', '0123456789ab', '<code>7</code>']) {
       expect(page).toContain(fact);
     }
-    expect(page).toContain('quorate-bench run --faults leader-kill');
+    expect(textOf(page)).toContain('quorate-bench run --faults leader-kill');
     expect(page).toContain('287 ms');
   });
 
@@ -74,7 +113,7 @@ describe('the page', () => {
       sampleRun({ algorithm: 'multi-paxos', verified: multiPaxos ?? null }),
     ];
     const page = renderReport(sampleResult({ runs }));
-    expect(page).toContain(banner);
+    expect(textOf(page)).toContain(banner);
     expect(page).not.toContain('Every history is linearizable');
   });
 

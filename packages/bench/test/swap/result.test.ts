@@ -1,6 +1,7 @@
 /** Swaps in figures: the table, and what does not hold. */
 import { expect, test } from 'vitest';
 import { type Swap, type SwapSeries, swapTable, whatDoesNotHold } from '../../src/swap/result.ts';
+import { unwrapped, wideLines } from '../terminal-text.ts';
 
 const swap: Swap = {
   from: 'raft',
@@ -34,10 +35,17 @@ test('the table has a row for each direction, one for all, and one for the calm 
   expect(text).toMatch(/│ all +│ +2 │ +21\.0 │ +34\.0 │ +34\.0 │ +27\.5 │/);
   expect(text).toMatch(/│ the calm before each +│ +2 │ +3\.00 │/);
   expect(text).toContain(
-    '1,000 writes acknowledged: 0 lost, 0 doubled; 0 failed, 2 unknown; linearizable: yes',
+    '1,000 writes acknowledged: 0 lost, 0 doubled; 0 failed, 2 unknown\nlinearizable: yes',
   );
   expect(text).toContain('30 to 40 ms │');
   expect(text).toContain('node a: slow disk');
+});
+
+test('large counts and long notes fit 80 columns', () => {
+  const operations = { ok: 123_456_789, failed: 123_456, unknown: 123_456 };
+  const text = swapTable({ ...good, operations, verified: null, warnings: ['slow disk '.repeat(20)] });
+  expect(wideLines(text)).toEqual([]);
+  expect(unwrapped(text)).toContain('123,456 failed, 123,456 unknown\nlinearizable: not checked');
 });
 
 test.each([

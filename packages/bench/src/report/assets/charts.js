@@ -22,7 +22,7 @@
     if (value >= 1000) return `${+(value / 1000).toPrecision(3)} s`;
     return `${+value.toPrecision(3)} ms`;
   };
-  const showTime = (seconds) => `${+seconds.toFixed(1)} s`;
+  const showTime = (seconds) => `${+seconds.toFixed(2)} s`;
 
   /** A slice ends where the next begins, the last one with the run; one too short to tell a rate is left out. */
   const columnsOf = (run) => {
@@ -94,7 +94,8 @@
       const { ctx, bbox } = chart;
       const band = (from, until, fill) => {
         const left = chart.valToPos(from, 'x', true);
-        const width = Math.max(chart.valToPos(until, 'x', true) - left, 0);
+        const right = Math.min(chart.valToPos(until, 'x', true), bbox.left + bbox.width);
+        const width = Math.max(right - left, 0);
         ctx.fillStyle = fill;
         ctx.fillRect(left, bbox.top, width, bbox.height);
       };

@@ -1,24 +1,12 @@
 import { expect, test } from 'vitest';
 import { showConditions } from '../../src/report/figures.ts';
-import { limitTable, runTable } from '../../src/report/table.ts';
+import { limitTable, runTable } from '../../src/terminal/run-tables.ts';
+import { workloadNames } from '../../src/workloads/kinds.ts';
 import { sampleLimit, sampleRun } from '../sample-result.ts';
-
-/** The cells of each line that has any, header first. */
-function cells(table: string): string[][] {
-  return table
-    .split('\n')
-    .filter((line) => line.startsWith('│'))
-    .map((line) =>
-      line
-        .split('│')
-        .slice(1, -1)
-        .map((cell) => cell.trim()),
-    );
-}
+import { rowsOf, wideLines } from '../terminal-text.ts';
 
 test('a run is one row of rounded figures under their heads', () => {
-  const [heads, row] = cells(runTable([sampleRun()]));
-  const figures = Object.fromEntries((heads ?? []).map((head, at) => [head, row?.[at]]));
+  const [figures] = rowsOf(runTable([sampleRun()]));
   expect(figures).toEqual({
     algorithm: 'raft',
     clients: '64',
@@ -38,30 +26,48 @@ test.each([
   [false, 'NO'],
   [null, 'not checked'],
 ])('verified %s reads %j', (verified, shown) => {
-  const [, row] = cells(runTable([sampleRun({ verified })]));
-  expect(row?.at(-1)).toBe(shown);
+  expect(rowsOf(runTable([sampleRun({ verified })]))).toMatchObject([{ linearizable: shown }]);
 });
 
 test('the share of the limit has a column only when it was measured', () => {
-  const withRatio = cells(runTable([sampleRun({ limitRatio: 0.2704 }), sampleRun()]));
-  expect(withRatio.map((row) => row.at(-1))).toEqual(['of limit', '27.0 %', '–']);
-  expect(cells(runTable([sampleRun()]))[0]).not.toContain('of limit');
+  const withRatio = rowsOf(runTable([sampleRun({ limitRatio: 0.2704 }), sampleRun()]));
+  expect(withRatio.map((row) => row['of limit'])).toEqual(['27.0 %', '–']);
+  expect(runTable([sampleRun()])).not.toContain('of limit');
 });
 
-test('a table of large figures fits a terminal of 120 columns', () => {
-  const large = {
-    algorithm: 'multi-paxos',
-    clients: 100_000,
-    throughputPerSecond: 999_999,
-    cpuMicrosecondsPerOperation: 12_345,
-    operations: { ok: 10_000_000, failed: 99_999, unknown: 999_999 },
-    verified: null,
-    limitRatio: 0.743,
-  };
-  for (const line of runTable([sampleRun({ ...large, faults: [] })]).split('\n')) {
-    expect(line.length).toBeLessThanOrEqual(120);
-  }
-});
+test.each(workloadNames)(
+  'large figures and long notes of %s fit 80 columns, and none is left out',
+  (workload) => {
+    const large = {
+      algorithm: 'multi-paxos',
+      clients: 100_000,
+      throughputPerSecond: 999_999,
+      cpuMicrosecondsPerOperation: 12_345,
+      operations: { ok: 10_000_000, failed: 99_999, unknown: 999_999 },
+      verified: null,
+      limitRatio: 0.743,
+      latencyMs: { p50: 100_001, p90: 100_002, p99: 100_003, p999: 100_004, max: 600_000 },
+      errors: { ERR_OUTCOME_UNKNOWN: 999_999, ERR_NO_QUORUM: 99_999, ERR_OVERLOADED: 1 },
+      workload,
+      shards: 256,
+      span: 2,
+    };
+    const text = runTable([sampleRun(large), sampleRun({ ...large, clients: 1, errors: {} })]);
+    expect(wideLines(text)).toEqual([]);
+    const [first, second] = rowsOf(text);
+    expect(Object.values(first ?? {}).join(' | ')).toMatch(/^multi-paxos.* 256 shards span 2 /);
+    expect(
+      Object.values(first ?? {})
+        .slice(1)
+        .join(' | '),
+    ).toBe(
+      '100,000 | 999,999 | 100,001 | 100,003 | 600,000 | 12,345 | 99,999 | 999,999 | not checked | 74.3 %',
+    );
+    expect(second).toEqual({ ...first, clients: '1' });
+    expect(text).toContain('999,999 × ERR_OUTCOME_UNKNOWN');
+    for (const table of text.split('┌').slice(1)) expect(table).toMatch(/│ algorithm +│ clients │/);
+  },
+);
 
 test('a note that is true of all runs stands once', () => {
   const errors = { ERR_NO_QUORUM: 3 };
@@ -90,8 +96,8 @@ test('each fault has a line with its outage', () => {
 
 test('a run in which nothing went well shows dashes, not zeroes', () => {
   const nothing = { p50: null, p90: null, p99: null, p999: null, max: null };
-  const [, row] = cells(runTable([sampleRun({ latencyMs: nothing, cpuMicrosecondsPerOperation: null })]));
-  expect(row?.slice(3, 7)).toEqual(['–', '–', '–', '–']);
+  const [row] = rowsOf(runTable([sampleRun({ latencyMs: nothing, cpuMicrosecondsPerOperation: null })]));
+  expect(row).toMatchObject({ 'p50 ms': '–', 'p99 ms': '–', 'max ms': '–', 'CPU µs/op': '–' });
 });
 
 test.each([
@@ -104,7 +110,8 @@ test.each([
 });
 
 test('the limit has a row for each way to hold commands', () => {
-  const [, opaque, decoded] = cells(limitTable([{ ...sampleLimit, mode: 'opaque' }, sampleLimit]));
-  expect(opaque?.slice(0, 3)).toEqual(['opaque', '64', '113,000']);
-  expect(decoded?.[0]).toBe('decoded');
+  expect(rowsOf(limitTable([{ ...sampleLimit, mode: 'opaque' }, sampleLimit]))).toMatchObject([
+    { commands: 'opaque', clients: '64', 'ok/s': '113,000' },
+    { commands: 'decoded' },
+  ]);
 });

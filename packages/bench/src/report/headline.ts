@@ -1,0 +1,137 @@
+/**
+ * The sentence that opens the report, for a reader who is no engineer: what happened, what became of the service, and
+ * whether anything was lost. Of several runs it tells the worst, and it claims nothing that was not checked.
+ */
+import { followerKill, leaderKill, leaderPause, partition } from '../faults/faults.ts';
+import { migrationFault } from '../migration/copies.ts';
+import type { RunResult } from '../result.ts';
+import { whyStoppedForGood } from '../run/verdict.ts';
+import { lockKind } from '../workloads/lock.ts';
+import { showCount } from './figures.ts';
+
+type Runs = readonly RunResult[];
+
+/** A sentence or a part of it, with the CSS class that colours it. */
+export interface Statement {
+  readonly text: string;
+  readonly tone: 'good' | 'unchecked' | 'bad';
+}
+
+export function headlineOf(runs: Runs): Statement {
+  if (runs.length === 0) return { text: 'Nothing was run.', tone: 'unchecked' };
+  const parts = [service(runs), ...failedMoves(runs), data(runs)];
+  const clauses = [events(runs), ...parts.map(({ text }) => text)];
+  const sentence = `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}${errors(runs)}.`;
+  const tone = (['bad', 'unchecked'] as const).find((worst) => parts.some((part) => part.tone === worst));
+  return { text: `${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}`, tone: tone ?? 'good' };
+}
+
+const faultWords = new Map([
+  [leaderKill.name, 'a leader died'],
+  [followerKill.name, 'a standby server died'],
+  [partition.name, 'the network split'],
+  [leaderPause.name, 'a leader froze'],
+]);
+
+function eventsOf({ faults, migration }: RunResult): string[] {
+  return [
+    ...(migration === undefined ? [] : ['a server was added']),
+    ...faults.map(({ kind }) => faultWords.get(kind) ?? `the fault ${kind} struck`),
+  ];
+}
+
+function events(runs: Runs): string {
+  const ofRuns = runs.map(eventsOf);
+  const areAlike = new Set(ofRuns.map(String)).size === 1;
+  const all = areAlike ? (ofRuns[0] ?? []) : ofRuns.flat();
+  const told = [...new Set(all)].map((event) => {
+    const times = all.filter((other) => other === event).length;
+    if (times > 1) return `${event} ${times === 2 ? 'twice' : `${times} times`}`;
+    return areAlike ? event : `${event} once`;
+  });
+  const what = told.length === 0 ? 'no server was made to fail' : told.join(', ');
+  if (runs.length === 1) return what;
+  return `${areAlike && told.length > 0 ? 'in each of' : 'in'} ${runs.length} runs ${what}`;
+}
+
+function service(runs: Runs): Statement {
+  const failures: readonly (readonly [string, (run: RunResult) => boolean])[] = [
+    ['no request succeeded', ({ operations }) => operations.ok === 0],
+    ['service stopped for good', (run) => whyStoppedForGood(run) !== undefined],
+    ['service never came back', ({ faults }) => faults.some((fault) => fault.firstAckAfterMs === null)],
+  ];
+  for (const [what, isTrueOf] of failures) {
+    const failed = runs.filter(isTrueOf);
+    if (failed.length > 0) return { text: `${what}${inSome(failed, runs)}`, tone: 'bad' };
+  }
+  const struck = runs.filter(({ faults }) => faults.length > 0);
+  if (struck.length > 0) return { text: recovery(struck), tone: 'good' };
+  const served = counted(
+    sum(runs, ({ operations }) => operations.ok),
+    'request was',
+    'requests were',
+  );
+  return { text: `${served} served${runs.length > 1 ? ' in all' : ''}`, tone: 'good' };
+}
+
+function recovery(struck: Runs): string {
+  const gapsMs = struck.flatMap(({ faults }) => faults.map(({ firstAckAfterMs }) => firstAckAfterMs ?? 0));
+  const longestMs = Math.max(...gapsMs);
+  // Any answer ends a gap, also one of another shard, or a read that needs no quorum.
+  const mayBePartial = struck.some(
+    ({ shards = 1, reads, consistency }) => shards > 1 || (reads > 0 && consistency !== 'linearizable'),
+  );
+  const subject = mayBePartial ? 'at least part of the service' : 'service';
+  if (longestMs === 0) return `${subject} went on`;
+  return `${subject} was back ${gapsMs.length === 1 ? 'in' : 'within'} ${roundedUp(longestMs)}`;
+}
+
+function roundedUp(milliseconds: number): string {
+  if (milliseconds <= 1_000) return `${showCount(Math.ceil(milliseconds))} ms`;
+  return `${Math.ceil(milliseconds / 100) / 10} seconds`;
+}
+
+function failedMoves(runs: Runs): Statement[] {
+  const failed = runs.filter(
+    ({ migration, faults }) => migrationFault(migration, { wasStruck: faults.length > 0 }) !== undefined,
+  );
+  const text = `moving data to the new server went wrong${inSome(failed, runs)}`;
+  return failed.length === 0 ? [] : [{ text, tone: 'bad' }];
+}
+
+function data(runs: Runs): Statement {
+  const lost = sum(runs, ({ audit }) => audit?.lost ?? 0);
+  if (lost > 0)
+    return { text: `${counted(lost, 'confirmed write was', 'confirmed writes were')} lost`, tone: 'bad' };
+  const wrong = runs.filter(
+    ({ verified, audit }) =>
+      verified === false || (audit !== undefined && audit.doubled + audit.contradicted > 0),
+  );
+  if (wrong.length > 0) return { text: `the check found wrong results${inSome(wrong, runs)}`, tone: 'bad' };
+  // The check of locks looks at their holders, and at no data.
+  const [held, open] = runs.every(({ workload }) => workload === lockKind.name)
+    ? ['no lock had two holders', 'whether a lock had two holders']
+    : ['nothing was lost', 'whether anything was lost'];
+  const unchecked = runs.filter(({ verified }) => verified === null);
+  if (unchecked.length === 0) return { text: held, tone: 'good' };
+  return { text: `it was not verified${inSome(unchecked, runs)} ${open}`, tone: 'unchecked' };
+}
+
+function errors(runs: Runs): string {
+  const failed = sum(runs, ({ operations }) => operations.failed + operations.unknown);
+  const ok = sum(runs, ({ operations }) => operations.ok);
+  if (failed === 0 || ok === 0) return '';
+  return `; ${showCount(failed)} of ${showCount(ok + failed)} requests ended in an error`;
+}
+
+function inSome(some: Runs, runs: Runs): string {
+  return some.length === runs.length ? '' : ` in ${some.length} of the runs`;
+}
+
+function sum(runs: Runs, of: (run: RunResult) => number): number {
+  return runs.reduce((total, run) => total + of(run), 0);
+}
+
+function counted(count: number, one: string, several: string): string {
+  return `${showCount(count)} ${count === 1 ? one : several}`;
+}

@@ -1,0 +1,94 @@
+import { expect, test } from 'vitest';
+import { headlineOf } from '../../src/report/headline.ts';
+import type { FaultRecord, MigrationRecord, RunResult } from '../../src/result.ts';
+import { sampleRun } from '../sample-result.ts';
+
+function fault(kind: string, firstAckAfterMs: number | null): FaultRecord {
+  return { kind, target: 'a', atMs: 1_000, healedAtMs: 1_500, firstAckAfterMs };
+}
+
+const usual = { operations: { ok: 1_000, failed: 0, unknown: 0 }, faults: [fault('leader-kill', 35.2)] };
+const back = 'a leader died, service was back in 36 ms';
+const audit = { acknowledged: 500, lost: 0, doubled: 0, contradicted: 0 };
+const { latencyMs } = sampleRun();
+const migration: MigrationRecord = {
+  newNode: 'new',
+  atMs: 300,
+  tookMs: 500,
+  copies: { total: 30, toNewNode: 6, toOtherNodes: 0 },
+  calmLatencyMs: latencyMs,
+  movingLatencyMs: latencyMs,
+  samples: [],
+};
+
+type Case = readonly [changes: readonly Partial<RunResult>[], sentence: string];
+
+const good: readonly Case[] = [
+  [[{}], `${back}, and nothing was lost`],
+  [[{ faults: [] }], 'no server was made to fail, 1,000 requests were served, and nothing was lost'],
+  [
+    [{ faults: [] }, { faults: [] }],
+    'in 2 runs no server was made to fail, 2,000 requests were served in all, and nothing was lost',
+  ],
+  [
+    [{}, { faults: [fault('leader-kill', 1_210)] }],
+    'in each of 2 runs a leader died, service was back within 1.3 seconds, and nothing was lost',
+  ],
+  [
+    [{ faults: [fault('partition', 250), fault('leader-pause', 180)] }],
+    'the network split, a leader froze, service was back within 250 ms, and nothing was lost',
+  ],
+  [[{}, { faults: [] }], 'in 2 runs a leader died once, service was back in 36 ms, and nothing was lost'],
+  [[{ faults: [fault('follower-kill', 0)] }], 'a standby server died, service went on, and nothing was lost'],
+  [[{ shards: 8 }], 'a leader died, at least part of the service was back in 36 ms, and nothing was lost'],
+  [[{ workload: 'lock' }], `${back}, and no lock had two holders`],
+  [[{ faults: [], migration }], 'a server was added, 1,000 requests were served, and nothing was lost'],
+  [
+    [{ operations: { ok: 990, failed: 4, unknown: 6 } }],
+    `${back}, and nothing was lost; 10 of 1,000 requests ended in an error`,
+  ],
+];
+
+const unchecked: readonly Case[] = [
+  [[], 'nothing was run'],
+  [[{ verified: null }], `${back}, and it was not verified whether anything was lost`],
+  [
+    [{ faults: [] }, { verified: null }],
+    'in 2 runs a leader died once, service was back in 36 ms, and it was not verified in 1 of the runs whether anything was lost',
+  ],
+  [
+    [{ verified: null, consistency: 'eventual', faults: [fault('partition', 0)] }],
+    'the network split, at least part of the service went on, and it was not verified whether anything was lost',
+  ],
+];
+
+const bad: readonly Case[] = [
+  [[{ verified: false }], `${back}, and the check found wrong results`],
+  [[{ verified: null, audit: { ...audit, doubled: 1 } }], `${back}, and the check found wrong results`],
+  [[{ verified: false, audit: { ...audit, lost: 3 } }], `${back}, and 3 confirmed writes were lost`],
+  [
+    [{}, { faults: [fault('leader-kill', null)] }],
+    'in each of 2 runs a leader died, service never came back in 1 of the runs, and nothing was lost',
+  ],
+  [[{ errors: { ERR_DISK_FULL: 1 } }], 'a leader died, service stopped for good, and nothing was lost'],
+  [
+    [{ operations: { ok: 0, failed: 9, unknown: 0 } }],
+    'a leader died, no request succeeded, and nothing was lost',
+  ],
+  [
+    [{ faults: [], migration: { ...migration, failure: 'timed out' } }],
+    'a server was added, 1,000 requests were served, moving data to the new server went wrong, and nothing was lost',
+  ],
+];
+
+const cases = Object.entries({ good, unchecked, bad }).flatMap(([tone, all]) =>
+  all.map(([changes, sentence]) => [tone, sentence, changes] as const),
+);
+
+test.each(cases)('%s: %s', (tone, sentence, changes) => {
+  const runs = changes.map((change) => sampleRun({ ...usual, ...change }));
+  expect(headlineOf(runs)).toEqual({
+    tone,
+    text: `${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}.`,
+  });
+});

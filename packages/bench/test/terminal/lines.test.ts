@@ -1,0 +1,96 @@
+import { PassThrough } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { checkCommand } from '../../src/commands/check.ts';
+import { failoverCommand } from '../../src/commands/failover.ts';
+import { groupsCommand } from '../../src/commands/groups.ts';
+import { limitCommand } from '../../src/commands/limit.ts';
+import { peersCommand } from '../../src/commands/peers.ts';
+import { runCommand } from '../../src/commands/run.ts';
+import { simCommand } from '../../src/commands/sim.ts';
+import { swapCommand } from '../../src/commands/swap.ts';
+import { startProgress } from '../../src/progress.ts';
+import { wrapped, wrappedCommand } from '../../src/terminal/lines.ts';
+import { wideLines } from '../terminal-text.ts';
+
+test('any text fits, and keeps every word in its order', () => {
+  const word = fc.oneof(
+    fc.stringMatching(/^[a-z\d,./-]{1,12}$/),
+    fc.constantFrom('·', 'x'.repeat(79), '\n  '),
+  );
+  fc.assert(
+    fc.property(fc.array(word, { maxLength: 80, size: 'max' }), (words) => {
+      const text = words.join(' ');
+      expect(wideLines(wrapped(text))).toEqual([]);
+      expect(wrapped(text).match(/\S+/g)).toEqual(text.match(/\S+/g));
+    }),
+    { seed: 12 },
+  );
+});
+
+test.each(['1,204 ms,', '12.3 %', '4 KiB', '3 × ERR_NO_QUORUM'])(
+  '%s is not parted at the end of a line',
+  (figure) => {
+    for (let length = 70; length < 80; length++)
+      expect(wrapped(`${'x'.repeat(length)} ${figure} more`)).toContain(figure);
+  },
+);
+
+test('a list is broken between its items', () => {
+  expect(wrapped(`${'x'.repeat(70)} · 64 outstanding`)).toBe(`${'x'.repeat(70)} ·\n  64 outstanding`);
+});
+
+test('a path that is longer than a line stands whole on its own', () => {
+  const path = '/folder'.repeat(20);
+  expect(wrapped(`history: ${path} is written`)).toBe(`history:\n${path}\n  is written`);
+});
+
+test('a long command goes on after a backslash, and keeps each option with its value', () => {
+  const parts = ['sim', ...Array.from({ length: 12 }, (_, at) => `--option ${at}`)];
+  const text = wrappedCommand(parts, '  ');
+  expect(wideLines(text)).toEqual([]);
+  expect(text).not.toMatch(/--option \\/);
+  expect(text.replaceAll(/\\\n +/g, '').trim()).toBe(parts.join(' '));
+});
+
+const commands = [
+  checkCommand,
+  failoverCommand,
+  groupsCommand,
+  limitCommand,
+  peersCommand,
+  runCommand,
+  simCommand,
+  swapCommand,
+].map((create) => create());
+
+test.each(commands.map((command) => [command.name(), command] as const))(
+  'the help of %s fits',
+  (_, command) => {
+    let help = '';
+    const writeOut = (text: string): void => {
+      help += text;
+    };
+    command.configureOutput({ writeOut, getOutHelpWidth: () => 80 }).outputHelp();
+    expect(help).toContain('--json');
+    expect(wideLines(help)).toEqual([]);
+  },
+);
+
+test('the progress bar leaves room for the longest note, and for a time of hours', async () => {
+  const stream = Object.assign(new PassThrough(), { isTTY: true, columns: 200 });
+  let line = '';
+  stream.on('data', (chunk) => {
+    if (String(chunk).includes('%')) line = stripVTControlCharacters(String(chunk));
+  });
+  const note = 'multi-paxos, list-append, 100000 outstanding';
+  const progress = startProgress(stream as unknown as NodeJS.WriteStream);
+  try {
+    progress.update(0.99, note);
+    await expect.poll(() => line, { timeout: 10_000 }).toContain(note);
+  } finally {
+    progress.stop();
+  }
+  expect(wideLines(line.replace(/ \d+s /, ' 10h59m59s '))).toEqual([]);
+});
