@@ -34,7 +34,7 @@ export function startProgress(stream: NodeJS.WriteStream = process.stderr): Prog
     {
       format: ' {bar} {percentage}%  {duration_formatted}  {note}',
       // Short, so that the longest note still fits the line.
-      barsize: 12,
+      barsize: 10,
       stream,
       hideCursor: true,
       clearOnComplete: true,

@@ -7,6 +7,7 @@ import { migrationFault } from '../migration/copies.ts';
 import type { RunResult } from '../result.ts';
 import { whyStoppedForGood } from '../run/verdict.ts';
 import { lockKind } from '../workloads/lock.ts';
+import { registerKind } from '../workloads/register.ts';
 import { showCount } from './figures.ts';
 
 type Runs = readonly RunResult[];
@@ -19,7 +20,8 @@ export interface Statement {
 
 export function headlineOf(runs: Runs): Statement {
   if (runs.length === 0) return { text: 'Nothing was run.', tone: 'unchecked' };
-  const parts = [service(runs), ...failedMoves(runs), data(runs)];
+  const served = service(runs);
+  const parts = [served, ...failedMoves(runs), data(runs, served)];
   const clauses = [events(runs), ...parts.map(({ text }) => text)];
   const sentence = `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}${errors(runs)}.`;
   const tone = (['bad', 'unchecked'] as const).find((worst) => parts.some((part) => part.tone === worst));
@@ -99,7 +101,7 @@ function failedMoves(runs: Runs): Statement[] {
   return failed.length === 0 ? [] : [{ text, tone: 'bad' }];
 }
 
-function data(runs: Runs): Statement {
+function data(runs: Runs, served: Statement): Statement {
   const lost = sum(runs, ({ audit }) => audit?.lost ?? 0);
   if (lost > 0)
     return { text: `${counted(lost, 'confirmed write was', 'confirmed writes were')} lost`, tone: 'bad' };
@@ -113,8 +115,13 @@ function data(runs: Runs): Statement {
     ? ['no lock had two holders', 'whether a lock had two holders']
     : ['nothing was lost', 'whether anything was lost'];
   const unchecked = runs.filter(({ verified }) => verified === null);
-  if (unchecked.length === 0) return { text: held, tone: 'good' };
-  return { text: `it was not verified${inSome(unchecked, runs)} ${open}`, tone: 'unchecked' };
+  if (unchecked.length > 0)
+    return { text: `it was not verified${inSome(unchecked, runs)} ${open}`, tone: 'unchecked' };
+  // A loss shows only when data is read back, which `register` leaves to the reads of its load.
+  const isReadBack = ({ workload = registerKind.name, reads }: RunResult): boolean =>
+    workload !== registerKind.name || reads > 0;
+  const canTell = served.tone === 'good' && runs.every(isReadBack);
+  return { text: canTell ? held : 'no wrong answer was seen', tone: 'good' };
 }
 
 function errors(runs: Runs): string {

@@ -94,7 +94,7 @@ async function loadWithProgress(plan: RunPlan, onProgress: OnProgress): Promise<
 }
 
 function nameOf({ algorithm, workload, clients }: RunPlan): string {
-  return `${algorithm}, ${workload}, ${clients} outstanding`;
+  return `${algorithm}, ${workload}, ${clients} clients`;
 }
 
 /** Writes the history to the file that was asked for, if any, and checks it. */

@@ -41,6 +41,8 @@ const good: readonly Case[] = [
   [[{}, { faults: [] }], 'in 2 runs a leader died once, service was back in 36 ms, and nothing was lost'],
   [[{ faults: [fault('follower-kill', 0)] }], 'a standby server died, service went on, and nothing was lost'],
   [[{ shards: 8 }], 'a leader died, at least part of the service was back in 36 ms, and nothing was lost'],
+  [[{ reads: 0 }], `${back}, and no wrong answer was seen`],
+  [[{ reads: 0, workload: 'kv', audit }], `${back}, and nothing was lost`],
   [[{ workload: 'lock' }], `${back}, and no lock had two holders`],
   [[{ faults: [], migration }], 'a server was added, 1,000 requests were served, and nothing was lost'],
   [
@@ -68,12 +70,15 @@ const bad: readonly Case[] = [
   [[{ verified: false, audit: { ...audit, lost: 3 } }], `${back}, and 3 confirmed writes were lost`],
   [
     [{}, { faults: [fault('leader-kill', null)] }],
-    'in each of 2 runs a leader died, service never came back in 1 of the runs, and nothing was lost',
+    'in each of 2 runs a leader died, service never came back in 1 of the runs, and no wrong answer was seen',
   ],
-  [[{ errors: { ERR_DISK_FULL: 1 } }], 'a leader died, service stopped for good, and nothing was lost'],
+  [
+    [{ errors: { ERR_DISK_FULL: 1 } }],
+    'a leader died, service stopped for good, and no wrong answer was seen',
+  ],
   [
     [{ operations: { ok: 0, failed: 9, unknown: 0 } }],
-    'a leader died, no request succeeded, and nothing was lost',
+    'a leader died, no request succeeded, and no wrong answer was seen',
   ],
   [
     [{ faults: [], migration: { ...migration, failure: 'timed out' } }],

@@ -29,11 +29,11 @@ test('any text fits, and keeps every word in its order', () => {
   );
 });
 
-test.each(['1,204 ms,', '12.3 %', '4 KiB', '3 × ERR_NO_QUORUM'])(
+test.each(['1,204 ms,', '12.3 %', '4 KiB', '12 slow-links', '3 × ERR_NO_QUORUM'])(
   '%s is not parted at the end of a line',
   (figure) => {
     for (let length = 70; length < 80; length++)
-      expect(wrapped(`${'x'.repeat(length)} ${figure} more`)).toContain(figure);
+      expect(wrapped(`${'x'.repeat(length)}, ${figure} more`)).toContain(figure);
   },
 );
 
@@ -84,7 +84,7 @@ test('the progress bar leaves room for the longest note, and for a time of hours
   stream.on('data', (chunk) => {
     if (String(chunk).includes('%')) line = stripVTControlCharacters(String(chunk));
   });
-  const note = 'multi-paxos, list-append, 100000 outstanding';
+  const note = 'multi-paxos, list-append, 100000 clients: starting';
   const progress = startProgress(stream as unknown as NodeJS.WriteStream);
   try {
     progress.update(0.99, note);
