@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { unwrapped, wideLines } from './terminal-text.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 const histories = fileURLToPath(new URL('../../simulation/test/histories/', import.meta.url));
@@ -25,8 +24,7 @@ function runNode(flags: readonly string[], ...args: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [...flags, cli, ...args], {
     encoding: 'utf8',
   });
-  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
-  return { status, stdout: unwrapped(stdout), stderr: unwrapped(stderr) };
+  return { status, stdout, stderr };
 }
 
 function fileOf(name: string, ...lines: readonly string[]): string {
@@ -93,7 +91,7 @@ describe('quorate-bench check', () => {
     expect(performance.now() - begin).toBeLessThan(10_000);
   });
 
-  test('exits with 2 and one message with the line number for a malformed file, and checks the others', () => {
+  test('exits with 2 and one line with the line number for a malformed file, and checks the others', () => {
     const good = fileOf('good.jsonl', '{"process":0,"type":"invoke","f":"write","value":1}');
     const bad = fileOf('bad.jsonl', '{"process":0,"type":"invoke","f":"read"}', '{"process":0,');
     const { status, stdout, stderr } = run('check', bad, good, '--model', 'cas-register');
@@ -155,7 +153,7 @@ describe('quorate-bench check', () => {
     const [printed] = await once(checking.stdout, 'data');
     checking.kill('SIGINT');
     expect(await ended).toEqual([130, null]);
-    expect(unwrapped(String(printed))).toBe(`${good}: linearizable (77 operations, 1 key)\n`);
+    expect(String(printed)).toBe(`${good}: linearizable (77 operations, 1 key)\n`);
   });
 
   test.each([
@@ -183,7 +181,7 @@ describe('quorate-bench check', () => {
       [`${histories}kv-c01-ok.jsonl`, '--model', 'cas-register'],
       /line 1: .*append/,
     ],
-  ])('exits with 2 and one message that says why: %s', (_, args, reason) => {
+  ])('exits with 2 and one line that says why: %s', (_, args, reason) => {
     const { status, stderr } = run('check', ...args);
     expect(status).toBe(2);
     expect(stderr).toMatch(/^[^\n]+\n$/);
@@ -200,7 +198,7 @@ describe('quorate-bench', () => {
     expect(stdout).toContain('check');
   });
 
-  test('exits with 2 and one message for an unknown subcommand', () => {
+  test('exits with 2 and one line for an unknown subcommand', () => {
     const { status, stderr } = run('chekc');
     expect(status).toBe(2);
     expect(stderr).toMatch(/^quorate-bench: .*chekc.*\n$/);

@@ -23,7 +23,7 @@ function failover(...args: readonly string[]) {
     env: { ...process.env, TMPDIR: directory },
     encoding: 'utf8',
   });
-  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
+  expect(wideLines(stdout)).toEqual([]);
   return { status, stdout, stderr, result: JSON.parse(readFileSync(json, 'utf8')) as FailoverResult };
 }
 

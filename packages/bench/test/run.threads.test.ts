@@ -28,8 +28,8 @@ function commandLine(...args: readonly string[]) {
 function run(...args: readonly string[]) {
   const { command, args: all, options } = commandLine(...args);
   const { status, stdout, stderr } = spawnSync(command, all, { ...options, encoding: 'utf8' });
-  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
-  return { status, stdout: unwrapped(stdout), stderr: unwrapped(stderr) };
+  expect(wideLines(stdout)).toEqual([]);
+  return { status, stdout: unwrapped(stdout), stderr };
 }
 
 const path = (name: string): string => join(directory, name);
@@ -206,7 +206,7 @@ test.each([
   [['--duration', '10'], /option --duration: "10" is not allowed; allowed: a duration such as .*10s/],
   [['--jsno', 'x'], /unknown option '--jsno'/],
   [['--storage', 'memory', '--nodes', '2', '--faults', 'leader-kill'], /option --faults: .*majority/],
-])('wrong usage exits with 2 and one message that names the option: %j', (args, reason) => {
+])('wrong usage exits with 2 and one line that names the option: %j', (args, reason) => {
   const { status, stderr } = run('run', ...args);
   expect(status).toBe(2);
   expect(stderr).toMatch(/^quorate-bench: [^\n]+\n$/);

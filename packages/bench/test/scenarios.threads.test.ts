@@ -10,7 +10,7 @@ function sim(...args: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, 'sim', '--scenario', ...args], {
     encoding: 'utf8',
   });
-  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
+  expect(wideLines(stdout)).toEqual([]);
   return { status, stdout, stderr };
 }
 

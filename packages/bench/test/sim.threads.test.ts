@@ -15,7 +15,7 @@ const timeoutMs = 180_000;
 
 function bench(args: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, ...args], { encoding: 'utf8' });
-  expect(wideLines(`${stdout}\n${stderr}`)).toEqual([]);
+  expect(wideLines(stdout)).toEqual([]);
   return { status, stdout: unbroken(stdout), stderr: unbroken(stderr) };
 }
 

@@ -26,7 +26,7 @@ export function startBench<Result>(line: string, env: NodeJS.ProcessEnv = {}) {
   onTestFinished(() => void child.kill());
   const ended = Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)]).then(
     ([[status], stdout, stderr]) => ({
-      exit: { status, stderr, left: readdirSync(directory), wide: wideLines(`${stdout}\n${stderr}`) },
+      exit: { status, stderr, left: readdirSync(directory), wide: wideLines(stdout) },
       stdout,
       result: existsSync(json) ? (JSON.parse(readFileSync(json, 'utf8')) as Result) : undefined,
     }),

@@ -8,7 +8,6 @@ import type { PeersResult } from '../src/peers/result.ts';
 import type { BenchResult } from '../src/result.ts';
 import type { SwapResult } from '../src/swap/result.ts';
 import { cleanExit, startBench, temporaryDirectory } from './start-bench.ts';
-import { unwrapped } from './terminal-text.ts';
 
 const audit = { lost: 0, doubled: 0 };
 
@@ -64,6 +63,6 @@ test('peers: an etcd that does not start is quoted, and Quorate runs', async () 
   writeFileSync(join(PATH, 'etcd'), script, { mode: 0o755 });
   const { exit, result } = await startBench<PeersResult>(`${peers} lock`, { PATH }).ended;
   expect(exit).toMatchObject({ status: 1, left: [], wide: [] });
-  expect(unwrapped(exit.stderr)).toContain('code 1: no room');
+  expect(exit.stderr).toContain('code 1: no room');
   expect(result?.rows).toMatchObject([{ verified: true }, { system: 'etcd 0.1' }]);
 });

@@ -4,7 +4,7 @@ import { type LinearizabilityVerdict, type ModelName, modelNames } from '@quorat
 import { Command, Option } from 'commander';
 import { durationMs, option } from '../options.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
-import { print, printError } from '../terminal/lines.ts';
+import { printError, printVerdict } from '../terminal/lines.ts';
 import { checkFiles } from '../verification/check-files.ts';
 import type { Malformed } from '../verification/file-worker.ts';
 
@@ -53,7 +53,7 @@ async function runCheck(files: readonly string[], options: CheckOptions): Promis
       const { unit, line, reason } = judgement.malformed;
       printError(`${file}: ${unit} ${line}: ${reason}`);
     } else {
-      print(`${file}: ${verdictLine(judgement)}`);
+      printVerdict(`${file}: ${verdictLine(judgement)}`);
     }
   }
   if (json !== undefined) writeJsonFile(json, { model, files: results });

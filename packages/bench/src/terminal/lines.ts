@@ -1,4 +1,4 @@
-/** Text within the width of a terminal. All that the commands print goes through here, also into a pipe. */
+/** Text within the width of a terminal. All that the commands print goes through here. */
 import { wordsOf } from '../report/words.ts';
 
 export const terminalWidth = 80;
@@ -7,8 +7,14 @@ export function print(text: string): void {
   console.log(wrapped(text));
 }
 
+/** Scripts read errors line by line, so only a terminal gets them broken. */
 export function printError(text: string): void {
-  console.error(wrapped(text));
+  console.error(process.stderr.isTTY ? wrapped(text) : text);
+}
+
+/** As {@link printError}, for a line of the standard output that scripts read. */
+export function printVerdict(text: string): void {
+  console.log(process.stdout.isTTY ? wrapped(text) : text);
 }
 
 /**
