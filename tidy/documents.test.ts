@@ -132,6 +132,22 @@ test('every error code that is named exists', () => {
   expect(missing).toEqual([]);
 });
 
+test('every error code has a row that says what to do', () => {
+  const codes = [...read('packages/core/src/coded-error.ts').matchAll(/^ {2}(ERR_\w+):/gm)];
+  expect(codes.length).toBeGreaterThan(30);
+  const page = read('docs/errors.md');
+  const hasRow = (code: string): boolean => new RegExp(`^\\| \`${code}\` \\| .+ \\| .+ \\|$`, 'm').test(page);
+  expect(codes.map(([, code = '']) => code).filter((code) => !hasRow(code))).toEqual([]);
+});
+
+test('every option of a cluster is on the page of options', () => {
+  const source = read('packages/consensus/src/cluster/options.ts');
+  const [, declared = ''] = source.match(/^export interface ClusterOptions \{([\s\S]*?)^\}/m) ?? [];
+  const options = [...declared.matchAll(/^ {2}readonly (\w+)/gm)].map(([, name = '']) => name);
+  expect(options.length).toBeGreaterThan(10);
+  expect(options.filter((name) => !spans(read('docs/options.md')).includes(name))).toEqual([]);
+});
+
 test('every command line that is given is understood', () => {
   const wrong = inAll((text) => commands(text).flatMap(misunderstood));
   expect(documents.flatMap((path) => commands(read(path))).filter(isOfBench).length).toBeGreaterThan(20);

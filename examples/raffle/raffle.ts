@@ -1,0 +1,18 @@
+/** A raffle as a replicated state machine: each entry is the winner with the same chance (reservoir sampling). */
+import { defineStateMachine } from '@quorate/consensus';
+
+export default defineStateMachine({ version: 1 }, () => {
+  let state = { entries: 0, winner: 'nobody', sinceMs: 0 };
+  return {
+    apply(name: string, context) {
+      // Every node runs this: time and chance come from the context.
+      if (context.random() < 1 / ++state.entries) state = { ...state, winner: name, sinceMs: context.timeMs };
+      return state.entries;
+    },
+    query: (_: 'state') => state,
+    snapshot: () => state,
+    restore(saved) {
+      state = saved as typeof state;
+    },
+  };
+});
