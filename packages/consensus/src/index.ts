@@ -5,6 +5,9 @@ export { Client, type ClientOptions } from './cluster/client.ts';
 export { Cluster } from './cluster/cluster.ts';
 export { openClusterDirectory } from './cluster/cluster-directory.ts';
 export type { ClusterEvents } from './cluster/cluster-events.ts';
+export type { ClusterHealth } from './cluster/cluster-health.ts';
+export type { ClusterLogger } from './cluster/cluster-log.ts';
+export type { ClusterMetrics } from './cluster/cluster-monitor.ts';
 export { ClusterRecord } from './cluster/cluster-record.ts';
 export { type ClusterStatus, type NodeStatus, statusOf } from './cluster/cluster-status.ts';
 export { type DiskTraceLine, traceNowMs } from './cluster/disk-trace.ts';
@@ -14,11 +17,14 @@ export type { ClusterFaults, LinkFault } from './cluster/faults.ts';
 export type { Group } from './cluster/group.ts';
 export type { GroupSource } from './cluster/group-source.ts';
 export { registerStateMachine } from './cluster/machine-modules.ts';
+export type { OperationMetrics } from './cluster/meter.ts';
 export { type GroupMachines, NamedGroups, type OpenGroupOptions } from './cluster/named-groups.ts';
 export { nodeArgument } from './cluster/node-argument.ts';
 export { NodeLifecycle } from './cluster/node-lifecycle.ts';
+export type { NodeMetrics } from './cluster/node-report.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { QueryOptions } from './cluster/queries.ts';
+export type { RestartOptions } from './cluster/restart-options.ts';
 export {
   type ActorSource,
   defineServiceActor,

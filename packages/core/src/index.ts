@@ -31,6 +31,7 @@ export {
   placeOf,
 } from './coded-error.ts';
 export { atDeadline, inTime } from './deadline.ts';
+export { disposalNote } from './disposal.ts';
 export { assertNever, InvariantError, invariant } from './invariant.ts';
 export {
   type ConditionedLink,

@@ -60,6 +60,8 @@ export interface WriteAheadLogOptions {
    * callback, and while the log is being opened, a full disk is a failure.
    */
   readonly onFull?: (error: CodedError) => void;
+  /** Called after each commit, with the time that its write and sync took. */
+  readonly onSynced?: ((durationMs: number) => void) | undefined;
 }
 
 /** The part of a clock that a log needs. */
@@ -122,6 +124,7 @@ export class WriteAheadLog {
   readonly #batchBytesMax: number;
   readonly #clock: LogClock;
   readonly #onFailure: (error: CodedError) => void;
+  readonly #onSynced: WriteAheadLogOptions['onSynced'];
   readonly #queue: Batch[] = [];
   readonly #spare: Batch[] = [];
   #inFlight: Batch | undefined;
@@ -203,6 +206,7 @@ export class WriteAheadLog {
     this.#batchBytesMax = Math.min(batchBytesMax, segmentBytes * batchPartMax);
     this.#clock = options.clock;
     this.#onFailure = options.onFailure;
+    this.#onSynced = options.onSynced;
     this.#markWhenIdle();
   }
 
@@ -378,6 +382,7 @@ export class WriteAheadLog {
     this.#syncedBytes += await this.#writer.commit(batch);
     this.#commitMs = (this.#clock.nowMs?.() ?? 0) - beganMs;
     this.#groupCommits++;
+    this.#onSynced?.(this.#commitMs);
     this.#markWhenIdle();
   }
 

@@ -58,8 +58,8 @@ const whatIsTrue = {
 /** What the caller is told when its operation was given up. */
 export function givenUpError(by: GivenUpBy, progress: Progress, cause?: unknown): CodedError {
   const code = isBefore(progress) ? codesBefore[by][progress] : 'ERR_OUTCOME_UNKNOWN';
-  const why =
-    code === 'ERR_OVERLOADED' ? `${whyGivenUp[by]} while another change was under way` : whyGivenUp[by];
+  const said = by === 'stop' && cause !== undefined ? messageOf(cause) : whyGivenUp[by];
+  const why = code === 'ERR_OVERLOADED' ? `${said} while another change was under way` : said;
   return new CodedError(code, `${why}: ${whatIsTrue[progress]}`, {}, { cause });
 }
 
@@ -210,12 +210,12 @@ export class AdminOperation {
     return { timeoutMs, ...(this.#signal === undefined ? {} : { signal: this.#signal }) };
   }
 
-  giveUp(by: GivenUpBy): void {
+  giveUp(by: GivenUpBy, stopError?: CodedError): void {
     if (this.#failure !== undefined) return this.#tell(this.#failure.reason);
     if (this.#error !== undefined) return;
     const isUnasked = isBefore(this.#progress);
     const late = by === 'deadline' && isUnasked ? this.#lateness() : undefined;
-    const cause = by === 'signal' ? abortReasonOf(this.#signal) : undefined;
+    const cause = by === 'signal' ? abortReasonOf(this.#signal) : stopError;
     this.#error = late ?? givenUpError(by, this.#progress, cause);
     this.#reject(this.#error);
     this.#ending.abort();
@@ -243,6 +243,7 @@ export class AdminOperations {
   readonly #sharing = new Set<Promise<unknown>>();
   readonly #limits = { catalog: limitedTo(sharingMax.catalog), move: limitedTo(sharingMax.move) };
   #isStopped = false;
+  #stopError: CodedError | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -262,7 +263,7 @@ export class AdminOperations {
   /** As {@link inTurn}, without waiting: `task` has to {@link shareTurn} for a step that changes the cluster. */
   async atOnce<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
     const operation = new AdminOperation(options, this.#clock);
-    if (this.#isStopped) operation.giveUp('stop');
+    if (this.#isStopped) operation.giveUp('stop', this.#stopError);
     this.#open.add(operation);
     return operation.outcome(task(operation).finally(() => this.#open.delete(operation)));
   }
@@ -285,9 +286,10 @@ export class AdminOperations {
   }
 
   /** Gives up all operations, also later ones. Resolves when none is running any more. */
-  async stop(): Promise<void> {
+  async stop(error?: CodedError): Promise<void> {
     this.#isStopped = true;
-    for (const operation of this.#open) operation.giveUp('stop');
+    this.#stopError = error;
+    for (const operation of this.#open) operation.giveUp('stop', error);
     await this.#allEnded();
   }
 

@@ -30,6 +30,7 @@ import {
   defaultSessionLimitsOfClient,
   type SessionLimitsOfClient,
 } from './session-limits.ts';
+import type { Traffic } from './traffic.ts';
 import {
   type CallOptions,
   expire,
@@ -53,6 +54,7 @@ export interface ClientOptions {
   readonly limits?: SessionLimitsOfClient;
   /** Shared with the clients of the other groups. */
   readonly batches?: BatchCount;
+  readonly traffic?: Traffic;
   readonly onStatus?: (status: ReplicaStatus) => void;
   readonly onLeader?: (leader: Elected) => void;
   /** Why a whole node cannot answer, such as `is down (killed)`; undefined when that is not known. */
@@ -84,7 +86,7 @@ export class Client {
   readonly #requests: ClientRequests;
   readonly #replicas = new Map<NodeId, ActorRef>();
   /** Sessions with calls that were not sent yet. An idle session is not kept here, so it can be collected. */
-  readonly #unsent = new Set<Pick<Session, 'rejectUnsent'>>();
+  readonly #unsent = new Set<Pick<Session, 'rejectUnsent' | 'commandsQueued'>>();
   readonly #waiters = new Set<ReportWaiter>();
   /** For the replicas that may not be open yet: see {@link watch}. */
   readonly #watchTimers = new Map<NodeId, Timer>();
@@ -143,6 +145,11 @@ export class Client {
   /** The latest status report of each replica. */
   get statuses(): ReadonlyMap<NodeId, ReplicaStatus> {
     return this.#view.statuses();
+  }
+
+  /** Commands of all sessions that were not sent yet. */
+  get commandsQueued(): number {
+    return [...this.#unsent].reduce((sum, session) => sum + session.commandsQueued, 0);
   }
 
   get leader(): NodeId | undefined {
@@ -399,6 +406,7 @@ export class Client {
       limits: this.#options.limits ?? defaultSessionLimitsOfClient,
       failure: () => this.#stopError ?? this.#failure,
       batches: this.#options.batches,
+      traffic: this.#options.traffic,
       unsent: this.#unsent,
       opensAnew,
     });
@@ -453,8 +461,8 @@ export class Client {
   }
 
   /** Rejects all waiting calls: `ERR_STOPPED` if they were not sent, `ERR_OUTCOME_UNKNOWN` if they were. */
-  stop(): void {
-    this.#end(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
+  stop(error = this.#stopError): void {
+    this.#end(error ?? new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
   }
 
   /** As {@link stop}, with `ERR_NOT_FOUND`. */

@@ -13,12 +13,14 @@ interface OfGroup {
 export interface ClusterEvents {
   /** A group has a new leader. Within one epoch of a group, a term has at most one. */
   leader: [{ readonly node: string; readonly term: number; readonly epoch: number } & OfGroup];
-  /** A node's thread has ended; it stays down until `faults.restart`. `error`: the error that ended it, if any. */
+  /** A node's thread has ended. One that has died is restarted: see the option `restart`. `error`: what ended it, if any. */
   'node-down': [{ readonly node: string; readonly reason: string; readonly error: string | undefined }];
   /** A node's thread was started. */
   'node-up': [{ readonly node: string }];
   /** A replica stopped for good because its disk failed or its state cannot be trusted; the others go on. */
   'node-failed': [{ readonly node: string; readonly code: ErrorCode; readonly message: string } & OfGroup];
+  /** A node that has died is not restarted any more; `faults.restart` or `replace` can still bring it back. */
+  'node-given-up': [{ readonly node: string; readonly attempts: number; readonly message: string }];
   /** Something the app should know; it need not act at once. */
   warning: [{ readonly message: string }];
 }
@@ -43,12 +45,12 @@ export function tellListeners<Name extends keyof ClusterEvents>(
 ): void {
   // The raw ones, because that of a `once` removes itself.
   const listeners = events.rawListeners(name) as ((...event: ClusterEvents[Name]) => unknown)[];
-  for (const listener of listeners) callApart(listener, ...event);
+  for (const listener of listeners) callApart(() => listener.apply(events, event));
 }
 
 /** Turns the status reports of replicas into events of the cluster. */
 export function statusEvents(
-  events: Pick<NodeJS.EventEmitter, 'rawListeners'>,
+  emit: <Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]) => void,
   nameOf: (group: number) => string | undefined,
 ): Pick<GroupClientsParts, 'onStatus' | 'onLeader'> {
   const failed = new Set<string>();
@@ -62,10 +64,10 @@ export function statusEvents(
       if (failure === undefined) failed.delete(replica);
       else if (!failed.has(replica)) {
         failed.add(replica);
-        tellListeners(events, 'node-failed', { node, ...ofGroup(group), ...failure });
+        emit('node-failed', { node, ...ofGroup(group), ...failure });
       }
     },
     onLeader: (group, { node, reign, epoch }) =>
-      tellListeners(events, 'leader', { node, term: reign, epoch, ...ofGroup(group) }),
+      emit('leader', { node, term: reign, epoch, ...ofGroup(group) }),
   };
 }

@@ -10,6 +10,7 @@ import {
   ActorSystem,
   type Clock,
   CodedError,
+  disposalNote,
   inTime,
   messageOf,
   type NodeId,
@@ -25,7 +26,10 @@ import type { AnswerOf, CommandOf, QueryOf, ResultOf, StateMachineDefinition } f
 import type { Client } from './client.ts';
 import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
 import { type ClusterEvents, statusEvents, tellListeners, warningsOnly } from './cluster-events.ts';
+import type { ClusterHealth } from './cluster-health.ts';
 import { lockStorage, releaseAfter } from './cluster-lock.ts';
+import { logEvent } from './cluster-log.ts';
+import { type ClusterMetrics, ClusterMonitor } from './cluster-monitor.ts';
 import { ClusterRecord } from './cluster-record.ts';
 import { type ClusterStatus, statusOf } from './cluster-status.ts';
 import { EpochControl } from './epoch-control.ts';
@@ -37,6 +41,7 @@ import { MachineModules } from './machine-modules.ts';
 import { NamedGroups, type OpenGroupOptions } from './named-groups.ts';
 import { beginsWithoutVote, nodeArgument } from './node-argument.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
+import { NodeRestarts, replacingInMemory } from './node-restarts.ts';
 import { nonVotingWarning } from './non-voting.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions, clientNodeName } from './options.ts';
 import type { QueryOptions } from './queries.ts';
@@ -82,6 +87,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly #record: ClusterRecord;
   readonly #lifecycle: NodeLifecycle;
   readonly #epochs: EpochControl;
+  readonly #restarts: NodeRestarts;
+  readonly #monitor: ClusterMonitor;
   #stopping: Promise<void> | undefined;
 
   private constructor(parts: Parts) {
@@ -97,7 +104,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       tuning,
       record: this.#record,
       outageOf: (node) => this.#lifecycle.outageOf(node),
-      ...statusEvents(this, (group) => this.#named.nameOf(group)),
+      ...statusEvents(this.#emit.bind(this), (group) => this.#named.nameOf(group)),
     });
     this.#lifecycle = new NodeLifecycle({
       system: parts.system,
@@ -131,19 +138,41 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       electionTimeoutMs: tuning.electionTimeoutMs[1],
       warn,
     });
+    this.#restarts = new NodeRestarts({
+      clock: systemClock,
+      options: parts.options.restart,
+      lifecycle: this.#lifecycle,
+      failureOf: (node) => this.#lifecycle.failureOf(node) ?? this.#clients.failureOf(node),
+      inMemory: onDisk ? undefined : replacingInMemory(this.#epochs, this.#lifecycle, parts.options),
+      warn,
+      givenUp: (node) => this.#emit('node-given-up', node),
+    });
+    this.#monitor = new ClusterMonitor({
+      ...asking,
+      clock: systemClock,
+      clients: this.#clients,
+      lifecycle: this.#lifecycle,
+      nameOf: (group) => this.#named.nameOf(group),
+      electionTimeoutMs: tuning.electionTimeoutMs[1],
+    });
     this.faults = new ClusterFaults({
+      restarts: this.#restarts,
+      stopped: this.stopped,
       system: parts.system,
       lifecycle: this.#lifecycle,
       startTimeoutMs: parts.options.startTimeoutMs,
       stopTimeoutMs: parts.options.stopTimeoutMs,
     });
     parts.system.on('node-down', ({ node, reason, error }) => {
-      this.#lifecycle.noteEnd(node as NodeId, error === undefined ? reason : `${reason}: ${error.message}`);
+      const cause = error === undefined ? reason : `${reason}: ${error.message}`;
+      this.#lifecycle.noteEnd(node as NodeId, cause);
+      this.#restarts.nodeDown(node, reason, { cause, isHeard: this.listenerCount('node-down') > 0 });
       if (parts.options.tuning.peerDownHints) this.#clients.nodeDown(node as NodeId);
       this.#emit('node-down', { node, reason, error: error?.message });
     });
     parts.system.on('node-up', ({ node }) => {
       this.#clients.nodeUp(node as NodeId);
+      this.#restarts.nodeUp(node);
       this.#emit('node-up', { node });
     });
   }
@@ -213,6 +242,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       for (const node of identity.joining) void started.#warnOfNonVoting(node, named);
       return started;
     } catch (error) {
+      if (cluster !== undefined) cluster.#restarts.stop();
       await system?.stop();
       const ownWrites = cluster === undefined ? Promise.resolve() : cluster.#epochs.stop();
       // The identity is removed only when no thread can write any more, or data would remain that belongs to no
@@ -342,8 +372,26 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * @throws CodedError `ERR_STOPPED`; `ERR_ASK_TIMEOUT` when the node's thread has not answered within ten seconds,
    *   because it is paused or hangs in a call
    */
-  inspect(node: string): Promise<NodeInspection> {
+  async inspect(node: string): Promise<NodeInspection> {
+    this.stopped.throwIfAborted();
     return this.#parts.system.inspect(node);
+  }
+
+  /**
+   * Rates, latencies, queue depths, sync times and elections, as plain numbers. It needs no quorum and wakes no group. A
+   * node that has not answered within `timeoutMs` (default 1,000) is left out.
+   * @throws CodedError `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`
+   */
+  metrics(options: CallOptions = {}): Promise<ClusterMetrics> {
+    return this.#monitor.metrics(options);
+  }
+
+  /**
+   * Whether every group can commit, and what is wrong. Resolves within `timeoutMs` (default 1,000), also without a quorum
+   * and after `stop`. @throws CodedError `ERR_ABORTED`, `ERR_OPTION_INVALID`
+   */
+  health(options: CallOptions = {}): Promise<ClusterHealth> {
+    return this.#monitor.health(options);
   }
 
   /** See {@link Group.transferLeadership}. */
@@ -442,22 +490,28 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * that ends itself by SIGKILL, because Node would wait for the thread.
    */
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    this.#stopped.abort(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
+    return this.#stopWith('the cluster has stopped');
+  }
+
+  /** As {@link stop}, for `await using`. The errors of later calls name this cause. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#stopWith(`the cluster has stopped: ${disposalNote('stop()')}`);
+  }
+
+  #stopWith(line: string): Promise<void> {
+    const error = new CodedError('ERR_STOPPED', line, {});
+    this.#stopping ??= this.#stop(error);
+    this.#stopped.abort(error);
     return this.#stopping;
   }
 
-  /** The same as {@link stop}, for `await using`. */
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.stop();
-  }
-
-  async #stop(): Promise<void> {
+  async #stop(error: CodedError): Promise<void> {
     const { system, release, options } = this.#parts;
     const untilMs = systemClock.nowMs() + options.stopTimeoutMs;
     // Changes under way are given up first, or they would take the end of clients and threads for failures of nodes.
-    const ownWrites = this.#epochs.stop();
-    this.#clients.stop();
+    this.#restarts.stop();
+    const ownWrites = this.#epochs.stop(error);
+    this.#clients.stop(error);
     await system.stop();
     const leftMs = Math.max(lettingGoMs, untilMs - systemClock.nowMs());
     const hanging = await releaseAfter({ system, ownWrites }, release, leftMs);
@@ -550,6 +604,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   #emit<Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]): void {
+    const { log } = this.#parts.options;
+    if (log !== undefined) logEvent(log, name, ...event);
     tellListeners(this, name, ...event);
   }
 }

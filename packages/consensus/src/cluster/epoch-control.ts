@@ -132,12 +132,20 @@ export class EpochControl {
     return this.#operations.inTurn(options, (operation) => this.#replace(node, operation));
   }
 
+  /** As {@link replace}, unless an operation that came first has readmitted the node. */
+  replaceDead(node: NodeId, options: CallOptions): Promise<void> {
+    return this.#operations.inTurn(options, async (operation) => {
+      const isBack = this.#parts.lifecycle.isOpen(node) && !this.identity.joining.includes(node);
+      if (!isBack) await this.#replace(node, operation);
+    });
+  }
+
   /**
    * Gives up the operation under way and all later ones. Resolves when nothing writes to the directory any more, which
    * takes until the clients and the threads have ended.
    */
-  async stop(): Promise<void> {
-    await this.#operations.stop();
+  async stop(error?: CodedError): Promise<void> {
+    await this.#operations.stop(error);
     this.#parts.lifecycle.close();
     await this.#parts.record.close();
   }

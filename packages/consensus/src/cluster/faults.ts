@@ -17,6 +17,7 @@ import type { DiskConditions, DiskOperationKind, FaultErrno } from '@quorate/sto
 import { nodeActorName } from '../replica/open-node.ts';
 import type { DiskFaultMessage } from './node-actor.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
+import type { NodeRestarts } from './node-restarts.ts';
 import { clientNodeName } from './options.ts';
 
 /** Faults of one direction of a link. What is left out stays as it is. */
@@ -59,6 +60,8 @@ function conditionsOf({ from, to, delayMs, ...faults }: LinkFault): LinkSettings
 interface FaultsParts {
   readonly system: ActorSystem;
   readonly lifecycle: NodeLifecycle;
+  readonly restarts: NodeRestarts;
+  readonly stopped: AbortSignal;
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
 }
@@ -72,26 +75,31 @@ export class ClusterFaults {
   }
 
   /**
-   * Ends the node's thread at once. Its memory is lost; what it had written is kept by the operating system.
+   * Ends the node's thread at once. Its memory is lost; what it had written is kept by the operating system. It stays
+   * down until `restart` or `replace`.
    * @throws CodedError `ERR_DISK_FAILED` when the thread has not ended within `stopTimeoutMs` because a call hangs; it
    *   ends when that call returns
    */
   async kill(node: string): Promise<void> {
-    const { system, stopTimeoutMs } = this.#parts;
-    await inTime(systemClock, stopTimeoutMs, system.kill(this.#known(node)), () => {
+    const { system, restarts, stopTimeoutMs } = this.#parts;
+    const killed = restarts.kill(this.#known(node), () => system.kill(node));
+    await inTime(systemClock, stopTimeoutMs, killed, () => {
       throw threadHangs(node, stopTimeoutMs);
     });
   }
 
   /**
-   * Restarts a killed node on its data; resolves when it has recovered.
+   * Restarts a node on its data, in place of the cluster's own restart; resolves when it has recovered. A node that runs
+   * is ended first, unless it works and the call answers a `node-down`: one call does for each such event that a listener
+   * got within the last hour, except for the event of this call's own ending of a working node.
    * @throws CodedError `ERR_LOG_CORRUPT` when it kept its data in memory; `ERR_DISK_FAILED` when it takes longer than
    *   `startTimeoutMs`, in which case the node still comes up when the call that hangs returns; and what opening its
    *   directory throws
    */
   async restart(node: string): Promise<void> {
-    const { system, lifecycle, startTimeoutMs } = this.#parts;
-    await inTime(systemClock, startTimeoutMs, lifecycle.restart(this.#known(node)), () => {
+    const { system, restarts, stopped, startTimeoutMs } = this.#parts;
+    stopped.throwIfAborted();
+    await inTime(systemClock, startTimeoutMs, restarts.restart(this.#known(node)), () => {
       throw system.isUp(node) ? diskHangs(node, startTimeoutMs) : threadHangs(node, startTimeoutMs);
     });
   }
@@ -101,6 +109,7 @@ export class ClusterFaults {
    * @throws CodedError `ERR_ASK_TIMEOUT` when the thread hangs in a call and has not stopped within ten seconds
    */
   async pause(node: string): Promise<void> {
+    this.#parts.stopped.throwIfAborted();
     await this.#parts.system.pause(this.#known(node));
   }
 

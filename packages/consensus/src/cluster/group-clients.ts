@@ -1,12 +1,20 @@
 /** The clients of a cluster's groups: an actor for each in the app's thread, started when it is first needed. */
 import { randomUUID } from 'node:crypto';
-import { type ActorSystem, defineActor, invariant, type NodeId } from '@quorate/core';
+import {
+  type ActorSystem,
+  type CodedError,
+  defineActor,
+  invariant,
+  type NodeId,
+  systemClock,
+} from '@quorate/core';
 import type { ReplicaStatus } from '../replica/message.ts';
 import { type FirstEpoch, replicaActorName } from '../replica/open-replica.ts';
 import type { ReplicaTuning } from '../replica/tuning.ts';
 import { Client } from './client.ts';
 import type { ClusterRecord } from './cluster-record.ts';
 import type { Elected } from './leader-view.ts';
+import { Traffic } from './traffic.ts';
 
 export interface GroupClientsParts {
   readonly system: ActorSystem;
@@ -18,10 +26,12 @@ export interface GroupClientsParts {
 }
 
 export class GroupClients {
+  readonly traffic = new Traffic(systemClock);
   readonly #parts: GroupClientsParts;
   readonly #clients = new Map<number, Client>();
   readonly #batches = { inFlight: 0 };
   readonly #down = new Set<NodeId>();
+  #stopError: CodedError | undefined;
 
   constructor(parts: GroupClientsParts) {
     this.#parts = parts;
@@ -31,6 +41,7 @@ export class GroupClients {
   of(group: number): Client {
     const known = this.#clients.get(group);
     if (known !== undefined) return known;
+    if (this.#stopError !== undefined) throw this.#stopError;
     const client = this.#start(group);
     this.#clients.set(group, client);
     for (const node of this.#down) client.nodeDown(node);
@@ -46,6 +57,24 @@ export class GroupClients {
       epochs.set(group, { number: epoch, algorithm, acceptQuorum, members });
     }
     return epochs;
+  }
+
+  /** The groups that have a client and are not known to be removed. */
+  groups(): number[] {
+    return [...this.#clients].filter(([, client]) => !client.isRemoved).map(([group]) => group);
+  }
+
+  commandsQueued(): number {
+    return [...this.#clients.values()].reduce((sum, client) => sum + client.commandsQueued, 0);
+  }
+
+  /** Why a replica of the node has stopped since its thread was started, if one has said so. */
+  failureOf(node: NodeId): ReplicaStatus['failure'] {
+    for (const client of this.#clients.values()) {
+      const failure = client.statuses.get(node)?.failure;
+      if (failure !== undefined && !client.isRemoved) return failure;
+    }
+    return undefined;
   }
 
   /** Asks the replicas of a node for status reports; needed after each start of the node. */
@@ -69,8 +98,9 @@ export class GroupClients {
     for (const client of this.#clients.values()) client.nodeRemoved(node);
   }
 
-  stop(): void {
-    for (const client of this.#clients.values()) client.stop();
+  stop(error: CodedError): void {
+    this.#stopError = error;
+    for (const client of this.#clients.values()) client.stop(error);
   }
 
   #start(group: number): Client {
@@ -82,11 +112,15 @@ export class GroupClients {
         nodes: record.identity.members,
         replica: (from, node) => from.actor(`${node}/${replica}`),
         batches: this.#batches,
+        traffic: this.traffic,
         nonce: randomUUID,
         retryAfterMs: 2 * tuning.electionTimeoutMs[1],
         backOffMs: tuning.heartbeatMs / 2,
         onStatus: (status) => onStatus(group, status),
-        onLeader: (leader) => onLeader(group, leader),
+        onLeader: (leader) => {
+          this.traffic.elections += 1;
+          onLeader(group, leader);
+        },
         outageOf,
         clusterNodes: () => record.identity.members,
         opensLate: group >= record.identity.groups,

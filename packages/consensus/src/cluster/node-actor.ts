@@ -25,6 +25,7 @@ import type { ReplicaTuning } from '../replica/tuning.ts';
 import { loadProtocol } from './algorithm.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
 import { loadMachine, type MachineMessage, NodeMachines } from './node-machines.ts';
+import { NodeReporter, type ReportMessage } from './node-report.ts';
 import { ProtocolCode } from './protocol-code.ts';
 import { asServiceActor } from './service-actor.ts';
 import { ServiceHost } from './service-host.ts';
@@ -76,6 +77,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const machines = new NodeMachines(argument.stateMachines);
   const directory = argument.directory ?? `/${context.node}`;
   let first: OpenedReplica | undefined;
+  const reporter = new NodeReporter(context.clock);
   const behavior = await openNode(context, {
     clusterId: argument.clusterId,
     diskId: argument.diskId,
@@ -93,7 +95,10 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     tuning: argument.tuning,
     onOpened: (opened) => {
       first ??= opened;
+      reporter.opened(opened);
     },
+    onClosed: (group) => reporter.closed(group),
+    onSynced: (durationMs) => reporter.synced(durationMs),
   });
   isOpen = true;
   const services = new ServiceHost(context, {
@@ -116,6 +121,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       return behavior.stopped?.();
     },
     receive(message, from) {
+      if (asksForReport(message)) return reporter.answer(message);
       if (!isOfApp(message)) return behavior.receive(message, from);
       if (!from.address.startsWith('app/'))
         throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
@@ -138,6 +144,11 @@ let diskThread: DiskThread | undefined;
 function ownDisk(): FileSystem {
   diskThread ??= startDiskThread();
   return diskThread.fileSystem;
+}
+
+function asksForReport(message: unknown): message is ReportMessage {
+  const type = (message as { readonly type?: unknown } | null | undefined)?.type;
+  return type === 'report-metrics' || type === 'report-roles';
 }
 
 function isOfApp(message: unknown): message is DiskFaultMessage | MachineMessage | SpawnMessage {

@@ -93,6 +93,11 @@ export class NodeLifecycle {
     return this.#states.get(node)?.changingThread !== undefined;
   }
 
+  /** Resolves when the node's thread is not being started or removed any more. */
+  async threadChanged(node: NodeId): Promise<void> {
+    await this.#states.get(node)?.changingThread;
+  }
+
   failureOf(node: NodeId): Failure | undefined {
     return this.#states.get(node)?.failure;
   }

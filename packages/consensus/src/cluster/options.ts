@@ -3,6 +3,8 @@ import { resolve } from 'node:path';
 import { checkName, isName, type NodeId, optionInvalid } from '@quorate/core';
 import { defaultTuning, groupsMax, type ReplicaTuning } from '../replica/tuning.ts';
 import { checkAlgorithm } from './algorithm.ts';
+import { type ClusterLogger, checkLogger } from './cluster-log.ts';
+import { checkRestart, type RestartOptions } from './restart-options.ts';
 
 /** Where the nodes keep their data. */
 export interface ClusterStorage {
@@ -72,6 +74,10 @@ export interface ClusterOptions {
   readonly startTimeoutMs?: number;
   /** How long `stop` may take; whole milliseconds, 1,000 to 600,000. Default 10,000. */
   readonly stopTimeoutMs?: number;
+  /** Whether and when a node whose thread has died is started again; in memory it is replaced. Default true. */
+  readonly restart?: boolean | RestartOptions;
+  /** Gets a line for each event, such as a pino logger. Default: nothing is logged. */
+  readonly log?: ClusterLogger;
 }
 
 /**
@@ -90,6 +96,8 @@ export interface CheckedOptions {
   readonly tuning: ReplicaTuning;
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
+  readonly restart: Required<RestartOptions> | undefined;
+  readonly log: ClusterLogger | undefined;
 }
 
 const membersMax = 31;
@@ -108,6 +116,8 @@ const optionNames = new Set([
   'segmentBytes',
   'startTimeoutMs',
   'stopTimeoutMs',
+  'restart',
+  'log',
 ]);
 
 /** @throws CodedError ERR_OPTION_INVALID, naming the option, its value and what is allowed */
@@ -137,6 +147,8 @@ export function checkOptions(
     tuning: checkTuning(options),
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
+    restart: checkRestart(options.restart),
+    log: checkLogger(options.log),
   };
 }
 

@@ -9,6 +9,7 @@ import type { LogIndex } from '../protocol.ts';
 import { type Consistency, consistencies } from '../replica/message.ts';
 import { fittingCount, outcomesBytesMax } from '../replica/outcomes.ts';
 import type { Answer, ClientRequest, ClientRequests } from './client-requests.ts';
+import type { Traffic } from './traffic.ts';
 import {
   type CallOptions,
   callOptionNames,
@@ -65,6 +66,7 @@ export function routeOf(options: QueryOptions, nodes: readonly NodeId[]): ReadRo
 
 export class Queries {
   readonly #requests: ClientRequests;
+  readonly #traffic: Traffic | undefined;
   /** Approximate size of the queries in one message, and of their answers. */
   readonly #bytesMax: number;
   /** The queries of this turn, by route. */
@@ -75,7 +77,8 @@ export class Queries {
   #averageAnswerBytes = 16;
   #seen = 0 as LogIndex;
 
-  constructor(requests: ClientRequests, batchBytesMax: number) {
+  constructor(requests: ClientRequests, batchBytesMax: number, traffic: Traffic | undefined) {
+    this.#traffic = traffic;
     this.#requests = requests;
     this.#bytesMax = 2 * batchBytesMax;
   }
@@ -163,6 +166,8 @@ export class Queries {
     const isLocal = node !== undefined;
     const atLeast = this.#seen;
     let earliestMs = 0;
+    // The time for which a query waits says nothing about the cluster.
+    const noteAnswered = waits ? undefined : this.#traffic?.sending('reads');
     return {
       // A follower that is cut off would keep a query and never have its answer; a leader notices that.
       target: node ?? (isWeak && !waits ? 'any' : 'leader'),
@@ -180,6 +185,7 @@ export class Queries {
         invariant(answer.type === 'answers', 'a read is answered by answers');
         this.saw(answer.index);
         const count = settleFirst(asked, answer.answers, { tooLarge: answerTooLarge });
+        noteAnswered?.(count);
         this.#averageAnswerBytes = answer.answers.byteLength / Math.max(1, count);
         this.#ask(route, waiting);
       },

@@ -8,6 +8,7 @@ import {
   abortReasonOf,
   type Clock,
   CodedError,
+  disposalNote,
   encodableText,
   invariant,
   onAbort,
@@ -18,6 +19,7 @@ import { encodeBatch, encodeClose, encodeOpen, sessionNameLengthMax } from '../r
 import type { ClientRequest, ClientRequests, RequestProgress } from './client-requests.ts';
 import { Queries, type QueryOptions, queryOptionNames, routeOf } from './queries.ts';
 import { type BatchCount, largeBatchCommands, type SessionLimitsOfClient } from './session-limits.ts';
+import type { Traffic } from './traffic.ts';
 import {
   type CallOptions,
   callBytesMax,
@@ -41,12 +43,13 @@ export interface SessionParts {
   readonly limits: SessionLimitsOfClient;
   /** Shared with the other sessions of the client; by default there are none. */
   readonly batches?: BatchCount | undefined;
+  readonly traffic?: Traffic | undefined;
   /** Whether an expired session is replaced by a new one, under which the refused commands are sent again. */
   readonly opensAnew?: boolean;
   /** Why no call can be served any more; undefined as long as calls can. */
   readonly failure: () => CodedError | undefined;
   /** Sessions with calls that were not sent yet. Other sessions are not listed, so that they can be collected. */
-  readonly unsent: Set<Pick<Session, 'rejectUnsent'>>;
+  readonly unsent: Set<Pick<Session, 'rejectUnsent' | 'commandsQueued'>>;
 }
 
 interface Batch {
@@ -85,6 +88,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   readonly #enqueueCall = (call: WaitingCall): void => this.#enqueue(call);
   readonly #queries: Queries;
   #averageResultBytes = 16;
+  #closedLine = 'the session is closed';
   /** The call that closes this session, and whether the cluster was asked to close it. */
   #ending: { readonly call: WaitingCall; readonly ended: Promise<unknown>; isAsked: boolean } | undefined;
 
@@ -95,7 +99,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#parts = parts;
     this.#batches = parts.batches ?? { inFlight: 0 };
     this.#nonce = parts.nonce();
-    this.#queries = new Queries(parts.requests, parts.limits.batchBytesMax);
+    this.#queries = new Queries(parts.requests, parts.limits.batchBytesMax, parts.traffic);
   }
 
   /**
@@ -165,7 +169,13 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
 
   /** Closes the session at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
+    if (this.#ending === undefined) this.#closedLine += `: ${disposalNote('close()')}`;
     return this.close();
+  }
+
+  /** Commands that were proposed and not sent yet. */
+  get commandsQueued(): number {
+    return this.#queue.length;
   }
 
   /** Rejects the calls that were not sent yet. Those that were sent are rejected by their requests. */
@@ -192,7 +202,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   }
 
   #admit(call: WaitingCall): void {
-    if (this.#ending !== undefined) throw new CodedError('ERR_SESSION_EXPIRED', 'the session is closed', {});
+    if (this.#ending !== undefined) throw new CodedError('ERR_SESSION_EXPIRED', this.#closedLine, {});
     requireEncodable(call.input);
     this.#watch(call);
   }
@@ -395,6 +405,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#inFlight.set(batch.number, batch);
     this.#bytesInFlight += batch.bytes;
     this.#batches.inFlight += 1;
+    if (this.#parts.traffic !== undefined) this.#parts.traffic.commandsInFlight += calls.length;
     this.#parts.requests.start(this.#requestFor(batch, payload));
   }
 
@@ -424,6 +435,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
 
   #requestFor(batch: Batch, payload: Uint8Array): ClientRequest {
     let earliestMs = 0;
+    const noteAnswered = this.#parts.traffic?.sending('commands');
     return {
       target: 'leader',
       message: (requestId) => ({ type: 'propose', request: requestId, payload }),
@@ -431,6 +443,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
         invariant(answer.type === 'results', 'a batch is answered by results');
         this.#queries.saw(answer.index);
         this.#averageResultBytes = answer.results.byteLength / batch.calls.length;
+        noteAnswered?.(batch.calls.length);
         this.#finished(batch);
         settleFirst(batch.calls, answer.results, { tooLarge: resultLost, carried: answer.carried });
       },
@@ -439,6 +452,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
         const count = settleFirst(batch.calls.slice(from), results, { tooLarge: resultLost });
         this.#averageResultBytes = results.byteLength / Math.max(1, count);
         if (batch.calls.some((call) => !call.isSettled)) return false;
+        noteAnswered?.(batch.calls.length);
         this.#finished(batch);
         return true;
       },
@@ -488,6 +502,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     if (this.#inFlight.delete(batch.number)) {
       this.#bytesInFlight -= batch.bytes;
       this.#batches.inFlight -= 1;
+      if (this.#parts.traffic !== undefined) this.#parts.traffic.commandsInFlight -= batch.calls.length;
     }
     this.#lastUsedMs = this.#parts.clock.nowMs();
     this.#settled(batch.calls.length);

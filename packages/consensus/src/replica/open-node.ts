@@ -75,6 +75,8 @@ export interface OpenNodeOptions {
   readonly onOpened?: (opened: OpenedReplica) => void;
   /** Called when the replica of a named group has left this node. */
   readonly onClosed?: (group: number) => void;
+  /** Called after each commit of the log, with the time that it took. */
+  readonly onSynced?: (durationMs: number) => void;
 }
 
 /** The name that this actor has on every node. */
@@ -98,6 +100,7 @@ export async function openNode(
     segmentBytes: tuning.segmentBytes,
     clock,
     random,
+    onSynced: options.onSynced,
     onFailure: (error) => (host === undefined ? opening.fail(error) : host.fail(error)),
     onFull: (error) => context.log.warn('the disk is full: writes wait for room', { error: error.message }),
   });
@@ -275,6 +278,7 @@ export interface NodeStoreOptions {
   readonly onFailure: (error: unknown) => void;
   /** The log waits until the disk has room for more. */
   readonly onFull?: (error: CodedError) => void;
+  readonly onSynced?: ((durationMs: number) => void) | undefined;
 }
 
 /** The log and the snapshots that all groups of a node share. */
@@ -308,6 +312,7 @@ export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStor
     segmentBytes,
     onFailure,
     onFull,
+    onSynced: options.onSynced,
   });
   try {
     const snapshots = await SnapshotStore.open({ fileSystem, directory: `${directory}/snapshots` });

@@ -119,6 +119,7 @@ export class AvailableKv implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
     return this.close();
   }
 

@@ -1,6 +1,6 @@
 /** The time from the opening of a service until it is closed, or its cluster stops. */
 import { type CallOptions, type GroupSource, timeoutMsOf } from '@quorate/consensus';
-import { CodedError } from '@quorate/core';
+import { CodedError, disposalNote } from '@quorate/core';
 import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';
 import type { ServiceGroup } from './service-group.ts';
@@ -42,6 +42,13 @@ export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = Se
   /** A call that ends with this lifetime at the latest. */
   call(limits: CallLimits): Call {
     return new Call(this.group.clock, limits).endsWith(this.#closing.signal).endsWith(this.group.stopped);
+  }
+
+  /** As {@link close}, for `await using`: the errors of later calls name this cause. */
+  dispose(): void {
+    const line = `this ${this.#service} is closed: ${disposalNote('close()')}`;
+    this.#closedError ??= new CodedError('ERR_STOPPED', line, {});
+    this.close();
   }
 
   close(): void {

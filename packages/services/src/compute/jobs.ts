@@ -144,6 +144,7 @@ export class Jobs implements AsyncDisposable {
 
   /** As {@link close}, but throws nothing: jobs that could not be cancelled end with their lease. */
   [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
     return this.close().catch(() => undefined);
   }
 

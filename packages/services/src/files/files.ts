@@ -240,6 +240,7 @@ export class Files implements AsyncDisposable {
 
   /** As {@link close}, but throws nothing: a lease that could not be revoked expires. */
   [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
     return this.close().catch(() => undefined);
   }
 

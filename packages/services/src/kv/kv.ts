@@ -232,6 +232,7 @@ export class Kv implements AsyncDisposable {
 
   /** As {@link close}, but throws nothing: a lease that could not be revoked expires. */
   [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
     return this.close().catch(() => undefined);
   }
 

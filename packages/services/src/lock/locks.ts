@@ -154,6 +154,7 @@ export class Locks implements AsyncDisposable {
 
   /** As {@link close}, but throws nothing: locks that could not be released expire. */
   [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
     return this.close().catch(() => undefined);
   }
 

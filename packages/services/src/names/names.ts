@@ -177,6 +177,7 @@ export class Names implements AsyncDisposable {
 
   /** As {@link close}, but throws nothing: a session that could not be ended expires. */
   [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
     return this.close().catch(() => undefined);
   }
 

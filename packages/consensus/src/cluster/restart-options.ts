@@ -1,0 +1,39 @@
+/** The option `restart` of a cluster, and its check. */
+import { optionInvalid } from '@quorate/core';
+
+/** When a node whose thread has died is started again. All values are whole numbers. */
+export interface RestartOptions {
+  /** The pause before the first attempt; it doubles with each further one. 0 to 86,400,000. Default 1,000. */
+  readonly delayMs?: number;
+  /** The longest pause; `delayMs` to 86,400,000. Default 30,000, or `delayMs` if that is longer. */
+  readonly delayMsMax?: number;
+  /** How many attempts are made in a row; 1 to 1,000,000. Default 5. */
+  readonly max?: number;
+  /** A node that has lived so long has all of its attempts again; 1 to 86,400,000. Default 600,000. */
+  readonly resetAfterMs?: number;
+}
+
+const names = ['delayMs', 'delayMsMax', 'max', 'resetAfterMs'];
+const dayMs = 86_400_000;
+
+/** @returns undefined if nodes are not restarted. @throws CodedError ERR_OPTION_INVALID */
+export function checkRestart(restart: boolean | RestartOptions = true): Required<RestartOptions> | undefined {
+  if (restart === false) return undefined;
+  const given = restart === true ? {} : restart;
+  if (typeof given !== 'object' || given === null || Array.isArray(given))
+    throw optionInvalid('restart', restart, `true, false, or an object with ${names.join(', ')}`);
+  for (const name of Object.keys(given))
+    if (!names.includes(name)) throw optionInvalid(`restart.${name}`, '(given)', names.join(', '));
+  const delayMs = checkWhole('delayMs', given.delayMs ?? 1_000, 0, dayMs);
+  return {
+    delayMs,
+    delayMsMax: checkWhole('delayMsMax', given.delayMsMax ?? Math.max(30_000, delayMs), delayMs, dayMs),
+    max: checkWhole('max', given.max ?? 5, 1, 1_000_000),
+    resetAfterMs: checkWhole('resetAfterMs', given.resetAfterMs ?? 600_000, 1, dayMs),
+  };
+}
+
+function checkWhole(name: string, value: number, min: number, max: number): number {
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+  throw optionInvalid(`restart.${name}`, value, `a whole number in ${min}..${max}`);
+}
