@@ -1,0 +1,58 @@
+/** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
+import type { ClusterMetrics, NodeMetrics, OperationMetrics } from '@quorate/consensus';
+
+/** Names of nodes consist of letters, digits and . _ -, so no label needs escaping. */
+type Labels = Readonly<Record<string, string>>;
+type Sample = readonly [labels: Labels, value: number, suffix?: string];
+
+export function prometheusText(metrics: ClusterMetrics): string {
+  const nodes = Object.entries(metrics.nodes);
+  const one = (value: number): Sample[] => [[{}, value]];
+  const byNode = (pick: (node: NodeMetrics) => number): Sample[] =>
+    nodes.map(([node, numbers]) => [{ node }, pick(numbers)]);
+  const up = Object.entries(metrics.up).map(([node, value]): Sample => [{ node }, value]);
+  const syncs = nodes.flatMap(([node, { syncs }]) => summary({ node }, syncs));
+  const gauges: readonly (readonly [name: string, help: string, samples: Sample[]])[] = [
+    ['commands_queued', 'Commands that were not sent yet.', one(metrics.commandsQueued)],
+    ['commands_in_flight', 'Commands that were not answered yet.', one(metrics.commandsInFlight)],
+    ['node_up', 'Whether the node has answered.', up],
+    ['node_replicas', 'Replicas on the node.', byNode((node) => node.replicas)],
+    ['node_leaders', 'Groups that the node leads.', byNode((node) => node.leaders)],
+    ['node_failed_replicas', 'Replicas that have stopped.', byNode((node) => node.failedReplicas)],
+    ['node_applied_commands', 'Commands in the states of the node.', byNode((node) => node.appliedCommands)],
+    ['node_mailbox_messages', 'Messages that wait for replicas.', byNode((node) => node.mailboxDepth)],
+    ['node_unapplied_bytes', 'Committed and not applied.', byNode((node) => node.unappliedBytes)],
+    ['node_unsynced_bytes', 'Appended and not durable.', byNode((node) => node.unsyncedBytes)],
+    ['node_syncing_seconds', 'Age of the write under way.', byNode((node) => node.syncingForMs / 1_000)],
+  ];
+  return [
+    family('commands_total', 'counter', 'Commands that were answered.', one(metrics.commands.total)),
+    family('reads_total', 'counter', 'Reads that were answered.', one(metrics.reads.total)),
+    family('elections_total', 'counter', 'New leaders of groups.', one(metrics.elections)),
+    family('node_starts_total', 'counter', 'Nodes that were restarted or added.', one(metrics.nodeStarts)),
+    family('command_duration_seconds', 'summary', 'Latency of commands.', summary({}, metrics.commands)),
+    family('read_duration_seconds', 'summary', 'Latency of reads.', summary({}, metrics.reads)),
+    family('node_sync_duration_seconds', 'summary', 'Writes to the log, with their sync.', syncs),
+    ...gauges.map(([name, help, samples]) => family(name, 'gauge', help, samples)),
+  ].join('');
+}
+
+function summary(labels: Labels, { total, totalMs, perSecond, latencyMs }: OperationMetrics): Sample[] {
+  // By convention a quantile of no observations is NaN.
+  const seconds = (ms: number): number => (perSecond === 0 ? Number.NaN : ms / 1_000);
+  return [
+    [{ ...labels, quantile: '0.5' }, seconds(latencyMs.p50)],
+    [{ ...labels, quantile: '0.99' }, seconds(latencyMs.p99)],
+    [{ ...labels, quantile: '1' }, seconds(latencyMs.max)],
+    [labels, totalMs / 1_000, '_sum'],
+    [labels, total, '_count'],
+  ];
+}
+
+function family(name: string, type: string, help: string, samples: readonly Sample[]): string {
+  const lines = samples.map(([labels, value, suffix = '']) => {
+    const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text}"`);
+    return `quorate_${name}${suffix}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
+  });
+  return `# HELP quorate_${name} ${help}\n# TYPE quorate_${name} ${type}\n${lines.join('')}`;
+}
