@@ -58,6 +58,8 @@ const second: Epoch = {
   disks: new Map([['d' as NodeId, 'its disk']]),
   base: 6 as LogIndex,
   designatedLeader: 'c' as NodeId,
+  machineVersion: undefined,
+  hashNamesOpener: false,
 };
 
 const entry = (index: number, payload: Uint8Array): Entry => ({

@@ -240,6 +240,8 @@ const nextEpoch = {
   members: ['a', 'b', 'c'] as NodeId[],
   disks: new Map([['a' as NodeId, 'd1']]),
   designatedLeader: 'a' as NodeId,
+  machineVersion: 2,
+  hashNamesOpener: true,
 };
 const payloads = [
   encodeBatch({ session: 12, batch: 7, acknowledgedBelow: 3 }, [['k1', 'v1'], { add: 1 }, payload, null]),

@@ -42,6 +42,10 @@ export interface Epoch {
   readonly base: LogIndex;
   /** The first leader, which needs no election; undefined in the epoch with which a cluster begins. */
   readonly designatedLeader: NodeId | undefined;
+  /** The version of the state machine that is in force; undefined as long as it is the one with which the group began. */
+  readonly machineVersion: number | undefined;
+  /** Whether the state hash also names who opened a session. */
+  readonly hashNamesOpener: boolean;
 }
 
 /** The next epoch as a STOP names it. The base is the index of the STOP, which is not known before. */
@@ -60,18 +64,36 @@ const schema = tuple(
   membersSchema,
   list(tuple(nodeName, text(64)), membersMax),
   optional(nodeName),
+  optional(integer(1)),
+  flag,
 );
 
-/** As a positional array of MessagePack values. */
+/**
+ * As a positional array of MessagePack values. The last two fields are left out where they say nothing, so that an epoch
+ * from before they existed keeps its bytes.
+ */
 export function encodeNextEpoch(next: NextEpoch): readonly unknown[] {
   const { number, algorithm, acceptQuorum, members, disks, designatedLeader } = next;
-  return [number, algorithm, acceptQuorum ?? null, members, [...disks], designatedLeader ?? null];
+  const { machineVersion, hashNamesOpener } = next;
+  const rules =
+    machineVersion !== undefined || hashNamesOpener ? [machineVersion ?? null, hashNamesOpener] : [];
+  return [number, algorithm, acceptQuorum ?? null, members, [...disks], designatedLeader ?? null, ...rules];
 }
 
 /** @throws CodedError ERR_FRAME_INVALID */
 export function decodeNextEpoch(wire: unknown, at: string): NextEpoch {
-  const [number, algorithm, acceptQuorum, members, disks, designatedLeader] = schema(wire, at);
-  return { number, algorithm, acceptQuorum, members, disks: new Map(disks), designatedLeader };
+  const [number, algorithm, acceptQuorum, members, disks, designatedLeader, machineVersion, hashNamesOpener] =
+    schema(Array.isArray(wire) && wire.length === 6 ? [...wire, null, false] : wire, at);
+  return {
+    number,
+    algorithm,
+    acceptQuorum,
+    members,
+    disks: new Map(disks),
+    designatedLeader,
+    machineVersion,
+    hashNamesOpener,
+  };
 }
 
 /** A STOP ends only the epoch before the one that it names. One that comes later has no effect. */
@@ -185,14 +207,16 @@ export interface EpochRecord {
   readonly votingRole: VotingRole;
   /** Ascending; empty once a snapshot of the present epoch is durable. */
   readonly previousEpochs: readonly EpochStretch[];
+  /** The version of the state machine with which the group began: a blank state applies the log under it. */
   readonly machineVersion: number;
 }
 
 /** Records of this epoch number in the log are epoch records; real epochs begin at 1. */
 const recordedEpoch = 0;
-const recordVersion = 2;
+/** The epoch of a record 2 has no version of the state machine, and no flag for the state hash. */
+const recordVersion = 3;
 const recordSchema = tuple(
-  integer(recordVersion, recordVersion),
+  integer(2, recordVersion),
   anything,
   integer<LogIndex>(),
   flag,

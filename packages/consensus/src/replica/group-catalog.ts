@@ -75,7 +75,7 @@ export class GroupCatalog {
     // The members take turns, so that they come to lead equally many groups.
     const designatedLeader = like.members[number % like.members.length];
     const placement = members && this.#firstPlacement(like, members);
-    const firstEpoch = placement ?? { ...like, number: 1, designatedLeader };
+    const firstEpoch = placement ?? { ...like, number: 1, designatedLeader, machineVersion: undefined };
     const entry = { ...wanted, number, firstEpoch, ...(placement && { placement }) };
     this.#entries.set(entry.name, entry);
     this.#changes += 1;
@@ -101,7 +101,7 @@ export class GroupCatalog {
     this.#changes += 1;
   }
 
-  #firstPlacement({ algorithm, disks }: NextEpoch, members: readonly NodeId[]): NextEpoch {
+  #firstPlacement({ algorithm, disks, hashNamesOpener }: NextEpoch, members: readonly NodeId[]): NextEpoch {
     const leaders = [...this.entries()].map(({ placement }) => placement?.designatedLeader);
     return {
       number: 1,
@@ -110,6 +110,8 @@ export class GroupCatalog {
       members,
       disks: new Map([...disks].filter(([node]) => members.includes(node))),
       designatedLeader: leastCounted(members, leaders),
+      machineVersion: undefined,
+      hashNamesOpener,
     };
   }
 

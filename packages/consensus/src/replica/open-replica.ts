@@ -216,7 +216,14 @@ export function firstEpochRecord(
   machineVersion: number,
 ): EpochRecord {
   return {
-    epoch: { disks: new Map(), base: 0 as LogIndex, designatedLeader: undefined, ...epoch },
+    epoch: {
+      disks: new Map(),
+      base: 0 as LogIndex,
+      designatedLeader: undefined,
+      machineVersion: undefined,
+      hashNamesOpener: false,
+      ...epoch,
+    },
     votingRole,
     previousEpochs: [],
     machineVersion,

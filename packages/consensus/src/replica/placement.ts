@@ -47,4 +47,6 @@ export const nowhere: NextEpoch = {
   members: [],
   disks: new Map(),
   designatedLeader: undefined,
+  machineVersion: undefined,
+  hashNamesOpener: false,
 };

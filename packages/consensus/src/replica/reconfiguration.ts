@@ -309,7 +309,17 @@ export class Reconfiguration {
     const designatedLeader =
       members.find((member) => member === change.leader) ??
       designateLeader(members, { leader: node, formerMembers });
-    return { number: present.number + 1, algorithm, acceptQuorum, members, disks, designatedLeader };
+    const { machineVersion, hashNamesOpener } = present;
+    return {
+      number: present.number + 1,
+      algorithm,
+      acceptQuorum,
+      members,
+      disks,
+      designatedLeader,
+      machineVersion,
+      hashNamesOpener,
+    };
   }
 }
 

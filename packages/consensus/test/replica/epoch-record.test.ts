@@ -19,6 +19,8 @@ const epochRecord: EpochRecord = {
     disks: new Map([['b' as NodeId, 'a disk']]),
     base: 71 as LogIndex,
     designatedLeader: 'b' as NodeId,
+    machineVersion: 5,
+    hashNamesOpener: true,
   },
   votingRole: 'voter',
   previousEpochs: [
@@ -59,6 +61,16 @@ describe('an epoch record', () => {
       [5, 0, stateOf({ ...epochRecord, machineVersion: 9 })],
     );
     expect(recoverEpochRecord(both, 5)?.machineVersion).toBe(9);
+  });
+
+  test('of form 2 names no version in its epoch, and keeps the state hash as it was', () => {
+    const state = encodeValue([2, [1, 'raft', null, ['a', 'b', 'c'], [], null], 0, true, [], 3]);
+    expect(recoverEpochRecord(logWith([0, 0, state]), 0)).toEqual({
+      epoch: firstEpoch,
+      votingRole: 'voter',
+      previousEpochs: [],
+      machineVersion: 3,
+    });
   });
 
   test('that is not there is no epoch record', () => {

@@ -159,6 +159,8 @@ describe('what a STOP says', () => {
         .array(fc.tuple(name, fc.string({ maxLength: 64 })), { maxLength: 31 })
         .map((pairs) => new Map(pairs)),
       designatedLeader: fc.option(name, { nil: undefined }),
+      machineVersion: fc.option(fc.integer({ min: 1 }), { nil: undefined }),
+      hashNamesOpener: fc.boolean(),
     });
     fc.assert(
       fc.property(next, (said) => {

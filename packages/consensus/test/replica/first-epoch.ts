@@ -11,4 +11,6 @@ export const firstEpoch: Epoch = {
   disks: new Map(),
   base: 0 as LogIndex,
   designatedLeader: undefined,
+  machineVersion: undefined,
+  hashNamesOpener: false,
 };

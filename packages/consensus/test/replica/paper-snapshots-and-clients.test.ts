@@ -221,6 +221,8 @@ describe('[Raft §7] a snapshot also includes', () => {
     members: ['a', 'c', 'd'] as NodeId[],
     disks: new Map([['d' as NodeId, 'its disk']]),
     designatedLeader: 'c' as NodeId,
+    machineVersion: undefined,
+    hashNamesOpener: false,
   };
 
   async function restoredFrom(state: ReplicatedState): Promise<ReplicatedState> {

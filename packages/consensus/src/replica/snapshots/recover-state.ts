@@ -132,6 +132,7 @@ function firstEpoch({ epoch, previousEpochs }: EpochRecord): EpochRecord['epoch'
     number: previousEpochs[0]?.epoch ?? epoch.number,
     base: 0 as LogIndex,
     designatedLeader: undefined,
+    machineVersion: undefined,
   };
 }
 
