@@ -1,6 +1,16 @@
 /** The public surface of `@quorate/consensus`. */
 export { CodedError, type ErrorCode, hasCode } from '@quorate/core';
 export { algorithms, loadProtocol } from './cluster/algorithm.ts';
+export { backUp } from './cluster/backup/back-up.ts';
+export type { BackupSummary } from './cluster/backup/manifest.ts';
+export { type NeededFile, registerNeededFiles } from './cluster/backup/needed-files.ts';
+export type {
+  BackupOptions,
+  BackupProgress,
+  RestoreOptions,
+  RestoreProgress,
+} from './cluster/backup/options.ts';
+export type { RestoreSummary } from './cluster/backup/restore.ts';
 export { Client, type ClientOptions } from './cluster/client.ts';
 export { Cluster } from './cluster/cluster.ts';
 export { openClusterDirectory } from './cluster/cluster-directory.ts';
@@ -13,6 +23,8 @@ export type { EpochOrder } from './cluster/epoch-order.ts';
 export type { ClusterFaults, LinkFault } from './cluster/faults.ts';
 export type { Group } from './cluster/group.ts';
 export type { GroupSource } from './cluster/group-source.ts';
+export { inspectDirectory } from './cluster/inspection/inspect-directory.ts';
+export type { DirectoryReport } from './cluster/inspection/report.ts';
 export { registerStateMachine } from './cluster/machine-modules.ts';
 export { type GroupMachines, NamedGroups, type OpenGroupOptions } from './cluster/named-groups.ts';
 export { nodeArgument } from './cluster/node-argument.ts';

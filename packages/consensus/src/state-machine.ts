@@ -110,6 +110,12 @@ export interface StateMachine<Command, Query, Result, Answer, Context = ApplyCon
    * than walk the state here. A throw counts as a value, by its text.
    */
   digest?(): Digest;
+  /**
+   * For a machine that gives out numbers of its own, such as ids or fencing tokens. In a cluster that was restored from a
+   * backup it is called on a new state and on the state of the backup, before any command: all later numbers have to be
+   * above `floor`. `context.position` is so in any case.
+   */
+  countFrom?(floor: number): void;
 }
 
 /** A state in a few bytes: what `digest` may give. */

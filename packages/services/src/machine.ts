@@ -16,6 +16,7 @@ export function defineServices(limits: HistoryLimits): ServicesMachine {
       wakeAtMs: () => state.wakeAtMs(),
       wake: (context) => state.wake(context),
       digest: () => state.revision,
+      countFrom: (floor) => state.countFrom(floor),
       snapshot: () => state.snapshot(),
       restore(saved) {
         state = new ServicesState(limits);

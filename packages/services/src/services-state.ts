@@ -43,6 +43,8 @@ export class ServicesState {
   readonly #jobs = new JobTable(this.#context, (puts) => this.#writePuts(puts));
   /** In the root group. Null: a client has asked, and none has fixed it yet. */
   #layout: Layout | null | undefined;
+  /** In a restored cluster. It is saved because a history without changes has no rows that say where it stands. */
+  #countFrom: number | undefined;
 
   constructor(limits: HistoryLimits) {
     const context = this.#context;
@@ -222,10 +224,24 @@ export class ServicesState {
     this.#jobs.dropDueResults();
   }
 
+  /** Leases, tokens, jobs and transactions are numbered by the revision, and cursors by the histories. */
+  countFrom(floor: number): void {
+    // A state that was never used must not count as one that is older than shards: see `#layOut`.
+    if (this.revision === 0) this.#layout ??= null;
+    this.#context.revision = Math.max(this.revision, floor);
+    this.#skipHistoriesTo(floor);
+  }
+
+  #skipHistoriesTo(floor: number): void {
+    this.#countFrom = floor;
+    for (const history of Object.values(this.#histories)) history.skipTo(floor);
+  }
+
   /** The names of the tables and the fields of their rows are a stored format. A new part adds a table. */
   snapshot(): AsyncIterable<Uint8Array> {
     return snapshotTables({
       revision: [this.revision],
+      countFrom: this.#countFrom === undefined ? [] : [this.#countFrom],
       leases: this.#leases.rows(),
       entries: this.#kv.rows(),
       changes: this.#histories.kv.rows(),
@@ -247,6 +263,7 @@ export class ServicesState {
       revision: (revision: number) => {
         this.#context.revision = revision;
       },
+      countFrom: (floor: number) => this.#skipHistoriesTo(floor),
       leases: (row: LeaseRow) => this.#leases.add(row),
       entries: (row: StoreRow) => this.#kv.add(row),
       changes: (row: ChangeRow) => this.#histories.kv.add(row),

@@ -227,8 +227,8 @@ export class SimulatedNode {
         });
       const actor = defineActor<unknown, void>((context) => {
         const behavior = open(context);
-        behavior.then(() => {
-          if (this.#runtime === runtime) this.#hostServices(context, fileSystem);
+        behavior.then(({ isBackingUp }) => {
+          if (this.#runtime === runtime) this.#hostServices(context, fileSystem, isBackingUp);
           resolve();
         }, reject);
         return behavior;
@@ -240,13 +240,14 @@ export class SimulatedNode {
     return isOpen;
   }
 
-  #hostServices(context: ActorContext, fileSystem: FaultyFileSystem): void {
+  #hostServices(context: ActorContext, fileSystem: FaultyFileSystem, isBackingUp: () => boolean): void {
     const { loadMachine, tuning } = this.#options.replica;
     if (loadMachine === undefined) return;
     const members = (): readonly NodeId[] => this.openedOf(0)?.replica.run.epoch.members ?? [];
     this.#services = new ServiceHost(context, {
       fileSystem,
       directory: dataDirectory,
+      isBackingUp,
       members,
       loadMachine,
       tuning,

@@ -65,6 +65,15 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/snapshot-tables.js',
     'consensus/sorted-map.js',
   ],
+  'a restore and an inspection work on a real directory, in which nothing runs': [
+    'consensus/cluster/backup/count-from.js',
+    'consensus/cluster/backup/restore.js',
+    'consensus/cluster/backup/restored-groups.js',
+    'consensus/cluster/inspection/group-names.js',
+    'consensus/cluster/inspection/inspect-directory.js',
+    'consensus/cluster/inspection/inspect-node.js',
+    'storage/inspection.js',
+  ],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',
@@ -89,6 +98,7 @@ interface ScriptCoverage {
 const seedsOf = (algorithm: string): string => `
   import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
   import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
+  import { MemoryFileSystem } from ${JSON.stringify(join(packages, 'storage/dist/index.js'))};
   import visits from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/visits-actor.mjs'))};
   for (let seed = 1; seed <= 13; seed++) {
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
@@ -101,6 +111,7 @@ const seedsOf = (algorithm: string): string => `
     await group.propose({ name: 'soon', afterMs: 10 });
     await group.query(null, { wait: true });
     await (await cluster.spawn('visits', new URL('simulated:visits'))).at('a').ask('visit', { timeoutMs: 1_000 });
+    await cluster.backup(new MemoryFileSystem(), '/backup');
   });
 `;
 

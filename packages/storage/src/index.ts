@@ -22,6 +22,14 @@ export {
 } from './faulty-file-system.ts';
 export { type File, type FileSystem, type OpenMode, sectorBytes, writeDurably } from './file-system.ts';
 export { entryRanges, type SegmentFrame } from './frame-decoding.ts';
+export {
+  inspectLock,
+  inspectLog,
+  type LockInspection,
+  type LogInspection,
+  listSnapshots,
+  type SnapshotFile,
+} from './inspection.ts';
 export { type CrashReport, MemoryFileSystem, type MemoryFileSystemOptions } from './memory-file-system.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export {

@@ -68,6 +68,26 @@ interface ReadSegment {
  *   format; what the file system throws
  */
 export async function recoverLog(place: SegmentPlace): Promise<RecoveryResult> {
+  const { tail, before, unused, ...found } = await readLog(place);
+  const segment = tail && (await repairTail(place, tail));
+  const next =
+    unused &&
+    (await blankSegment(place, unused).catch(async (error: unknown) => {
+      await segment?.file.close().catch(() => undefined);
+      throw error;
+    }));
+  return { ...found, tail: segment && tailOf(segment, tail.scan, before), next };
+}
+
+interface ReadLog extends Pick<RecoveryResult, 'catalog' | 'segments' | 'torn'> {
+  /** The last segment in use, the one before it, and one behind it that holds no whole commit. */
+  readonly tail: ReadSegment | undefined;
+  readonly before: ReadSegment | undefined;
+  readonly unused: ReadSegment | undefined;
+}
+
+/** The part of {@link recoverLog} that changes nothing. */
+export async function readLog(place: SegmentPlace): Promise<ReadLog> {
   const catalog = new Catalog();
   const sequences = await listSegments(place);
   const read: ReadSegment[] = [];
@@ -87,19 +107,12 @@ export async function recoverLog(place: SegmentPlace): Promise<RecoveryResult> {
   const tail = read.at(-1);
   if (tail !== undefined && judgeTail(tail.scan.evidence) === 'rot') throw rotten(tail);
   checkNoneMissing(place, sequences, tail);
-
-  const segment = tail && (await repairTail(place, tail));
-  const next =
-    unused &&
-    (await blankSegment(place, unused).catch(async (error: unknown) => {
-      await segment?.file.close().catch(() => undefined);
-      throw error;
-    }));
   return {
     catalog,
     segments: read.map(({ sequence, scan }) => ({ sequence, end: scan.end })),
-    tail: segment && tailOf(segment, tail.scan, read.at(-2)),
-    next,
+    tail,
+    before: read.at(-2),
+    unused,
     torn: tornTail(unused) ?? tornTail(tail),
   };
 }

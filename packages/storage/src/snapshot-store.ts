@@ -257,7 +257,7 @@ export class SnapshotStore {
   }
 }
 
-function parseName(name: string): SnapshotPosition | undefined {
+export function parseName(name: string): SnapshotPosition | undefined {
   const match = /^(\d+)-(\d+)-(\d+)-(\d+)\.snap$/.exec(name);
   if (match === null) return undefined;
   const [group = -1, epoch = -1, index = -1, reign = -1] = match.slice(1).map(Number);

@@ -291,8 +291,8 @@ export class Client {
     })) as Promise<void>;
   }
 
-  /** Resolves when a quorum of the present epoch has confirmed its leader, as for a linearizable read. */
-  barrier(options: CallOptions): Promise<void> {
+  /** Resolves when a quorum of the present epoch has confirmed its leader, as for a linearizable read, with the applied index. */
+  barrier(options: CallOptions): Promise<LogIndex> {
     const read = {
       consistency: 'linearizable',
       isLocal: false,
@@ -302,8 +302,11 @@ export class Client {
     return this.#call(options, (_, answered) => ({
       target: 'leader',
       message: (requestId) => ({ type: 'read', request: requestId, ...read }),
-      answered: () => answered(undefined),
-    })) as Promise<void>;
+      answered: (answer) => {
+        invariant(answer.type === 'answers', 'a read is answered by its answers');
+        answered(answer.index);
+      },
+    })) as Promise<LogIndex>;
   }
 
   /** For group 0: adds a group to the catalog unless its name is taken. Resolves with the group of that name. */

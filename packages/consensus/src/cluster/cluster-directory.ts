@@ -28,6 +28,8 @@ export interface ClusterIdentity {
    * Disk ids of the members that have started before, by name. Pass it through {@link withSafeDisks} before a lookup.
    */
   readonly disks?: Readonly<Record<string, string>>;
+  /** Only in a cluster that was restored from a backup: all of its groups count above this. It never changes. */
+  readonly countFrom?: number;
 }
 
 /**
@@ -45,7 +47,9 @@ export function nodesOf({ members, joining }: ClusterIdentity): readonly NodeId[
   return [...new Set([...members, ...joining])];
 }
 
-const fileName = 'cluster.json';
+export const identityName = 'cluster.json';
+/** The name of the identity until a restore is finished. */
+export const restoringName = 'cluster.json.restoring';
 const format = 4;
 const nodesMax = 31;
 
@@ -57,13 +61,21 @@ export async function openClusterDirectory(
 ): Promise<{ readonly identity: ClusterIdentity; readonly isNew: boolean }> {
   await fileSystem.makeDirectory(directory);
   const names = await fileSystem.list(directory);
-  if (names.includes(fileName))
-    return { identity: await readIdentity(fileSystem, `${directory}/${fileName}`), isNew: false };
+  if (names.includes(identityName))
+    return { identity: await readIdentity(fileSystem, `${directory}/${identityName}`), isNew: false };
+  if (names.includes(restoringName)) {
+    const line = `${directory} holds a restore that was not finished: repeat it`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
+  }
   const orphan = wanted.members.find((member) => names.includes(member));
   if (orphan !== undefined) {
-    throw new CodedError('ERR_FOREIGN_DATA', `${directory} has data of node ${orphan}, but no ${fileName}`, {
-      directory,
-    });
+    throw new CodedError(
+      'ERR_FOREIGN_DATA',
+      `${directory} has data of node ${orphan}, but no ${identityName}`,
+      {
+        directory,
+      },
+    );
   }
   checkFolderNames('nodes', wanted.members, names);
   await writeIdentity(fileSystem, directory, wanted);
@@ -77,10 +89,12 @@ export async function withdrawIdentity(
   { members }: ClusterIdentity,
 ): Promise<void> {
   const names = await fileSystem.list(directory);
-  if (!members.some((member) => names.includes(member))) await fileSystem.remove(`${directory}/${fileName}`);
+  if (!members.some((member) => names.includes(member)))
+    await fileSystem.remove(`${directory}/${identityName}`);
 }
 
-async function readIdentity(fileSystem: FileSystem, path: string): Promise<ClusterIdentity> {
+/** @throws CodedError ERR_LOG_CORRUPT */
+export async function readIdentity(fileSystem: FileSystem, path: string): Promise<ClusterIdentity> {
   const saved = (await readSealed(fileSystem, path)) ?? {};
   try {
     integer(format, format)(saved['format'], 'format');
@@ -95,6 +109,7 @@ async function readIdentity(fileSystem: FileSystem, path: string): Promise<Clust
       members: list(text<NodeId>(128), nodesMax)(saved['members'], 'members'),
       joining: list(text<NodeId>(128), nodesMax)(saved['joining'], 'joining'),
       ...(saved['disks'] === undefined ? {} : { disks: readDisks(saved['disks']) }),
+      ...(saved['countFrom'] === undefined ? {} : { countFrom: integer(1)(saved['countFrom'], 'countFrom') }),
     });
   } catch (error) {
     throw new CodedError(
@@ -135,8 +150,9 @@ export function writeIdentity(
   fileSystem: FileSystem,
   directory: string,
   identity: ClusterIdentity,
+  name = identityName,
 ): Promise<void> {
-  return writeSealed(fileSystem, { directory, name: fileName }, { format, ...identity });
+  return writeSealed(fileSystem, { directory, name }, { format, ...identity });
 }
 
 /** Names that other files in the cluster's directory have, or may get. */

@@ -22,6 +22,10 @@ import { majoritySize } from '../quorum/majority.ts';
 import type { MemberStatus } from '../replica/message.ts';
 import { nodeActorName } from '../replica/open-node.ts';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf, StateMachineDefinition } from '../state-machine.ts';
+import { backUp } from './backup/back-up.ts';
+import type { BackupSummary } from './backup/manifest.ts';
+import type { BackupOptions, RestoreOptions } from './backup/options.ts';
+import { type RestoreSummary, restore } from './backup/restore.ts';
 import type { Client } from './client.ts';
 import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
 import { type ClusterEvents, statusEvents, tellListeners, warningsOnly } from './cluster-events.ts';
@@ -227,6 +231,18 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     }
   }
 
+  /**
+   * Makes the directory of a new cluster from the backup in `folder`, whole or not at all; `start` then runs it. The
+   * cluster has the members and groups of the old one, an identity of its own, and counts on from higher numbers.
+   *
+   * @throws CodedError `ERR_NOT_FOUND`: no backup. `ERR_LOG_CORRUPT`: it is unfinished or damaged. `ERR_FOREIGN_DATA`,
+   *   `ERR_DIRECTORY_IN_USE`: the directory is not empty. `ERR_OPTION_INVALID`, also when the clock is behind the backup.
+   *   `ERR_ABORTED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`, `ERR_MODULE_INVALID` (the protocol cannot be loaded).
+   */
+  static restore(folder: string, options: RestoreOptions): Promise<RestoreSummary> {
+    return restore(folder, options);
+  }
+
   /** Aborted when the cluster stops. Its reason is a `CodedError` with the code `ERR_STOPPED`. */
   get stopped(): AbortSignal {
     return this.#stopped.signal;
@@ -406,6 +422,33 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    */
   async replace(node: string, options: CallOptions = {}): Promise<number> {
     return this.#epochs.replace(node, options);
+  }
+
+  /**
+   * Writes one state of all groups, and the files of the service actors, into a folder that is empty or not there yet.
+   * The cluster serves meanwhile; its leaders hold new commands for a moment, a second at most. Resolves when the backup
+   * is durable. One that fails leaves the folder empty.
+   *
+   * @throws CodedError `ERR_FOREIGN_DATA`: the folder is not empty. `ERR_NO_QUORUM`: the groups were not seen in one state.
+   *   `ERR_ASK_TIMEOUT`: the copy took too long. `ERR_DATA_LOST`: no node gave the blocks of a file. `ERR_MODULE_INVALID`,
+   *   `ERR_VALUE_INVALID`: a state machine is lacking, or cannot be saved. `ERR_OPTION_INVALID`, `ERR_ABORTED`,
+   *   `ERR_STOPPED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
+   */
+  backup(folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
+    const { clusterId, groups } = this.#record.identity;
+    const parts = {
+      clusterId,
+      groups,
+      fileSystem: nodeFileSystem(),
+      clock: systemClock,
+      stopped: this.stopped,
+      nonce: randomUUID,
+      named: this.#named,
+      client: (group: number) => this.#clients.of(group),
+      nodes: () => this.#lifecycle.nodes,
+      nodeActor: (node: NodeId) => this.#parts.system.local.ref(`${node}/${nodeActorName}`),
+    };
+    return backUp(parts, folder, options);
   }
 
   /** Calls `listener` on each such event. What it throws reaches `uncaughtException` and does not stop the cluster. */

@@ -45,6 +45,7 @@ export interface NodeArgument {
   /** When the import of the modules has to be done, in milliseconds since 1970. Default: no limit. */
   readonly loadUntilMs?: number;
   readonly groups: number;
+  readonly countFrom?: number | undefined;
   /** The epoch in which a blank node begins. */
   readonly epoch: FirstEpoch;
   /** For a node without a vote: the present epochs of the groups, as far as they are known. */
@@ -84,6 +85,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     machine: stateMachine === undefined ? undefined : await loadMachine(stateMachine, loadOptions()),
     loadMachine: (key) => machines.load(key),
     groups: argument.groups,
+    countFrom: argument.countFrom,
     epoch: argument.epoch,
     joins: argument.joins,
     loadProtocol: (algorithm) => {
@@ -99,6 +101,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const services = new ServiceHost(context, {
     fileSystem: disk,
     directory,
+    isBackingUp: behavior.isBackingUp,
     members: (): readonly NodeId[] => first?.replica.run.epoch.members ?? [],
     loadMachine: (key) => machines.load(key),
     tuning: argument.tuning,

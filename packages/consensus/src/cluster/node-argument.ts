@@ -39,6 +39,7 @@ export function nodeArgument(
     stateMachine: stateMachine?.href,
     diskId: disks?.[node],
     groups,
+    countFrom: identity.countFrom,
     // Always the first epoch, because groups may be in different ones: a group brings a node up from an earlier epoch,
     // but a node that began in a later one would wait for its group.
     epoch: { number: 1, algorithm, acceptQuorum, members },

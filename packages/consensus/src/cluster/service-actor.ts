@@ -24,6 +24,11 @@ export interface ServiceContext<M = unknown, R = unknown> extends ActorContext {
   readonly fileSystem: FileSystem;
   /** The folder of this actor on that disk. The actor makes it when it needs it. */
   readonly directory: string;
+  /**
+   * Whether a backup is under way. It copies the folder some time after the moment of its state, so meanwhile the actor
+   * must not remove or change a file that a group may have named.
+   */
+  isBackingUp(): boolean;
   /** The actors of this name, this one among them. */
   readonly peers: ServiceActors<M, R>;
   /** The named groups, through a client on this node. */

@@ -9,6 +9,7 @@ export interface ServiceHostParts extends NodeGroupsParts {
   readonly fileSystem: FileSystem;
   /** Of the node. */
   readonly directory: string;
+  readonly isBackingUp: () => boolean;
 }
 
 /** The pauses grow so long that the limit is never reached: a disk that fails may come back. */
@@ -32,13 +33,14 @@ export class ServiceHost {
   spawn(name: string, definition: ServiceActorDefinition, argument: unknown): void {
     if (this.#names.has(name) || this.#groups.stopped.aborted) return;
     this.#names.add(name);
-    const { fileSystem, directory, members } = this.#parts;
+    const { fileSystem, directory, members, isBackingUp } = this.#parts;
     const actor = defineActor(
       (own) =>
         definition.factory({
           ...own,
           fileSystem,
           directory: `${directory}/services/${name}`,
+          isBackingUp,
           peers: serviceActorsOf(name, members, own.actor),
           cluster: this.#groups,
         }),

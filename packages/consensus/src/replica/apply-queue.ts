@@ -44,7 +44,7 @@ export class ApplyQueue {
   readonly #work: Work[] = [];
   #waitingBytes = 0;
   #activity: 'idle' | 'scheduled' | 'restoring' | 'stopped' = 'idle';
-  #isHeld = false;
+  #holds = 0;
 
   constructor(parts: ApplyQueueParts) {
     this.#parts = parts;
@@ -83,9 +83,9 @@ export class ApplyQueue {
 
   /** Leaves the state as it is, and readable, until `released` resolves. */
   holdUntil(released: Promise<unknown>): void {
-    this.#isHeld = true;
+    this.#holds += 1;
     void released.then(() => {
-      this.#isHeld = false;
+      this.#holds -= 1;
       this.#goOn();
     });
   }
@@ -101,7 +101,7 @@ export class ApplyQueue {
   }
 
   #slice(): void {
-    if (this.#activity !== 'idle' || this.#isHeld) return;
+    if (this.#activity !== 'idle' || this.#holds > 0) return;
     const stopAtMs = this.#parts.clock.nowMs() + sliceMs;
     for (let next = this.#work.shift(); next !== undefined; next = this.#work.shift()) {
       if (next.type === 'install') return this.#restore(next.snapshot, next.installed);

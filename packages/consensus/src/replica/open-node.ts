@@ -27,6 +27,8 @@ import {
 } from '@quorate/storage';
 import type { Protocol } from '../protocol.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
+import { BackupSource } from './backup/backup-source.ts';
+import { isBackupRequest } from './backup/message.ts';
 import { GroupHost } from './group-host.ts';
 import { NamedReplicas } from './named-replicas.ts';
 import { noMachine } from './no-machine.ts';
@@ -69,6 +71,8 @@ export interface OpenNodeOptions {
   readonly tuning: ReplicaTuning;
   /** Part of what the state is a function of: the same for every member, from the first entry on. */
   readonly sessionLimits?: SessionLimits | undefined;
+  /** For a restored cluster: see `ReplicatedState.countFrom`. The same for every member, too. */
+  readonly countFrom?: number | undefined;
   /** Called when a replica stops for good because of `error`. */
   readonly onFailure?: (error: unknown) => void;
   /** Lets a checker look inside; called for each numbered group when all are open, and later for each named one. */
@@ -77,14 +81,17 @@ export interface OpenNodeOptions {
   readonly onClosed?: (group: number) => void;
 }
 
+/** The actor of a node that is open. */
+export interface OpenedNode extends Behavior<unknown, void> {
+  /** Whether a backup may still copy the files of the service actors. */
+  isBackingUp(): boolean;
+}
+
 /** The name that this actor has on every node. */
 export const nodeActorName = 'node';
 
 /** @throws CodedError ERR_FOREIGN_DATA, ERR_LOG_CORRUPT, ERR_DISK_FULL, ERR_DISK_FAILED, ERR_MODULE_INVALID */
-export async function openNode(
-  context: ActorContext,
-  options: OpenNodeOptions,
-): Promise<Behavior<unknown, void>> {
+export async function openNode(context: ActorContext, options: OpenNodeOptions): Promise<OpenedNode> {
   const { clusterId, fileSystem, directory, diskId, tuning, groups = 1 } = options;
   const { node, clock, random } = context;
   const opening = new Opening();
@@ -102,12 +109,17 @@ export async function openNode(
     onFull: (error) => context.log.warn('the disk is full: writes wait for room', { error: error.message }),
   });
   if (store.log.torn !== undefined) warnOfTornTail(context.log, store.log.torn);
-  const { joins, epoch, machine = noMachine, loadMachine, loadProtocol, sessionLimits, onOpened } = options;
+  const { joins, epoch, machine = noMachine, loadMachine, loadProtocol, sessionLimits } = options;
+  const replicas = new Map<number, OpenedReplica>();
+  const onOpened = (one: OpenedReplica): void => {
+    replicas.set(one.group, one);
+    options.onOpened?.(one);
+  };
   const failed = (error: unknown): void => {
     host?.replicaFailed();
     options.onFailure?.(error);
   };
-  const shared = { store, loadProtocol, tuning, sessionLimits, failed };
+  const shared = { store, loadProtocol, tuning, sessionLimits, failed, countFrom: options.countFrom };
   const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;
@@ -154,7 +166,7 @@ export async function openNode(
     watch: (ref) => context.watch(ref),
   });
   opening.succeed();
-  for (const one of opened) onOpened?.(one);
+  for (const one of opened) onOpened(one);
   const [first] = opened;
   invariant(first !== undefined, 'a node has a first group');
   named =
@@ -167,11 +179,24 @@ export async function openNode(
       loadMachine,
       joins,
       onOpened,
-      onClosed: options.onClosed,
+      onClosed: (group) => {
+        replicas.delete(group);
+        options.onClosed?.(group);
+      },
     });
   named?.followCatalog();
-  return nodeBehavior(context, host, () => {
+  const backups = new BackupSource({
+    node,
+    clock,
+    timers: context.timers,
+    fileSystem,
+    servicesDirectory: `${directory}/services`,
+    replicas,
+    waitMsMax: 100 * tuning.electionTimeoutMs[1],
+  });
+  return nodeBehavior(context, host, backups, () => {
     named?.stop();
+    void backups.stop();
     return store.close();
   });
 }
@@ -232,17 +257,22 @@ class Opening {
 function nodeBehavior(
   context: ActorContext,
   host: GroupHost,
+  backups: BackupSource,
   close: () => Promise<void>,
-): Behavior<unknown, void> {
+): OpenedNode {
   host.start();
   return {
+    isBackingUp: () => backups.isBackingUp,
     receive(wire, from) {
+      // The answer goes to the client of the backup, and is nothing to those who open the node.
+      if (isBackupRequest(wire)) return backups.receive(wire) as Promise<void>;
       try {
         host.receive(wire, from);
       } catch (error) {
         if (!(error instanceof CodedError)) throw error;
         context.log.warn(`a message from ${from.address} was refused`, { error: messageOf(error) });
       }
+      return undefined;
     },
     signal(signal) {
       if (signal.type !== 'terminated') return;

@@ -47,6 +47,8 @@ export interface SharedReplicaOptions {
   readonly loadProtocol: (algorithm: string) => Promise<Protocol<unknown, unknown>>;
   readonly tuning: ReplicaTuning;
   readonly sessionLimits: SessionLimits | undefined;
+  /** As the option of `openNode`. */
+  readonly countFrom?: number | undefined;
   /** Called when the replica stops for good because of `error`. */
   readonly failed: (error: unknown) => void;
 }
@@ -67,6 +69,8 @@ export interface OpenedReplica {
   readonly replica: Replica;
   readonly state: ReplicatedState;
   readonly log: WriteAheadLog;
+  /** As `EpochRecord.machineVersion`. */
+  readonly foundingVersion: number;
   /** Of the epoch that the replica serves at the moment. */
   readonly protocol: Protocol<unknown, unknown>;
   readonly protocolState: unknown;
@@ -111,6 +115,7 @@ export async function openReplica(
     snapshots,
     machine,
     sessionLimits: options.sessionLimits ?? defaultSessionLimits,
+    countFrom: options.countFrom,
     warn,
   });
   // The app has added a state machine. This is recorded only now that it is known to work, for it cannot be taken back.
@@ -179,6 +184,7 @@ export async function openReplica(
     replica,
     state,
     log,
+    foundingVersion: epochRecord.machineVersion,
     get protocol() {
       return replica.run.protocol;
     },

@@ -65,6 +65,7 @@ export class Proposals {
   readonly #proposing: (Proposing | undefined)[] = [];
   #held: Held[] = [];
   #heldBytes = 0;
+  #pauses = 0;
 
   constructor(parts: ProposalsParts) {
     this.#parts = parts;
@@ -93,14 +94,25 @@ export class Proposals {
   /** Proposes an entry that holds only the lease time; this replica leads. */
   proposeWake(): void {
     const { reconfiguration, leaseClock } = this.#parts;
-    if (!reconfiguration.isSealing) this.proposeOwn(leaseClock.stamped(new Uint8Array(0)));
+    if (!reconfiguration.isSealing && this.#pauses === 0)
+      this.proposeOwn(leaseClock.stamped(new Uint8Array(0)));
   }
 
   /** Proposes to note in the catalog where a group is. The sender repeats that until its own catalog has it. */
   proposePlaced(placed: Placed): void {
     const { state, epochs, reconfiguration, leaseClock } = this.#parts;
     if (epochs.isMoving || reconfiguration.isSealing || epochs.run.status().role !== 'leader') return;
-    if (state.catalog.isNews(placed)) this.proposeOwn(leaseClock.stamped(encodePlaceGroup(placed)));
+    if (this.#pauses === 0 && state.catalog.isNews(placed))
+      this.proposeOwn(leaseClock.stamped(encodePlaceGroup(placed)));
+  }
+
+  /** For a backup: as the leader, holds new commands until the returned function is called, once. */
+  pause(): () => void {
+    this.#pauses += 1;
+    return () => {
+      this.#pauses -= 1;
+      this.release();
+    };
   }
 
   accepted(index: LogIndex): void {
@@ -141,6 +153,7 @@ export class Proposals {
     if (epochs.isMoving || reconfiguration.isSealing) return this.#hold(held);
     const { run } = epochs;
     if (run.isStopped || run.status().role !== 'leader') return this.#refuseAsFollower(asker);
+    if (this.#pauses > 0) return this.#hold(held);
     const key = this.#keyOf(asker, payload);
     // It is applied already, or stands in this leader's log: in either case there is nothing to append.
     if (key === undefined || !clients.expect(key, asker)) return;

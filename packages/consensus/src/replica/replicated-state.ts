@@ -77,6 +77,8 @@ export class ReplicatedState {
   #onThrow: ThrowListener | undefined;
   /** `apply` has returned a promise. What runs behind it may still change the state, even after a restore. */
   #hasGivenPromise = false;
+  /** See `countFrom`. */
+  #countFrom = 0;
 
   /** @param founding the group's first epoch */
   constructor(definition: StateMachineDefinition, founding: Epoch, limits?: SessionLimits) {
@@ -175,6 +177,28 @@ export class ReplicatedState {
   /** A majority has the same state at `index`, so from here on `self` counts as its origin. */
   confirm(self: NodeId, index: LogIndex): void {
     if (index > this.#restoredIndex) this.#origin = self;
+  }
+
+  /**
+   * For the blank state of a group in a restored cluster: all counts go on above `floor`, also after a snapshot that
+   * stems from the backup.
+   * @throws CodedError ERR_MODULE_INVALID
+   */
+  countFrom(floor: number): void {
+    this.#countFrom = floor;
+    this.#raiseCounts(true);
+  }
+
+  /** @param inMachine false if the machine was told already */
+  #raiseCounts(inMachine: boolean): void {
+    if (this.#context.position >= this.#countFrom) return;
+    this.#context.position = this.#countFrom;
+    this.#sessions.countFrom(this.#countFrom);
+    try {
+      if (inMachine) this.#machine.countFrom?.(this.#countFrom);
+    } catch (error) {
+      throw thrownBy('countFrom', error);
+    }
   }
 
   /** Calls `listener` whenever the machine throws. The clients get the error in any case. */
@@ -324,6 +348,7 @@ export class ReplicatedState {
     this.#epoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
     this.#catalog.restore(catalog);
     if (holdsMachine) this.#requireStateHash(stateHash);
+    this.#raiseCounts(holdsMachine);
   }
 
   /** Checks that `restore` has brought back the state that was saved: otherwise this replica would differ from the others. */

@@ -123,6 +123,11 @@ export class SessionTable {
     return this.#lastId;
   }
 
+  /** Later sessions get ids above `floor`. */
+  countFrom(floor: number): void {
+    this.#lastId = Math.max(this.#lastId, floor);
+  }
+
   /** Removes a session that its client does not use any more. An unknown one was removed before. */
   close(id: number): void {
     const session = this.#sessions.get(id);

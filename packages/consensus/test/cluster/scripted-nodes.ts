@@ -71,9 +71,9 @@ class ScriptedGroup implements GroupClient {
     return this.#steps.take(step);
   }
 
-  barrier({ timeoutMs }: CallOptions): Promise<void> {
+  barrier({ timeoutMs }: CallOptions): Promise<LogIndex> {
     this.barrierTimeoutMs = timeoutMs;
-    return this.#steps.take(`barrier ${this.#number}`);
+    return this.#steps.take(`barrier ${this.#number}`).then(() => 0 as LogIndex);
   }
 
   async reconfigure(change: EpochChange): Promise<number> {

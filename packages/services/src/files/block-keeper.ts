@@ -134,7 +134,7 @@ export class BlockKeeper {
     await this.#inFewTurns(names, async (lane, name) => {
       // A later round may have counted on this copy since.
       this.#guard.requireLatest(round);
-      if (this.#guard.mayBeNeeded(name, uploads)) return void kept.push(name);
+      if (this.#context.isBackingUp() || this.#guard.mayBeNeeded(name, uploads)) return void kept.push(name);
       await lane.remove(name).then(
         () => this.#damaged.delete(name),
         () => kept.push(name),

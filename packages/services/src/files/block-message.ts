@@ -48,7 +48,7 @@ interface Exchanges {
   changed: [object, null];
   /** Ends all rounds with a lower token. The answer is the life. */
   begin: [{ token: number }, string];
-  /** The answer is the names that stay, because an upload may need them or the disk has failed. */
+  /** The answer is the names that stay, because an upload or a backup may need them or the disk has failed. */
   remove: [{ round: RoundId; uploads: OpenUploads; names: readonly string[] }, readonly string[]];
   /** The round has left nothing to do while the nodes are as `view` says. */
   settle: [{ round: RoundId; view: string }, null];

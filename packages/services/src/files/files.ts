@@ -1,6 +1,6 @@
 /** The file store as the app uses it. */
 import type { Readable, Writable } from 'node:stream';
-import { type ActorSource, type CallOptions, timeoutMsOf } from '@quorate/consensus';
+import { type ActorSource, type CallOptions, registerNeededFiles, timeoutMsOf } from '@quorate/consensus';
 import { callApart } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
@@ -17,6 +17,7 @@ import { Download, type DownloadParts } from './download.ts';
 import type { FileInfo } from './file-info.ts';
 import { FileTree, notFound } from './file-tree.ts';
 import { checkBlockCount } from './manifest.ts';
+import { neededBlocks } from './needed-blocks.ts';
 import {
   type CheckOptions,
   checkRange,
@@ -40,6 +41,9 @@ import { UploadLeases } from './upload-leases.ts';
 
 /** The group that has the manifests. It runs the state machine of the services, on all members. */
 export const filesGroupName = 'quorate-files';
+
+// At the import, so that it holds for the backups of a process that has not opened the store.
+registerNeededFiles(filesGroupName, neededBlocks);
 
 const readFileBytesMax = 2 ** 31 - 1;
 

@@ -9,7 +9,7 @@ export interface Cursor {
   readonly listing: { readonly revisions: readonly number[]; readonly after: string | null } | undefined;
 }
 
-const numbers = String.raw`\d{1,15}(?:-\d{1,15}){0,255}`;
+const numbers = String.raw`\d{1,16}(?:-\d{1,16}){0,255}`;
 const cursorPattern = new RegExp(String.raw`^(${numbers})(?:\.(${numbers})\.([\w-]{1,1400}))?$`);
 
 export function refuseCursor(text: unknown): never {

@@ -117,13 +117,21 @@ export class History {
     return new NotYet({ prefix: this.#keyTopic + prefix }, this.#progressTopic);
   }
 
+  /** Drops all changes, and goes on after `position`: a watcher with an earlier cursor has to begin anew. */
+  skipTo(position: number): void {
+    this.#segments.length = 0;
+    this.#bytes = 0;
+    this.#end = Math.max(this.#end, position);
+    this.#floor = this.#end;
+  }
+
   /** As of this call: segments only grow. */
   rows(): Iterable<ChangeRow> {
     return rowsOf([...this.#segments], this.#floor, this.#end);
   }
 
   add([position, key, revision, value]: ChangeRow): void {
-    if (this.#end === 0) [this.#floor, this.#end] = [position - 1, position - 1];
+    if (this.#segments.length === 0) [this.#floor, this.#end] = [position - 1, position - 1];
     this.record(key, revision, ownCopyOf(value));
   }
 

@@ -2,6 +2,8 @@
 import type {
   ActorSource,
   AnswerOf,
+  BackupOptions,
+  BackupSummary,
   CallOptions,
   CommandOf,
   Group,
@@ -14,8 +16,16 @@ import type {
   SpawnServiceOptions,
   StateMachineDefinition,
 } from '@quorate/consensus';
-import { checkSpawn, NamedGroups, serviceActorsOf, statusOf } from '@quorate/consensus';
-import { type Clock, optionInvalid } from '@quorate/core';
+import {
+  backUp,
+  checkSpawn,
+  NamedGroups,
+  nodeActorName,
+  serviceActorsOf,
+  statusOf,
+} from '@quorate/consensus';
+import { type Clock, type NodeId, optionInvalid } from '@quorate/core';
+import type { FileSystem } from '@quorate/storage';
 import type { ClientNode } from '../simulated-cluster.ts';
 import { type AnyDefinition, checkAlgorithm } from './options.ts';
 import type { WorkloadRun } from './workload-run.ts';
@@ -100,6 +110,25 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
       () => cluster.members,
       (address) => this.#node.runtime.ref<M, R>(address),
     );
+  }
+
+  /** As `Cluster.backup`, into a folder of `fileSystem`, such as a `MemoryFileSystem`: no real disk answers here. */
+  backup(fileSystem: FileSystem, folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
+    const { cluster } = this.#run;
+    const { clock, random, runtime } = this.#node;
+    const parts = {
+      clusterId: cluster.clusterId,
+      groups: 1,
+      fileSystem,
+      clock,
+      stopped: this.stopped,
+      nonce: () => `${random.next()} ${random.next()}`,
+      named: this.#named,
+      client: (group: number) => cluster.clientOf(this.#node, group),
+      nodes: () => cluster.members,
+      nodeActor: (node: NodeId) => runtime.ref(`${node}/${nodeActorName}`),
+    };
+    return backUp(parts, folder, options);
   }
 
   /** Resolves when so much time has passed on the clock of this client. */

@@ -33,6 +33,7 @@ export async function recoverState(found: {
   readonly snapshots: SnapshotStore;
   readonly machine: StateMachineDefinition;
   readonly sessionLimits: SessionLimits;
+  readonly countFrom?: number | undefined;
   readonly warn: (message: string, error: unknown) => void;
 }): Promise<Recovery> {
   const { group, epochRecord, log } = found;
@@ -96,6 +97,7 @@ async function restoreFirstWhole(
   let damage: unknown;
   for (const base of bases) {
     const state = new ReplicatedState(machine, begin, sessionLimits);
+    if (found.countFrom !== undefined) state.countFrom(found.countFrom);
     try {
       if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state);
       state.claim(node);

@@ -1,0 +1,74 @@
+/** The command line `quorate`: runs a subcommand, and turns its errors into a message on stderr and an exit code. */
+import { readFileSync } from 'node:fs';
+import { CodedError, inspectDirectory } from '@quorate/consensus';
+import { Command, CommanderError } from 'commander';
+import { columns, wrapped } from './layout.ts';
+import { reportLines } from './report-lines.ts';
+
+const inspectHelp = `
+It takes no lock and repairs nothing, so the cluster may be running. It reads
+all logs and snapshots, or all of a backup, and verifies their checksums.
+
+Exit code:
+  0  the data is intact
+  1  something is damaged, lacking or unfinished
+  2  the directory holds no data of Quorate, or the usage is wrong
+
+Examples:
+  quorate inspect ./data
+  quorate inspect ./backups/friday --json`;
+
+function packageVersion(): string {
+  const manifest: unknown = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+  return (manifest as { readonly version: string }).version;
+}
+
+async function inspect(directory: string, { json }: { readonly json?: boolean }): Promise<void> {
+  const report = await inspectDirectory(directory);
+  process.stdout.write(
+    `${json === true ? JSON.stringify(report, null, 2) : reportLines(report).join('\n')}\n`,
+  );
+  if (report.kind !== 'cluster' && report.kind !== 'backup') process.exitCode = 2;
+  else if (report.problems.length > 0) process.exitCode = 1;
+}
+
+function errorText(message: string): string {
+  return `${wrapped(`quorate: ${message}`).join('\n')}\n`;
+}
+
+const program = new Command('quorate')
+  .description('Tools for the data of a Quorate cluster')
+  .version(packageVersion())
+  .exitOverride()
+  .configureHelp({ helpWidth: columns })
+  .configureOutput({
+    outputError: (text, write) =>
+      write(
+        errorText(
+          text
+            .trim()
+            .replace(/^error: /, '')
+            .replaceAll('\n', ' '),
+        ),
+      ),
+  });
+program
+  .command('inspect')
+  .description('show what a directory holds')
+  .argument('<directory>', 'of a cluster, of one of its nodes, or of a backup')
+  .option('--json', 'print the report as JSON')
+  .addHelpText('after', inspectHelp)
+  .action(inspect);
+
+// A reader such as `head` may close the pipe before all is written.
+process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'EPIPE') throw error;
+});
+
+try {
+  await program.parseAsync();
+} catch (error) {
+  if (error instanceof CodedError) process.stderr.write(errorText(error.message));
+  else if (!(error instanceof CommanderError)) throw error;
+  process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;
+}

@@ -1,0 +1,90 @@
+/** The report of `quorate inspect`, for people. */
+import type { DirectoryReport } from '@quorate/consensus';
+import { bytesText, counted, table, wrapped } from './layout.ts';
+
+type ClusterReport = Extract<DirectoryReport, { kind: 'cluster' }>;
+type BackupReport = Extract<DirectoryReport, { kind: 'backup' }>;
+type NodeReport = ClusterReport['nodes'][number];
+
+const nothing = { missing: 'does not exist', empty: 'is empty', unknown: 'holds no cluster and no backup' };
+const roles = { member: ', a member', joining: ', joining', former: ', no member any more', unknown: '' };
+
+export function reportLines(report: DirectoryReport): string[] {
+  if (report.kind !== 'cluster' && report.kind !== 'backup')
+    return wrapped(`${report.path} ${nothing[report.kind]}`);
+  const { path, problems, notes } = report;
+  const relative = (line: string): string => line.replaceAll(`${path}/`, '');
+  return [
+    ...(report.kind === 'cluster' ? clusterLines(report) : backupLines(report)),
+    '',
+    ...notes.flatMap((note) => field('Note', relative(note))),
+    ...problems.flatMap((problem) => field('Problem', relative(problem))),
+    problems.length === 0 ? 'No damage found.' : `${counted(problems.length, 'problem')} found.`,
+  ];
+}
+
+function field(name: string, value: string): string[] {
+  return wrapped(value, name.padEnd(11));
+}
+
+function clusterLines({ path, identity, lock, nodes }: ClusterReport): string[] {
+  const lines = field('Directory', path);
+  if (identity !== undefined) {
+    const { clusterId, algorithm, epoch, members, countFrom } = identity;
+    lines.push(
+      ...field('Cluster', clusterId),
+      ...field('Epoch', `${epoch}: ${algorithm} on ${members.join(', ')}`),
+    );
+    if (countFrom !== undefined) lines.push(...field('Restored', `from a backup; counts from ${countFrom}`));
+  }
+  return [...lines, ...field('In use', useOf(lock)), ...nodes.flatMap(nodeLines)];
+}
+
+function useOf(lock: ClusterReport['lock']): string {
+  if (lock === undefined) return 'no';
+  const holder = lock.pid === undefined ? 'an unknown process' : `process ${lock.pid} on ${lock.host}`;
+  if (lock.isRunning === undefined) return `perhaps: locked by ${holder}`;
+  return lock.isRunning ? `yes, by ${holder}` : `no: ${holder} has ended without stopping the cluster`;
+}
+
+function nodeLines({ name, role, logBytes, snapshotBytes, services, groups }: NodeReport): string[] {
+  const rows = groups.map((group) => [
+    `${group.name ?? group.number}${group.votes ? '' : ' (no vote)'}`,
+    ...[group.epoch, algorithmOf(group), group.version || '-', group.snapshotIndex || '-', group.lastIndex],
+  ]);
+  return [
+    '',
+    ...wrapped(
+      `Node ${name}${roles[role]}: log ${bytesText(logBytes)}, snapshots ${bytesText(snapshotBytes)}`,
+    ),
+    ...(rows.length === 0
+      ? []
+      : table([['group', 'epoch', 'algorithm', 'version', 'snapshot', 'last entry'], ...rows])),
+    ...services.flatMap((one) =>
+      wrapped(`service ${one.name}: ${counted(one.files, 'file')}, ${bytesText(one.bytes)}`, '  '),
+    ),
+  ];
+}
+
+function backupLines({ path, summary, groups }: BackupReport): string[] {
+  if (summary === undefined) return field('Backup', path);
+  const rows = groups.map((group) => [
+    ...[group.name ?? group.number, group.epoch, algorithmOf(group)],
+    ...[group.version || '-', group.index, bytesText(group.bytes)],
+  ]);
+  const files = `${counted(summary.files, 'file')} of service actors`;
+  return [
+    ...field('Backup', path),
+    ...field('Taken', new Date(summary.timeMs).toISOString()),
+    ...field('Cluster', summary.clusterId),
+    ...field('Members', summary.members.join(', ')),
+    ...field('Holds', `${counted(summary.groups, 'group')}, ${files}, ${bytesText(summary.bytes)}`),
+    '',
+    ...table([['group', 'epoch', 'algorithm', 'version', 'last entry', 'size'], ...rows]),
+  ];
+}
+
+/** The URL of a module is too long for a column. */
+function algorithmOf({ algorithm }: { readonly algorithm: string }): string {
+  return algorithm.includes(':') ? 'module' : algorithm;
+}

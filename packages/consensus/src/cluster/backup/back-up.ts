@@ -1,0 +1,157 @@
+/** A backup from its beginning to its end: attempts of a cut and a copy, until one of them is whole. */
+import { abortReasonOf, CodedError, hasCode, messageOf } from '@quorate/core';
+import type { FileSystem } from '@quorate/storage';
+import { holdMsMax } from '../../replica/backup/message.ts';
+import type { AdminOperation } from '../admin-operation.ts';
+import { callTimeoutMsMax, timeoutMsOf } from '../waiting-call.ts';
+import { Attempt } from './attempt.ts';
+import { BackupFolder } from './backup-folder.ts';
+import { copyFiles, copyGroups } from './copy.ts';
+import { type CutParts, takeCut } from './cut.ts';
+import { type BackupSummary, type Manifest, summaryOf } from './manifest.ts';
+import { requireNeededFiles } from './needed-files.ts';
+import { type BackupOptions, type BackupProgress, checkPath, checkProgressListener } from './options.ts';
+
+/** What a backup needs of its client. Exported for simulators; apps use a `Cluster`. */
+export interface BackupParts extends CutParts {
+  readonly clusterId: string;
+  /** Where the folder is. */
+  readonly fileSystem: FileSystem;
+  readonly stopped: AbortSignal;
+}
+
+const optionNames = ['timeoutMs', 'signal', 'onProgress'];
+/** Without a deadline. */
+const attemptsMax = 10;
+/** The pause after a failed attempt doubles from the first to the second, so that commands are held for a small share of the time. */
+const pauseMs = [50, 4 * holdMsMax] as const;
+/** What a change of leader, epoch or catalog, or a node that is away, comes to. */
+const passingCodes = [
+  'ERR_CONFLICT',
+  'ERR_NO_QUORUM',
+  'ERR_OUTCOME_UNKNOWN',
+  'ERR_NOT_FOUND',
+  'ERR_ASK_TIMEOUT',
+  'ERR_DEAD_LETTER',
+  'ERR_OVERLOADED',
+  'ERR_STOPPED',
+] as const;
+
+/** See `Cluster.backup`. Exported for simulators. */
+export async function backUp(
+  parts: BackupParts,
+  folder: string,
+  options: BackupOptions,
+): Promise<BackupSummary> {
+  const path = checkPath('folder', folder);
+  timeoutMsOf(options, optionNames);
+  const backup = new Backup(parts, options);
+  const { timeoutMs = callTimeoutMsMax, signal } = options;
+  // An operation that is given up rejects at once, but the caller should hear of it only when the folder is empty again.
+  return new Promise((resolve, reject) => {
+    parts.named.operations
+      .atOnce({ timeoutMs, ...(signal && { signal }) }, (operation) =>
+        backup.run(path, operation).then(resolve, reject),
+      )
+      .catch(() => undefined);
+  });
+}
+
+class Backup {
+  readonly #parts: BackupParts;
+  readonly #options: BackupOptions;
+  readonly #tell: (progress: BackupProgress) => void;
+  #progress: BackupProgress = { phase: 'cut', attempt: 0, bytes: 0 };
+  /** Of the latest attempt that has failed. */
+  #failure: unknown;
+
+  constructor(parts: BackupParts, options: BackupOptions) {
+    this.#parts = parts;
+    this.#options = options;
+    this.#tell = checkProgressListener(options.onProgress);
+  }
+
+  async run(path: string, operation: AdminOperation): Promise<BackupSummary> {
+    let folder: BackupFolder | undefined;
+    try {
+      operation.check();
+      folder = await BackupFolder.claim(this.#parts.fileSystem, path);
+      const manifest = await this.#attemptUntilWhole(folder, operation);
+      await folder.finish(manifest);
+      return summaryOf(manifest);
+    } catch (error) {
+      const reason = operation.signal.aborted ? this.#givenUp() : error;
+      // The caller has to see why the backup failed. What could not be removed is visibly unfinished.
+      await folder?.abandon().catch(() => undefined);
+      throw reason;
+    }
+  }
+
+  async #attemptUntilWhole(folder: BackupFolder, operation: AdminOperation): Promise<Manifest> {
+    for (let number = 1; ; number++) {
+      this.#report({ phase: 'cut', attempt: number, bytes: 0 });
+      const attempt = new Attempt(this.#parts, operation);
+      try {
+        return await this.#cutAndCopy(attempt, folder, operation);
+      } catch (error) {
+        operation.check();
+        if (!passingCodes.some((code) => hasCode(error, code))) throw error;
+        this.#failure = error;
+      } finally {
+        attempt.end();
+      }
+      if (number === attemptsMax && this.#options.timeoutMs === undefined)
+        throw this.#noCut(`${attemptsMax} attempts have failed`);
+      await operation.pause(Math.min(pauseMs[0] * 2 ** (number - 1), pauseMs[1]));
+    }
+  }
+
+  async #cutAndCopy(attempt: Attempt, folder: BackupFolder, operation: AdminOperation): Promise<Manifest> {
+    const { clusterId, clock, named } = this.#parts;
+    const cut = await takeCut(this.#parts, attempt, operation);
+    const timeMs = Math.floor(clock.wallMs());
+    const onBytes = (bytes: number): void => this.#report({ bytes: this.#progress.bytes + bytes });
+    const copy = { attempt, folder, named, onBytes };
+    await folder.beginCopy();
+    this.#report({ phase: 'groups' });
+    const groups = await copyGroups(copy, cut);
+    this.#report({ phase: 'files' });
+    const manifest = { clusterId, timeMs, members: cut.members, groups, ...(await copyFiles(copy, cut)) };
+    // Once it is given up, all nodes count as missing.
+    operation.check();
+    await requireNeededFiles(manifest, folder);
+    return manifest;
+  }
+
+  #report(change: Partial<BackupProgress>): void {
+    this.#progress = { ...this.#progress, ...change };
+    this.#tell(this.#progress);
+  }
+
+  #givenUp(): CodedError {
+    const { signal } = this.#options;
+    if (signal?.aborted === true)
+      return new CodedError(
+        'ERR_ABORTED',
+        'no backup was made: aborted',
+        {},
+        { cause: abortReasonOf(signal) },
+      );
+    if (this.#parts.stopped.aborted)
+      return new CodedError('ERR_STOPPED', 'no backup was made: the cluster has stopped', {});
+    if (this.#progress.phase !== 'cut')
+      return new CodedError('ERR_ASK_TIMEOUT', 'no backup was made: the copy took longer than timeoutMs', {});
+    return this.#noCut('the groups were not seen in one state within timeoutMs');
+  }
+
+  #noCut(why: string): CodedError {
+    const cause = this.#failure;
+    const latest = cause === undefined ? '' : `; the latest failure: ${messageOf(cause)}`;
+    return new CodedError(
+      'ERR_NO_QUORUM',
+      `no backup was made: ${why}${latest}`,
+      { attempts: this.#progress.attempt },
+      { cause },
+    );
+  }
+}

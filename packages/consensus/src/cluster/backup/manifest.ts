@@ -1,0 +1,173 @@
+/**
+ * What a backup says of itself: `contents.jsonl`, with a line for each group and file, and `backup.json`, which is
+ * written last and has the checksum of those lines. `packages/storage/FORMAT.md` describes both.
+ */
+import { CodedError, integer, list, messageOf, type NodeId, optional, text } from '@quorate/core';
+import { type FileSystem, readSealed } from '@quorate/storage';
+import type { LogIndex } from '../../protocol.ts';
+import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from '../../replica/epoch.ts';
+import { groupsMax } from '../../replica/tuning.ts';
+import { backupDamaged, type Content, checkedChunks, contentsName } from './content.ts';
+
+export const manifestName = 'backup.json';
+const format = 1;
+
+export interface BackupGroup extends Content {
+  readonly number: number;
+  /** Undefined for a numbered group. */
+  readonly name: string | undefined;
+  readonly isPlaced: boolean;
+  readonly index: LogIndex;
+  readonly position: number;
+  readonly epoch: NextEpoch;
+  /** As `EpochRecord.machineVersion`. */
+  readonly foundingVersion: number;
+}
+
+export interface BackupFile extends Content {
+  readonly node: NodeId;
+  /** Below the node's folder `services`. */
+  readonly path: string;
+}
+
+export interface Manifest {
+  readonly clusterId: string;
+  /** The moment of the cut, in milliseconds since 1970. */
+  readonly timeMs: number;
+  readonly members: readonly NodeId[];
+  readonly missingNodes: readonly NodeId[];
+  /** By ascending number. */
+  readonly groups: readonly BackupGroup[];
+  readonly files: readonly BackupFile[];
+}
+
+/** What a backup holds. */
+export interface BackupSummary {
+  /** Of the cluster that it was taken of. */
+  readonly clusterId: string;
+  /** The moment of its state, in milliseconds since 1970. */
+  readonly timeMs: number;
+  readonly members: readonly string[];
+  /** Members that were down, or could not read their disk: the files of their service actors are lacking. */
+  readonly missingNodes: readonly string[];
+  /** Numbered and named ones. */
+  readonly groups: number;
+  /** Of service actors, counted on each node. */
+  readonly files: number;
+  /** Of the states and files; equal ones count once. */
+  readonly bytes: number;
+}
+
+export function summaryOf(manifest: Manifest): BackupSummary {
+  const { clusterId, timeMs, members, missingNodes, groups, files } = manifest;
+  const bytes = contentsOf(manifest).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return { clusterId, timeMs, members, missingNodes, groups: groups.length, files: files.length, bytes };
+}
+
+/** Each once. */
+export function contentsOf({ groups, files }: Manifest): readonly Content[] {
+  return [...new Map([...groups, ...files].map((content) => [content.sha256, content])).values()];
+}
+
+export function* contentLines({ groups, files }: Manifest): Generator<Uint8Array> {
+  const line = (value: object): Uint8Array => Buffer.from(`${JSON.stringify(value)}\n`);
+  for (const group of groups) yield line({ type: 'group', ...group, epoch: encodeNextEpoch(group.epoch) });
+  for (const file of files) yield line({ type: 'file', ...file });
+}
+
+/** The content of `backup.json`. */
+export function sealOf(manifest: Manifest, contents: Content): Readonly<Record<string, unknown>> {
+  const { clusterId, timeMs, members, missingNodes } = manifest;
+  return { format, clusterId, timeMs, members, missingNodes, contents };
+}
+
+/** @throws CodedError ERR_NOT_FOUND no backup; ERR_LOG_CORRUPT unfinished or damaged; ERR_FOREIGN_DATA another format */
+export async function readManifest(fileSystem: FileSystem, folder: string): Promise<Manifest> {
+  const path = `${folder}/${manifestName}`;
+  const seal = await readSealed(fileSystem, path);
+  if (seal === undefined) {
+    if (!(await fileSystem.list(folder)).includes(contentsName))
+      throw new CodedError('ERR_NOT_FOUND', `${folder} holds no backup: it has no ${manifestName}`, { path });
+    throw new CodedError(
+      'ERR_LOG_CORRUPT',
+      `the backup in ${folder} was not finished: it has no ${manifestName}`,
+      {
+        path,
+      },
+    );
+  }
+  if (seal['format'] !== format) {
+    const line = `${path} has format ${String(seal['format'])}, this build reads ${format}`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { path, found: seal['format'], expected: format });
+  }
+  try {
+    const members = list(folderName, 31)(seal['members'], 'members');
+    const groups: BackupGroup[] = [];
+    const files: BackupFile[] = [];
+    const chunks = checkedChunks(fileSystem, `${folder}/${contentsName}`, contentOf(seal['contents']));
+    for (const line of await linesOf(chunks)) {
+      const row: Row = JSON.parse(line);
+      if (row['type'] === 'group') groups.push(groupOf(row));
+      else files.push(fileOf(row, members));
+    }
+    const numbered = groups.filter(({ number }) => number < groupsMax);
+    if (numbered.length === 0 || numbered.some(({ number }, at) => number !== at))
+      throw new Error('a numbered group is lacking');
+    return {
+      clusterId: text(64)(seal['clusterId'], 'clusterId'),
+      timeMs: integer()(seal['timeMs'], 'timeMs'),
+      members,
+      missingNodes: membersSchema(seal['missingNodes'], 'missingNodes'),
+      groups,
+      files,
+    };
+  } catch (error) {
+    if (error instanceof CodedError && error.code !== 'ERR_FRAME_INVALID') throw error;
+    throw backupDamaged(path, messageOf(error));
+  }
+}
+
+type Row = Readonly<Record<string, unknown>>;
+
+async function linesOf(chunks: AsyncIterable<Uint8Array>): Promise<readonly string[]> {
+  const decoder = new TextDecoder();
+  const lines = [''];
+  for await (const chunk of chunks)
+    for (const line of (lines.pop() + decoder.decode(chunk, { stream: true })).split('\n')) lines.push(line);
+  return lines.slice(0, -1);
+}
+
+function contentOf(row: unknown): Content {
+  const { sha256, sizeBytes } = row as Row;
+  if (typeof sha256 !== 'string' || !/^[0-9a-f]{64}$/.test(sha256))
+    throw new Error('a checksum is no SHA-256');
+  return { sha256, sizeBytes: integer()(sizeBytes, 'sizeBytes') };
+}
+
+function groupOf(row: Row): BackupGroup {
+  return {
+    ...contentOf(row),
+    number: integer()(row['number'], 'number'),
+    name: optional(text(128))(row['name'], 'name'),
+    isPlaced: row['isPlaced'] === true,
+    index: integer<LogIndex>()(row['index'], 'index'),
+    position: integer()(row['position'], 'position'),
+    epoch: decodeNextEpoch(row['epoch'], 'epoch'),
+    foundingVersion: integer()(row['foundingVersion'], 'foundingVersion'),
+  };
+}
+
+function fileOf(row: Row, members: readonly NodeId[]): BackupFile {
+  const node = folderName(row['node'], 'node');
+  if (!members.includes(node)) throw new Error(`${node} has a file, and is no member`);
+  const path = text(4_096)(row['path'], 'path');
+  for (const name of path.split('/')) folderName(name, 'path');
+  return { ...contentOf(row), node, path };
+}
+
+/** A restore makes paths of these names, which have to stay inside of its directory. */
+function folderName(value: unknown, at: string): NodeId {
+  const name = text<NodeId>(4_096)(value, at);
+  if (/^\.{0,2}$|[/\0]/.test(name)) throw new Error(`${at}: ${JSON.stringify(name)} is no name of a file`);
+  return name;
+}

@@ -1,0 +1,206 @@
+/**
+ * Makes the directory of a new cluster from a backup.
+ *
+ * The identity is written first, under another name, and renamed to `cluster.json` when all else is durable. Until then
+ * no cluster starts there, and the next restore knows which folders are its to remove.
+ */
+import { randomBytes, randomUUID } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { abortReasonOf, CodedError, invariant, type NodeId, optionInvalid, systemClock } from '@quorate/core';
+import {
+  asDiskError,
+  type FileSystem,
+  lockDirectory,
+  nodeFileSystem,
+  openNodeDirectory,
+  SnapshotStore,
+  WriteAheadLog,
+} from '@quorate/storage';
+import { saveSnapshot } from '../../replica/snapshots/state-file.ts';
+import { groupsMax } from '../../replica/tuning.ts';
+import {
+  type ClusterIdentity,
+  identityName,
+  readIdentity,
+  restoringName,
+  writeIdentity,
+} from '../cluster-directory.ts';
+import { eachOf, failureIn } from '../each-of.ts';
+import { timeoutMsOf } from '../waiting-call.ts';
+import { type Content, checkedChunks, namesIn, notEmpty, pathOf, writeChunks } from './content.ts';
+import { countFromOf } from './count-from.ts';
+import { type BackupFile, type BackupSummary, readManifest, summaryOf } from './manifest.ts';
+import { checkPath, checkProgressListener, type RestoreOptions } from './options.ts';
+import { type RestoredGroup, restoredGroups } from './restored-groups.ts';
+
+/** The cluster that a restore has made. */
+export interface RestoreSummary {
+  readonly clusterId: string;
+  /** Positions, session ids, and the revisions, leases and tokens of the services are above this from now on. */
+  readonly countFrom: number;
+  readonly backup: BackupSummary;
+}
+
+type Read = (content: Content) => AsyncIterable<Uint8Array>;
+
+const optionNames = ['directory', 'countFrom', 'takeOverLock', 'signal', 'onProgress'];
+/** The cluster goes on with segments of its own size. */
+const segmentBytes = 64 * 1024;
+
+/** See `Cluster.restore`. */
+export async function restore(folder: string, options: RestoreOptions): Promise<RestoreSummary> {
+  const source = checkPath('folder', folder);
+  timeoutMsOf(options, optionNames);
+  const directory = checkPath('directory', options.directory);
+  const tell = checkProgressListener(options.onProgress);
+  const { signal, takeOverLock = false } = options;
+  if (typeof takeOverLock !== 'boolean') throw optionInvalid('takeOverLock', takeOverLock, 'true or false');
+  requireWanted(signal);
+
+  const fileSystem = nodeFileSystem();
+  const manifest = await readManifest(fileSystem, source);
+  const countFrom = countFromOf(manifest, systemClock.wallMs(), options.countFrom);
+  const disks = new Map(manifest.members.map((node) => [node, randomBytes(16).toString('hex')]));
+  const groups = await restoredGroups(manifest, disks);
+  const identity = identityOf(groups, countFrom);
+  const nodes = [...disks].map(([node, diskId]) => ({
+    node,
+    diskId,
+    clusterId: identity.clusterId,
+    directory: `${directory}/${node}`,
+    groups: groups.filter(({ epoch }) => epoch.members.includes(node)),
+    files: manifest.files.filter((file) => file.node === node),
+  }));
+  const totalBytes = nodes
+    .flatMap((node) => [
+      ...node.groups.flatMap(({ saved, snapshot }) => (snapshot ? [saved] : [])),
+      ...node.files,
+    ])
+    .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  let bytes = 0;
+  async function* read(content: Content): AsyncGenerator<Uint8Array> {
+    for await (const chunk of checkedChunks(fileSystem, pathOf(source, content), content)) {
+      requireWanted(signal);
+      yield chunk;
+      bytes += chunk.byteLength;
+      tell({ bytes, totalBytes });
+    }
+  }
+
+  const lock = await lockDirectory(directory, { takeOverLock });
+  try {
+    await removeUnfinished(fileSystem, directory);
+    await writeIdentity(fileSystem, directory, identity, restoringName);
+    try {
+      const failure = failureIn(
+        await eachOf(nodes, nodes.length, (node) => writeNode(fileSystem, node, read)),
+      );
+      if (failure !== undefined) throw failure.reason;
+      requireWanted(signal);
+    } catch (error) {
+      // The caller has to see why the restore failed. What could not be removed is visibly unfinished.
+      await removeUnfinished(fileSystem, directory).catch(() => undefined);
+      throw error;
+    }
+    await fileSystem.rename(`${directory}/${restoringName}`, `${directory}/${identityName}`);
+    await fileSystem.syncDirectory(directory);
+  } finally {
+    await lock.release();
+  }
+  return { clusterId: identity.clusterId, countFrom, backup: summaryOf(manifest) };
+}
+
+function requireWanted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted !== true) return;
+  throw new CodedError('ERR_ABORTED', 'nothing was restored: aborted', {}, { cause: abortReasonOf(signal) });
+}
+
+function identityOf(groups: readonly RestoredGroup[], countFrom: number): ClusterIdentity {
+  invariant(groups[0] !== undefined, 'a backup has group 0');
+  const { number, algorithm, acceptQuorum, members, disks } = groups[0].epoch;
+  return {
+    clusterId: randomUUID(),
+    epoch: number,
+    algorithm,
+    ...(acceptQuorum === undefined ? {} : { acceptQuorum }),
+    groups: groups.filter(({ saved }) => saved.number < groupsMax).length,
+    members,
+    joining: [],
+    disks: Object.fromEntries(disks),
+    countFrom,
+  };
+}
+
+/** Removes what an unfinished restore has left. @throws CodedError ERR_FOREIGN_DATA if there is anything else */
+async function removeUnfinished(fileSystem: FileSystem, directory: string): Promise<void> {
+  const names = await namesIn(fileSystem, directory);
+  const marker = `${directory}/${restoringName}`;
+  const nodes: readonly string[] = names.includes(restoringName)
+    ? (await readIdentity(fileSystem, marker)).members
+    : [];
+  const others = names.filter((name) => !name.startsWith('lock.') && !name.startsWith(restoringName));
+  const found = others.includes(identityName) ? identityName : others.find((name) => !nodes.includes(name));
+  if (found !== undefined) throw notEmpty(directory, found, 'a restore');
+  for (const node of others) {
+    await rm(`${directory}/${node}`, { recursive: true }).catch((error: unknown) => {
+      throw asDiskError(error, 'remove', `${directory}/${node}`);
+    });
+  }
+  await fileSystem.syncDirectory(directory);
+  await fileSystem.remove(marker);
+}
+
+interface RestoredNode {
+  readonly clusterId: string;
+  readonly node: NodeId;
+  readonly diskId: string;
+  readonly directory: string;
+  readonly groups: readonly RestoredGroup[];
+  readonly files: readonly BackupFile[];
+}
+
+async function writeNode(fileSystem: FileSystem, restored: RestoredNode, read: Read): Promise<void> {
+  const { clusterId, node, diskId, directory, groups, files } = restored;
+  const disk = await openNodeDirectory({ fileSystem, directory, clusterId, node, diskId });
+  const snapshots = await SnapshotStore.open({ fileSystem, directory: `${directory}/snapshots` });
+  for (const { saved, snapshot } of groups)
+    if (snapshot !== undefined) await saveSnapshot(snapshots, snapshot, read(saved));
+  await writeLog(fileSystem, restored);
+  await writeFiles(fileSystem, `${directory}/services`, files, read);
+  await disk.establish();
+}
+
+async function writeLog(fileSystem: FileSystem, { directory, diskId, groups }: RestoredNode): Promise<void> {
+  let settle: (failure?: CodedError) => void = () => undefined;
+  const written = new Promise<CodedError | undefined>((resolve) => {
+    settle = resolve;
+  });
+  const place = { fileSystem, directory: `${directory}/log`, diskId };
+  const log = await WriteAheadLog.open({ ...place, clock: systemClock, segmentBytes, onFailure: settle });
+  for (const { records } of groups) log.append(records, () => undefined);
+  log.append([], () => settle());
+  const failure = await written;
+  await log.close();
+  if (failure !== undefined) throw failure;
+}
+
+async function writeFiles(
+  fileSystem: FileSystem,
+  root: string,
+  files: readonly BackupFile[],
+  read: Read,
+): Promise<void> {
+  const folders = new Set(files.map(({ path }) => dirname(`${root}/${path}`)));
+  for (const folder of folders) await fileSystem.makeDirectory(folder);
+  for (const saved of files) {
+    const file = await fileSystem.open(`${root}/${saved.path}`, 'create');
+    try {
+      await writeChunks(file, read(saved));
+      await file.datasync();
+    } finally {
+      await file.close();
+    }
+  }
+  for (const folder of folders) await fileSystem.syncDirectory(folder);
+}

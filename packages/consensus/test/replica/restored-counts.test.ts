@@ -1,0 +1,72 @@
+/** What a group of a restored cluster takes over from its backup, and from where it counts. */
+import type { NodeId } from '@quorate/core';
+import { expect, test } from 'vitest';
+import type { Manifest } from '../../src/cluster/backup/manifest.ts';
+import { restoredGroups } from '../../src/cluster/backup/restored-groups.ts';
+import type { Entry, LogIndex } from '../../src/protocol.ts';
+import { recoverEpochRecord } from '../../src/replica/epoch.ts';
+import { firstEpochRecord } from '../../src/replica/open-replica.ts';
+import { encodeOpen } from '../../src/replica/payload.ts';
+import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { defineStateMachine } from '../../src/state-machine.ts';
+
+const members = ['a' as NodeId];
+const { epoch } = firstEpochRecord(
+  { number: 1, algorithm: 'raft', acceptQuorum: undefined, members },
+  'voter',
+  1,
+);
+
+const machine = defineStateMachine({ version: 1 }, () => {
+  let floors: number[] = [];
+  return {
+    apply: () => undefined,
+    query: () => floors,
+    countFrom: (floor) => void floors.push(floor),
+    snapshot: () => floors,
+    restore(saved) {
+      floors = saved as number[];
+    },
+  };
+});
+
+function openSession(state: ReplicatedState): unknown {
+  const index = state.appliedIndex + 1;
+  return state.apply({
+    index,
+    reign: 1,
+    timeMs: 0,
+    payload: encodeOpen(undefined, `nonce ${index}`),
+  } as Entry);
+}
+
+test('sessions count on above the floor, and each state hears of a floor once', async () => {
+  let state = new ReplicatedState(machine, epoch);
+  expect(openSession(state)).toMatchObject({ session: 1 });
+  for (const [floor, session] of [
+    [1_000, 1_001],
+    [1_000, 1_002],
+    [5_000, 5_001],
+  ] as const) {
+    const saved = state.snapshot();
+    state = new ReplicatedState(machine, epoch);
+    state.countFrom(floor);
+    await state.restore(saved);
+    expect(openSession(state)).toMatchObject({ session });
+  }
+  expect(state.ask(null)).toEqual([1_000, 5_000]);
+});
+
+test('a restored group keeps the version in force, and the one with which it began', async () => {
+  const inForce = { ...epoch, number: 4, machineVersion: 3, hashNamesOpener: true };
+  const place = { number: 0, name: undefined, isPlaced: false, index: 9 as LogIndex, position: 5 };
+  const groups = [{ ...place, epoch: inForce, foundingVersion: 2, sha256: '', sizeBytes: 0 }];
+  const manifest: Manifest = { clusterId: '', timeMs: 0, members, missingNodes: [], groups, files: [] };
+  const [restored] = await restoredGroups(manifest, new Map(members.map((node) => [node, 'disk'])));
+  const [record] = restored?.records ?? [];
+  const hardState = record?.type === 'hard-state' ? record.state : undefined;
+  expect(recoverEpochRecord([{ group: 0, epoch: 0, hardState }], 0)).toMatchObject({
+    epoch: { number: 5, base: 10, machineVersion: 3, hashNamesOpener: true },
+    machineVersion: 2,
+  });
+});

@@ -1,0 +1,25 @@
+/** The blocks that a backup has to hold, so that every file in its state can be read. */
+import type { NeededFile } from '@quorate/consensus';
+import { pagesOf } from '../client/pages.ts';
+import type { EntryRow, Page } from '../message.ts';
+import { ServicesState } from '../services-state.ts';
+import { defaultHistoryLimits } from '../watch/history.ts';
+import { folderOf } from './block-disk.ts';
+import { blockActorName } from './block-message.ts';
+import { blocksOf, decodeManifest, keyPrefix } from './manifest.ts';
+
+/** @param saved a snapshot of the group that has the manifests */
+export async function* neededBlocks(saved: AsyncIterable<Uint8Array>): AsyncGenerator<NeededFile> {
+  const state = new ServicesState(defaultHistoryLimits);
+  await state.restore(saved);
+  const pages = pagesOf(
+    async (after) => state.query(['list', keyPrefix.file, after, true]) as Page<EntryRow>,
+  );
+  for await (const { rows } of pages) {
+    for (const [key, , value] of rows) {
+      const neededBy = key.slice(keyPrefix.file.length);
+      for (const { name } of blocksOf(decodeManifest(value)))
+        yield { path: `${blockActorName}/${folderOf(name)}/${name}`, sha256: name, neededBy };
+    }
+  }
+}
