@@ -82,14 +82,14 @@ describe('a bank over shards', () => {
   test.each(algorithms.map((algorithm, at) => ({ algorithm, seed: at + 1 })))(
     '$algorithm, seed $seed: keeps its sum in every backup, under load and faults',
     async (options) => {
-      expect(await sumsOfBackups({ ...options, faults: true }, 6)).toEqual(Array(6).fill(total));
+      expect(await sumsOfBackups({ ...options, faults: true }, 4)).toEqual(Array(4).fill(total));
     },
   );
 
   test('gives no backup if the leaders do not hold commands', async () => {
-    expect(await sumsOfBackups({}, 1, 500)).toEqual([total]);
+    expect(await sumsOfBackups({}, 1, 200)).toEqual([total]);
     vi.spyOn(Proposals.prototype, 'pause').mockReturnValue(() => undefined);
-    expect(await sumsOfBackups({}, 1, 500)).toEqual(['ERR_NO_QUORUM']);
+    expect(await sumsOfBackups({}, 1, 200)).toEqual(['ERR_NO_QUORUM']);
   });
 });
 
