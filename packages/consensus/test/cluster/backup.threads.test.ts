@@ -91,6 +91,8 @@ test('a restore that was killed starts nothing, and its repetition gives a clust
   await expect(cluster.backup(join(temporaryDirectory(), 'backup'))).rejects.toMatchObject(
     refusal('ERR_MODULE_INVALID', /no state machine for created/),
   );
+  await cluster.stop();
+  await expect(cluster.backup(temporaryDirectory())).rejects.toMatchObject({ code: 'ERR_STOPPED' });
 });
 
 describe('a backup', () => {

@@ -162,14 +162,12 @@ describe.each(algorithms)('%s', (algorithm) => {
       const seen: string[] = [];
       for (const change of changes) {
         const disk = new MemoryFileSystem();
-        const operator = cluster.addClient('operator');
-        // The change comes after the groups were listed, while the backup waits for a node.
-        await cluster.faults.link({ from: 'operator', to: 'c', partitioned: true });
-        const backup = operator.backup(disk, '/backup', { timeoutMs });
-        await cluster.sleep(900);
-        await change();
-        await cluster.faults.heal();
-        await backup;
+        // The change comes after the groups were listed.
+        vi.spyOn(Attempt.prototype, 'begin').mockImplementationOnce(async function (this: Attempt, nodes) {
+          await change();
+          await this.begin(nodes);
+        });
+        await cluster.addClient('operator').backup(disk, '/backup', { timeoutMs });
         const { groups } = await readManifest(disk, '/backup');
         seen.push(
           groups.flatMap(({ name, epoch }) => (name ? `${name} ${epoch.members.join('')}` : [])).join(),
