@@ -11,8 +11,8 @@ import { CodedError, invariant, optionInvalid, type Random, seededRandom } from 
 export interface WakeContext {
   /**
    * Whole milliseconds for deadlines of leases; no date. It never goes back, never runs ahead of the leaders' monotonic
-   * clocks, and stands still while there is no leader. It may also stand still while `wakeAtMs` names no time, and is
-   * always 0 for a machine without `wake`.
+   * clocks, and stands still while there is no leader. It may also stand still while `wakeAtMs` names no time, and
+   * always does for a machine without `wake`.
    */
   readonly leaseTimeMs: number;
   /** Has the queries asked again that wait for this topic: see {@link NotYet}. */
@@ -117,8 +117,16 @@ export type Digest = number | string | Uint8Array;
 
 /** What a state machine says of itself. */
 export interface StateMachineOptions {
-  /** Grows when `apply` or the snapshot's form changes; a directory of another version is refused. */
+  /** Grows when `apply` or the snapshot's form changes. Data of an earlier version needs `previous`. */
   readonly version: number;
+  /** The definition of the version before, as it was released. It applies the entries that were written under it. */
+  readonly previous?: StateMachineDefinition | undefined;
+  /**
+   * Turns what `snapshot` of `previous` gave into what `restore` of this version takes: a copy of the value, or the bytes
+   * as an async iterable. It may be async, and may return whatever `snapshot` may. Every replica runs it, so it has to be
+   * as deterministic as `apply`. Without it the state is taken over as it is.
+   */
+  migrate?(saved: unknown): unknown;
 }
 
 const definitionMark = 'quorate.state-machine';
@@ -132,15 +140,18 @@ export interface StateMachineDefinition<
 > {
   readonly kind: typeof definitionMark;
   readonly version: number;
+  /** These two as in {@link StateMachineOptions}. */
+  readonly previous?: StateMachineDefinition;
+  readonly migrate?: (saved: unknown) => unknown;
   create(): StateMachine<Command, Query, Result, Answer>;
 }
 
 /**
  * Makes the default export of a state machine's module.
  *
- * @param options `version`: a whole number >= 1
+ * @param options `version`: a whole number >= 1; `previous` and `migrate` for data of an earlier one
  * @param create called once for each replica, inside its worker
- * @throws CodedError `ERR_OPTION_INVALID` for another version
+ * @throws CodedError `ERR_OPTION_INVALID`
  */
 export function defineStateMachine<Command, Query = never, Result = void, Answer = Result>(
   options: StateMachineOptions,
@@ -157,16 +168,32 @@ export function defineStateMachine<Command, Query = never, Result = void, Answer
   return {
     kind: definitionMark,
     version: options.version,
+    ...upgradeOf(options),
     create: create as () => StateMachine<Command, Query, Result, Answer>,
   };
 }
 
+/** @throws CodedError ERR_OPTION_INVALID */
+function upgradeOf(options: StateMachineOptions): Pick<StateMachineDefinition, 'previous' | 'migrate'> {
+  const { version, previous, migrate } = options;
+  if (migrate !== undefined && typeof migrate !== 'function')
+    throw optionInvalid('migrate', migrate, 'a function');
+  if (previous === undefined && migrate === undefined) return {};
+  if (!isDefinition(previous))
+    throw optionInvalid('previous', previous, 'what defineStateMachine returned for the version before');
+  if (previous.version >= version)
+    throw optionInvalid('previous', `version ${previous.version}`, `a version below ${version}`);
+  return migrate === undefined ? { previous } : { previous, migrate };
+}
+
+function isDefinition(value: unknown): value is StateMachineDefinition {
+  const candidate = value as Partial<StateMachineDefinition> | null | undefined;
+  return candidate?.kind === definitionMark && typeof candidate.create === 'function';
+}
+
 /** Checks what a module exported. @throws CodedError ERR_MODULE_INVALID */
 export function asStateMachineDefinition(exported: unknown, source: string): StateMachineDefinition {
-  const candidate = exported as Partial<StateMachineDefinition> | null | undefined;
-  if (candidate?.kind === definitionMark && typeof candidate.create === 'function') {
-    return candidate as StateMachineDefinition;
-  }
+  if (isDefinition(exported)) return exported;
   throw new CodedError(
     'ERR_MODULE_INVALID',
     `${source}: the default export is not a state machine; make it with defineStateMachine`,

@@ -42,6 +42,7 @@ export type { FaultCounts } from './simulated-cluster.ts';
 export type { NetworkCounts } from './simulated-network.ts';
 export type { CountsByLevel } from './simulated-workload.ts';
 export type { ClusterSimulationOptions } from './workload/options.ts';
+export type { Release } from './workload/releases.ts';
 export type { ScriptedFaults } from './workload/scripted-faults.ts';
 export {
   type ClusterSimulationResult,

@@ -34,6 +34,7 @@ export interface SimulatedClusterOptions {
   readonly failed: (node: NodeId, error: unknown) => void;
   /** As in {@link SimulatedNodeOptions}. */
   readonly machine?: SimulatedNodeOptions['machine'];
+  readonly modulesOf?: SimulatedNodeOptions['modulesOf'];
   /** How fast the clocks of a node or client run; default 1. */
   readonly clockRateOf?: (node: NodeId) => number;
   /** Limits of the clients' sessions, where not the default. */
@@ -120,6 +121,7 @@ export class SimulatedCluster {
       wallSkewMs: skews.next() * 2_000 - 1_000,
       clockRate: clockRateOf?.(name) ?? 1,
       machine,
+      modulesOf: this.#options.modulesOf,
       services: this.#services,
       replica: { ...replica, epoch, clusterId: this.clusterId },
       group,
@@ -318,7 +320,7 @@ export class SimulatedCluster {
 
   /** The client of a group, started when it is first needed. The first one links its node to all members. */
   clientOf({ name, runtime, random, clients }: ClientNode, group: number): Client {
-    const { clientLimits, replica } = this.#options;
+    const { clientLimits, modulesOf, replica } = this.#options;
     const [min, max] = replica.tuning.electionTimeoutMs;
     const isFirst = clients.size === 0;
     const definition = defineActor<unknown, void>((context) => {
@@ -329,7 +331,7 @@ export class SimulatedCluster {
         retryAfterMs: 2 * max,
         backOffMs: min / 6,
         opensLate: group >= (replica.groups ?? 1),
-        ...(replica.loadMachine === undefined ? {} : { clusterNodes: () => this.members }),
+        ...((modulesOf ?? replica.loadMachine) === undefined ? {} : { clusterNodes: () => this.members }),
         ...(clientLimits === undefined ? {} : { limits: clientLimits }),
       });
       clients.set(group, client);

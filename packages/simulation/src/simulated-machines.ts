@@ -1,4 +1,4 @@
-/** The state machines of named groups. A simulation loads no modules: every node and client has all definitions. */
+/** The state machines of named groups. A simulation loads no modules: it is given the definitions. */
 import type { GroupMachines, StateMachineDefinition } from '@quorate/consensus';
 import { invariant } from '@quorate/core';
 

@@ -59,6 +59,8 @@ export interface SimulatedNodeOptions {
   readonly group?: number;
   /** The state machine of one life, instead of the replica's; `spend` lets its thread compute for a while. */
   readonly machine?: ((life: MachineLife) => StateMachineDefinition) | undefined;
+  /** The state machines that the node has in its next life, instead of the replica's. */
+  readonly modulesOf?: ((node: NodeId) => Pick<OpenNodeOptions, 'machine' | 'loadMachine'>) | undefined;
   /** The service actors that clients have spawned, by name. */
   readonly services?: ReadonlyMap<string, SpawnedService> | undefined;
   /** The replicas of all groups are open. */
@@ -186,7 +188,8 @@ export class SimulatedNode {
    * @throws why a replica could not be opened, and `ERR_STOPPED` when the life ends before
    */
   open(told: ToldOfItself = this.#knownBy()): Promise<void> {
-    const { time, random, trace, replica, group = 0 } = this.#options;
+    const { time, random, trace, group = 0 } = this.#options;
+    const replica = { ...this.#options.replica, ...this.#options.modulesOf?.(this.name) };
     const runtime = this.#runtime;
     invariant(runtime !== undefined, `${this.name} is up`);
     const life = this.#lives;
@@ -228,7 +231,7 @@ export class SimulatedNode {
       const actor = defineActor<unknown, void>((context) => {
         const behavior = open(context);
         behavior.then(() => {
-          if (this.#runtime === runtime) this.#hostServices(context, fileSystem);
+          if (this.#runtime === runtime) this.#hostServices(context, fileSystem, replica);
           resolve();
         }, reject);
         return behavior;
@@ -240,8 +243,11 @@ export class SimulatedNode {
     return isOpen;
   }
 
-  #hostServices(context: ActorContext, fileSystem: FaultyFileSystem): void {
-    const { loadMachine, tuning } = this.#options.replica;
+  #hostServices(
+    context: ActorContext,
+    fileSystem: FaultyFileSystem,
+    { loadMachine, tuning }: SimulatedNodeOptions['replica'],
+  ): void {
     if (loadMachine === undefined) return;
     const members = (): readonly NodeId[] => this.openedOf(0)?.replica.run.epoch.members ?? [];
     this.#services = new ServiceHost(context, {

@@ -10,7 +10,6 @@ import {
   atDeadline,
   type Clock,
   type CodedError,
-  type ErrorCode,
   invariant,
   type NodeId,
   type Random,
@@ -31,7 +30,8 @@ export interface ClientRequest {
   readonly target: 'leader' | 'any' | NodeId;
   /** For a query that a replica may keep: its deadline, before which it then needs no `tick`. */
   readonly waitsUntilMs?: number | undefined;
-  message(requestId: number): ReplicaMessage;
+  /** @param version of the caller's state machine, if that is known */
+  message(requestId: number, version: number | undefined): ReplicaMessage;
   answered(answer: Answer): void;
   /** For answers that may come in parts. @returns whether this was the last part missing */
   answeredInPart?(part: ResultsPart): boolean;
@@ -48,7 +48,7 @@ export interface ClientRequest {
 export interface RequestProgress {
   /** Some attempt was not refused, so it may still take effect. */
   readonly mayHappen: boolean;
-  readonly lastRefusal: ErrorCode | undefined;
+  readonly lastRefusal: Pick<Refusal, 'code' | 'message'> | undefined;
   /** A replica keeps the query, because the state machine has no answer yet. */
   readonly isKept?: boolean;
   /** Nodes that cannot answer, and why, such as `a is down (killed)`. */
@@ -68,7 +68,7 @@ interface Running {
   /** Of a query that waits, which gets no ticks meanwhile. */
   deadline: Timer | undefined;
   refusals: number;
-  lastRefusal: ErrorCode | undefined;
+  lastRefusal: Refusal | undefined;
 }
 
 export interface ClientRequestsOptions {
@@ -91,6 +91,8 @@ export interface ClientRequestsOptions {
 const tickMs = 10;
 
 export class ClientRequests {
+  /** See `Client.callUnder`. */
+  version: number | undefined;
   readonly #options: ClientRequestsOptions;
   readonly #running = new Set<Running>();
   /** A query that waits is among the running requests only while it is under way. */
@@ -274,17 +276,18 @@ export class ClientRequests {
   #refused(running: Running, refusal: Refusal, from: NodeId): void {
     const { clock, view, backOffMs, random } = this.#options;
     running.isKept = false;
-    running.lastRefusal = refusal.code;
+    running.lastRefusal = refusal;
     running.refusals += 1;
     if (refusal.code === 'ERR_OUTCOME_UNKNOWN') running.mayHappen = true;
-    if (refusal.code !== 'ERR_OVERLOADED') view.refusedBy(from, refusal.leader);
+    const isBusy = refusal.code === 'ERR_OVERLOADED' || refusal.code === 'ERR_UPGRADE_PENDING';
+    if (!isBusy) view.refusedBy(from, refusal.leader);
     if (!this.#running.has(running)) return this.#awaitTurn(running);
     running.target = undefined;
     const grown = Math.min(backOffMs * 2 ** Math.min(running.refusals, 5), this.#options.retryAfterMs);
     // Half of the pause is random, so that clients refused at the same moment do not return at the same moment.
     running.retryAtMs = clock.nowMs() + (grown * (1 + random.next())) / 2;
     // Only twice: two replicas that each take the other for the leader would send us to and fro without a pause.
-    if (refusal.code !== 'ERR_OVERLOADED' && running.refusals <= 2) this.#sendIfPossible(running);
+    if (!isBusy && running.refusals <= 2) this.#sendIfPossible(running);
   }
 
   #sendIfPossible(running: Running): void {
@@ -316,7 +319,7 @@ export class ClientRequests {
     running.retryAtMs = clock.nowMs() + retryAfterMs;
     running.attempts.set(requestId, target);
     this.#byId.set(requestId, running);
-    replica(target).tell(encodeReplicaMessage(running.request.message(requestId)));
+    replica(target).tell(encodeReplicaMessage(running.request.message(requestId, this.version)));
   }
 
   #tick(nowMs: number): void {

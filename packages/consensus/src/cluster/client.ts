@@ -135,6 +135,14 @@ export class Client {
     return this.#requests.size + this.#waiters.size === 0 && this.#failure === undefined;
   }
 
+  /**
+   * Says which version of the state machine the caller has: its commands and queries are served under no other. Until
+   * then each replica assumes the version of its own module.
+   */
+  callUnder(version: number | undefined): void {
+    this.#requests.version = version;
+  }
+
   /** Whether the group is known to be removed. */
   get isRemoved(): boolean {
     return this.#stopError?.code === 'ERR_NOT_FOUND';

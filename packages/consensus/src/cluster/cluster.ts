@@ -82,6 +82,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly #record: ClusterRecord;
   readonly #lifecycle: NodeLifecycle;
   readonly #epochs: EpochControl;
+  /** Of the option `stateMachine`, as the nodes have loaded it at the start. */
+  #version: number | undefined;
   #stopping: Promise<void> | undefined;
 
   private constructor(parts: Parts) {
@@ -161,8 +163,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * @throws CodedError
    * - `ERR_OPTION_INVALID`: names the option, its value, and what is allowed.
    * - `ERR_MODULE_INVALID`: the state machine or the protocol cannot be loaded, or the module exports none.
-   * - `ERR_DIRECTORY_IN_USE`: another process uses the directory. `ERR_FOREIGN_DATA`: it belongs to another cluster,
-   *   node or version of the state machine, or has a state machine and the options name none.
+   * - `ERR_DIRECTORY_IN_USE`: another process uses the directory. `ERR_FOREIGN_DATA`: it belongs to another cluster
+   *   or node, to a version of the state machine that the module lacks, or has a state machine and the options name none.
    * - `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: this happened to so many nodes that no majority is left.
    *   `ERR_DISK_FAILED` also when no majority has opened its disks in time; it names the nodes that have not.
    * - `ERR_STOPPED`: a node's thread ended during the start. `ERR_THREAD_REFUSED`: the process may not start threads.
@@ -202,6 +204,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       cluster = started;
       started.#clients.of(0);
       const failures = await started.#openNodes();
+      started.#version = await started.#modules.versionAtStart(checked);
       // A node that could not be opened has its own warning in `failures`.
       const said = early
         .filter(({ node }) => started.#lifecycle.failureOf(node as NodeId) === undefined)
@@ -253,7 +256,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * @throws CodedError
    * - `ERR_OPTION_INVALID`: a wrong name, an unknown key, a second module for one key, or a group beyond 4,096.
    * - `ERR_MODULE_INVALID`: the module cannot be loaded, or has no state machine that could run. Nothing was created.
-   * - `ERR_FOREIGN_DATA`: the group was created with another key or version.
+   * - `ERR_FOREIGN_DATA`: the group was created with another key, or has a version that the module lacks.
    * - `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OVERLOADED` (a change of the cluster took until the deadline):
    *   nothing was created. `ERR_OUTCOME_UNKNOWN`: the group may have been.
    * - The error of its replicas, such as `ERR_LOG_CORRUPT`, when so many cannot be opened that no majority is left.
@@ -305,6 +308,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     let group = this.#groups.get(number);
     if (group === undefined) {
       const client = this.#clients.of(number);
+      if (number < this.#record.identity.groups) client.callUnder(this.#version);
       group = new Group({
         number,
         name: this.#named.nameOf(number),

@@ -2,11 +2,11 @@
  * Which module a key stands for in this process, and how its nodes come to know. The log holds only keys, because paths
  * differ between machines. Modules are loaded by the nodes, and never in the app's thread.
  */
-import { type ActorSystem, checkName, type NodeId, optionInvalid } from '@quorate/core';
+import { type ActorSystem, checkName, inTime, type NodeId, optionInvalid, systemClock } from '@quorate/core';
 import { askNode } from './ask-node.ts';
 import type { GroupMachine, GroupMachines } from './named-groups.ts';
 import type { MachineMessage } from './node-machines.ts';
-import { checkModule } from './options.ts';
+import { type CheckedOptions, checkModule } from './options.ts';
 
 const registered = new Map<string, string>();
 
@@ -57,6 +57,13 @@ export class MachineModules implements GroupMachines {
     if (href === undefined) return undefined;
     requireSameModule('stateMachine', key, { known, href });
     return { version: (signal) => this.#version(href, signal), supply: () => this.#supply(key, href) };
+  }
+
+  /** The version of the option `stateMachine`; undefined without one, or if no node tells it in time. */
+  async versionAtStart({ stateMachine, startTimeoutMs }: CheckedOptions): Promise<number | undefined> {
+    if (stateMachine === undefined) return undefined;
+    const version = this.#version(stateMachine.href, this.#parts.stopped);
+    return inTime<number | undefined>(systemClock, startTimeoutMs, version, () => undefined);
   }
 
   /** All nodes are asked, and the first answer counts: any of them may be down or paused. */

@@ -134,6 +134,7 @@ export class NamedGroups {
       for (;;) {
         const group = this.#known(name) ?? (await this.#create(wanted, members, machine, operation));
         supply(machine, group, wanted);
+        this.#parts.client(group.number).callUnder(wanted.version);
         if (group.placement !== undefined) this.placed.note(group.number);
         if (waitForLeader) await this.#awaitLeader(group, operation);
         // Another client may have removed it, and then the name is free.
@@ -248,9 +249,12 @@ export class NamedGroups {
   }
 }
 
-/** Gives the nodes the state machine, if it is the one that the group was created with. */
+/**
+ * Gives the nodes the state machine, if it is the one that the group was created with, or a later version. Only the
+ * replicas know the version in force, and whether the module has it.
+ */
 function supply(machine: GroupMachine, found: WantedGroup, { name, key, version }: WantedGroup): void {
-  if (found.key === key && found.version === version) return machine.supply();
+  if (found.key === key && found.version <= version) return machine.supply();
   throw new CodedError(
     'ERR_FOREIGN_DATA',
     `group ${name} was created with version ${found.version} of the state machine ${found.key}; this is version ${version} of ${key}`,

@@ -167,8 +167,9 @@ export class Queries {
       // A follower that is cut off would keep a query and never have its answer; a leader notices that.
       target: node ?? (isWeak && !waits ? 'any' : 'leader'),
       waitsUntilMs: waits ? waiting[0]?.deadlineMs : undefined,
-      message: (requestId) => ({
+      message: (requestId, version) => ({
         type: 'read',
+        version,
         request: requestId,
         consistency,
         isLocal,

@@ -109,7 +109,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * - `ERR_OUTCOME_UNKNOWN`: the command may still take effect. With `details.tookEffect` it did, but its result is
    *   larger than 32 MiB, or was lost and is no longer kept. Proposing it again would make another command.
    * - `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_SESSION_EXPIRED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`: it
-   *   did not take effect and never will.
+   *   did not take effect and never will. Nor with `ERR_UPGRADE_PENDING`, `ERR_MODULE_INVALID` and `ERR_FOREIGN_DATA`: the
+   *   upgrade to the app's version of the state machine is not over, has failed, or a later one has come.
    * - When a majority of the nodes has failed for good, the code of their failure, such as `ERR_DISK_FAILED`.
    */
   propose(command: Command, options: CallOptions = {}): Promise<Result> {
@@ -426,7 +427,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     let earliestMs = 0;
     return {
       target: 'leader',
-      message: (requestId) => ({ type: 'propose', request: requestId, payload }),
+      message: (requestId, version) => ({ type: 'propose', request: requestId, payload, version }),
       answered: (answer) => {
         invariant(answer.type === 'results', 'a batch is answered by results');
         this.#queries.saw(answer.index);

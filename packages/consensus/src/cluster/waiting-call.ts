@@ -188,7 +188,9 @@ export function expire(calls: readonly WaitingCall[], nowMs: number, progress: R
 export function deadlineError({ mayHappen, lastRefusal, isKept, outages }: RequestProgress): CodedError {
   if (isKept === true)
     return new CodedError('ERR_ASK_TIMEOUT', 'the state machine had no answer until the deadline', {});
-  if (!mayHappen && lastRefusal === 'ERR_OVERLOADED') {
+  if (lastRefusal?.code === 'ERR_UPGRADE_PENDING')
+    return unanswered(mayHappen ? 'ERR_OUTCOME_UNKNOWN' : lastRefusal.code, lastRefusal.message, outages());
+  if (!mayHappen && lastRefusal?.code === 'ERR_OVERLOADED') {
     return new CodedError(
       'ERR_OVERLOADED',
       'the leader was overloaded until the deadline; nothing was appended',

@@ -34,3 +34,11 @@ export function isStillThere(learner: {
 }): boolean {
   return learner.silentForMs < learner.silentMsMax;
 }
+
+/**
+ * Whether the learner would apply the page under another version of the state machine than it was written under. No entry
+ * names the version with which a group began, so it needs a snapshot, which does.
+ */
+export function wouldMisread(ask: Ask, page: Page, firstVersion: number): boolean {
+  return ask.from === 1 && page.entries.length > 0 && (ask.firstVersion ?? firstVersion) !== firstVersion;
+}

@@ -26,6 +26,8 @@ const unsyncedPagesMax = 8;
 export interface LearnerState {
   readonly options: ProtocolOptions;
   readonly diskId: string;
+  /** See `Ask`. */
+  readonly firstVersion: number | undefined;
   readonly random: Random;
   /** The last index that it has learned and reported as committed. */
   learnedUpTo: LogIndex;
@@ -48,10 +50,10 @@ export interface LearnerState {
 type Effects = Effect<LearnerMessage>[];
 
 /** The learner for a node with this disk id. */
-export function learnerOn(diskId: string): Protocol<LearnerState, LearnerMessage> {
+export function learnerOn(diskId: string, firstVersion?: number): Protocol<LearnerState, LearnerMessage> {
   return {
     name: 'learner',
-    start: (options, recovered, nowMs) => start(diskId, options, recovered, nowMs),
+    start: (options, recovered, nowMs) => start({ diskId, firstVersion }, options, recovered, nowMs),
     step,
     status,
     // A learner has made no promise that it would have to remember.
@@ -69,7 +71,7 @@ export function learnerOn(diskId: string): Protocol<LearnerState, LearnerMessage
 }
 
 function start(
-  diskId: string,
+  { diskId, firstVersion }: Pick<LearnerState, 'diskId' | 'firstVersion'>,
   options: ProtocolOptions,
   recovered: RecoveredState,
   nowMs: number,
@@ -81,6 +83,7 @@ function start(
   return {
     options,
     diskId,
+    firstVersion,
     random,
     learnedUpTo: recovered.snapshot.index,
     snapshotIndex: recovered.snapshot.index,
@@ -151,7 +154,7 @@ function ask(state: LearnerState, nowMs: number, effects: Effects): void {
   effects.push({
     type: 'send',
     to: state.catchUpSource,
-    message: { type: 'ask', from, diskId: state.diskId },
+    message: { type: 'ask', from, diskId: state.diskId, firstVersion: state.firstVersion },
   });
 }
 

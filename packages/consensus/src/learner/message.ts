@@ -15,6 +15,8 @@ export interface Ask {
   readonly from: LogIndex;
   /** The learner's disk id, which the epoch that makes it a voter will name. */
   readonly diskId: string;
+  /** The version of the state machine under which it would apply the first entry of the log. */
+  readonly firstVersion?: number | undefined;
 }
 
 /** Committed entries from the requested index on, without gaps; empty when there are none yet. */
@@ -35,7 +37,7 @@ export const pageEntriesMax = 4_096;
 
 const index = integer<LogIndex>();
 const payload = bytes(2 ** 31);
-const askSchema = tuple(integer(), integer<LogIndex>(1), text(64));
+const askSchema = tuple(integer(), integer<LogIndex>(1), text(64), optional(integer()));
 const pageSchema = tuple(
   integer(),
   integer<LogIndex>(1),
@@ -47,7 +49,7 @@ const pageSchema = tuple(
 export function encodeMessage(message: LearnerMessage): readonly unknown[] {
   switch (message.type) {
     case 'ask':
-      return [kinds.ask, message.from, message.diskId];
+      return [kinds.ask, message.from, message.diskId, message.firstVersion ?? null];
     case 'page': {
       // The indexes are consecutive, so the first one is enough.
       const entries = message.entries.map(({ reign, timeMs, payload: body }) => [reign, timeMs, body]);
@@ -62,8 +64,8 @@ export function decodeMessage(wire: unknown): LearnerMessage {
   const kind: unknown = Array.isArray(wire) ? wire[0] : undefined;
   switch (kind) {
     case kinds.ask: {
-      const [, from, diskId] = askSchema(wire, at);
-      return { type: 'ask', from, diskId };
+      const [, from, diskId, firstVersion] = askSchema(wire, at);
+      return { type: 'ask', from, diskId, firstVersion };
     }
     case kinds.page: {
       const [, from, commitIndex, leader, rows] = pageSchema(wire, at);

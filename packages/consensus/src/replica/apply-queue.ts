@@ -2,7 +2,7 @@
  * The apply queue: puts committed entries and installed snapshots into the state, in order, and answers the clients.
  *
  * Applying is cut into slices, so that messages and heartbeats get their turn however much is committed at once. While a
- * snapshot is being restored, the state may not be read.
+ * snapshot is being restored, or the state migrated to another version, it may not be read.
  */
 import { type Clock, invariant } from '@quorate/core';
 import type { Entry } from '../protocol.ts';
@@ -102,10 +102,12 @@ export class ApplyQueue {
 
   #slice(): void {
     if (this.#activity !== 'idle' || this.#isHeld) return;
-    const stopAtMs = this.#parts.clock.nowMs() + sliceMs;
+    const { clock, state, replica } = this.#parts;
+    const stopAtMs = clock.nowMs() + sliceMs;
     for (let next = this.#work.shift(); next !== undefined; next = this.#work.shift()) {
-      if (next.type === 'install') return this.#restore(next.snapshot, next.installed);
+      if (next.type === 'install') return this.#replaceState(replica.restore(next.snapshot), next.installed);
       const left = this.#applyUntil(stopAtMs, next.entries, next.epoch);
+      if (state.isMigrating && this.isReadable) return this.#replaceState(state.migrate(clock));
       if (left.length === 0) continue;
       this.#work.unshift({ type: 'entries', entries: left, epoch: next.epoch });
       return this.#goOnLater();
@@ -141,12 +143,12 @@ export class ApplyQueue {
     this.#parts.clock.defer(() => this.#resumeFrom('scheduled'));
   }
 
-  #restore(snapshot: SnapshotPlace, installed: () => void): void {
+  #replaceState(replaced: Promise<void>, installed?: () => void): void {
     this.#activity = 'restoring';
-    this.#parts.replica.restore(snapshot).then(
+    replaced.then(
       () => {
         try {
-          if (this.#activity === 'restoring') installed();
+          if (this.#activity === 'restoring') installed?.();
         } catch (error) {
           return this.#parts.replica.fail(error);
         }

@@ -23,7 +23,6 @@ import {
 } from '@quorate/core';
 import type { LogRecord, RecoveredLog } from '@quorate/storage';
 import type { LogIndex, ProtocolStatus } from '../protocol.ts';
-import { noMachine } from './no-machine.ts';
 
 export interface Epoch {
   /** 1 for the first; each STOP adds one. */
@@ -265,16 +264,4 @@ export function epochLogRecord(group: number, epochRecord: EpochRecord): LogReco
     machineVersion,
   ]);
   return { type: 'hard-state', group, epoch: recordedEpoch, state };
-}
-
-/** @throws CodedError ERR_FOREIGN_DATA when the log was written by another version of the state machine */
-export function requireMachineVersion(epochRecord: EpochRecord, version: number): void {
-  if (epochRecord.machineVersion === version || epochRecord.machineVersion === noMachine.version) return;
-  const given =
-    version === noMachine.version ? 'the option stateMachine is missing' : `this is version ${version}`;
-  throw new CodedError(
-    'ERR_FOREIGN_DATA',
-    `the directory was written by version ${epochRecord.machineVersion} of the state machine; ${given}`,
-    { found: epochRecord.machineVersion, expected: version },
-  );
 }

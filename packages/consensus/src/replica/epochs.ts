@@ -11,6 +11,7 @@
  */
 import { type Clock, CodedError, invariant, type NodeId } from '@quorate/core';
 import type { LogRecord, WriteAheadLog } from '@quorate/storage';
+import { wouldMisread } from '../learner/catch-up-source.ts';
 import { type Ask, decodeMessage, encodeMessage } from '../learner/message.ts';
 import type { LogIndex, Protocol, RecoveredState, Reign } from '../protocol.ts';
 import {
@@ -145,8 +146,9 @@ export class Epochs {
     }
     if (message.type !== 'ask') return;
     const page = run.pageFor(message, this.#parts.pageBytesMax);
-    const { group, replica } = this.#parts;
-    if (page === undefined) return replica.exchange.sendTo(from, epoch);
+    const { group, replica, epochRecord } = this.#parts;
+    if (page === undefined || wouldMisread(message, page, epochRecord.machineVersion))
+      return replica.exchange.sendTo(from, epoch);
     replica.send(from, { type: 'learning', group, epoch, wire: encodeMessage(page) });
     if (run === this.#run) replica.reconfiguration.asked(from, message);
   }

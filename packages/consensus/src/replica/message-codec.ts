@@ -40,6 +40,8 @@ const kinds = {
   propose: 4,
   read: 5,
   'watch-status': 6,
+  'ask-versions': 40,
+  versions: 41,
   learning: 7,
   'epoch-passed': 8,
   'left-behind': 9,
@@ -107,7 +109,11 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
     case 'snapshot-progress':
       return [kind, message.transfer, message.nextOffset];
     case 'propose':
-      return [kind, message.request, message.payload];
+      return [kind, message.request, message.payload, message.version ?? null];
+    case 'ask-versions':
+      return [kind, message.group];
+    case 'versions':
+      return [kind, message.group, message.versions];
     case 'read':
       return [
         kind,
@@ -117,6 +123,7 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
         message.atLeast,
         message.queries,
         message.waits === true,
+        message.version ?? null,
       ];
     case 'cancel-read':
       return [kind, message.read];
@@ -222,8 +229,10 @@ const fields = {
   offer: tuple(count, count, count, count, count, reign, flag, index, reign, count),
   chunk: tuple(count, count, count, blob),
   progress: tuple(count, count, integer(-1)),
-  propose: tuple(count, count, blob),
-  read: tuple(count, count, integer(0, consistencies.length - 1), flag, index, blob, flag),
+  askVersions: tuple(count, count),
+  versions: tuple(count, count, list(count, 1 << 16)),
+  propose: tuple(count, count, blob, optional(count)),
+  read: tuple(count, count, integer(0, consistencies.length - 1), flag, index, blob, flag, optional(count)),
   listGroups: tuple(count, count),
   groups: tuple(count, count, list(decodeNamedGroup, namedGroupsMax)),
   listMembers: tuple(count, count),
@@ -332,13 +341,30 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
       return { type: 'snapshot-progress', transfer, nextOffset };
     }
     case kinds.propose: {
-      const [, request, payload] = fields.propose(wire, at);
-      return { type: 'propose', request, payload };
+      const [, request, payload, version] = fields.propose(wire, at);
+      return { type: 'propose', request, payload, version };
+    }
+    case kinds['ask-versions']: {
+      const [, group] = fields.askVersions(wire, at);
+      return { type: 'ask-versions', group };
+    }
+    case kinds.versions: {
+      const [, group, versions] = fields.versions(wire, at);
+      return { type: 'versions', group, versions };
     }
     case kinds.read: {
-      const [, request, level, isLocal, atLeast, queries, waits] = fields.read(wire, at);
+      const [, request, level, isLocal, atLeast, queries, waits, version] = fields.read(wire, at);
       const consistency = consistencies[level] ?? 'linearizable';
-      return { type: 'read', request, consistency, isLocal, atLeast, queries, ...(waits ? { waits } : {}) };
+      return {
+        type: 'read',
+        request,
+        consistency,
+        isLocal,
+        atLeast,
+        queries,
+        version,
+        ...(waits ? { waits } : {}),
+      };
     }
     case kinds['cancel-read']: {
       const [, read] = fields.cancelRead(wire, at);

@@ -93,7 +93,16 @@ export type ReplicaMessage =
   | { readonly type: 'invite'; readonly group: number; readonly epoch: number }
   /** From the leader of a placed group to that of group 0. */
   | { readonly type: 'placed'; readonly placed: Placed }
-  | { readonly type: 'propose'; readonly request: number; readonly payload: Uint8Array }
+  /** From a leader that has a later version of the state machine than is in force, and the answer: ascending. */
+  | { readonly type: 'ask-versions'; readonly group: number }
+  | { readonly type: 'versions'; readonly group: number; readonly versions: readonly number[] }
+  | {
+      readonly type: 'propose';
+      readonly request: number;
+      readonly payload: Uint8Array;
+      /** Of the caller's state machine; so in a read. */
+      readonly version?: number | undefined;
+    }
   | {
       readonly type: 'read';
       readonly request: number;
@@ -105,6 +114,7 @@ export type ReplicaMessage =
       readonly queries: Uint8Array;
       /** It is one query, and the replica keeps it while the state machine says `NotYet`. */
       readonly waits?: boolean;
+      readonly version?: number | undefined;
     }
   /** Nobody waits for the answer to the request with the number `read` any more. */
   | { readonly type: 'cancel-read'; readonly read: number }
@@ -189,7 +199,7 @@ export type ClientMessage =
       readonly answers: Uint8Array;
     }
   /**
-   * `ERR_NOT_LEADER`, `ERR_OVERLOADED`: nothing was appended for this request. `ERR_OUTCOME_UNKNOWN`:
+   * `ERR_NOT_LEADER`, `ERR_OVERLOADED`, `ERR_UPGRADE_PENDING`: nothing was appended for this request. `ERR_OUTCOME_UNKNOWN`:
    * it was appended and may yet commit. `ERR_SESSION_EXPIRED`: it was not executed and never will be.
    */
   | {

@@ -25,10 +25,10 @@ import {
   epochLogRecord,
   type NextEpoch,
   recoverEpochRecord,
-  requireMachineVersion,
   type VotingRole,
 } from './epoch.ts';
 import { beginOf, Epochs, foundingHardState, type StartProtocolOptions } from './epochs.ts';
+import { firstVersionOf } from './machine-versions.ts';
 import type { EpochChange } from './message.ts';
 
 import { Replica, type ReplicaExtras } from './replica.ts';
@@ -92,14 +92,16 @@ export async function openReplica(
     context.log.warn(message, error === undefined ? {} : { error: messageOf(error) });
   const found = recoverEpochRecord(log.recovered, group);
   const latest = found ?? options.firstRecord;
-  requireMachineVersion(latest, machine.version);
-  const epochRecord = { ...latest, machineVersion: machine.version };
+  const isBlank = log.recovered.every(
+    (of) => of.group !== group || (of.entries.length === 0 && of.snapshot.index === 0),
+  );
+  const epochRecord = { ...latest, machineVersion: firstVersionOf(latest, machine, isBlank) };
   const { epoch, votingRole } = epochRecord;
   const protocolFor = async (
     of: Epoch,
     as: EpochRecord['votingRole'],
   ): Promise<Protocol<unknown, unknown>> =>
-    as === 'learner' ? learnerOn(diskId) : options.loadProtocol(of.algorithm);
+    as === 'learner' ? learnerOn(diskId, epochRecord.machineVersion) : options.loadProtocol(of.algorithm);
   const protocol = await protocolFor(epoch, votingRole);
   if (found === undefined) await written(log, epochLogRecord(group, epochRecord));
 
@@ -114,7 +116,8 @@ export async function openReplica(
     warn,
   });
   // The app has added a state machine. This is recorded only now that it is known to work, for it cannot be taken back.
-  if (latest.machineVersion !== machine.version) await written(log, epochLogRecord(group, epochRecord));
+  if (latest.machineVersion !== epochRecord.machineVersion)
+    await written(log, epochLogRecord(group, epochRecord));
   const isFounding = isFounder(epochRecord, recovered);
   const hardState = isFounding ? foundingHardState(epoch, beginOf(epoch), protocol) : recovered.hardState;
   if (isFounding && hardState !== undefined)

@@ -203,6 +203,11 @@ function withKind(kind: number, value: unknown): Uint8Array {
   return payload;
 }
 
+/** Whether a client's payload holds commands for the state machine. */
+export function isBatch(payload: Uint8Array): boolean {
+  return payload[0] === kindBatch;
+}
+
 function readBatchHeader(payload: Uint8Array): BatchHeader {
   if (payload.byteLength < batchHeaderBytes || payload[0] !== kindBatch)
     throw malformed('not a command batch');

@@ -28,11 +28,14 @@ import {
   type CreateGroup,
   completedIn,
   encodePlaceGroup,
+  isBatch,
   payloadBytesMax,
   payloadIdentity,
 } from './payload.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { ReplicatedState } from './replicated-state.ts';
+import type { Upgrade } from './upgrade.ts';
+import type { VersionGate } from './version-gate.ts';
 
 export interface ProposalsParts {
   readonly node: NodeId;
@@ -43,6 +46,8 @@ export interface ProposalsParts {
   readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
+  readonly upgrade: Pick<Upgrade, 'isHolding'>;
+  readonly gate: Pick<VersionGate, 'admits' | 'defers'>;
   /** Payload bytes that may wait to be proposed, and as many to be applied. */
   readonly waitingBytesMax: number;
 }
@@ -50,6 +55,8 @@ export interface ProposalsParts {
 interface Held {
   readonly asker: Asker;
   readonly payload: Uint8Array;
+  /** Of the client's state machine. */
+  readonly version?: number | undefined;
 }
 
 /** A `propose` input that the protocol has not answered with `accepted` or `refused` yet. */
@@ -71,11 +78,11 @@ export class Proposals {
   }
 
   /** A client's payload: proposed, answered, refused or held. */
-  receive(asker: Asker, payload: Uint8Array): void {
+  receive(asker: Asker, payload: Uint8Array, version?: number): void {
     if (payload.byteLength > payloadBytesMax) {
       return reject(asker, 'ERR_OPTION_INVALID', `a payload has at most ${payloadBytesMax} bytes`);
     }
-    this.#take({ asker, payload });
+    this.#take({ asker, payload, version });
   }
 
   /** Proposes the STOP that ends the epoch; this replica leads. */
@@ -92,14 +99,13 @@ export class Proposals {
 
   /** Proposes an entry that holds only the lease time; this replica leads. */
   proposeWake(): void {
-    const { reconfiguration, leaseClock } = this.#parts;
-    if (!reconfiguration.isSealing) this.proposeOwn(leaseClock.stamped(new Uint8Array(0)));
+    if (!this.#isEnding) this.proposeOwn(this.#parts.leaseClock.stamped(new Uint8Array(0)));
   }
 
   /** Proposes to note in the catalog where a group is. The sender repeats that until its own catalog has it. */
   proposePlaced(placed: Placed): void {
-    const { state, epochs, reconfiguration, leaseClock } = this.#parts;
-    if (epochs.isMoving || reconfiguration.isSealing || epochs.run.status().role !== 'leader') return;
+    const { state, epochs, leaseClock } = this.#parts;
+    if (epochs.isMoving || this.#isEnding || epochs.run.status().role !== 'leader') return;
     if (state.catalog.isNews(placed)) this.proposeOwn(leaseClock.stamped(encodePlaceGroup(placed)));
   }
 
@@ -135,13 +141,19 @@ export class Proposals {
     this.#parts.clients.release(this.#parts.epochs.run.knownLeader);
   }
 
+  /** The epoch is about to end, so nothing is added to it. */
+  get #isEnding(): boolean {
+    return this.#parts.reconfiguration.isSealing || this.#parts.upgrade.isHolding;
+  }
+
   #take(held: Held): void {
-    const { asker, payload } = held;
-    const { state, clients, epochs, applyQueue, reconfiguration, waitingBytesMax } = this.#parts;
-    if (epochs.isMoving || reconfiguration.isSealing) return this.#hold(held);
+    const { asker, payload, version } = held;
+    const { state, clients, epochs, applyQueue, gate, waitingBytesMax } = this.#parts;
+    if (epochs.isMoving || this.#isEnding) return this.#hold(held);
     const { run } = epochs;
     if (run.isStopped || run.status().role !== 'leader') return this.#refuseAsFollower(asker);
     const key = this.#keyOf(asker, payload);
+    if (key !== undefined && isBatch(payload) && !gate.admits(asker, version)) return;
     // It is applied already, or stands in this leader's log: in either case there is nothing to append.
     if (key === undefined || !clients.expect(key, asker)) return;
     const { refusal } = state;
@@ -172,6 +184,8 @@ export class Proposals {
   }
 
   #hold(held: Held): void {
+    // Refused and not held, so that at its deadline the client knows that nothing was appended.
+    if (isBatch(held.payload) && this.#parts.gate.defers(held.asker, held.version)) return;
     if (this.#heldBytes + held.payload.byteLength > this.#parts.waitingBytesMax) {
       return refuse(held.asker, 'ERR_OVERLOADED', 'too much waits for the next leader', undefined);
     }

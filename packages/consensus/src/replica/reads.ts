@@ -13,6 +13,7 @@ import { type Epoch, mayServeRead } from './epoch.ts';
 import type { Epochs } from './epochs.ts';
 import type { ReplicaMessage } from './message.ts';
 import type { ReplicatedState } from './replicated-state.ts';
+import type { VersionGate } from './version-gate.ts';
 import type { WaitingReads } from './waiting-reads.ts';
 
 export interface ReadsParts {
@@ -24,6 +25,7 @@ export interface ReadsParts {
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
   /** Whether the state is that of a placed group which is not, or no longer, on this node. */
   readonly isElsewhere?: () => boolean;
+  readonly gate: Pick<VersionGate, 'admits'>;
   readonly waitingReads: Pick<WaitingReads, 'ask'>;
   readonly send: (to: NodeId, message: ReplicaMessage) => void;
   /** A read that is not confirmed by then is refused: the message that would have confirmed it may be lost. */
@@ -53,9 +55,16 @@ export class Reads {
   read(asker: Asker, message: Read): void {
     const queries = decodeQueries(message.queries);
     if (queries === undefined) return reject(asker, 'ERR_FRAME_INVALID', 'queries are an array of values');
-    const { consistency, waits = false } = message;
+    const { consistency, waits = false, version } = message;
     const nowMs = this.#parts.clock.nowMs();
-    const read = { type: 'client', asker, queries, waits, mayUseLease: consistency === 'lease' } as const;
+    const read = {
+      type: 'client',
+      asker,
+      queries,
+      waits,
+      version,
+      mayUseLease: consistency === 'lease',
+    } as const;
     switch (consistency) {
       case 'eventual':
         this.#reads.serveFrom(read, 0 as LogIndex, nowMs);
@@ -154,7 +163,7 @@ export class Reads {
 
   /** Answers what the state may answer by now. */
   serve(): void {
-    const { state, applyQueue, waitingReads } = this.#parts;
+    const { state, applyQueue, gate, waitingReads } = this.#parts;
     if (!applyQueue.isReadable) return;
     const { appliedIndex: index } = state;
     for (const read of this.#reads.due(index)) {
@@ -164,6 +173,8 @@ export class Reads {
       }
       const { asker, queries } = read;
       if (this.#parts.isElsewhere?.() === true) this.#refuse(read);
+      // A read without queries only confirms the leader, under any version.
+      else if (queries.length > 0 && !gate.admits(asker, read.version)) continue;
       else if (read.waits === true) waitingReads.ask(asker, queries[0]);
       else answer(asker, { type: 'answers', request: asker.request, index, answers: state.query(queries) });
     }
@@ -207,6 +218,8 @@ export interface ClientRead {
   readonly queries: readonly unknown[];
   /** It is one query, which may wait for its answer. */
   readonly waits?: boolean;
+  /** Of the client's state machine. */
+  readonly version?: number | undefined;
   readonly mayUseLease: boolean;
 }
 

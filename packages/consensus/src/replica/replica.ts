@@ -46,6 +46,8 @@ import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
 import { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import { restoreSnapshot, type SnapshotPlace } from './snapshots/state-file.ts';
 import type { ReplicaTuning } from './tuning.ts';
+import { Upgrade } from './upgrade.ts';
+import { VersionGate } from './version-gate.ts';
 import { WaitingReads } from './waiting-reads.ts';
 
 /** What only some replicas are given. */
@@ -100,6 +102,7 @@ export class Replica implements EpochsReplica {
   readonly #divergence: DivergenceWatch;
   readonly #keeper: SnapshotKeeper;
   readonly #transfer: LeadTransfer;
+  readonly #upgrade: Upgrade;
   readonly proposals: Proposals;
   readonly applyQueue: ApplyQueue;
   readonly reads: Reads;
@@ -164,7 +167,11 @@ export class Replica implements EpochsReplica {
     this.#leaseClock = new LeaseClock({ clock, state, epochs, applyQueue: this.applyQueue, replica: this });
     this.#waitingReads = new WaitingReads({ clock, state, applyQueue: this.applyQueue });
     state.listenToTopics(this.#waitingReads);
+    const upgrade = new Upgrade({ ...parts, epochs, applyQueue: this.applyQueue, replica: this });
+    const gate = new VersionGate({ node, state, upgrade });
+    this.#upgrade = upgrade;
     this.reads = new Reads({
+      gate,
       waitingReads: this.#waitingReads,
       isElsewhere: () => this.#isElsewhere,
       firstRead: 1 + random.below(2 ** 32) * 2 ** 20,
@@ -198,6 +205,8 @@ export class Replica implements EpochsReplica {
       epochs,
       applyQueue: this.applyQueue,
       reconfiguration: this.reconfiguration,
+      upgrade,
+      gate,
       waitingBytesMax: tuning.uncommittedBytesMax,
     });
     this.#followRestored();
@@ -215,7 +224,7 @@ export class Replica implements EpochsReplica {
   /** Whether the replica has nothing to do until a message comes, so that it needs no ticks. */
   get isIdle(): boolean {
     const isAwaited = this.exchange.isSending || this.reconfiguration.isWaiting || !this.reads.isIdle;
-    return this.#isStopped || (!isAwaited && this.#epochs.isIdle);
+    return this.#isStopped || (!isAwaited && this.#epochs.isIdle && this.#upgrade.isIdle);
   }
 
   /** Whether the replica has a vote and knows no leader. */
@@ -260,6 +269,7 @@ export class Replica implements EpochsReplica {
     this.#epochs.tick(mayElect);
     this.exchange.tick();
     this.reconfiguration.tick();
+    this.#upgrade.tick();
     this.reads.tick();
     this.#waitingReads.tick();
   }
@@ -341,6 +351,7 @@ export class Replica implements EpochsReplica {
 
   #halt(): void {
     this.#isStopped = true;
+    this.#upgrade.stop();
     this.#epochs.stop();
     this.reconfiguration.ended();
     this.exchange.stopSending();
@@ -372,6 +383,10 @@ export class Replica implements EpochsReplica {
         return this.reads.peerHasRead(message);
       case 'state-hash':
         return this.#compare(fromNode, message);
+      case 'ask-versions':
+        return this.send(fromNode, { type: 'versions', group, versions: this.#parts.state.versions });
+      case 'versions':
+        return this.#upgrade.heard(fromNode, message.versions);
       case 'snapshot-offer':
         return this.exchange.offered(fromNode, message);
       case 'snapshot-chunk':
@@ -379,7 +394,11 @@ export class Replica implements EpochsReplica {
       case 'snapshot-progress':
         return this.exchange.progress(fromNode, message);
       case 'propose':
-        return this.proposals.receive({ client: from, request: message.request }, message.payload);
+        return this.proposals.receive(
+          { client: from, request: message.request },
+          message.payload,
+          message.version,
+        );
       case 'read':
         return this.#read({ client: from, request: message.request }, message);
       case 'cancel-read':
@@ -428,7 +447,8 @@ export class Replica implements EpochsReplica {
   }
 
   #reconfigure(asker: Asker, { change, withinMs }: ReplicaMessage & { type: 'reconfigure' }): void {
-    if (this.#takesOrders(asker)) this.reconfiguration.begin(asker, change, withinMs);
+    if (this.#takesOrders(asker))
+      this.reconfiguration.begin(asker, this.#upgrade.carriedOver(change), withinMs);
   }
 
   #transferTo(asker: Asker, to: NodeId): void {
@@ -487,6 +507,7 @@ export class Replica implements EpochsReplica {
   /** The STOP of the present epoch is in the state. */
   sealed(next: Epoch): void {
     const { run } = this.#epochs;
+    this.#upgrade.sealed(next);
     this.reads.seal(next);
     this.#epochs.sealedBy(next);
     this.reconfiguration.ended();

@@ -34,6 +34,8 @@ import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-mac
 import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from './epoch.ts';
 import { GroupCatalog } from './group-catalog.ts';
 import { type LeaseStamp, LeaseTime, noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
+import { definitionOf, versionsOf } from './machine-versions.ts';
+import { type MigrationClock, migrated } from './migration.ts';
 import { noMachine } from './no-machine.ts';
 import { type Applied, answerSome, applyAll } from './outcomes.ts';
 import { type BatchHeader, decodePayload, type Payload, stampOf } from './payload.ts';
@@ -61,7 +63,13 @@ const lackedByFormat = new Map<unknown, readonly unknown[]>([
 
 export class ReplicatedState {
   readonly #definition: StateMachineDefinition;
-  readonly #machine: StateMachine<unknown, unknown, unknown, unknown>;
+  #machine: StateMachine<unknown, unknown, unknown, unknown>;
+  /** Of `#machine`. */
+  #machineVersion: number;
+  /** The version that a STOP has named, until `#machine` is of it. */
+  #migratesTo: number | undefined;
+  /** Of the last snapshot that was taken or restored. */
+  #savedVersion: number;
   readonly #sessions: SessionTable;
   readonly #context = new ReplicaApplyContext();
   readonly #hash = new StateHash();
@@ -78,12 +86,82 @@ export class ReplicatedState {
   /** `apply` has returned a promise. What runs behind it may still change the state, even after a restore. */
   #hasGivenPromise = false;
 
-  /** @param founding the group's first epoch */
-  constructor(definition: StateMachineDefinition, founding: Epoch, limits?: SessionLimits) {
+  /**
+   * @param founding the group's first epoch
+   * @param firstVersion of the state machine in that epoch. If the module lacks it, a snapshot has to be restored first
+   */
+  constructor(
+    definition: StateMachineDefinition,
+    founding: Epoch,
+    limits?: SessionLimits,
+    firstVersion = definition.version,
+  ) {
     this.#definition = definition;
     this.#epoch = founding;
-    this.#machine = createMachine(definition);
+    const hasFirst = this.versions.includes(firstVersion);
+    this.#machine = createMachine(hasFirst ? definitionOf(definition, firstVersion) : definition);
+    this.#machineVersion = firstVersion;
+    this.#savedVersion = firstVersion;
     this.#sessions = new SessionTable(limits);
+  }
+
+  /** The version of the state machine that the next entry is applied under. */
+  get version(): number {
+    return this.#migratesTo ?? this.#machineVersion;
+  }
+
+  /** The versions that the module of this node holds, ascending. */
+  get versions(): readonly number[] {
+    return versionsOf(this.#definition);
+  }
+
+  get newestVersion(): number {
+    return this.#definition.version;
+  }
+
+  /** A STOP has named a later version: nothing is applied or answered until `migrate` has resolved. */
+  get isMigrating(): boolean {
+    return this.#migratesTo !== undefined;
+  }
+
+  /** Whether a restart would still begin with an earlier version. */
+  get isSnapshotOutdated(): boolean {
+    return this.#savedVersion !== this.#machineVersion;
+  }
+
+  /** Changes over to the version that the STOP has named. @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA */
+  async migrate(clock?: MigrationClock): Promise<void> {
+    const { version } = this;
+    const remedy = `Version ${version} is decided and the data is whole: start a release with a mended version ${version}`;
+    this.#machine = await this.#migrated(version, remedy, clock);
+    this.#machineVersion = version;
+    this.#migratesTo = undefined;
+    this.#changes += 1;
+    this.#context.listener?.notifyAll();
+  }
+
+  /** Migrates a copy of the state, and drops it. @throws CodedError ERR_MODULE_INVALID */
+  async tryMigration(version: number, clock: MigrationClock): Promise<void> {
+    const remedy = `Nothing was changed: start the release with version ${this.version} again, or a mended one`;
+    await this.#migrated(version, remedy, clock);
+  }
+
+  #migrated(to: number, remedy: string, clock: MigrationClock | undefined): ReturnType<typeof migrated> {
+    const changes = this.#changes;
+    const isUnchanged = (): boolean => this.#changes === changes;
+    return migrated(this.#machine, {
+      definition: this.#definition,
+      from: this.#machineVersion,
+      to,
+      isUnchanged,
+      clock,
+      remedy,
+    });
+  }
+
+  #noteVersionOfEpoch(): void {
+    const { machineVersion = this.#machineVersion } = this.#epoch;
+    this.#migratesTo = machineVersion > this.#machineVersion ? machineVersion : undefined;
   }
 
   /** The last entry that is in the state. */
@@ -192,6 +270,7 @@ export class ReplicatedState {
       entry.index === this.#appliedIndex + 1,
       `entry ${entry.index} applied after ${this.#appliedIndex}`,
     );
+    invariant(this.#migratesTo === undefined, 'the state is migrated before the next entry');
     this.#appliedIndex = entry.index;
     this.#changes += 1;
     const stamp = stampOf(entry.payload);
@@ -245,13 +324,14 @@ export class ReplicatedState {
    * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
    */
   snapshot(): StateSnapshot {
+    this.#savedVersion = this.#machineVersion;
     const { refusal } = this;
     if (refusal !== undefined) throw refusal;
     const changes = this.#changes;
     const body = takeSnapshotOf(this.#machine, () => this.#changes === changes);
     const header = encodeValue([
       formatVersion,
-      this.#definition.version,
+      this.#machineVersion,
       this.#appliedIndex,
       this.#context.position,
       this.#context.timeMs,
@@ -297,13 +377,18 @@ export class ReplicatedState {
     ] = headerSchema(completed, 'snapshot');
     // No command precedes a snapshot from before the app had a state machine, so the machine stays as it was created.
     const holdsMachine = version !== noMachine.version;
-    if (!lackedByFormat.has(format) || (holdsMachine && version !== this.#definition.version)) {
+    if (!lackedByFormat.has(format)) {
       throw new CodedError(
         'ERR_FOREIGN_DATA',
         `snapshot of state machine version ${version}, form ${format}; this is version ${this.#definition.version}, form ${formatVersion}`,
         { version, expected: this.#definition.version },
       );
     }
+    if (holdsMachine && version !== this.#machineVersion) {
+      this.#machine = createMachine(definitionOf(this.#definition, version));
+      this.#machineVersion = version;
+    }
+    this.#savedVersion = version;
     this.#changes += 1;
     const saved = asBytes ? undefined : decodeValue(await reader.all(), stateLimits);
     try {
@@ -324,6 +409,9 @@ export class ReplicatedState {
     this.#epoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
     this.#catalog.restore(catalog);
     if (holdsMachine) this.#requireStateHash(stateHash);
+    // The snapshot may have been taken between a STOP and its migration.
+    this.#noteVersionOfEpoch();
+    if (this.isMigrating) await this.migrate();
   }
 
   /** Checks that `restore` has brought back the state that was saved: otherwise this replica would differ from the others. */
@@ -403,6 +491,7 @@ export class ReplicatedState {
         if (!endsEpoch(this.#epoch, payload.next)) return { type: 'nothing' };
         this.#epoch = epochAfter(this.#epoch, payload.next, entry.index);
         this.#leaseTime.epochEnded();
+        this.#noteVersionOfEpoch();
         return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };
       case 'create-group': {
         const { wanted, epoch, members } = payload;

@@ -14,7 +14,7 @@ import { TopicIndex } from './topic-index.ts';
 
 export interface WaitingReadsParts {
   readonly clock: Pick<Clock, 'nowMs' | 'defer'>;
-  readonly state: Pick<ReplicatedState, 'answerOrTopics' | 'appliedIndex'>;
+  readonly state: Pick<ReplicatedState, 'answerOrTopics' | 'appliedIndex' | 'version'>;
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
 }
 
@@ -28,6 +28,8 @@ interface WaitingRead {
   readonly query: unknown;
   readonly bytes: number;
   readonly sinceMs: number;
+  /** Of the state machine when the query was admitted. */
+  readonly version: number;
   topics: readonly Topic[];
 }
 
@@ -52,7 +54,8 @@ export class WaitingReads {
     const bytes = roughBytes(query, waitingBytesMax);
     if (this.#reads.size >= waitingReadsMax || this.#bytes + bytes > waitingBytesMax)
       return refuse(asker, 'ERR_OVERLOADED', 'too many queries wait', undefined);
-    const read = { asker, query, bytes, topics, sinceMs: this.#parts.clock.nowMs() };
+    const { clock, state } = this.#parts;
+    const read = { asker, query, bytes, topics, sinceMs: clock.nowMs(), version: state.version };
     this.#reads.set(keyOf(asker), read);
     this.#bytes += bytes;
     this.#byTopic.add(read, topics);
@@ -75,7 +78,7 @@ export class WaitingReads {
     const untilMs = clock.nowMs() + sliceMs;
     for (const read of this.#notified) {
       if (clock.nowMs() >= untilMs) return this.#serveLater();
-      const topics = this.#tryToAnswer(read.asker, read.query);
+      const topics = this.#tryAgain(read);
       if (topics === undefined) this.#remove(read);
       else this.#waitFor(read, topics);
     }
@@ -102,6 +105,13 @@ export class WaitingReads {
       this.#remove(read);
       refuse(read.asker, 'ERR_NOT_LEADER', 'the replica leads no longer, or has stopped', undefined);
     }
+  }
+
+  /** As `#tryToAnswer`. A query is never given to another version of the state machine: its client has to ask anew. */
+  #tryAgain({ asker, query, version }: WaitingRead): readonly Topic[] | undefined {
+    if (version === this.#parts.state.version) return this.#tryToAnswer(asker, query);
+    refuse(asker, 'ERR_UPGRADE_PENDING', 'the state machine was upgraded while the query waited', undefined);
+    return undefined;
   }
 
   /** @returns what the query waits for; undefined if it was answered */

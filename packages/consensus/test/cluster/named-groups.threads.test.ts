@@ -140,7 +140,10 @@ test('a closed group keeps its data while segments are recycled, and mends a dam
   const third = await start(options);
   const otherVersion = { stateMachine: machineUrl('ledger-version-2'), ...patient };
   await fails(third.openGroup('orders', otherVersion), 'ERR_FOREIGN_DATA', 'this is version 2');
-  const [orders] = await Promise.all([third.openGroup('orders', ledger), fill(third.group(0), 50)]);
+  await third.stop();
+
+  const fourth = await start(options);
+  const [orders] = await Promise.all([fourth.openGroup('orders', ledger), fill(fourth.group(0), 50)]);
   expect(await orders.query('size', patient)).toBe(14);
 });
 

@@ -2,12 +2,7 @@
 import { encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import type { LogIndex } from '../../src/protocol.ts';
-import {
-  type EpochRecord,
-  epochLogRecord,
-  recoverEpochRecord,
-  requireMachineVersion,
-} from '../../src/replica/epoch.ts';
+import { type EpochRecord, epochLogRecord, recoverEpochRecord } from '../../src/replica/epoch.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const epochRecord: EpochRecord = {
@@ -88,11 +83,4 @@ describe('an epoch record', () => {
       expect.objectContaining({ code: 'ERR_LOG_CORRUPT' }),
     );
   });
-});
-
-test('a log is of one version of the state machine, and refused to every other', () => {
-  expect(() => requireMachineVersion(epochRecord, 3)).not.toThrow();
-  expect(() => requireMachineVersion(epochRecord, 4)).toThrow(
-    expect.objectContaining({ code: 'ERR_FOREIGN_DATA' }),
-  );
 });

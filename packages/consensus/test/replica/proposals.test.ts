@@ -62,6 +62,8 @@ function setUp() {
         stopsRefused += 1;
       },
     },
+    upgrade: { isHolding: false },
+    gate: { admits: () => true, defers: () => false },
     waitingBytesMax: 100,
   });
   const client = recordingClient();

@@ -16,6 +16,7 @@ function setUp() {
     applyQueue: { isReadable: true },
     state: {
       appliedIndex: 1 as LogIndex,
+      version: 1,
       answerOrTopics(query) {
         asked.push(query);
         is.nowMs += is.takingMs;

@@ -64,15 +64,7 @@ export const workloadStrikeKinds: readonly StrikeKind[] = strikeKinds.filter(
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkOptions(options: ClusterSimulationOptions<AnyDefinition>): void {
-  const {
-    seed,
-    algorithm,
-    stateMachine,
-    stateMachines = {},
-    faults = true,
-    tuning = {},
-    virtualMsMax,
-  } = options;
+  const { seed, algorithm, faults = true, tuning = {}, virtualMsMax } = options;
   checkAmong('options', Object.keys(options), optionNames);
   checkAmong('tuning', Object.keys(tuning), Object.keys(defaultTuning));
   if (!Number.isSafeInteger(seed)) throw optionInvalid('seed', seed, 'a whole number');
@@ -82,6 +74,14 @@ export function checkOptions(options: ClusterSimulationOptions<AnyDefinition>): 
     throw optionInvalid('faults', faults, 'true, false or a list of kinds');
   if (virtualMsMax !== undefined && !(virtualMsMax > 0))
     throw optionInvalid('virtualMsMax', virtualMsMax, 'a number of milliseconds > 0');
+  checkRelease(options);
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkRelease({
+  stateMachine,
+  stateMachines = {},
+}: Pick<ClusterSimulationOptions<AnyDefinition>, 'stateMachine' | 'stateMachines'>): void {
   if (stateMachine !== undefined) checkDefinition('stateMachine', stateMachine);
   for (const [key, definition] of Object.entries(stateMachines))
     checkDefinition(`stateMachines.${key}`, definition);

@@ -34,6 +34,8 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   readonly #run: WorkloadRun;
   readonly #node: ClientNode;
   readonly #named: NamedGroups;
+  /** Of the `stateMachine` with which this client has started. */
+  readonly #version: number | undefined;
   readonly #groups = new Map<number, GroupCalls<AnyDefinition>>();
 
   constructor(run: WorkloadRun, name: string) {
@@ -44,7 +46,9 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     this.#run = run;
     this.#node = node;
     const client = (group: number) => run.cluster.clientOf(node, group);
-    this.#named = new NamedGroups({ client, machines: run.machines, clock: node.clock });
+    const { machine, machines } = run.releases.of(name);
+    this.#version = machine?.version;
+    this.#named = new NamedGroups({ client, machines, clock: node.clock });
   }
 
   /** As `Cluster.propose`. */
@@ -112,6 +116,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     let group = this.#groups.get(number);
     if (group === undefined) {
       const client = this.#run.cluster.clientOf(this.#node, number);
+      if (number === 0) client.callUnder(this.#version);
       const session = client.lastingSession();
       group = {
         propose: (command, options) => session.propose(command, options),

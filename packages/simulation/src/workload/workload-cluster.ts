@@ -2,7 +2,8 @@
 import type { CallOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
 import type { Random } from '@quorate/core';
 import { appName } from '../simulated-app.ts';
-import { type AnyDefinition, checkAlgorithm, checkAmong } from './options.ts';
+import { type AnyDefinition, checkAlgorithm, checkAmong, checkRelease } from './options.ts';
+import type { Release } from './releases.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import { WorkloadClient } from './workload-client.ts';
 import type { WorkloadRun } from './workload-run.ts';
@@ -30,8 +31,19 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
    * Starts another client. One that had this name is killed.
    * @throws CodedError ERR_OPTION_INVALID
    */
-  addClient(name: string): WorkloadClient<D> {
+  addClient<C extends AnyDefinition = D>(name: string): WorkloadClient<C> {
     return new WorkloadClient(this.#run, name);
+  }
+
+  /**
+   * Installs another release of the app. A node has it from its next start on, and a client if it is added afterwards.
+   * @param processes names of nodes and clients; by default all, also future ones
+   * @throws CodedError ERR_OPTION_INVALID
+   */
+  deploy(release: Release, processes?: readonly string[]): void {
+    checkAmong('release', Object.keys(release), ['stateMachine', 'stateMachines']);
+    checkRelease(release);
+    this.#run.releases.deploy(release, processes);
   }
 
   /**

@@ -24,11 +24,11 @@ import { runPhase } from '../run-phase.ts';
 import { SafetyWatch } from '../safety-watch.ts';
 import { appName, SimulatedApp } from '../simulated-app.ts';
 import { type ClientNode, memberNames, SimulatedCluster } from '../simulated-cluster.ts';
-import { SimulatedMachines } from '../simulated-machines.ts';
 import { Trace } from '../trace.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
 import { type AnyDefinition, type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
+import { Releases } from './releases.ts';
 
 /** The time without faults between two plans, in which a workload gets on. */
 const betweenPlansMs = 1_500;
@@ -42,7 +42,7 @@ export class WorkloadRun {
   readonly algorithm: string;
   readonly random: Random;
   readonly trace: Trace;
-  readonly machines: SimulatedMachines;
+  readonly releases: Releases;
   readonly actors: ReadonlyMap<string, ServiceActorDefinition>;
   readonly cluster: SimulatedCluster;
   readonly injector: FaultInjector;
@@ -73,7 +73,7 @@ export class WorkloadRun {
     this.algorithm = algorithm;
     this.random = seededRandom(seed);
     this.trace = new Trace(options.keepTrace ?? false);
-    this.machines = new SimulatedMachines(options.stateMachines ?? {});
+    this.releases = new Releases(options);
     this.actors = new Map(Object.entries(options.actors ?? {}));
     this.#strikeKinds = faults === true ? workloadStrikeKinds : faults || [];
     const { tuning, clockRates, datasyncMs, tellsOfExits, networkConditions } = drawCircumstances(
@@ -95,9 +95,12 @@ export class WorkloadRun {
       tellsOfExits,
       clockRateOf,
       failed: (node, error) => this.#failed(node, error),
+      modulesOf: (node) => {
+        const { machine, machines } = this.releases.of(node);
+        return { machine, loadMachine: (key) => machines.load(key) };
+      },
       replica: {
         machine: options.stateMachine,
-        loadMachine: (key) => this.machines.load(key),
         tuning: this.#tuning,
         loadProtocol: async (name) => this.#leaseTime.observeStamps(await loadProtocol(name)),
         onOpened: (opened) => {
@@ -144,7 +147,7 @@ export class WorkloadRun {
       algorithm,
       members,
       groups: 1,
-      machines: this.machines,
+      machines: this.releases.machines,
       random,
       tuning: this.#tuning,
     }).then((app) => {

@@ -10,6 +10,7 @@ import type { RecoveredLog, SnapshotStore, WriteAheadLog } from '@quorate/storag
 import type { Entry, LogIndex, RecoveredState, Reign } from '../../protocol.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
 import type { EpochRecord } from '../epoch.ts';
+import { versionMissing } from '../machine-versions.ts';
 import { ReplicatedState } from '../replicated-state.ts';
 import type { SessionLimits } from '../session-table.ts';
 import { basesOf, restoreSnapshot, type SnapshotPlace, saveSnapshot } from './state-file.ts';
@@ -24,7 +25,7 @@ export interface Recovery {
   readonly recovered: RecoveredState;
 }
 
-/** @throws CodedError ERR_LOG_CORRUPT, ERR_DISK_FAILED, ERR_DISK_FULL, ERR_FOREIGN_DATA */
+/** @throws CodedError ERR_LOG_CORRUPT, ERR_DISK_FAILED, ERR_DISK_FULL, ERR_FOREIGN_DATA, ERR_MODULE_INVALID */
 export async function recoverState(found: {
   readonly node: NodeId;
   readonly group: number;
@@ -47,6 +48,7 @@ export async function recoverState(found: {
     for (const entry of entries) {
       if (entry.index <= state.appliedIndex) continue;
       state.apply(entry);
+      if (state.isMigrating) await state.migrate();
       standsAt = { epoch, index: entry.index, reign: entry.reign };
       if (damage === undefined || newest === undefined || !isSamePlace(standsAt, newest)) continue;
       await rebuild(newest, damage, state, found);
@@ -95,12 +97,15 @@ async function restoreFirstWhole(
   const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
   let damage: unknown;
   for (const base of bases) {
-    const state = new ReplicatedState(machine, begin, sessionLimits);
+    const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion);
     try {
       if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state);
+      if (!state.versions.includes(state.version)) throw versionMissing(machine, state.version);
       state.claim(node);
       return { state, base, damage };
     } catch (error) {
+      // What is older than a damaged snapshot may be of a version that the module has dropped since.
+      if (damage !== undefined && hasCode(error, 'ERR_FOREIGN_DATA')) break;
       if (!hasCode(error, 'ERR_LOG_CORRUPT')) throw error;
       damage ??= error;
     }

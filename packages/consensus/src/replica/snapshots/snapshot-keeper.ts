@@ -100,8 +100,10 @@ export class SnapshotKeeper {
 
   /** Begins a snapshot if enough was applied since the last one. To be called between two entries. */
   takeIfDue(): void {
-    const { clock, everyBytes, pauseMs, warn } = this.#options;
-    const isDue = this.#isWanted || this.#bytesSince >= everyBytes || this.#isDueEarly();
+    const { clock, everyBytes, pauseMs, state, warn } = this.#options;
+    if (state.isMigrating) return;
+    const isDue =
+      this.#isWanted || state.isSnapshotOutdated || this.#bytesSince >= everyBytes || this.#isDueEarly();
     if (this.#isWriting || this.#isStopped || !isDue || clock.nowMs() < this.#notBeforeMs) return;
     const place = this.#placeToTake();
     if (place === undefined) return;

@@ -1,0 +1,16 @@
+// @module-tag slow
+/** The example does what it tells. */
+import { expect, test } from 'vitest';
+import { runExample, temporaryDirectory } from '../run-example.ts';
+
+test('the accounts outlast two upgrades and three crashes, and the old release is told what is possible', async () => {
+  expect(await runExample('upgrade', temporaryDirectory())).toEqual([
+    'version 1: ada had 0, and has 0.30000000000000004',
+    'version 1: ended by SIGKILL',
+    'version 2: ended by SIGKILL',
+    'version 2: ada had 30, and has 130',
+    'version 2: ended by SIGKILL',
+    'version 3: ada had 130, and has 229',
+    expect.stringMatching(/^version 2: the data was written by version 3 .* cannot be taken back/),
+  ]);
+});

@@ -1,0 +1,238 @@
+/**
+ * The leader's part in an upgrade: it ends the epoch by a STOP that names a later version of the state machine.
+ *
+ * It asks the members for their versions until all of them have a later one. Then it holds new entries and tries the
+ * migration on the very state that the STOP will find, because a committed STOP cannot be taken back. Nothing of this is
+ * stored: the next leader begins anew.
+ */
+import { type Clock, messageOf, type NodeId, type Random } from '@quorate/core';
+import type { ApplyQueue } from './apply-queue.ts';
+import type { Epoch } from './epoch.ts';
+import type { EpochRun } from './epoch-run.ts';
+import type { Epochs } from './epochs.ts';
+import type { EpochChange, ReplicaMessage } from './message.ts';
+import { encodeStop } from './payload.ts';
+import type { ReplicatedState } from './replicated-state.ts';
+import type { ReplicaTuning } from './tuning.ts';
+
+export interface UpgradeParts {
+  readonly node: NodeId;
+  readonly group: number;
+  readonly clock: Pick<Clock, 'nowMs' | 'defer'>;
+  readonly random: Random;
+  readonly state: ReplicatedState;
+  readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
+  readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
+  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs'>;
+  readonly warn: (message: string) => void;
+  readonly replica: {
+    readonly proposals: { proposeOwn(payload: Uint8Array): void; release(): void };
+    send(to: NodeId, message: ReplicaMessage): void;
+  };
+}
+
+/** What a leader knows and does during one reign. */
+interface Attempt {
+  readonly run: EpochRun;
+  readonly reign: number;
+  readonly beganAtMs: number;
+  readonly answers: Map<NodeId, { readonly versions: readonly number[]; readonly atMs: number }>;
+  askAtMs: number;
+  /** Since when all members have the version; undefined while some lack it. */
+  readySinceMs: number | undefined;
+  stopAtMs: number | undefined;
+  hasWarned: boolean;
+}
+
+// All of these count election timeouts.
+/** An older answer does not count: its member may have died, or gone back to the old release. */
+const answerTimeouts = 3;
+const warnTimeouts = 10;
+/** For so long at most entries are held for a trial, as for a snapshot. */
+const holdTimeouts = 100;
+/** The protocol may refuse a STOP, so it is proposed again. Only the first one in the log counts. */
+const stopAgainTimeouts = 2;
+
+export class Upgrade {
+  readonly #parts: UpgradeParts & { readonly electionTimeoutMs: number };
+  #attempt: Attempt | undefined;
+  #isHolding = false;
+  #isTrying = false;
+  /** Outlasts the reign: a long trial may cost the leadership, and would do so every time. */
+  #triedVersion: number | undefined;
+  #failure: { readonly version: number; readonly message: string } | undefined;
+  /** The last epoch that this replica saw end by an upgrade. */
+  #upgradedEpoch: number | undefined;
+
+  constructor(parts: UpgradeParts) {
+    this.#parts = { ...parts, electionTimeoutMs: parts.tuning.electionTimeoutMs[1] };
+  }
+
+  /** Whether new entries have to wait, for the trial or for the STOP. */
+  get isHolding(): boolean {
+    return this.#isHolding;
+  }
+
+  get isIdle(): boolean {
+    return this.#attempt === undefined && !this.#isDue;
+  }
+
+  /** Why the trial has failed here. It is not repeated until the node restarts. */
+  get failure(): { readonly version: number; readonly message: string } | undefined {
+    // Another leader may have succeeded since.
+    return (this.#failure?.version ?? 0) > this.#parts.state.version ? this.#failure : undefined;
+  }
+
+  /** What the upgrade waits for, and the way out; undefined if this replica does not lead it. */
+  get obstacle(): string | undefined {
+    const attempt = this.#attempt;
+    if (attempt === undefined) return undefined;
+    const { node, state } = this.#parts;
+    if (attempt.readySinceMs !== undefined) return `${node} is trying the migration`;
+    const lacking = attempt.run.epoch.members.flatMap((member) => {
+      const versions = this.#versionsOf(member, attempt);
+      if (versions === undefined) return [`${member} does not answer`];
+      return versions.includes(state.newestVersion) ? [] : [`${member} has version ${versions.at(-1)}`];
+    });
+    if (lacking.length === 0) return `${node} is about to try the migration`;
+    return (
+      `every member needs version ${state.newestVersion}, but ${lacking.join(', ')}. Start each with the new release; ` +
+      'if one is lost for good, replace() it or reconfigure() without it'
+    );
+  }
+
+  /** A member has told which versions its module holds. */
+  heard(member: NodeId, versions: readonly number[]): void {
+    this.#attempt?.answers.set(member, { versions, atMs: this.#parts.clock.nowMs() });
+  }
+
+  tick(): void {
+    if (this.isIdle) return;
+    const attempt = this.#presentAttempt();
+    this.#attempt = attempt;
+    if (attempt === undefined) return this.#hold(false);
+    const { clock, electionTimeoutMs, group, state, warn } = this.#parts;
+    const nowMs = clock.nowMs();
+    if (nowMs >= attempt.askAtMs) this.#ask(attempt, nowMs);
+    this.#advance(attempt, nowMs);
+    if (attempt.hasWarned || nowMs - attempt.beganAtMs < warnTimeouts * electionTimeoutMs) return;
+    attempt.hasWarned = true;
+    warn(`the upgrade of group ${group} from version ${state.version} waits: ${this.obstacle}`);
+  }
+
+  /** The STOP that begins `next` is in the state. Held entries are released when that epoch is entered. */
+  sealed(next: Epoch): void {
+    const { epoch } = this.#parts.epochs.run;
+    if (next.machineVersion !== epoch.machineVersion) this.#upgradedEpoch = epoch.number;
+    this.stop();
+  }
+
+  /** Gives up the present attempt. The caller releases what was held. */
+  stop(): void {
+    this.#attempt = undefined;
+    this.#isHolding = false;
+  }
+
+  /** An upgrade changes neither algorithm nor members, so a change that was meant for the epoch before it still holds. */
+  carriedOver(change: EpochChange): EpochChange {
+    return change.fromEpoch === this.#upgradedEpoch ? { ...change, fromEpoch: change.fromEpoch + 1 } : change;
+  }
+
+  get #isDue(): boolean {
+    const { state, epochs } = this.#parts;
+    if (state.version >= state.newestVersion || this.failure !== undefined) return false;
+    return !epochs.isMoving && epochs.run.status().role === 'leader';
+  }
+
+  #presentAttempt(): Attempt | undefined {
+    if (!this.#isDue) return undefined;
+    const { epochs, clock } = this.#parts;
+    const { run } = epochs;
+    const { reign } = run.status();
+    if (this.#attempt?.run === run && this.#attempt.reign === reign) return this.#attempt;
+    const nowMs = clock.nowMs();
+    return {
+      run,
+      reign,
+      beganAtMs: nowMs,
+      answers: new Map(),
+      askAtMs: nowMs,
+      readySinceMs: undefined,
+      stopAtMs: undefined,
+      hasWarned: false,
+    };
+  }
+
+  /** Often at first, since the other replicas may be about to open, and then once in an election timeout. */
+  #ask(attempt: Attempt, nowMs: number): void {
+    const { node, group, electionTimeoutMs, replica } = this.#parts;
+    attempt.askAtMs = nowMs + Math.min((nowMs - attempt.beganAtMs) / 2, electionTimeoutMs);
+    for (const member of attempt.run.epoch.members)
+      if (member !== node) replica.send(member, { type: 'ask-versions', group });
+  }
+
+  #versionsOf(member: NodeId, { answers }: Attempt): readonly number[] | undefined {
+    const { node, state, clock, electionTimeoutMs } = this.#parts;
+    if (member === node) return state.versions;
+    const answer = answers.get(member);
+    if (answer === undefined) return undefined;
+    return clock.nowMs() - answer.atMs < answerTimeouts * electionTimeoutMs ? answer.versions : undefined;
+  }
+
+  /** The highest version beyond the one in force that every member has. */
+  #commonVersion(attempt: Attempt): number | undefined {
+    const { state } = this.#parts;
+    const isCommon = (version: number): boolean =>
+      attempt.run.epoch.members.every((member) => this.#versionsOf(member, attempt)?.includes(version));
+    return state.versions.findLast((version) => version > state.version && isCommon(version));
+  }
+
+  #advance(attempt: Attempt, nowMs: number): void {
+    const { state, applyQueue, electionTimeoutMs } = this.#parts;
+    if (nowMs < (attempt.stopAtMs ?? Number.NEGATIVE_INFINITY) + stopAgainTimeouts * electionTimeoutMs)
+      return;
+    const version = this.#commonVersion(attempt);
+    if (version === undefined) {
+      attempt.readySinceMs = undefined;
+      return this.#hold(false);
+    }
+    attempt.readySinceMs ??= nowMs;
+    if (version === this.#triedVersion) return this.#proposeStop(attempt, version);
+    this.#hold(nowMs - attempt.readySinceMs < holdTimeouts * electionTimeoutMs);
+    const hasAppliedAll = applyQueue.isReadable && state.appliedIndex >= attempt.run.status().lastIndex;
+    if (hasAppliedAll && !this.#isTrying) void this.#try(version);
+  }
+
+  async #try(version: number): Promise<void> {
+    const { clock, group, state, warn } = this.#parts;
+    const { appliedIndex } = state;
+    this.#isTrying = true;
+    try {
+      await state.tryMigration(version, clock);
+      this.#triedVersion = version;
+    } catch (error) {
+      // Entries that were applied meanwhile may be the cause, so then the trial is repeated.
+      if (state.appliedIndex !== appliedIndex) return;
+      this.#failure = { version, message: messageOf(error) };
+      warn(`group ${group} was not upgraded: ${this.#failure.message}`);
+    } finally {
+      this.#isTrying = false;
+    }
+  }
+
+  #proposeStop(attempt: Attempt, machineVersion: number): void {
+    const { node, clock, random, replica } = this.#parts;
+    const { run } = attempt;
+    attempt.stopAtMs = clock.nowMs();
+    this.#hold(true);
+    run.input({ type: 'seal' });
+    const next = { ...run.epoch, number: run.epoch.number + 1, designatedLeader: node, machineVersion };
+    replica.proposals.proposeOwn(encodeStop(next, `${random.next()}`));
+  }
+
+  #hold(isHolding: boolean): void {
+    const isReleased = this.#isHolding && !isHolding;
+    this.#isHolding = isHolding;
+    if (isReleased) this.#parts.replica.proposals.release();
+  }
+}

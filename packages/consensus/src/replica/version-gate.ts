@@ -1,0 +1,55 @@
+/**
+ * Lets a command or a query through only under the version of the state machine that its caller has.
+ *
+ * A call of a later version is refused for now, and its client repeats it until the upgrade is over or the deadline has
+ * come. A call of an earlier version is refused for good. A client that names no version counts as having this node's.
+ */
+import type { NodeId } from '@quorate/core';
+import { type Asker, refuse, reject } from './clients.ts';
+import type { ReplicatedState } from './replicated-state.ts';
+import type { Upgrade } from './upgrade.ts';
+
+export interface VersionGateParts {
+  readonly node: NodeId;
+  readonly state: Pick<ReplicatedState, 'version' | 'newestVersion' | 'isMigrating'>;
+  readonly upgrade: Pick<Upgrade, 'failure' | 'obstacle'>;
+}
+
+export class VersionGate {
+  readonly #parts: VersionGateParts;
+
+  constructor(parts: VersionGateParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether the call may go on. If not, its client has been told why. */
+  admits(asker: Asker, version = this.#parts.state.newestVersion): boolean {
+    const inForce = this.#parts.state.version;
+    if (version >= inForce) return !this.defers(asker, version);
+    const line = `the group was upgraded to version ${inForce} of the state machine, and this app has version ${version}`;
+    reject(asker, 'ERR_FOREIGN_DATA', `${line}: start the release with version ${inForce}`);
+    return false;
+  }
+
+  /** Whether the call needs an upgrade that is not over. If so, its client has been told. */
+  defers(asker: Asker, version = this.#parts.state.newestVersion): boolean {
+    const { state, upgrade } = this.#parts;
+    if (version < state.version || (version === state.version && !state.isMigrating)) return false;
+    const { failure } = upgrade;
+    if (failure !== undefined && version >= failure.version)
+      reject(asker, 'ERR_MODULE_INVALID', failure.message);
+    else {
+      const line = `version ${version} of the state machine is not in force yet: ${this.#obstacleTo(version)}`;
+      refuse(asker, 'ERR_UPGRADE_PENDING', line, undefined);
+    }
+    return true;
+  }
+
+  #obstacleTo(version: number): string {
+    const { node, state, upgrade } = this.#parts;
+    if (state.isMigrating) return `${node} is migrating its state`;
+    if (state.newestVersion < version)
+      return `${node} has version ${state.newestVersion}, and has to be started with the new release`;
+    return upgrade.obstacle ?? `${node} waits for the leader to begin it`;
+  }
+}

@@ -1,0 +1,109 @@
+// @module-tag slow
+/** Upgrades on real threads and disks: of stored data, with a migration that fails, and back to the old app. */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import {
+  algorithms,
+  eventually,
+  ledgerUrl,
+  machineUrl,
+  startLedger,
+  temporaryDirectory,
+} from './running-cluster.ts';
+
+const patient = { timeoutMs: 20_000 };
+const upgraded = machineUrl('ledger-upgraded');
+const failing = (when: string): URL => new URL(`${upgraded.href}?fails=${when}`);
+
+function copyOf(...name: string[]): { readonly directory: string } {
+  const directory = join(temporaryDirectory(), 'data');
+  cpSync(join(import.meta.dirname, 'stored-data', ...name), directory, { recursive: true });
+  return { directory };
+}
+
+function failure(code: string, message: RegExp): object {
+  return { code, message: expect.stringMatching(message) };
+}
+
+test.each(algorithms)(
+  'data of 8056aac, %s: each replica applies its log under version 1, and upgrades',
+  async (algorithm) => {
+    const cluster = await startLedger({
+      algorithm,
+      stateMachine: upgraded,
+      storage: copyOf('8056aac', algorithm),
+    });
+    const everyCommandOnce = Array.from({ length: 90 }, (_, at) => [`command ${at}`, 10]);
+    const asked = ['a', 'b', 'c'].map((node) =>
+      cluster.query('all', { node, consistency: 'eventual', ...patient }),
+    );
+    expect(await Promise.all(asked)).toEqual([everyCommandOnce, everyCommandOnce, everyCommandOnce]);
+    expect(await cluster.propose('next', patient)).toMatchObject({ id: 'next' });
+    expect(cluster.status().epoch).toBe(3);
+  },
+);
+
+test('data of record-3 opens under version 2, and tells the old app what is possible', async () => {
+  const storage = copyOf('record-3');
+  await expect(startLedger({ nodes: 1, storage })).rejects.toMatchObject(
+    failure(
+      'ERR_FOREIGN_DATA',
+      /written by version 2 .* this is version 1, and an upgrade cannot be taken back\. Start/,
+    ),
+  );
+  const cluster = await startLedger({ nodes: 1, stateMachine: upgraded, storage });
+  const placed = await cluster.openGroup('placed', { stateMachine: upgraded, ...patient });
+  for (const group of [cluster.group(0), placed]) {
+    expect(await group.query('all', patient)).toEqual([
+      ['ledger', 10],
+      ['ledger-upgraded', 10],
+    ]);
+    expect(group.status().epoch).toBe(2);
+  }
+});
+
+test('numbered groups outlast a missing previous, a failed trial and a migration that fails at the STOP', async () => {
+  const options = { nodes: 1, groups: 2, storage: { directory: temporaryDirectory() } };
+  const start = (stateMachine: URL) => startLedger({ ...options, stateMachine });
+  const first = await start(ledgerUrl);
+  await first.propose('one', patient);
+  await first.group(1).propose('other', patient);
+  await first.stop();
+  await expect(start(machineUrl('ledger-version-2'))).rejects.toMatchObject(
+    failure('ERR_FOREIGN_DATA', /defineStateMachine\(\{ version: 2, previous, migrate \}/),
+  );
+
+  const tried = await start(failing('always'));
+  const warnings: string[] = [];
+  tried.on('warning', ({ message }) => warnings.push(message));
+  await expect(tried.propose('never', patient)).rejects.toMatchObject(
+    failure(
+      'ERR_MODULE_INVALID',
+      /migrate\(\): not thought of \(.*ledger-upgraded\.mjs.*Nothing was changed/,
+    ),
+  );
+  await eventually('a warning', () => warnings.some((line) => line.includes('group 0 was not upgraded')));
+  await tried.stop();
+  const again = await start(ledgerUrl);
+  await again.propose('two', patient);
+  await again.stop();
+
+  const stopped = await start(failing('at-the-stop'));
+  await eventually('a failure at the STOP', () =>
+    [0, 1].some((group) =>
+      stopped
+        .group(group)
+        .status()
+        .nodes['a']?.failure?.message.includes('start a release with a mended version 2'),
+    ),
+  );
+  await stopped.stop();
+
+  const mended = await start(upgraded);
+  expect(await mended.query('all', patient)).toEqual([
+    ['one', 10],
+    ['two', 10],
+  ]);
+  expect(await mended.group(1).query('all', patient)).toEqual([['other', 10]]);
+});
