@@ -24,8 +24,7 @@ export const errorCodes = {
   ERR_VALUE_INVALID: 'a value holds something that cannot be encoded; nothing was sent or stored',
   ERR_OPTION_INVALID: 'an option has a value that is not allowed',
   ERR_EPOCH_CHANGED: 'another change of the algorithm or the members came first; this one was not made',
-  ERR_UPGRADE_PENDING:
-    "the caller's version of the state machine was not in force in time; nothing was appended",
+  ERR_UPGRADE_PENDING: 'the upgrade of the state machine was not over in time; nothing was appended',
   ERR_STATE_DIVERGED: 'this replica computed another state than the others',
   ERR_THREAD_REFUSED: 'the system, or the flags of the process, allow no further thread',
   ERR_MODULE_INVALID: 'a module could not be loaded or does not export what it must',

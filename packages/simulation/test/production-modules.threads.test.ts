@@ -89,6 +89,8 @@ interface ScriptCoverage {
 const seedsOf = (algorithm: string): string => `
   import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
   import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
+  import ledger from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger.mjs'))};
+  import upgraded from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger-upgraded.mjs'))};
   import visits from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/visits-actor.mjs'))};
   for (let seed = 1; seed <= 13; seed++) {
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
@@ -101,6 +103,11 @@ const seedsOf = (algorithm: string): string => `
     await group.propose({ name: 'soon', afterMs: 10 });
     await group.query(null, { wait: true });
     await (await cluster.spawn('visits', new URL('simulated:visits'))).at('a').ask('visit', { timeoutMs: 1_000 });
+  });
+  await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, nodes: 1, stateMachine: ledger }, async (cluster) => {
+    cluster.deploy({ stateMachine: upgraded });
+    await cluster.faults.restart('a');
+    await cluster.addClient('new').propose('one');
   });
 `;
 

@@ -111,6 +111,23 @@ describe.each(algorithms)('%s', (algorithm) => {
       expect(await rowsOf(old, 'd')).toEqual(['one@1', 'two@1']);
     }));
 
+  test('a change of members that an upgrade overtakes is made all the same', () =>
+    play(options, async (cluster, run) => {
+      await redeploy(cluster, second);
+      await clientWith(cluster, second, 'new').propose('one', patient);
+      const change = {
+        fromEpoch: 1,
+        algorithm: 'raft',
+        acceptQuorum: undefined,
+        members: ['a', 'b'] as NodeId[],
+        renewed: [],
+      };
+      expect(await run.app.client(0).reconfigure(change, patient)).toBe(3);
+      const undoing = { ...change, members: ['a'] as NodeId[] };
+      expect(await failureOf(run.app.client(0).reconfigure(undoing, patient))).toMatch(/^ERR_EPOCH_CHANGED/);
+      await cluster.reconfigure({ members: ['a', 'b'] }, patient);
+    }));
+
   test('a member that has missed the STOP gets over it with a snapshot', () =>
     play({ ...options, tuning: { snapshotEveryBytes: 200 } }, async (cluster, run) => {
       await cluster.propose('one', patient);
