@@ -93,6 +93,11 @@ export interface RecoveredState {
   readonly snapshot: { readonly index: LogIndex; readonly reign: Reign };
   /** Above the snapshot, ascending. */
   readonly entries: readonly Entry[];
+  /**
+   * If set, the entries up to here are committed, and in the state already. A protocol may begin with this commit index.
+   * If it emits them as `committed` all the same, they are passed over.
+   */
+  readonly appliedIndex?: LogIndex;
 }
 
 /** What a protocol is told, one after the other. */

@@ -114,8 +114,8 @@ const replicaMessages: Samples<ReplicaMessage> = {
   'snapshot-progress': [{ transfer: 2 ** 40, nextOffset: -1 }],
   'epoch-passed': [inEpoch],
   'state-hash': [
-    { group: 0, index: 64, hash: '00ff00ff12345678', origin: 'a' },
-    { group: 0, index: 64, hash: '00ff00ff12345678', origin: undefined },
+    { ...inEpoch, reign: 3, index: 64, hash: '00ff00ff12345678', origin: 'a' },
+    { ...inEpoch, reign: 3, index: 64, hash: '00ff00ff12345678', origin: undefined },
   ],
   'left-behind': [inEpoch],
   'read-index': [{ ...inEpoch, read: 4 }],
@@ -141,6 +141,8 @@ const replicaMessages: Samples<ReplicaMessage> = {
           members: ['a'],
           disks: new Map([['a', 'disk']]),
           designatedLeader: 'a',
+          machineVersion: 2,
+          hashNamesOpener: true,
         },
       },
     },
@@ -266,7 +268,7 @@ test('a damaged payload is a right one, or refused', { timeout: fuzzTimeoutMs },
         if (!isDeepStrictEqual(payloadIdentity(bytes), header)) throw new Error('known by another header');
         requireWholeNumbers(header);
       } else if (decoded.type === 'open') {
-        const again = decodePayload(encodeOpen(decoded.name, decoded.nonce));
+        const again = decodePayload(encodeOpen(decoded.name, decoded.nonce, decoded.isHashed));
         if (!isDeepStrictEqual(again, decoded)) throw new Error('another opening');
         if (!isDeepStrictEqual(payloadIdentity(bytes), { nonce: decoded.nonce }))
           throw new Error('another nonce');

@@ -30,8 +30,10 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/machine-modules.js',
     'consensus/cluster/node-actor.js',
     'consensus/cluster/node-machines.js',
+    'consensus/cluster/node-saving.js',
     'consensus/cluster/non-voting.js',
     'consensus/cluster/protocol-code.js',
+    'consensus/cluster/saving-control.js',
     'consensus/cluster/start-timeout.js',
     'core/link/message-port.js',
     'core/listeners.js',
@@ -65,6 +67,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/snapshot-tables.js',
     'consensus/sorted-map.js',
   ],
+  'for folders that were put back to an old copy: no seed does that': ['consensus/lost-commits.js'],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',

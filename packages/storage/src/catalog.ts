@@ -15,6 +15,7 @@ import {
   noSnapshots,
   type SnapshotEnd,
   type SnapshotEnds,
+  type StateHashRecord,
 } from './record.ts';
 
 /** The live entries of one log in one segment, which no later record has replaced or forgotten. */
@@ -33,6 +34,7 @@ interface LogName {
 
 interface CatalogLog extends LogName {
   hardState: Uint8Array | undefined;
+  stateHash: StateHashRecord | undefined;
   ends: SnapshotEnds;
   /** Ascending by segment. Segments without a live entry are left out. */
   extents: Extent[];
@@ -70,7 +72,11 @@ export class Catalog {
       case 'hard-state':
         log.hardState = record.state.slice();
         return;
+      case 'state-hash':
+        log.stateHash = { ...record, hash: new Uint8Array(record.hash) };
+        return;
       case 'snapshot':
+        if (record.replaces !== 'earlier-snapshot') log.stateHash = undefined;
         log.ends = endsAfter(log.ends, record);
         this.#cut(log, record.replaces === 'log' ? 0 : Number.MAX_SAFE_INTEGER);
         return;
@@ -126,6 +132,15 @@ export class Catalog {
   /** The forgotten epochs as one record for each group, sorted by group. */
   forgotten(): readonly ForgetRecord[] {
     return this.#floors.records();
+  }
+
+  /** The latest mark of each log that has one. Every segment repeats them, so a mark keeps no segment. */
+  stateHashes(): readonly StateHashRecord[] {
+    return this.#all().flatMap(({ stateHash }) => stateHash ?? []);
+  }
+
+  stateHashOf({ group, epoch }: LogName): StateHashRecord | undefined {
+    return this.#logs.get(group)?.get(epoch)?.stateHash;
   }
 
   /** True once after something was forgotten, because only then {@link oldestNeeded} may have grown. */
@@ -236,7 +251,7 @@ export class Catalog {
     let log = epochs.get(of.epoch);
     if (log === undefined) {
       const { group, epoch } = of;
-      log = { group, epoch, hardState: undefined, ends: noSnapshots, extents: [] };
+      log = { group, epoch, hardState: undefined, stateHash: undefined, ends: noSnapshots, extents: [] };
       epochs.set(of.epoch, log);
     }
     return log;

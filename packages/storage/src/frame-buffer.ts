@@ -122,6 +122,13 @@ export class FrameBuffer {
         this.#finish();
         return;
       }
+      case 'state-hash': {
+        const at = this.#begin(frameType.stateHash, record, 8 + record.hash.byteLength);
+        putUint53(this.#view, at, record.index);
+        this.#bytes.set(record.hash, at + 8);
+        this.#finish();
+        return;
+      }
       case 'forget':
       case 'drop':
         this.#begin(frameType[record.type], record, 0);

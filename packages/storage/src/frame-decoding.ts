@@ -70,6 +70,11 @@ export function decodeFrame(
         record: { type: 'snapshot', group, epoch, ...position, replaces },
       };
     }
+    case frameType.stateHash: {
+      if (bodyBytes < 8 || !areWhole(view, body, 1)) return undefined;
+      const [index, hash] = [getUint53(view, body), bytes.subarray(body + 8, bodyEnd)];
+      return { ...place, kind: 'record', record: { type: 'state-hash', group, epoch, index, hash } };
+    }
     case frameType.drop: {
       if (bodyBytes !== 0 || epoch !== 0) return undefined;
       return { ...place, kind: 'record', record: { type: 'drop', group, epoch } };

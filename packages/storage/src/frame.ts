@@ -17,6 +17,7 @@ export const frameType = {
   snapshot: 6,
   forget: 7,
   drop: 8,
+  stateHash: 9,
 } as const;
 
 /** Checksum, length, type and check of the head, group and epoch. */

@@ -35,6 +35,7 @@ export {
   type RecoveredLog,
   type SnapshotEnds,
   type SnapshotRecord,
+  type StateHashRecord,
   type TruncateRecord,
 } from './record.ts';
 export type { TornTail } from './recovery.ts';
@@ -55,4 +56,10 @@ export {
 } from './snapshot-store.ts';
 export { judgeTail, type TailEvidence, type TailVerdict } from './tail-verdict.ts';
 export { type DiskEvent, type TracingOptions, tracingFileSystem } from './tracing-file-system.ts';
-export { type LogClock, WriteAheadLog, type WriteAheadLogOptions, type WriteAheadLogStatus } from './wal.ts';
+export {
+  type LateRecord,
+  type LogClock,
+  WriteAheadLog,
+  type WriteAheadLogOptions,
+  type WriteAheadLogStatus,
+} from './wal.ts';

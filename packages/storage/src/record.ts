@@ -81,6 +81,18 @@ export interface DropRecord {
   readonly epoch: 0;
 }
 
+/**
+ * Replaces the mark of the group in `epoch`: the hash that its state had when the entry at `index` was applied. Index 0
+ * says that no earlier mark counts. A snapshot from another node removes the mark, for it replaces that state.
+ */
+export interface StateHashRecord {
+  readonly type: 'state-hash';
+  readonly group: number;
+  readonly epoch: number;
+  readonly index: number;
+  readonly hash: Uint8Array;
+}
+
 /** Everything that can be appended to a log. */
 export type LogRecord =
   | EntriesRecord
@@ -88,7 +100,8 @@ export type LogRecord =
   | HardStateRecord
   | SnapshotRecord
   | ForgetRecord
-  | DropRecord;
+  | DropRecord
+  | StateHashRecord;
 
 /** The last entry in a snapshot; index 0 and reign 0 when there is none. */
 export interface SnapshotEnd {
@@ -120,6 +133,8 @@ export interface RecoveredLog extends SnapshotEnds {
   readonly hardState: Uint8Array | undefined;
   /** Entries above `heldAbove`, ascending. Those of Raft are contiguous, those of Multi-Paxos may have gaps. */
   readonly entries: readonly LogEntry[];
+  /** The latest mark, if there is one. */
+  readonly stateHash?: StateHashRecord;
 }
 
 /** The snapshots of a log after `record`. */

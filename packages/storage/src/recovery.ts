@@ -214,7 +214,9 @@ export async function recoverEntries(
     );
   }
   return logs.map(({ group, epoch, hardState, snapshot, heldAbove }) => {
-    return { group, epoch, hardState, snapshot, heldAbove, entries: replay.entriesOf({ group, epoch }) };
+    const entries = replay.entriesOf({ group, epoch });
+    const stateHash = catalog.stateHashOf({ group, epoch });
+    return { group, epoch, hardState, snapshot, heldAbove, entries, ...(stateHash && { stateHash }) };
   });
 }
 

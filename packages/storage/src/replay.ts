@@ -45,6 +45,7 @@ export class Replay {
         if (record.replaces === 'log') log.truncate(0);
         return;
       case 'hard-state':
+      case 'state-hash':
       case 'forget':
         // These records are in the catalog already, and no entries of a forgotten epoch are wanted.
         return;

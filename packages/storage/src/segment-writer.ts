@@ -130,29 +130,35 @@ export class SegmentWriter {
    * record is in another page than the commit, so that both are not lost together: in the header, and if the commit
    * begins in the page of the header also in a commit after it. The header of the previous segment records that this
    * one is in use, in case the whole segment is lost.
+   * @param along records that nobody waits for; they share a sync with this
    * @returns false when it has to be tried again, because the disk was full or a file could not be opened
    */
-  async markSynced(): Promise<boolean> {
+  async markSynced(along?: Commit): Promise<boolean> {
     const [active, header, log] = [this.#active, this.#header, this.#catalog.someLog];
     if (active === undefined || header === undefined || log === undefined) return true;
     const farBytes = Math.min(pageBytes, active.sizeBytes / 2);
-    if (this.#lastCommit < farBytes) {
+    const marked = { ...header, syncedTo: this.#saidUpTo };
+    if (this.#lastCommit >= farBytes && along !== undefined && this.#fits(along)) {
+      // The header speaks only of what was synced before, so either write may survive without the other.
+      await active.file.write([encodeSegmentHeader(marked)], 0);
+      await this.#goOn(active, along);
+      this.#header = marked;
+      return this.#markInUse().catch(falseIfFull);
+    }
+    if (this.#lastCommit < farBytes || along !== undefined) {
       if (this.#position < farBytes) {
         await this.#write({ frames: emptyCommit(farBytes - this.#position, log), records: [] });
       }
-      await this.#write({ frames: emptyCommit(0, log), records: [] });
-      // The empty commit may have begun the next segment, whose header records where this one ended.
+      await this.#write(along ?? { frames: emptyCommit(0, log), records: [] });
+      // That commit may have begun the next segment, whose header records where this one ended.
       if (this.#active !== active) return true;
     }
-    const marked = { ...header, syncedTo: this.#saidUpTo };
     try {
       await writeDurably(active.file, [encodeSegmentHeader(marked)], 0);
       this.#header = marked;
       return await this.#markInUse();
     } catch (error) {
-      // Both the old and the new header are valid.
-      if (isDiskFull(error)) return false;
-      throw error;
+      return falseIfFull(error);
     }
   }
 
@@ -186,8 +192,11 @@ export class SegmentWriter {
 
   #write(commit: Commit): Promise<number> {
     const active = this.#active;
-    const fits = active !== undefined && this.#position + commit.frames.length <= active.sizeBytes;
-    return fits ? this.#goOn(active, commit) : this.#beginNext(commit);
+    return active !== undefined && this.#fits(commit) ? this.#goOn(active, commit) : this.#beginNext(commit);
+  }
+
+  #fits({ frames }: Commit): boolean {
+    return this.#position + frames.length <= (this.#active?.sizeBytes ?? 0);
   }
 
   async #goOn(active: Segment, { frames, records }: Commit): Promise<number> {
@@ -247,6 +256,7 @@ export class SegmentWriter {
     head.addCommit();
     for (const checkpoint of checkpoints) head.addCheckpoint(checkpoint);
     for (const record of this.#catalog.forgotten()) head.addRecord(record);
+    for (const record of this.#catalog.stateHashes()) head.addRecord(record);
     head.setCommit(segmentHeaderBytes, {
       syncedTo: 0,
       oldestSequence: this.#oldestNeeded,
@@ -321,6 +331,12 @@ export class SegmentWriter {
       this.#cleaningFailure ??= error;
     });
   }
+}
+
+/** A header that found no room can be written later: both the old and the new one are valid. */
+function falseIfFull(error: unknown): false {
+  if (isDiskFull(error)) return false;
+  throw error;
 }
 
 /** A commit of at least `bytes` that changes nothing, because its records have no entries. */

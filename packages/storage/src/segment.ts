@@ -5,7 +5,9 @@ import { type File, type FileSystem, writeDurably } from './file-system.ts';
 import { getUint53, putUint53, segmentSeed } from './frame.ts';
 
 export const segmentHeaderBytes = 128;
-const formatVersion = 3;
+const formatVersion = 4;
+/** Format 3 is the same without state hash records. */
+const formatVersionMin = 3;
 const magic = new TextEncoder().encode('QUORATEL');
 const diskIdAt = 64;
 export const diskIdBytesMax = segmentHeaderBytes - diskIdAt;
@@ -66,10 +68,10 @@ export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | undefine
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (crc32(bytes.subarray(12, segmentHeaderBytes)) !== view.getUint32(8, true)) return undefined;
   const version = view.getUint32(12, true);
-  if (version !== formatVersion) {
+  if (version < formatVersionMin || version > formatVersion) {
     throw new CodedError(
       'ERR_FOREIGN_DATA',
-      `the log has format ${version}, this build reads ${formatVersion}`,
+      `the log has format ${version}, this build reads ${formatVersionMin} to ${formatVersion}`,
       { found: version, expected: formatVersion },
     );
   }

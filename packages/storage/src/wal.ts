@@ -65,6 +65,9 @@ export interface WriteAheadLogOptions {
 /** The part of a clock that a log needs. */
 export type LogClock = Pick<Clock, 'defer'> & Partial<Pick<Clock, 'after' | 'nowMs'>>;
 
+/** Gives a record, or none, when a sync is about to begin. `isLast`: the log is idle or closing, so none may follow. */
+export type LateRecord = (isLast: boolean) => LogRecord | undefined;
+
 /** The state of a log at one moment. */
 export interface WriteAheadLogStatus {
   /** Segment files in use. */
@@ -124,6 +127,7 @@ export class WriteAheadLog {
   readonly #onFailure: (error: CodedError) => void;
   readonly #queue: Batch[] = [];
   readonly #spare: Batch[] = [];
+  readonly #late = new Set<LateRecord>();
   #inFlight: Batch | undefined;
   /** The latest write to the segments. */
   #writing: Promise<void> | undefined;
@@ -257,6 +261,14 @@ export class WriteAheadLog {
   }
 
   /**
+   * Asks `late` for a record, once, when the log syncs anyway: for a commit, to record that it is idle, or to close. The
+   * record stands behind everything that was appended until then.
+   */
+  appendWithNextSync(late: LateRecord): void {
+    this.#late.add(late);
+  }
+
+  /**
    * Waits until everything appended is durable or the log has failed, records that its end is synced, so that later
    * damage is recognised, and closes the files. It waits for a disk that hangs, but not for a full one.
    */
@@ -294,6 +306,18 @@ export class WriteAheadLog {
           `epoch ${record.epoch} of group ${record.group} was forgotten: no record may name it`,
         );
       }
+    }
+  }
+
+  #addLateRecords(batch: Batch, isLast: boolean): void {
+    const asked = [...this.#late];
+    this.#late.clear();
+    for (const late of asked) {
+      const record = late(isLast);
+      if (record === undefined) continue;
+      this.#checkEpochs([record]);
+      batch.frames.addRecord(record);
+      batch.records.push(record);
     }
   }
 
@@ -355,9 +379,11 @@ export class WriteAheadLog {
     );
     this.#inFlight = batch;
     this.#inFlightSinceMs = this.#clock.nowMs?.() ?? 0;
+    const isIdle = batch.records.length === 0;
+    this.#addLateRecords(this.#queue.at(-1) ?? batch, isIdle);
     while (this.#reading !== undefined) await this.#reading;
     try {
-      this.#writing = batch.records.length === 0 ? this.#mark() : this.#commit(batch);
+      this.#writing = isIdle ? this.#mark(batch) : this.#commit(batch);
       await this.#writing;
     } catch (error) {
       this.#fail(error);
@@ -381,8 +407,8 @@ export class WriteAheadLog {
     this.#markWhenIdle();
   }
 
-  async #mark(): Promise<void> {
-    this.#isMarked = await this.#writer.markSynced();
+  async #mark(batch?: Batch): Promise<void> {
+    this.#isMarked = await this.#writer.markSynced(batch?.records.length === 0 ? undefined : batch);
   }
 
   #recycle(batch: Batch): void {
@@ -418,7 +444,11 @@ export class WriteAheadLog {
     }
     this.#idleTimer?.cancel();
     try {
-      if (this.#failure === undefined && this.#groupCommits > 0) await this.#writer.commit(newBatch());
+      if (this.#failure === undefined && this.#groupCommits > 0) {
+        const last = newBatch();
+        this.#addLateRecords(last, true);
+        await this.#writer.commit(last);
+      }
       if (this.#failure === undefined && !this.#isMarked) await this.#mark();
     } catch (error) {
       this.#fail(error);

@@ -3,7 +3,7 @@
  * and a clock for the tests of the log.
  */
 import fc from 'fast-check';
-import type { LogEntry, LogRecord, RecoveredLog } from '../src/index.ts';
+import type { LogEntry, LogRecord, RecoveredLog, StateHashRecord } from '../src/index.ts';
 
 interface TwinLog {
   hardState: string | undefined;
@@ -11,10 +11,15 @@ interface TwinLog {
   /** The snapshot after which the entries begin. */
   older: [index: number, reign: number];
   entries: Record<number, string>;
+  stateHash?: string | undefined;
 }
 
 function describeEntry({ reign, timeMs, payload }: LogEntry): string {
   return `${reign}@${timeMs}:${Buffer.from(payload).toString('hex')}`;
+}
+
+function describeMark({ index, hash }: StateHashRecord): string {
+  return `${index}:${Buffer.from(hash).toString('hex')}`;
 }
 
 /** The state after these records, in a form that can be compared with {@link describeRecovered}. */
@@ -38,6 +43,7 @@ export function describeRecords(records: readonly LogRecord[]): string {
 
 function applyNaively(log: TwinLog, record: LogRecord): void {
   if (record.type === 'hard-state') log.hardState = Buffer.from(record.state).toString('hex');
+  if (record.type === 'state-hash') log.stateHash = describeMark(record);
   if (record.type === 'entries') {
     for (const entry of record.entries) log.entries[entry.index] = describeEntry(entry);
   }
@@ -45,7 +51,7 @@ function applyNaively(log: TwinLog, record: LogRecord): void {
     const isTakenHere = record.replaces === 'earlier-snapshot';
     if (isTakenHere && record.index > log.snapshot[0]) log.older = log.snapshot;
     if (record.index >= log.snapshot[0]) log.snapshot = [record.index, record.reign];
-    if (!isTakenHere) log.older = log.snapshot;
+    if (!isTakenHere) [log.older, log.stateHash] = [log.snapshot, undefined];
     if (record.replaces === 'log') log.entries = {};
   }
   for (const index of Object.keys(log.entries).map(Number)) {
@@ -69,12 +75,13 @@ export function permitted(before: readonly LogRecord[], records: readonly LogRec
 
 export function describeRecovered(recovered: readonly RecoveredLog[]): string {
   const logs: Record<string, TwinLog> = {};
-  for (const { group, epoch, hardState, snapshot, heldAbove, entries } of recovered) {
+  for (const { group, epoch, hardState, snapshot, heldAbove, entries, stateHash } of recovered) {
     logs[`${group}/${epoch}`] = {
       hardState: hardState && Buffer.from(hardState).toString('hex'),
       snapshot: [snapshot.index, snapshot.reign],
       older: [heldAbove.index, heldAbove.reign],
       entries: Object.fromEntries(entries.map((entry) => [entry.index, describeEntry(entry)])),
+      stateHash: stateHash && describeMark(stateHash),
     };
   }
   return describe(logs);
@@ -144,6 +151,15 @@ export const arbitraryRecord: fc.Arbitrary<LogRecord> = fc.oneof(
   {
     weight: 5,
     arbitrary: fc.record({ type: fc.constant('entries' as const), ...place, entries: arbitraryEntries }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      type: fc.constant('state-hash' as const),
+      ...place,
+      index,
+      hash: fc.uint8Array({ maxLength: 8 }),
+    }),
   },
   {
     weight: 1,

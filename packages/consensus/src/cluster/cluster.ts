@@ -40,6 +40,7 @@ import { NodeLifecycle } from './node-lifecycle.ts';
 import { nonVotingWarning } from './non-voting.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions, clientNodeName } from './options.ts';
 import type { QueryOptions } from './queries.ts';
+import { SavingControl, settleMsOf } from './saving-control.ts';
 import type { ActorSource, ServiceActors, SpawnServiceOptions } from './service-actor.ts';
 import { ServiceSpawner } from './service-spawner.ts';
 import type { Session } from './session.ts';
@@ -78,6 +79,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly #modules: MachineModules;
   readonly #named: NamedGroups;
   readonly #services: ServiceSpawner;
+  readonly #saving: SavingControl;
   readonly #stopped = new AbortController();
   readonly #record: ClusterRecord;
   readonly #lifecycle: NodeLifecycle;
@@ -117,6 +119,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     };
     this.#modules = new MachineModules({ ...asking, modules: parts.options.stateMachines });
     this.#services = new ServiceSpawner(asking);
+    const isServing = (node: NodeId): boolean => this.#lifecycle.isServing(node);
+    this.#saving = new SavingControl({ ...asking, isServing, options: parts.options });
     this.#named = new NamedGroups({
       client: (group) => this.#clients.of(group),
       machines: this.#modules,
@@ -165,6 +169,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   node or version of the state machine, or has a state machine and the options name none.
    * - `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: this happened to so many nodes that no majority is left.
    *   `ERR_DISK_FAILED` also when no majority has opened its disks in time; it names the nodes that have not.
+   * - `ERR_STATE_DIVERGED`: the log gives other results than it gave before, as when `apply` was changed and `version`
+   *   was not. The data is untouched.
    * - `ERR_STOPPED`: a node's thread ended during the start. `ERR_THREAD_REFUSED`: the process may not start threads.
    */
   static async start<D extends AnyDefinition = StateMachineDefinition>(
@@ -195,13 +201,14 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
         nodes: nodesOf(identity),
         localNode: clientNodeName,
         log: warningsOnly(warn),
-        stopTimeoutMs: checked.stopTimeoutMs,
+        stopTimeoutMs: checked.stopTimeoutMs - settleMsOf(checked),
       });
       const parts = { system, identity, options: { ...checked, storage }, release };
       const started = new Cluster<D>(parts);
       cluster = started;
       started.#clients.of(0);
       const failures = await started.#openNodes();
+      started.#saving.started();
       // A node that could not be opened has its own warning in `failures`.
       const said = early
         .filter(({ node }) => started.#lifecycle.failureOf(node as NodeId) === undefined)
@@ -435,7 +442,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   /**
    * Ends every thread and releases the directory. Waiting calls are rejected with `ERR_STOPPED` if they were never sent
    * and with `ERR_OUTCOME_UNKNOWN` if they were. A change of the cluster that is under way is given up. Nothing
-   * acknowledged is lost: it is on the disk.
+   * acknowledged is lost: it is on the disk. Groups that have changed are saved in a snapshot, as far as half of
+   * `stopTimeoutMs` allows.
    *
    * Takes at most `stopTimeoutMs`. A thread that waits for a disk that hangs cannot be ended, and it may write once the
    * disk answers. Until then the directory stays locked, and a `warning` names the node. A process that exits before
@@ -458,6 +466,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     // Changes under way are given up first, or they would take the end of clients and threads for failures of nodes.
     const ownWrites = this.#epochs.stop();
     this.#clients.stop();
+    await this.#saving.prepareStop();
     await system.stop();
     const leftMs = Math.max(lettingGoMs, untilMs - systemClock.nowMs());
     const hanging = await releaseAfter({ system, ownWrites }, release, leftMs);
@@ -475,6 +484,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
         ...argument,
         stateMachines: this.#modules.supplied,
         services: this.#services.spawned,
+        isStarting: this.#saving.isStarting,
         loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
       },
       mailbox: { capacity: 1_000_000 },

@@ -25,6 +25,7 @@ import type { ReplicaTuning } from '../replica/tuning.ts';
 import { loadProtocol } from './algorithm.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
 import { loadMachine, type MachineMessage, NodeMachines } from './node-machines.ts';
+import { NodeSaving, type SavingMessage } from './node-saving.ts';
 import { ProtocolCode } from './protocol-code.ts';
 import { asServiceActor } from './service-actor.ts';
 import { ServiceHost } from './service-host.ts';
@@ -44,6 +45,8 @@ export interface NodeArgument {
   readonly services?: readonly SpawnMessage[];
   /** When the import of the modules has to be done, in milliseconds since 1970. Default: no limit. */
   readonly loadUntilMs?: number;
+  /** Whether the start of the cluster may still fail. Default false. */
+  readonly isStarting?: boolean;
   readonly groups: number;
   /** The epoch in which a blank node begins. */
   readonly epoch: FirstEpoch;
@@ -76,6 +79,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const machines = new NodeMachines(argument.stateMachines);
   const directory = argument.directory ?? `/${context.node}`;
   let first: OpenedReplica | undefined;
+  const { isStarting = false } = argument;
+  const saving = new NodeSaving(context.clock, { isOnDisk: argument.directory !== undefined, isStarting });
   const behavior = await openNode(context, {
     clusterId: argument.clusterId,
     diskId: argument.diskId,
@@ -93,7 +98,10 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     tuning: argument.tuning,
     onOpened: (opened) => {
       first ??= opened;
+      saving.replicas.set(opened.group, opened.replica);
     },
+    onClosed: (group) => saving.replicas.delete(group),
+    saving,
   });
   isOpen = true;
   const services = new ServiceHost(context, {
@@ -111,8 +119,9 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     );
   return {
     ...behavior,
-    stopped() {
+    async stopped() {
       services.stop();
+      await saving.saveAll();
       return behavior.stopped?.();
     },
     receive(message, from) {
@@ -120,6 +129,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       if (!from.address.startsWith('app/'))
         throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
       if (message.type === 'spawn-service') return spawn(message);
+      if (message.type === 'cluster-started' || message.type === 'cluster-stops')
+        return saving.receive(message);
       if (message.type !== 'disk-conditions') return machines.receive(message);
       return disk.set(message.conditions);
     },
@@ -140,10 +151,14 @@ function ownDisk(): FileSystem {
   return diskThread.fileSystem;
 }
 
-function isOfApp(message: unknown): message is DiskFaultMessage | MachineMessage | SpawnMessage {
+function isOfApp(
+  message: unknown,
+): message is DiskFaultMessage | MachineMessage | SpawnMessage | SavingMessage {
   const type = (message as { readonly type?: unknown } | null | undefined)?.type;
   return (
     type === 'disk-conditions' ||
+    type === 'cluster-started' ||
+    type === 'cluster-stops' ||
     type === 'try-machine' ||
     type === 'supply-machine' ||
     type === 'spawn-service'

@@ -7,6 +7,7 @@
  * to its ballot, and older leaders get no acknowledgement any more.
  */
 import { invariant, type NodeId } from '@quorate/core';
+import { lostCommits } from '../lost-commits.ts';
 import type { Entry, Input, PageLimits } from '../protocol.ts';
 import { pieceLimits, takeBatch } from './accept-pipeline.ts';
 import { earlierSlot, higherBallot, nextSlot, previousSlot, type Slot } from './ballot.ts';
@@ -139,11 +140,12 @@ export function onCompacted(state: MultiPaxosState, index: Slot): void {
 }
 
 /**
- * A chosen slot never gets another value; if it does, this program is wrong, and the node stops. `held` is undefined
+ * A chosen slot never gets another value; if it does, acceptors have lost their data, and the node stops. `held` is undefined
  * once forgotten.
  */
 export function assertSameValue(held: Entry | undefined, proposed: Entry): void {
   if (held === undefined) return;
   const same = held.timeMs === proposed.timeMs && held.payload.byteLength === proposed.payload.byteLength;
-  invariant(same, `slot ${proposed.index} is chosen, and another value was proposed in it`);
+  if (!same)
+    throw lostCommits(`slot ${proposed.index} is chosen, and another value was proposed in it`, 'elsewhere');
 }

@@ -181,7 +181,7 @@ export function startState(
     nowMs,
     promised,
     log,
-    chosenUpTo: recovered.snapshot.index,
+    chosenUpTo: recovered.appliedIndex ?? recovered.snapshot.index,
     recoveredChosenUpTo: chosenUpTo,
     leaderWatermark: noSlot,
     catchUpAtMs: nowMs,
@@ -267,7 +267,7 @@ function recoverAcceptor(recovered: RecoveredState): {
   if (hardState.chosenUpTo > heldWithoutGap) {
     throw corrupt(`slot ${heldWithoutGap + 1} was chosen and durable, and is missing`, hardState);
   }
-  const chosenUpTo = laterSlot(hardState.chosenUpTo, recovered.snapshot.index);
+  const chosenUpTo = laterSlot(hardState.chosenUpTo, recovered.appliedIndex ?? recovered.snapshot.index);
   return { promised: hardState.promised, chosenUpTo, log };
 }
 

@@ -3,6 +3,7 @@
  */
 import { invariant, type NodeId } from '@quorate/core';
 import { isLateMessage, ownTurnMs } from '../leadership/peer-down-notices.ts';
+import { lostCommits } from '../lost-commits.ts';
 import type { Entry, LogIndex } from '../protocol.ts';
 import { followerCommitIndex } from './commit-rule.ts';
 import { conflictPosition } from './conflict-position.ts';
@@ -94,7 +95,10 @@ function takeEntries(state: RaftState, entries: readonly Entry[]): void {
   const firstNew = entries[firstNewAt];
   if (firstNew === undefined) return;
   if (firstNew.index <= log.lastIndex) {
-    invariant(firstNew.index > commitIndex, 'what is committed is never replaced');
+    if (firstNew.index <= commitIndex) {
+      const finding = `the leader has another entry at ${firstNew.index} than was committed here`;
+      throw lostCommits(`what is committed is never replaced, but ${finding}`, 'elsewhere');
+    }
     const after = (firstNew.index - 1) as LogIndex;
     log.truncateAfter(after);
     durability.truncateAfter(after);

@@ -1,5 +1,6 @@
 /** The leader's side of replication: sends each follower what it lacks, and learns from the answers. [Raft §5.3] */
-import { assertNever, invariant, type NodeId } from '@quorate/core';
+import { assertNever, type NodeId } from '@quorate/core';
+import { lostCommits } from '../lost-commits.ts';
 import type { LogIndex } from '../protocol.ts';
 import { nextToProbe } from './conflict-position.ts';
 import { appendLimits, hasRoom } from './flow-control.ts';
@@ -101,7 +102,10 @@ export function onAppendAccepted(
   effects: Effects,
 ): boolean {
   const { peer, progress } = from;
-  invariant(matchIndex <= state.log.lastIndex, 'nobody matches more than the leader has');
+  if (matchIndex > state.log.lastIndex) {
+    const finding = `${peer} holds entry ${matchIndex}, and this log ends at ${state.log.lastIndex}`;
+    throw lostCommits(`nobody matches more than the leader has, but ${finding}`, 'here');
+  }
   const isNews = noteMatch(progress, matchIndex);
   progress.retryAtMs = state.nowMs + askAfterMs(state);
   const isWhereItStands = matchIndex === progress.matchIndex;

@@ -112,7 +112,7 @@ export function start(options: ProtocolOptions, recovered: RecoveredState, nowMs
     durability: new Durability({ lastIndex: log.lastIndex, term: currentTerm }),
     currentTerm,
     votedFor,
-    commitIndex: snapshot.index,
+    commitIndex: recovered.appliedIndex ?? snapshot.index,
     role: { name: 'follower', leader: undefined, isQuiesced: false },
     // Alone there is nobody to wait for.
     electionDueMs: members.length === 1 ? nowMs : nowMs + (options.firstTurnMs ?? 0),

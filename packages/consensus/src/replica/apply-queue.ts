@@ -45,9 +45,12 @@ export class ApplyQueue {
   #waitingBytes = 0;
   #activity: 'idle' | 'scheduled' | 'restoring' | 'stopped' = 'idle';
   #isHeld = false;
+  /** The start has applied the log up to here, and a protocol may commit those entries once more. */
+  #replayedIndex: number;
 
   constructor(parts: ApplyQueueParts) {
     this.#parts = parts;
+    this.#replayedIndex = parts.state.appliedIndex;
   }
 
   get isReadable(): boolean {
@@ -60,7 +63,9 @@ export class ApplyQueue {
   }
 
   /** These entries of `epoch` are committed. */
-  entries(entries: readonly Entry[], epoch: number): void {
+  entries(committed: readonly Entry[], epoch: number): void {
+    const isNew = ({ index }: Entry): boolean => index > this.#replayedIndex;
+    const entries = committed[0] === undefined || isNew(committed[0]) ? committed : committed.filter(isNew);
     for (const { payload } of entries) this.#waitingBytes += payload.byteLength;
     this.#work.push({ type: 'entries', entries, epoch });
     this.#slice();
@@ -72,6 +77,7 @@ export class ApplyQueue {
    */
   install(snapshot: SnapshotPlace, installed: () => void = () => undefined): void {
     this.#clear();
+    this.#replayedIndex = 0;
     this.#work.push({ type: 'install', snapshot, installed });
     this.#slice();
   }

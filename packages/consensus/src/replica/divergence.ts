@@ -1,5 +1,6 @@
 /**
- * Compares the state hash of this replica with those of the others at each checkpoint, and says when it must stop.
+ * Compares the state hash of this replica with those of the others at each checkpoint, and at any other index that one of
+ * them reports. Says when this replica must stop.
  *
  * A report that was lost is not repeated: hashes that once differed stay different, so the next report shows the same.
  */
@@ -32,9 +33,30 @@ export class DivergenceWatch {
   readonly #pending: LogIndex[] = [];
   /** Up to here this replica is known to be where a majority is. */
   #agreed = 0;
+  #latest: { readonly index: LogIndex; readonly report: StateReport } | undefined;
+  /** The highest index at which another hash was heard and no majority is known. */
+  #disputed = 0;
+  #hasDiverged = false;
 
   constructor(options: DivergenceWatchOptions) {
     this.#options = options;
+  }
+
+  get agreedIndex(): number {
+    return this.#agreed;
+  }
+
+  get reportedIndex(): LogIndex | undefined {
+    return this.#latest?.index;
+  }
+
+  /** Whether another replica has contradicted this one, and no majority has settled that. */
+  get isDisputed(): boolean {
+    return this.#disputed > this.#agreed;
+  }
+
+  get hasDiverged(): boolean {
+    return this.#hasDiverged;
   }
 
   /**
@@ -42,14 +64,25 @@ export class DivergenceWatch {
    * @throws CodedError ERR_STATE_DIVERGED: this replica must stop
    */
   applied(index: LogIndex): void {
-    if (!isCheckpoint(index)) return;
+    if (isCheckpoint(index)) {
+      this.#pending.push(index);
+      this.compareAt(index);
+      this.#judgeOldDisputes();
+    } else if (this.#checkpoints.has(index)) this.compareAt(index);
+  }
+
+  /**
+   * Reports the present state, which has applied `index`.
+   * @throws CodedError ERR_STATE_DIVERGED: this replica must stop
+   */
+  compareAt(index: LogIndex): void {
     const { self, state } = this.#options;
     const report = { hash: state.stateHash(), origin: state.origin };
+    this.#latest = { index, report };
     this.#report(index, report);
+    if (index <= this.#agreed) return;
     this.#note(self, index, report);
-    this.#pending.push(index);
     this.#judge(index);
-    this.#judgeOldDisputes();
   }
 
   /**
@@ -57,8 +90,17 @@ export class DivergenceWatch {
    * @throws CodedError ERR_STATE_DIVERGED: this replica must stop
    */
   heard(from: NodeId, index: LogIndex, report: StateReport): void {
-    if (index <= this.#agreed || !isCheckpoint(index) || !this.#options.state.epoch.members.includes(from))
-      return;
+    const { self, state } = this.#options;
+    if (!state.epoch.members.includes(from)) return;
+    const own = this.#latest?.index === index ? this.#latest.report : undefined;
+    const isNews = this.#checkpoints.get(index)?.get(from)?.hash !== report.hash;
+    if (own !== undefined && own.hash !== report.hash && isNews) {
+      // The other may have started since this index was compared, and in an idle group no later one would show it.
+      this.#agreed = Math.min(this.#agreed, index - 1);
+      this.#note(self, index, own);
+      this.#report(index, own);
+    }
+    if (index <= this.#agreed) return;
     this.#note(from, index, report);
     this.#judge(index);
   }
@@ -93,6 +135,9 @@ export class DivergenceWatch {
         this.#agreed = index;
         this.#options.state.confirm(this.#options.self, index);
         return this.#forget((checkpoint) => checkpoint <= index);
+      case 'disputed':
+        this.#disputed = Math.max(this.#disputed, index);
+        return;
       default:
         return;
     }
@@ -121,6 +166,7 @@ export class DivergenceWatch {
 
   #diverged(index: LogIndex, why: string): CodedError {
     const { self } = this.#options;
+    this.#hasDiverged = true;
     const checkpoint = [...(this.#checkpoints.get(index) ?? [])];
     const reports = Object.fromEntries(checkpoint.map(([node, { hash }]) => [node, hash]));
     const told = checkpoint.map(([node, { hash, origin }]) =>
@@ -128,8 +174,10 @@ export class DivergenceWatch {
     );
     return new CodedError(
       'ERR_STATE_DIVERGED',
-      `the state machine of ${self} is not deterministic: at index ${index} replicas that applied the same ` +
-        `entries came to different states (${told.join(', ')}), and ${why}`,
+      `the state machine of ${self} is not deterministic, or the replicas have different histories: at index ` +
+        `${index} they came to different states (${told.join(', ')}), and ${why}. If apply() was changed, raise the ` +
+        'version. If folders were put back to an old copy, a node that was not has the newer history: keep its ' +
+        'folder. replace() gives a node the state of the others',
       { index, reports },
     );
   }

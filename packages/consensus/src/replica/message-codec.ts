@@ -82,7 +82,15 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
     case 'read-index-reply':
       return [kind, message.group, message.epoch, message.read, message.index ?? null];
     case 'state-hash':
-      return [kind, message.group, message.index, message.hash, message.origin ?? null];
+      return [
+        kind,
+        message.group,
+        message.index,
+        message.hash,
+        message.origin ?? null,
+        message.epoch,
+        message.reign,
+      ];
     case 'transfer':
       return [kind, message.request, message.to];
     case 'reconfigure': {
@@ -206,7 +214,7 @@ const fields = {
   inEpoch: tuple(count, count, count),
   readIndex: tuple(count, count, count, count),
   readIndexReply: tuple(count, count, count, count, optional(index)),
-  stateHash: tuple(count, count, index, hashValueSchema, optional(node)),
+  stateHash: tuple(count, count, index, hashValueSchema, optional(node), count, reign),
   transfer: tuple(count, count, node),
   reconfigure: tuple(
     count,
@@ -282,8 +290,8 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
       return { type: 'read-index-reply', group, epoch, read, index: from };
     }
     case kinds['state-hash']: {
-      const [, group, appliedIndex, hash, origin] = fields.stateHash(wire, at);
-      return { type: 'state-hash', group, index: appliedIndex, hash, origin };
+      const [, group, appliedIndex, hash, origin, epoch, atReign] = fields.stateHash(wire, at);
+      return { type: 'state-hash', group, epoch, reign: atReign, index: appliedIndex, hash, origin };
     }
     case kinds.transfer: {
       const [, request, to] = fields.transfer(wire, at);

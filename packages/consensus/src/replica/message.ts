@@ -74,6 +74,9 @@ export type ReplicaMessage =
   | {
       readonly type: 'state-hash';
       readonly group: number;
+      /** Where the sender stands: the entry at `index` was committed no later. */
+      readonly epoch: number;
+      readonly reign: Reign;
       readonly index: LogIndex;
       readonly hash: HashValue;
       readonly origin: NodeId | undefined;

@@ -39,6 +39,7 @@ import {
   replicaMailbox,
 } from './open-replica.ts';
 import type { SessionLimits } from './session-table.ts';
+import type { Saving } from './state-checks.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
 /** What a node is opened with. For simulators and tests: an app has a `Cluster`. */
@@ -69,6 +70,8 @@ export interface OpenNodeOptions {
   readonly tuning: ReplicaTuning;
   /** Part of what the state is a function of: the same for every member, from the first entry on. */
   readonly sessionLimits?: SessionLimits | undefined;
+  /** Default: marks and snapshots are always allowed. */
+  readonly saving?: Saving;
   /** Called when a replica stops for good because of `error`. */
   readonly onFailure?: (error: unknown) => void;
   /** Lets a checker look inside; called for each numbered group when all are open, and later for each named one. */
@@ -107,7 +110,7 @@ export async function openNode(
     host?.replicaFailed();
     options.onFailure?.(error);
   };
-  const shared = { store, loadProtocol, tuning, sessionLimits, failed };
+  const shared = { store, loadProtocol, tuning, sessionLimits, failed, saving: options.saving };
   const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;

@@ -35,6 +35,7 @@ import { Replica, type ReplicaExtras } from './replica.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import { defaultSessionLimits, type SessionLimits } from './session-table.ts';
 import { recoverState } from './snapshots/recover-state.ts';
+import type { Saving } from './state-checks.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
 /** The epoch that a blank log begins with; later starts find theirs in the epoch record. */
@@ -47,6 +48,7 @@ export interface SharedReplicaOptions {
   readonly loadProtocol: (algorithm: string) => Promise<Protocol<unknown, unknown>>;
   readonly tuning: ReplicaTuning;
   readonly sessionLimits: SessionLimits | undefined;
+  readonly saving: Saving | undefined;
   /** Called when the replica stops for good because of `error`. */
   readonly failed: (error: unknown) => void;
 }
@@ -103,8 +105,9 @@ export async function openReplica(
   const protocol = await protocolFor(epoch, votingRole);
   if (found === undefined) await written(log, epochLogRecord(group, epochRecord));
 
-  const { state, restoredFrom, standsAt, recovered } = await recoverState({
+  const { state, restoredFrom, standsAt, replayedBytes, recovered } = await recoverState({
     node,
+    clock,
     group,
     epochRecord,
     log,
@@ -139,6 +142,8 @@ export async function openReplica(
     state,
     restoredFrom,
     standsAt,
+    replayedBytes,
+    saving: options.saving,
     tuning,
     mailboxDepth: () => context.mailboxDepth(),
     peer: peersOf(context, group),
@@ -221,7 +226,7 @@ export function firstEpochRecord(
       base: 0 as LogIndex,
       designatedLeader: undefined,
       machineVersion: undefined,
-      hashNamesOpener: false,
+      hashNamesOpener: true,
       ...epoch,
     },
     votingRole,

@@ -9,6 +9,7 @@
  * ```text
  * batch: | kind=1 u8 | session f64 | batch f64 | acknowledgedBelow f64 | commands: MessagePack array |
  * open:  | kind=2 u8 | MessagePack [name or null, nonce] |
+ *        with true as a third field, the nonce goes into the state hash
  * stop:  | kind=3 u8 | MessagePack [next epoch, nonce] |
  * begun: | kind=4 u8 |
  * close: | kind=5 u8 | MessagePack [session] |
@@ -25,6 +26,7 @@ import {
   decodeValue,
   encodeValue,
   encodeWithin,
+  flag,
   integer,
   invariant,
   limitsAround,
@@ -75,7 +77,12 @@ export interface BatchHeader {
 
 export type Payload =
   | ({ readonly type: 'batch'; readonly commands: readonly unknown[] } & BatchHeader)
-  | { readonly type: 'open'; readonly name: string | undefined; readonly nonce: string }
+  | {
+      readonly type: 'open';
+      readonly name: string | undefined;
+      readonly nonce: string;
+      readonly isHashed?: true;
+    }
   | { readonly type: 'close'; readonly session: number }
   | { readonly type: 'stop'; readonly next: NextEpoch; readonly nonce: string }
   | { readonly type: 'begun' }
@@ -102,8 +109,9 @@ export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): 
   return payload;
 }
 
-export function encodeOpen(name: string | undefined, nonce: string): Uint8Array {
-  return withKind(kindOpen, [name ?? null, nonce]);
+/** A client leaves `isHashed` out: see {@link completedIn}. */
+export function encodeOpen(name: string | undefined, nonce: string, isHashed = false): Uint8Array {
+  return withKind(kindOpen, [name ?? null, nonce, ...(isHashed ? [true] : [])]);
 }
 
 /** Closes a session: batches of it that arrive later are refused. */
@@ -146,12 +154,22 @@ export function encodeRemoveGroup({ name, number }: GroupId): Uint8Array {
 
 /**
  * A client's valid payload as the leader of `epoch` proposes it. The creation of a group has to name the epoch, because a
- * replica that has joined later does not know the members of the first one.
+ * replica that has joined later does not know the members of the first one. For the same reason the opening of a session
+ * says itself whether the state hash names it.
  */
 export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
+  if (payload[0] === kindOpen) {
+    const { name, nonce } = readOpen(payload);
+    return encodeOpen(name, nonce, epoch.hashNamesOpener);
+  }
   if (payload[0] !== kindCreateGroup) return payload;
   const { wanted, members } = readCreateGroup(payload);
   return encodeCreateGroup(wanted, epoch, members);
+}
+
+function readOpen(payload: Uint8Array): Payload & { readonly type: 'open' } {
+  const [name, nonce, isHashed] = openSchema(withThirdField(decodeValue(payload.subarray(1))), 'open');
+  return { type: 'open', name, nonce, ...(isHashed === true && { isHashed }) };
 }
 
 export type CreateGroup = Payload & { readonly type: 'create-group' };
@@ -237,8 +255,7 @@ export function payloadIdentity(
   if (payload[0] === kindRemoveGroup) return { removes: readRemoveGroup(payload).number };
   if (payload[0] === kindClose) return { closes: closeSchema(decodeValue(payload.subarray(1)), 'close')[0] };
   if (payload[0] !== kindOpen) return readBatchHeader(payload);
-  const [, nonce] = openSchema(decodeValue(payload.subarray(1)), 'open');
-  return { nonce };
+  return { nonce: readOpen(payload).nonce };
 }
 
 /** Decodes a whole payload, but for its stamp. @throws CodedError ERR_FRAME_INVALID */
@@ -255,10 +272,8 @@ function decodeUnstamped(payload: Uint8Array): Payload {
       if (!Array.isArray(commands)) throw malformed('a batch carries an array of commands');
       return { type: 'batch', ...header, commands };
     }
-    case kindOpen: {
-      const [name, nonce] = openSchema(decodeValue(payload.subarray(1)), 'open');
-      return { type: 'open', name, nonce };
-    }
+    case kindOpen:
+      return readOpen(payload);
     case kindClose: {
       const [session] = closeSchema(decodeValue(payload.subarray(1)), 'close');
       return { type: 'close', session };
@@ -287,7 +302,7 @@ const closeSchema = tuple(integer(1));
 const createGroupSchema = tuple(decodeWantedGroup, optional(decodeNextEpoch), optional(membersSchema));
 const removeGroupSchema = tuple(text(128), integer());
 const stopSchema = tuple(anything, text(nonceLengthMax));
-const openSchema = tuple(optional(text(sessionNameLengthMax)), text(nonceLengthMax));
+const openSchema = tuple(optional(text(sessionNameLengthMax)), text(nonceLengthMax), optional(flag));
 
 function isCount(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 1;

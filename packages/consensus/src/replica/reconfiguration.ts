@@ -309,7 +309,7 @@ export class Reconfiguration {
     const designatedLeader =
       members.find((member) => member === change.leader) ??
       designateLeader(members, { leader: node, formerMembers });
-    const { machineVersion, hashNamesOpener } = present;
+    const { machineVersion } = present;
     return {
       number: present.number + 1,
       algorithm,
@@ -318,7 +318,7 @@ export class Reconfiguration {
       disks,
       designatedLeader,
       machineVersion,
-      hashNamesOpener,
+      hashNamesOpener: true,
     };
   }
 }

@@ -28,7 +28,6 @@ import {
   StatusWatchers,
   WaitingClients,
 } from './clients.ts';
-import { DivergenceWatch } from './divergence.ts';
 import { type Epoch, mayBeReadOn, type NextEpoch } from './epoch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
 import type { Epochs, EpochsReplica } from './epochs.ts';
@@ -45,6 +44,7 @@ import type { ReplicatedState } from './replicated-state.ts';
 import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
 import { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import { restoreSnapshot, type SnapshotPlace } from './snapshots/state-file.ts';
+import { type Saving, StateChecks } from './state-checks.ts';
 import type { ReplicaTuning } from './tuning.ts';
 import { WaitingReads } from './waiting-reads.ts';
 
@@ -74,6 +74,9 @@ export interface ReplicaParts extends ReplicaExtras {
   readonly restoredFrom: SnapshotPlace | undefined;
   /** The last entry that is in the state. */
   readonly standsAt: SnapshotPlace | undefined;
+  /** Payload bytes in the state that the snapshot does not hold. Default 0. */
+  readonly replayedBytes?: number;
+  readonly saving?: Saving | undefined;
   readonly tuning: ReplicaTuning;
   readonly mailboxDepth: () => number;
   /** The replica of this group on another node. */
@@ -97,7 +100,7 @@ export class Replica implements EpochsReplica {
   readonly #logTime: LogTime;
   readonly #leaseClock: LeaseClock;
   readonly #waitingReads: WaitingReads;
-  readonly #divergence: DivergenceWatch;
+  readonly #checks: StateChecks;
   readonly #keeper: SnapshotKeeper;
   readonly #transfer: LeadTransfer;
   readonly proposals: Proposals;
@@ -120,10 +123,19 @@ export class Replica implements EpochsReplica {
     this.#logTime = new LogTime(clock, state.timeMs);
     this.#epochs = parts.epochs(this);
     const epochs = this.#epochs;
-    this.#divergence = new DivergenceWatch({
-      self: node,
+    const { saving, standsAt, replayedBytes = 0 } = parts;
+    const reportEveryMs = 2 * electionTimeoutMs[1];
+    this.#checks = new StateChecks({
+      node,
+      group,
+      clock,
+      log,
       state,
-      report: (to, index, own) => send(to, { type: 'state-hash', group, index, ...own }),
+      epochs,
+      saving,
+      reportEveryMs,
+      warn,
+      replica: this,
     });
     this.#keeper = new SnapshotKeeper({
       group,
@@ -131,7 +143,8 @@ export class Replica implements EpochsReplica {
       snapshots,
       log,
       countsFrom: parts.restoredFrom,
-      standsAt: parts.standsAt,
+      standsAt,
+      saving,
       everyBytes: tuning.snapshotEveryBytes,
       clock,
       pauseMs: 4 * electionTimeoutMs[1],
@@ -141,10 +154,11 @@ export class Replica implements EpochsReplica {
       replica: this,
       warn,
     });
+    if (standsAt !== undefined) this.#keeper.applied(standsAt, replayedBytes);
     this.applyQueue = new ApplyQueue({
       clock,
       state,
-      divergence: this.#divergence,
+      divergence: this.#checks.divergence,
       keeper: this.#keeper,
       clients: this.#clients,
       replica: this,
@@ -262,6 +276,7 @@ export class Replica implements EpochsReplica {
     this.reconfiguration.tick();
     this.reads.tick();
     this.#waitingReads.tick();
+    this.#checks.tick(this.isIdle);
   }
 
   /** `peer` is a member of a later epoch, and can be asked for a snapshot. */
@@ -318,8 +333,23 @@ export class Replica implements EpochsReplica {
 
   /** Stops the replica; what is durable stays. */
   async stop(): Promise<void> {
-    this.#halt();
+    this.#halt(true);
     await this.exchange.stop();
+  }
+
+  /** Prepares an orderly stop. @returns false if it should be called again in a moment */
+  settle(): boolean {
+    try {
+      return this.#isStopped || this.#checks.settle(this.#keeper.unsaved);
+    } catch (error) {
+      this.fail(error);
+      return true;
+    }
+  }
+
+  /** Takes a snapshot after `stop`, unless the state is in doubt. */
+  async saveAfterStop(): Promise<void> {
+    if (this.#checks.isSound) await this.#keeper.takeLast();
   }
 
   /** Stops the replica while its node goes on. Resolves when it will write nothing more, so that its data can be dropped. */
@@ -339,7 +369,8 @@ export class Replica implements EpochsReplica {
     this.#waitingReads.refuseAll();
   }
 
-  #halt(): void {
+  #halt(isOrderly = false): void {
+    this.#checks.stop(isOrderly);
     this.#isStopped = true;
     this.#epochs.stop();
     this.reconfiguration.ended();
@@ -460,6 +491,7 @@ export class Replica implements EpochsReplica {
     if (leader !== undefined) {
       this.#transfer.ended(leader);
       this.proposals.release();
+      this.#checks.reportAgain();
     }
     this.publish();
   }
@@ -515,6 +547,7 @@ export class Replica implements EpochsReplica {
   /** Entries were applied, and the state may be read. */
   readable(): void {
     this.#parts.onApplied?.();
+    this.#checks.applied();
     this.#logTime.reached(this.#parts.state.timeMs);
     this.#leaseClock.review();
     this.reads.serve();
@@ -579,9 +612,9 @@ export class Replica implements EpochsReplica {
   // --- other replicas ---------------------------------------------------------------------------
 
   /** Another replica has reported its state hash. */
-  #compare(from: NodeId, { index, hash, origin }: ReplicaMessage & { type: 'state-hash' }): void {
+  #compare(from: NodeId, report: ReplicaMessage & { type: 'state-hash' }): void {
     try {
-      this.#divergence.heard(from, index, { hash, origin });
+      this.#checks.heard(from, report);
     } catch (error) {
       // The error says that this replica's state is wrong, and not the message.
       this.fail(error);

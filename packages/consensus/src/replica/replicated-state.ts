@@ -332,7 +332,7 @@ export class ReplicatedState {
     if (found === expected) return;
     throw new CodedError(
       'ERR_STATE_DIVERGED',
-      `restore() of the state machine does not bring back what snapshot() was taken of: at index ${this.#appliedIndex} the digest is another one`,
+      `restore() of the state machine does not bring back what snapshot() was taken of: at index ${this.#appliedIndex} the digest is another one. If snapshot(), restore() or digest() was changed, raise the version`,
       { index: this.#appliedIndex, expected, found },
     );
   }
@@ -392,6 +392,7 @@ export class ReplicatedState {
       case 'open': {
         const nowMs = Math.max(entry.timeMs, this.#context.timeMs);
         const { name, nonce } = payload;
+        if (payload.isHashed) this.#hash.opener(nonce);
         const session = this.#sessions.open(name, nonce, nowMs);
         return session === undefined ? { type: 'open-refused', nonce } : { type: 'opened', nonce, session };
       }

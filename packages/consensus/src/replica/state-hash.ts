@@ -68,6 +68,14 @@ export class StateHash {
     }
   }
 
+  /**
+   * Mixes in who opens a session. Two histories that grew from one old copy number their sessions and batches alike, and
+   * may have equal results, but no two clients draw the same nonce.
+   */
+  opener(nonce: string): void {
+    this.#bytes(Buffer.from(nonce));
+  }
+
   /** The value of this chain with `last` at its end; the chain itself stays where it is. */
   valueWith(last: Uint8Array): HashValue {
     const longer = new StateHash();

@@ -8,7 +8,7 @@ import { algorithms, countsOf, machineUrl, startLedger, temporaryDirectory } fro
 const timeoutMs = 20_000;
 const nodes = ['a', 'b', 'c'];
 
-const stored = ['8056aac', 'state-4', 'state-5', 'state-6', 'placed'].flatMap((name) =>
+const stored = ['8056aac', 'state-4', 'state-5', 'state-6', 'placed', 'marks'].flatMap((name) =>
   algorithms.map((algorithm) => ({ name, algorithm })),
 );
 
@@ -62,6 +62,13 @@ test.each(algorithms)(
     }
   },
 );
+
+test.each(algorithms)('marks, %s: another apply is noticed', async (algorithm) => {
+  const directory = join(temporaryDirectory(), 'data');
+  cpSync(join(import.meta.dirname, 'stored-data', 'marks', algorithm), directory, { recursive: true });
+  const started = startLedger({ stateMachine: machineUrl('ledger-changed'), storage: { directory } });
+  await expect(started).rejects.toThrow('the state machine has changed, and its version has not');
+});
 
 type Alarms = Readonly<Record<'set' | 'rung', readonly { readonly name: string; readonly atMs: number }[]>>;
 

@@ -248,12 +248,31 @@ describe('the watch', () => {
     expect(thrownBy(() => applied(4_999, 'x'))).toEqual(diverged);
   });
 
-  test('takes no report from a stranger, nor for an index that is no checkpoint', () => {
+  test('takes no report from a stranger', () => {
     const { watch, applied, heard } = watchOf(a, [a, b, c]);
     applied(1, 'x');
     for (const stranger of ['d', 'e'] as NodeId[]) heard(stranger, 1, 'y');
-    for (const from of [b, c]) watch.heard(from, (index(1) + 1) as LogIndex, { hash: 'y', origin: from });
-    watch.applied((index(1) + 1) as LogIndex);
+    expect(watch.isDisputed).toBe(false);
+  });
+
+  test('compares at any index that others have reported', () => {
+    const { watch } = watchOf(a, [a, b, c]);
+    for (const from of [b, c]) watch.heard(from, 5 as LogIndex, { hash: 'y', origin: from });
+    watch.applied(4 as LogIndex);
+    expect(thrownBy(() => watch.applied(5 as LogIndex))).toEqual(diverged);
+  });
+
+  test('repeats its latest report once for one who contradicts it, and is in doubt until a majority agrees again', () => {
+    const { watch, reported, applied, heard } = watchOf(a, [a, b, c]);
+    applied(1, 'x');
+    heard(b, 1, 'x');
+    reported.length = 0;
+    heard(c, 1, 'y');
+    heard(c, 1, 'y');
+    expect(reported).toEqual([b, c].map((to) => [to, index(1), 'x']));
+    expect(watch.isDisputed).toBe(true);
+    heard(b, 1, 'x');
+    expect(watch.isDisputed).toBe(false);
   });
 
   test('a member that reports twice has started anew: what it says last counts', () => {

@@ -87,7 +87,7 @@ describe('the STOP is proposed', () => {
         members: firstEpoch.members,
         disks: new Map(),
         designatedLeader: 'a',
-        hashNamesOpener: false,
+        hashNamesOpener: true,
       },
     ]);
   });

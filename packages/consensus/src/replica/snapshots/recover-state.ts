@@ -2,17 +2,29 @@
  * Rebuilds the state of a replica after a restart, from its newest snapshot and the entries that are certainly committed.
  *
  * The entries of an earlier epoch are committed up to its STOP, so they are applied before the present protocol starts.
+ * So are those up to the latest mark, which were applied before, and have to give the state that they gave then.
  * If the newest snapshot is damaged, the one before and the entries since then give the same state, and the damaged
  * file is written anew from that.
  */
-import { hasCode, invariant, type NodeId } from '@quorate/core';
-import type { RecoveredLog, SnapshotStore, WriteAheadLog } from '@quorate/storage';
+import { type Clock, hasCode, invariant, type NodeId } from '@quorate/core';
+import type {
+  RecoveredLog,
+  SnapshotStore,
+  SnapshotWriter,
+  StateHashRecord,
+  WriteAheadLog,
+} from '@quorate/storage';
 import type { Entry, LogIndex, RecoveredState, Reign } from '../../protocol.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
 import type { EpochRecord } from '../epoch.ts';
+import { weightOf } from '../payload.ts';
 import { ReplicatedState } from '../replicated-state.ts';
 import type { SessionLimits } from '../session-table.ts';
-import { basesOf, restoreSnapshot, type SnapshotPlace, saveSnapshot } from './state-file.ts';
+import { latestMark, requireMarkedState } from '../state-marks.ts';
+import { basesOf, commitSnapshot, draftSnapshot, restoreSnapshot, type SnapshotPlace } from './state-file.ts';
+
+/** How long the replay may hold the thread in one go: other groups of the node may be serving. */
+const sliceMs = 5;
 
 export interface Recovery {
   readonly state: ReplicatedState;
@@ -20,13 +32,17 @@ export interface Recovery {
   readonly restoredFrom: SnapshotPlace | undefined;
   /** The last entry that is in the state; undefined while it is blank. */
   readonly standsAt: SnapshotPlace | undefined;
+  /** Payload bytes that were applied after the newest snapshot. */
+  readonly replayedBytes: number;
   /** What the present epoch's protocol knew. */
   readonly recovered: RecoveredState;
 }
 
-/** @throws CodedError ERR_LOG_CORRUPT, ERR_DISK_FAILED, ERR_DISK_FULL, ERR_FOREIGN_DATA */
+/** @throws CodedError ERR_LOG_CORRUPT, ERR_DISK_FAILED, ERR_DISK_FULL, ERR_FOREIGN_DATA, ERR_STATE_DIVERGED */
 export async function recoverState(found: {
   readonly node: NodeId;
+  /** Without one, the replay does not pause. */
+  readonly clock?: Pick<Clock, 'nowMs' | 'defer'>;
   readonly group: number;
   readonly epochRecord: EpochRecord;
   readonly log: WriteAheadLog;
@@ -35,7 +51,7 @@ export async function recoverState(found: {
   readonly sessionLimits: SessionLimits;
   readonly warn: (message: string, error: unknown) => void;
 }): Promise<Recovery> {
-  const { group, epochRecord, log } = found;
+  const { node, clock, group, epochRecord, log, warn } = found;
   const logs = byEpoch(log.recovered.filter((recovered) => recovered.group === group));
   const bases = basesOf(epochRecord, logs);
   invariant(bases.length > 0, 'the log says what the state is to be built on');
@@ -43,14 +59,36 @@ export async function recoverState(found: {
   const { state, base, damage } = await restoreFirstWhole(bases, found);
   let standsAt = base;
   const held = damage === undefined ? logs : byEpoch(await log.recoverHeld(group));
-  for (const { epoch, entries } of stretchesUpTo(epochRecord, held, newest)) {
+  const mark = latestMark(logs.values());
+  let replayedBytes = 0;
+  let rebuilt: SnapshotWriter | undefined;
+  let pauseAtMs = (clock?.nowMs() ?? 0) + sliceMs;
+  for (const { epoch, entries } of stretchesUpTo(epochRecord, held, newest, mark)) {
     for (const entry of entries) {
       if (entry.index <= state.appliedIndex) continue;
       state.apply(entry);
       standsAt = { epoch, index: entry.index, reign: entry.reign };
+      if (entry.index > (newest?.index ?? 0)) replayedBytes += weightOf(entry.payload);
+      if (mark !== undefined && isSamePlace(standsAt, mark)) {
+        try {
+          requireMarkedState(mark, { node, state, from: base?.index ?? 0 });
+        } catch (error) {
+          await rebuilt?.abort();
+          throw error;
+        }
+      }
+      if (clock !== undefined && clock.nowMs() >= pauseAtMs) {
+        await new Promise<void>((resolve) => clock.defer(resolve));
+        pauseAtMs = clock.nowMs() + sliceMs;
+      }
       if (damage === undefined || newest === undefined || !isSamePlace(standsAt, newest)) continue;
-      await rebuild(newest, damage, state, found);
+      rebuilt = await rebuild(newest, state, found);
     }
+  }
+  if (rebuilt !== undefined) {
+    // Only now, for the mark may have shown that the state is another one than the damaged file held.
+    await commitSnapshot(rebuilt);
+    warn('the newest snapshot was damaged, and was built anew from the one before and the log', damage);
   }
   for (const { epoch, end } of epochRecord.previousEpochs) {
     invariant(state.appliedIndex >= end, `epoch ${epoch} is held up to its end, ${end}`);
@@ -62,24 +100,25 @@ export async function recoverState(found: {
     isAhead || state.epoch.number === epochRecord.epoch.number,
     'the state stands where the present epoch begins',
   );
-  const recovered = recoveredIn(logs.get(epochRecord.epoch.number));
-  return { state, restoredFrom: newest, standsAt, recovered };
+  const stored = recoveredIn(logs.get(epochRecord.epoch.number));
+  const isBeyond = standsAt?.epoch === epochRecord.epoch.number && standsAt.index > stored.snapshot.index;
+  const recovered = isBeyond ? { ...stored, appliedIndex: state.appliedIndex } : stored;
+  return { state, restoredFrom: newest, standsAt, replayedBytes, recovered };
 }
 
 /** Writes the damaged snapshot anew. If the state cannot be saved, the replica starts without: it has the state. */
 async function rebuild(
   place: SnapshotPlace,
-  damage: unknown,
   state: ReplicatedState,
   { group, snapshots, warn }: Parameters<typeof recoverState>[0],
-): Promise<void> {
+): Promise<SnapshotWriter | undefined> {
   try {
-    await saveSnapshot(snapshots, { group, ...place }, state.snapshot());
+    return await draftSnapshot(snapshots, { group, ...place }, state.snapshot());
   } catch (error) {
     if (hasCode(error, 'ERR_DISK_FULL') || hasCode(error, 'ERR_DISK_FAILED')) throw error;
-    return warn('the newest snapshot is damaged, and could not be built anew', error);
+    warn('the newest snapshot is damaged, and could not be built anew', error);
+    return undefined;
   }
-  warn('the newest snapshot was damaged, and was built anew from the one before and the log', damage);
 }
 
 function byEpoch(logs: readonly RecoveredLog[]): ReadonlyMap<number, RecoveredLog> {
@@ -108,20 +147,21 @@ async function restoreFirstWhole(
   throw damage;
 }
 
-/** The entries that are certainly committed: of an earlier epoch up to its STOP, of this one up to the newest snapshot. */
+/** The entries that are certainly committed: of an earlier epoch up to its STOP, of this one up to snapshot or mark. */
 function stretchesUpTo(
   { epoch, previousEpochs }: EpochRecord,
   logs: ReadonlyMap<number, RecoveredLog>,
   newest: SnapshotPlace | undefined,
+  mark: StateHashRecord | undefined,
 ): readonly { readonly epoch: number; readonly entries: readonly Entry[] }[] {
-  const present = newest?.epoch === epoch.number ? [{ epoch: epoch.number, end: newest.index }] : [];
-  return [...previousEpochs, ...present].map((stretch) => {
+  const ends = [newest, mark].map((place) => (place?.epoch === epoch.number ? place.index : 0));
+  return [...previousEpochs, { epoch: epoch.number, end: Math.max(...ends) }].map((stretch) => {
     const entries = (logs.get(stretch.epoch)?.entries ?? []) as readonly Entry[];
     return { epoch: stretch.epoch, entries: entries.filter(({ index }) => index <= stretch.end) };
   });
 }
 
-function isSamePlace(one: SnapshotPlace, other: SnapshotPlace): boolean {
+function isSamePlace(one: SnapshotPlace, other: { readonly epoch: number; readonly index: number }): boolean {
   return one.epoch === other.epoch && one.index === other.index;
 }
 

@@ -6,6 +6,7 @@
  */
 import type { Clock } from '@quorate/core';
 import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
+import type { LogIndex } from '../../protocol.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import { type SnapshotPlace, saveSnapshot } from './state-file.ts';
 
@@ -18,6 +19,8 @@ export interface SnapshotKeeperOptions {
   readonly countsFrom: SnapshotPlace | undefined;
   /** The last entry that is in the state at the start. */
   readonly standsAt: SnapshotPlace | undefined;
+  /** Default: snapshots are always allowed. */
+  readonly saving?: { readonly allowsSnapshots: boolean } | undefined;
   /** Payload bytes applied between two snapshots. */
   readonly everyBytes: number;
   readonly clock: Pick<Clock, 'nowMs' | 'after' | 'defer'>;
@@ -49,6 +52,8 @@ export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions;
   #countsFrom: SnapshotPlace | undefined;
   #lastApplied: SnapshotPlace | undefined;
+  /** The last entry that was no no-op. */
+  #changedAt = 0 as LogIndex;
   #bytesSince = 0;
   #isWriting = false;
   #written: Promise<void> = Promise.resolve();
@@ -69,9 +74,15 @@ export class SnapshotKeeper {
     return this.#countsFrom;
   }
 
+  /** The last entry that has changed the state, unless a snapshot holds it. */
+  get unsaved(): LogIndex | undefined {
+    return this.#changedAt > (this.#countsFrom?.index ?? 0) ? this.#changedAt : undefined;
+  }
+
   /** An entry with so many bytes of payload is in the state. */
   applied(place: SnapshotPlace, payloadBytes: number): void {
     this.#lastApplied = place;
+    if (payloadBytes > 0) this.#changedAt = place.index;
     this.#count(payloadBytes);
   }
 
@@ -103,7 +114,7 @@ export class SnapshotKeeper {
     const { clock, everyBytes, pauseMs, warn } = this.#options;
     const isDue = this.#isWanted || this.#bytesSince >= everyBytes || this.#isDueEarly();
     if (this.#isWriting || this.#isStopped || !isDue || clock.nowMs() < this.#notBeforeMs) return;
-    const place = this.#placeToTake();
+    const place = this.#options.saving?.allowsSnapshots === false ? undefined : this.#placeToTake();
     if (place === undefined) return;
     this.#isWriting = true;
     this.#isWanted = false;
@@ -121,10 +132,33 @@ export class SnapshotKeeper {
     );
   }
 
+  /** Saves the state of a replica that has stopped, if it has changed since the newest snapshot. */
+  async takeLast(): Promise<void> {
+    const { group, state, snapshots, log, replica, warn } = this.#options;
+    await this.#written;
+    const [place, previous] = [this.#lastApplied, this.#countsFrom];
+    if (place === undefined || this.unsaved === undefined) return;
+    try {
+      await saveSnapshot(snapshots, { group, ...place }, state.snapshot());
+    } catch (error) {
+      return warn(`the snapshot at ${place.index} could not be written`, error);
+    }
+    await new Promise<void>((resolve) =>
+      log.append([{ type: 'snapshot', group, ...place, replaces: 'earlier-snapshot' }], resolve),
+    );
+    if (previous === undefined) return;
+    replica.compacted(previous);
+    await this.#remove(previous);
+  }
+
   /** Removes the snapshots older than `oldestNeeded`: no record on the disk may still name them. */
-  prune({ epoch, index }: SnapshotPlace): void {
+  prune(oldestNeeded: SnapshotPlace): void {
+    void this.#remove(oldestNeeded);
+  }
+
+  #remove({ epoch, index }: SnapshotPlace): Promise<void> {
     const { snapshots, group, warn } = this.#options;
-    snapshots
+    return snapshots
       .prune({ group, epoch, index })
       .catch((error: unknown) => warn('old snapshots could not be removed', error));
   }

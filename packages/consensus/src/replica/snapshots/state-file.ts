@@ -6,6 +6,7 @@ import {
   type SnapshotPosition,
   type SnapshotReader,
   type SnapshotStore,
+  type SnapshotWriter,
 } from '@quorate/storage';
 import type { LogIndex, Reign } from '../../protocol.ts';
 import type { EpochRecord } from '../epoch.ts';
@@ -45,9 +46,27 @@ export async function saveSnapshot(
   position: SnapshotPosition,
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<void> {
+  await commitSnapshot(await draftSnapshot(snapshots, position, chunks));
+}
+
+/** Writes the bytes to a temporary file, which counts only once it is committed. */
+export async function draftSnapshot(
+  snapshots: SnapshotStore,
+  position: SnapshotPosition,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<SnapshotWriter> {
   const writer = await snapshots.create(position);
   try {
     for await (const chunk of chunks) await writer.append(chunk);
+    return writer;
+  } catch (error) {
+    await writer.abort();
+    throw error;
+  }
+}
+
+export async function commitSnapshot(writer: SnapshotWriter): Promise<void> {
+  try {
     await writer.commit();
   } catch (error) {
     await writer.abort();

@@ -1,0 +1,94 @@
+/**
+ * Marks: the state hash and the applied index, written into the replica's own log with a sync that happens anyway. After a
+ * restart the log is applied up to the latest mark, and another hash there shows that `apply` has changed.
+ *
+ * The latest mark is enough, because the hash covers all results before it.
+ */
+import { type Clock, CodedError, type NodeId } from '@quorate/core';
+import type { LateRecord, RecoveredLog, StateHashRecord, WriteAheadLog } from '@quorate/storage';
+import type { ReplicatedState } from './replicated-state.ts';
+import { checkpointEntries } from './state-hash.ts';
+
+export interface StateMarksParts {
+  readonly group: number;
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly log: WriteAheadLog;
+  readonly state: ReplicatedState;
+  /** Whether the state is whole, and nothing speaks against it. */
+  readonly mayMark: () => boolean;
+}
+
+/** A `digest` that has taken so long, so many times in a row, is called only as often as replicas compare. */
+const slowHashMs = 0.2;
+const slowHashesMax = 3;
+
+export class StateMarks {
+  readonly #parts: StateMarksParts;
+  #markedIndex: number;
+  #slowHashes = 0;
+
+  constructor(parts: StateMarksParts) {
+    this.#parts = parts;
+    this.#markedIndex = parts.state.appliedIndex;
+  }
+
+  /** Entries were applied: the next sync of the log takes a mark along. */
+  markSoon(): void {
+    this.#parts.log.appendWithNextSync(this.#mark);
+  }
+
+  /** The state has turned out wrong. A replay that comes to another one must not be refused for that. */
+  revoke(epoch: number): void {
+    const { group, log } = this.#parts;
+    log.append([{ type: 'state-hash', group, epoch, index: 0, hash: new Uint8Array(0) }], () => undefined);
+  }
+
+  readonly #mark: LateRecord = (isLast) => {
+    const { group, clock, log, state, mayMark } = this.#parts;
+    const { appliedIndex: index, epoch } = state;
+    // At a STOP the state belongs to two epochs. Without a machine there is no digest yet, and the app may add one.
+    if (index <= Math.max(this.#markedIndex, epoch.base) || !state.hasMachine || !mayMark()) return undefined;
+    const isSlow = this.#slowHashes >= slowHashesMax;
+    if (isSlow && !isLast && index < this.#markedIndex + checkpointEntries) {
+      log.appendWithNextSync(this.#mark);
+      return undefined;
+    }
+    const beganMs = clock.nowMs();
+    const hash = Buffer.from(state.stateHash(), 'hex');
+    this.#slowHashes = clock.nowMs() - beganMs > slowHashMs ? this.#slowHashes + 1 : 0;
+    this.#markedIndex = index;
+    return { type: 'state-hash', group, epoch: epoch.number, index, hash };
+  };
+}
+
+/**
+ * The latest mark, if the log holds all entries up to it: a protocol may commit what it has not written here.
+ * @param logs of one group, by ascending epoch
+ */
+export function latestMark(logs: Iterable<RecoveredLog>): StateHashRecord | undefined {
+  const log = [...logs].findLast(({ stateHash }) => stateHash !== undefined);
+  if (log?.stateHash === undefined) return undefined;
+  const { stateHash: mark, snapshot, entries } = log;
+  const held = entries.filter(({ index }) => index > snapshot.index && index <= mark.index);
+  return snapshot.index + held.length >= mark.index ? mark : undefined;
+}
+
+/**
+ * @param replay the state is at the index of the mark, and was restored at `from`
+ * @throws CodedError ERR_STATE_DIVERGED
+ */
+export function requireMarkedState(
+  { group, index, hash }: StateHashRecord,
+  { node, state, from }: { readonly node: NodeId; readonly state: ReplicatedState; readonly from: number },
+): void {
+  const [expected, found] = [Buffer.from(hash).toString('hex'), state.stateHash()];
+  if (found === expected) return;
+  throw new CodedError(
+    'ERR_STATE_DIVERGED',
+    `the state machine has changed, and its version has not: on ${node}, entries ${from + 1} to ${index} of group ` +
+      `${group} give other results or another digest() than when they were first applied. The data is untouched. ` +
+      'Start the old code again, or raise the version and give the old definition as `previous`. If the code is the ' +
+      'same, apply() is not deterministic, or restore() does not bring back all of the state',
+    { node, group, from, index, expected, found },
+  );
+}

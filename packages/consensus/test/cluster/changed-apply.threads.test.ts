@@ -1,0 +1,88 @@
+// @module-tag slow
+/** An app whose `apply` was changed under the same version starts on the data of the old one. */
+import { cpSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { Cluster, type ClusterOptions, type StateMachineDefinition } from '@quorate/consensus';
+import { expect, onTestFinished, test } from 'vitest';
+import { algorithms, eventually, machineUrl, temporaryDirectory } from './running-cluster.ts';
+
+type Balance = StateMachineDefinition<number, null, number, number>;
+const nodes = ['a', 'b', 'c'];
+const call = { timeoutMs: 20_000 };
+
+async function start(directory: string, how: string, options: Partial<ClusterOptions> = {}) {
+  const stateMachine = new URL(`?${how}`, machineUrl('balance'));
+  const cluster = await Cluster.start<Balance>({ stateMachine, storage: { directory }, ...options });
+  onTestFinished(() => cluster.stop());
+  return cluster;
+}
+
+async function crash(cluster: Cluster<Balance>): Promise<void> {
+  await Promise.all(nodes.map((node) => cluster.faults.kill(node)));
+  await cluster.stop();
+}
+
+const balancesOf = (cluster: Cluster<Balance>): Promise<number[]> =>
+  Promise.all(nodes.map((node) => cluster.query(null, { ...call, node })));
+
+const snapshotsIn = (directory: string): string[][] =>
+  nodes.map((node) => readdirSync(join(directory, node, 'snapshots')).sort());
+
+const changed = { code: 'ERR_STATE_DIVERGED', message: expect.stringContaining('raise the version') };
+
+test.each(algorithms)('%s: 1,550 stays 1,550, after a crash and after a stop', async (algorithm) => {
+  const directory = temporaryDirectory();
+  const first = await start(directory, '', { algorithm });
+  for (let at = 0; at < 31; at++) await first.propose(50, call);
+  await crash(first);
+
+  await expect(start(directory, 'factor=10').then(balancesOf)).rejects.toMatchObject(changed);
+  expect(snapshotsIn(directory)).toEqual([[], [], []]);
+
+  const old = await start(directory, '');
+  expect(await balancesOf(old)).toEqual([1_550, 1_550, 1_550]);
+  await old.stop();
+  const saved = snapshotsIn(directory);
+  expect(saved.map(({ length }) => length)).toEqual([1, 1, 1]);
+
+  // Nothing is replayed now, so the new code only applies what comes.
+  const mended = await start(directory, 'factor=10');
+  expect(await balancesOf(mended)).toEqual([1_550, 1_550, 1_550]);
+  await mended.stop();
+  expect(snapshotsIn(directory)).toEqual(saved);
+});
+
+test('a stop saves the groups that have changed, with their last command, on every node', async () => {
+  const directory = temporaryDirectory();
+  // Followers get an election timeout for the last command, and this machine may be busy.
+  const cluster = await start(directory, '', { groups: 3, electionTimeoutMs: [150, 1_000] });
+  const named = await cluster.openGroup<Balance>('named', { stateMachine: machineUrl('balance'), ...call });
+  await Promise.all([cluster.group(2), named].map((group) => group.propose(1, call)));
+  await cluster.stop();
+  const [ofA = [], ...others] = snapshotsIn(directory);
+  expect(ofA.map((name) => name.split('-')[0])).toEqual(['0', '2', '4096']);
+  expect(others).toEqual([ofA, ofA]);
+});
+
+test('two nodes that are put back to an old copy are noticed, though the cluster is idle', async () => {
+  const [directory, copy] = [temporaryDirectory(), temporaryDirectory()];
+  const first = await start(directory, '');
+  await first.propose(1, call);
+  await first.stop();
+  cpSync(directory, copy, { recursive: true, verbatimSymlinks: true });
+  const second = await start(directory, '');
+  for (let at = 0; at < 5; at++) await second.propose(10, call);
+  await second.stop();
+  for (const node of ['a', 'b']) {
+    rmSync(join(directory, node), { recursive: true });
+    cpSync(join(copy, node), join(directory, node), { recursive: true });
+  }
+  const third = await start(directory, '');
+  // If c is elected, it brings the others up to date, and nothing is lost.
+  const outcome = await eventually('a node stops, or all have the newer history', () => {
+    const statuses = Object.values(third.status().nodes);
+    const failure = statuses.find((status) => status.failure !== undefined)?.failure;
+    return failure?.message ?? (statuses.every(({ position }) => position === 6) && 'caught up');
+  });
+  expect(outcome).toMatch(/put back to an old copy|^caught up$/);
+});

@@ -1,0 +1,121 @@
+/** Three simulated nodes that add up numbers, and that a test ends and starts with other code or on other disks. */
+import { defaultTuning, defineStateMachine, loadProtocol, type OpenNodeOptions } from '@quorate/consensus';
+import { type NodeId, seededRandom } from '@quorate/core';
+import { calmNetwork } from '../src/circumstances.ts';
+import { SimulatedCluster } from '../src/simulated-cluster.ts';
+import { SimulatedDisk } from '../src/simulated-disk.ts';
+import { Trace } from '../src/trace.ts';
+import { VirtualTime } from '../src/virtual-time.ts';
+
+export const names = ['a', 'b', 'c'] as NodeId[];
+export const [a, b, c] = names as [NodeId, NodeId, NodeId];
+
+export interface Code {
+  /** What a command adds. */
+  readonly adds?: (command: number, on: { readonly node: NodeId; readonly position: number }) => number;
+  /** Where the sum shows; default: in the results. */
+  readonly shows?: 'results' | 'digest' | 'nowhere';
+}
+
+function machineOf({ adds = (command) => command, shows = 'results' }: Code, node: NodeId) {
+  return defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => {
+    let sum = 0;
+    return {
+      apply(command, { position }) {
+        sum += adds(command as number, { node, position });
+        return shows === 'results' ? sum : null;
+      },
+      query: () => sum,
+      snapshot: () => sum,
+      restore: (saved) => {
+        sum = saved as number;
+      },
+      ...(shows === 'digest' && { digest: () => sum }),
+    };
+  });
+}
+
+export interface Setup extends Pick<OpenNodeOptions, 'groups' | 'saving'> {
+  readonly seed?: number;
+  readonly snapshotEveryBytes?: number;
+}
+
+export function restartableCluster(algorithm: string, setup: Setup = {}) {
+  const { seed = 1, snapshotEveryBytes = 1 << 20, ...options } = setup;
+  const time = new VirtualTime();
+  const failures = new Map<NodeId, unknown>();
+  let code: Code = {};
+  const cluster = new SimulatedCluster({
+    time,
+    random: seededRandom(seed),
+    trace: new Trace(false),
+    algorithm,
+    members: names,
+    latency: { writeMs: [0.01, 0.1], datasyncMs: [0.1, 1], slowRate: 0 },
+    tellsOfExits: true,
+    failed: (node, error) => failures.set(node, error),
+    machine: ({ node }) => machineOf(code, node),
+    replica: {
+      ...options,
+      machine: undefined,
+      loadProtocol,
+      tuning: { ...defaultTuning, snapshotEveryBytes, segmentBytes: 8 * 1024 },
+    },
+  });
+  cluster.network.setNetworkConditions(calmNetwork);
+
+  async function pass(durationMs: number): Promise<void> {
+    let isOver = false;
+    time.after(durationMs, () => {
+      isOver = true;
+    });
+    await time.runUntil(() => isOver);
+  }
+
+  async function finish<T>(work: Promise<T>): Promise<T> {
+    let isOver = false;
+    void Promise.allSettled([work]).then(() => {
+      isOver = true;
+    });
+    await time.settle();
+    await time.runUntil(() => isOver);
+    return work;
+  }
+
+  return {
+    cluster,
+    failures,
+    pass,
+    /** Resolves when the nodes have opened or failed to. */
+    async start(given: Code, nodes = names): Promise<void> {
+      code = given;
+      failures.clear();
+      for (const node of nodes) cluster.begin(node);
+      await finish(Promise.allSettled(nodes.map((node) => cluster.node(node).open())));
+    },
+    kill(nodes = names): void {
+      for (const node of nodes) cluster.kill(node);
+    },
+    /** Proposes `amount` so many times, one after the other, as a new process would. */
+    async add(count: number, amount: number, group = 0): Promise<void> {
+      const session = (await cluster.addClient('client' as NodeId, group)).session();
+      for (let at = 0; at < count; at++) await finish(session.propose(amount, { timeoutMs: 5_000 }));
+    },
+    sums: (group = 0): unknown[] => names.map((node) => cluster.node(node).openedOf(group)?.state.ask(null)),
+    snapshotsOf: (node: NodeId): string[] =>
+      cluster
+        .node(node)
+        .disk.content.paths()
+        .filter((path) => path.includes('.snap')),
+    async copyOf(node: NodeId): Promise<SimulatedDisk> {
+      const [from, copy] = [cluster.node(node).disk.content, new SimulatedDisk()];
+      for (const path of from.paths()) {
+        await copy.content.makeDirectory(path.slice(0, path.lastIndexOf('/')));
+        const file = await copy.content.open(path, 'create');
+        await file.write([from.image(path)], 0);
+        await file.close();
+      }
+      return copy;
+    },
+  };
+}
