@@ -106,7 +106,7 @@ export interface StateMachine<Command, Query, Result, Answer, Context = ApplyCon
    * What this state comes down to, in a few bytes: equal for equal states, and most likely different for
    * different ones. Replicas compare it, so that one whose state differs is stopped with
    * `ERR_STATE_DIVERGED` though its results agree; without it they compare results alone. Called between
-   * two commands, every 64 log entries, and before the first command: keep it up to date in `apply` rather
+   * two commands, with each sync of the log, and before the first command: keep it up to date in `apply` rather
    * than walk the state here. A throw counts as a value, by its text.
    */
   digest?(): Digest;

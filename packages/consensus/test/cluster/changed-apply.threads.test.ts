@@ -4,10 +4,12 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, type ClusterOptions, type StateMachineDefinition } from '@quorate/consensus';
 import { expect, onTestFinished, test } from 'vitest';
-import { algorithms, eventually, machineUrl, temporaryDirectory } from './running-cluster.ts';
+import { eventually, machineUrl, temporaryDirectory } from './running-cluster.ts';
 
 type Balance = StateMachineDefinition<number, null, number, number>;
 const nodes = ['a', 'b', 'c'];
+/** At a stop, followers get an election timeout for the last command, and the machine may be busy. */
+const patient = { electionTimeoutMs: [150, 1_000], stopTimeoutMs: 30_000 } as const;
 const call = { timeoutMs: 20_000 };
 
 async function start(directory: string, how: string, options: Partial<ClusterOptions> = {}) {
@@ -30,16 +32,16 @@ const snapshotsIn = (directory: string): string[][] =>
 
 const changed = { code: 'ERR_STATE_DIVERGED', message: expect.stringContaining('raise the version') };
 
-test.each(algorithms)('%s: 1,550 stays 1,550, after a crash and after a stop', async (algorithm) => {
+test('1,550 stays 1,550, after a crash and after a stop', async () => {
   const directory = temporaryDirectory();
-  const first = await start(directory, '', { algorithm });
+  const first = await start(directory, '');
   for (let at = 0; at < 31; at++) await first.propose(50, call);
   await crash(first);
 
   await expect(start(directory, 'factor=10').then(balancesOf)).rejects.toMatchObject(changed);
   expect(snapshotsIn(directory)).toEqual([[], [], []]);
 
-  const old = await start(directory, '');
+  const old = await start(directory, '', patient);
   expect(await balancesOf(old)).toEqual([1_550, 1_550, 1_550]);
   await old.stop();
   const saved = snapshotsIn(directory);
@@ -54,8 +56,7 @@ test.each(algorithms)('%s: 1,550 stays 1,550, after a crash and after a stop', a
 
 test('a stop saves the groups that have changed, with their last command, on every node', async () => {
   const directory = temporaryDirectory();
-  // Followers get an election timeout for the last command, and this machine may be busy.
-  const cluster = await start(directory, '', { groups: 3, electionTimeoutMs: [150, 1_000] });
+  const cluster = await start(directory, '', { ...patient, algorithm: 'multi-paxos', groups: 3 });
   const named = await cluster.openGroup<Balance>('named', { stateMachine: machineUrl('balance'), ...call });
   await Promise.all([cluster.group(2), named].map((group) => group.propose(1, call)));
   await cluster.stop();

@@ -31,6 +31,7 @@ function setUp() {
   let stopsRefused = 0;
   const clients = new WaitingClients();
   const run = {
+    epoch: firstEpoch,
     isStopped: false,
     status: () => ({ role: is.leading ? 'leader' : 'follower' }),
     get knownLeader() {
