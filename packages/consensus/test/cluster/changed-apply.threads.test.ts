@@ -80,10 +80,12 @@ test('two nodes that are put back to an old copy are noticed, though the cluster
   }
   const third = await start(directory, '');
   // If c is elected, it brings the others up to date, and nothing is lost.
-  const outcome = await eventually('a node stops, or all have the newer history', () => {
-    const statuses = Object.values(third.status().nodes);
-    const failure = statuses.find((status) => status.failure !== undefined)?.failure;
-    return failure?.message ?? (statuses.every(({ position }) => position === 6) && 'caught up');
+  const outcome = await eventually('a node stops, or all have the newer history', async () => {
+    const failed = Object.values(third.status().nodes).find(({ failure }) => failure !== undefined);
+    if (failed !== undefined) return failed.failure?.message;
+    const read = (node: string) => third.query(null, { node, consistency: 'eventual', timeoutMs: 500 });
+    const balances = await Promise.all(nodes.map((node) => read(node).catch(() => undefined)));
+    return balances.every((balance) => balance === 51) && 'caught up';
   });
   expect(outcome).toMatch(/put back to an old copy|^caught up$/);
 });
