@@ -26,6 +26,7 @@ import { loadProtocol } from './algorithm.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
 import { loadMachine, type MachineMessage, NodeMachines } from './node-machines.ts';
 import { NodeReporter, type ReportMessage } from './node-report.ts';
+import { NodeSaving, type SavingMessage } from './node-saving.ts';
 import { ProtocolCode } from './protocol-code.ts';
 import { asServiceActor } from './service-actor.ts';
 import { ServiceHost } from './service-host.ts';
@@ -45,6 +46,8 @@ export interface NodeArgument {
   readonly services?: readonly SpawnMessage[];
   /** When the import of the modules has to be done, in milliseconds since 1970. Default: no limit. */
   readonly loadUntilMs?: number;
+  /** Whether the start of the cluster may still fail. Default false. */
+  readonly isStarting?: boolean;
   readonly groups: number;
   readonly countFrom?: number | undefined;
   /** The epoch in which a blank node begins. */
@@ -79,6 +82,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const directory = argument.directory ?? `/${context.node}`;
   let first: OpenedReplica | undefined;
   const reporter = new NodeReporter(context.clock);
+  const { isStarting = false } = argument;
+  const saving = new NodeSaving(context.clock, { isOnDisk: argument.directory !== undefined, isStarting });
   const behavior = await openNode(context, {
     clusterId: argument.clusterId,
     diskId: argument.diskId,
@@ -98,9 +103,14 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     onOpened: (opened) => {
       first ??= opened;
       reporter.opened(opened);
+      saving.replicas.set(opened.group, opened.replica);
     },
-    onClosed: (group) => reporter.closed(group),
+    onClosed: (group) => {
+      reporter.closed(group);
+      saving.replicas.delete(group);
+    },
     onSynced: (durationMs) => reporter.synced(durationMs),
+    saving,
   });
   isOpen = true;
   const services = new ServiceHost(context, {
@@ -119,8 +129,9 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     );
   return {
     ...behavior,
-    stopped() {
+    async stopped() {
       services.stop();
+      await saving.saveAll();
       return behavior.stopped?.();
     },
     receive(message, from) {
@@ -129,6 +140,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       if (!from.address.startsWith('app/'))
         throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
       if (message.type === 'spawn-service') return spawn(message);
+      if (message.type === 'cluster-started' || message.type === 'cluster-stops')
+        return saving.receive(message);
       if (message.type !== 'disk-conditions') return machines.receive(message);
       return disk.set(message.conditions);
     },
@@ -154,10 +167,14 @@ function asksForReport(message: unknown): message is ReportMessage {
   return type === 'report-metrics' || type === 'report-roles';
 }
 
-function isOfApp(message: unknown): message is DiskFaultMessage | MachineMessage | SpawnMessage {
+function isOfApp(
+  message: unknown,
+): message is DiskFaultMessage | MachineMessage | SpawnMessage | SavingMessage {
   const type = (message as { readonly type?: unknown } | null | undefined)?.type;
   return (
     type === 'disk-conditions' ||
+    type === 'cluster-started' ||
+    type === 'cluster-stops' ||
     type === 'try-machine' ||
     type === 'supply-machine' ||
     type === 'spawn-service'

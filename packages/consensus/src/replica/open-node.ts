@@ -41,6 +41,7 @@ import {
   replicaMailbox,
 } from './open-replica.ts';
 import type { SessionLimits } from './session-table.ts';
+import type { Saving } from './state-checks.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
 /** What a node is opened with. For simulators and tests: an app has a `Cluster`. */
@@ -73,6 +74,8 @@ export interface OpenNodeOptions {
   readonly sessionLimits?: SessionLimits | undefined;
   /** For a restored cluster: see `ReplicatedState.countFrom`. The same for every member, too. */
   readonly countFrom?: number | undefined;
+  /** Default: marks and snapshots are always allowed. */
+  readonly saving?: Saving;
   /** Called when a replica stops for good because of `error`. */
   readonly onFailure?: (error: unknown) => void;
   /** Lets a checker look inside; called for each numbered group when all are open, and later for each named one. */
@@ -122,7 +125,8 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     host?.replicaFailed();
     options.onFailure?.(error);
   };
-  const shared = { store, loadProtocol, tuning, sessionLimits, failed, countFrom: options.countFrom };
+  const { countFrom, saving } = options;
+  const shared = { store, loadProtocol, tuning, sessionLimits, failed, countFrom, saving };
   const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;

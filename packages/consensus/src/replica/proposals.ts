@@ -100,7 +100,8 @@ export class Proposals {
 
   /** Proposes an entry that holds only the lease time; this replica leads. */
   proposeWake(): void {
-    if (!this.#isEnding && this.#pauses === 0) this.proposeOwn(this.#parts.leaseClock.stamped(new Uint8Array(0)));
+    if (!this.#isEnding && this.#pauses === 0)
+      this.proposeOwn(this.#parts.leaseClock.stamped(new Uint8Array(0)));
   }
 
   /** Proposes to note in the catalog where a group is. The sender repeats that until its own catalog has it. */

@@ -131,6 +131,11 @@ export class ReplicatedState {
     return this.#savedVersion !== this.#machineVersion;
   }
 
+  /** A snapshot for the replica's own disk is begun; one for a backup does not count. */
+  noteSaving(): void {
+    this.#savedVersion = this.#machineVersion;
+  }
+
   /** Changes over to the version that the STOP has named. @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA */
   async migrate(clock?: MigrationClock): Promise<void> {
     const { version } = this;
@@ -348,7 +353,6 @@ export class ReplicatedState {
    * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
    */
   snapshot(): StateSnapshot {
-    this.#savedVersion = this.#machineVersion;
     const { refusal } = this;
     if (refusal !== undefined) throw refusal;
     const changes = this.#changes;
@@ -445,7 +449,7 @@ export class ReplicatedState {
     if (found === expected) return;
     throw new CodedError(
       'ERR_STATE_DIVERGED',
-      `restore() of the state machine does not bring back what snapshot() was taken of: at index ${this.#appliedIndex} the digest is another one`,
+      `restore() of the state machine does not bring back what snapshot() was taken of: at index ${this.#appliedIndex} the digest is another one. If snapshot(), restore() or digest() was changed, raise the version`,
       { index: this.#appliedIndex, expected, found },
     );
   }
@@ -505,6 +509,7 @@ export class ReplicatedState {
       case 'open': {
         const nowMs = Math.max(entry.timeMs, this.#context.timeMs);
         const { name, nonce } = payload;
+        if (payload.isHashed) this.#hash.opener(nonce);
         const session = this.#sessions.open(name, nonce, nowMs);
         return session === undefined ? { type: 'open-refused', nonce } : { type: 'opened', nonce, session };
       }
