@@ -10,6 +10,7 @@
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
  *
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
+ * Files named `*.install.test.ts` need the npm registry. Only `npm run test:install` runs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +23,7 @@ function filteredOut(): string[] {
   const filter = process.argv.find((argument) => /^--tags-filter=!?slow$/.test(argument));
   if (filter === undefined) return [];
   const root = import.meta.dirname;
-  return ['packages', 'examples', 'tidy']
+  return ['packages', 'examples', 'install', 'tidy']
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`),
     )
@@ -57,7 +58,7 @@ const selfContained = defineConfig({
       {
         test: {
           name: 'threads',
-          include: ['packages/*/test/**/*.threads.test.ts', 'examples/**/*.threads.test.ts'],
+          include: ['packages/*/test/**/*.threads.test.ts', '{examples,install}/**/*.threads.test.ts'],
           exclude: skipped,
           testTimeout: 60_000,
           hookTimeout: 60_000,
@@ -74,4 +75,17 @@ const needingEtcd = defineConfig({
   test: { include: ['packages/*/test/**/*.etcd.test.ts'], testTimeout: 120_000, maxWorkers: 1 },
 });
 
-export default defineConfig(({ mode }) => (mode === 'etcd' ? needingEtcd : selfContained));
+const needingRegistry = defineConfig({
+  test: {
+    include: ['install/*.install.test.ts'],
+    reporters: ['verbose'],
+    testTimeout: 900_000,
+    hookTimeout: 900_000,
+    maxWorkers: 1,
+  },
+});
+
+export default defineConfig(({ mode }) => {
+  if (mode === 'etcd') return needingEtcd;
+  return mode === 'install' ? needingRegistry : selfContained;
+});

@@ -118,7 +118,7 @@ describe('layers', () => {
   test('a package declares every dependency that it imports, and imports every one that it declares', () => {
     for (const name of packages) {
       const manifest = JSON.parse(readFileSync(join(root, `packages/${name}/package.json`), 'utf8'));
-      const declared = Object.keys(manifest.dependencies ?? {}).sort();
+      const declared = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).sort();
       const used = new Set(
         sources
           .filter(({ path }) => path.startsWith(`packages/${name}/`))

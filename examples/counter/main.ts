@@ -1,5 +1,5 @@
 /** Counts on, survives its leader, and remembers: `node examples/dist/counter/main.js ./data`, twice. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 import type counter from './counter.ts';
 
 await using cluster = await Cluster.start<typeof counter>({

@@ -1,12 +1,12 @@
 /** A guarded write, and the election of a leader: `node examples/dist/locks/main.js ./data`, twice. */
-import { Cluster } from '@quorate/consensus';
-import { Kv, Locks } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Kv, Locks } from 'quorate/services';
 
-await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
-await using kv = await Kv.open(cluster);
-await using locks = await Locks.open(cluster);
+const cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
+const kv = await Kv.open(cluster);
+const locks = await Locks.open(cluster);
 await locks.using('invoices', async (lock) => {
-  const next = ((await kv.get<number>('invoices/last'))?.value ?? 0) + 1;
+  const next = Number((await kv.get('invoices/last'))?.value ?? 0) + 1;
   await kv.put('invoices/last', next, { lock }); // refused if the lock was lost meanwhile
   console.log('invoice', next);
 });
@@ -19,3 +19,5 @@ for await (const [leader] of locks.holders<string>('scheduler')) {
   await first.release();
 }
 await (await second).release();
+
+await cluster.stop();

@@ -1,4 +1,5 @@
 /** The public surface of `@quorate/core`. */
+/// <reference types="node" preserve="true" />
 export { abortReasonOf, abortSignalWanted, isAbortSignal, onAbort } from './abort-signal.ts';
 export { type ActorRef, type AskOptions, nodeOf } from './actor-ref.ts';
 export { type Address, addressOf, checkName, isName, nobody, parseAddress } from './address.ts';
@@ -45,7 +46,7 @@ export { loopbackLink } from './link/loopback.ts';
 export { type Log, type LogFields, type LogLevel, silentLog } from './log.ts';
 export { type OverflowPolicy, overflowPolicies } from './mailbox.ts';
 export { type LoadOptions, loadModule, moduleInvalid } from './module-loading.ts';
-export type { NodeDownReason } from './node-handle.ts';
+export type { NodeDownReason } from './node-down-reason.ts';
 export {
   type ActorFailure,
   type DeadLetter,

@@ -47,7 +47,7 @@ export async function loadModule(
     tsxRegistration ??= registerTsx(url);
     await tsxRegistration;
   }
-  const imported = import(url).catch(async (cause) => {
+  const imported = import(url).then(exportsOf, async (cause) => {
     throw unreadable(url, cause) ?? (await loadingFailed(url, cause));
   });
   if (withinMs === Number.POSITIVE_INFINITY) return imported;
@@ -57,6 +57,12 @@ export async function loadModule(
       'was not loaded in time: what it awaits at its top level, or a module that it imports, does not end';
     throw moduleInvalid(url, why);
   });
+}
+
+/** Node gives all exports of a CommonJS module as the default one. Compilers mark those that were written as ESM. */
+function exportsOf(namespace: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  const compiled = namespace['default'] as Readonly<Record<string, unknown>> | null | undefined;
+  return compiled?.['__esModule'] === true ? compiled : namespace;
 }
 
 /** The error for a process that cannot open another file, which is not the module's fault. */

@@ -9,6 +9,7 @@ import type { NodeId } from './brand.ts';
 import { systemClock } from './clock.ts';
 import { CodedError, type ErrorData, errorToData } from './coded-error.ts';
 import { inTime } from './deadline.ts';
+import type { NodeDownReason } from './node-down-reason.ts';
 import type { NodeInspection, NodeLimits } from './node-runtime.ts';
 import { type JoinedThread, joinInTime } from './process-end.ts';
 import {
@@ -23,12 +24,6 @@ import {
 } from './router/control.ts';
 import { endpointOf } from './router/endpoint.ts';
 import { startThread, threadFailureOf } from './thread.ts';
-
-/**
- * Why a node's thread ended. `killed`: by `kill`. `stopped`: by `stop`. `exit`: its code called `process.exit`, or
- * nothing kept it alive. `error`: an uncaught error. `out-of-memory`: it reached its heap limit.
- */
-export type NodeDownReason = 'killed' | 'stopped' | 'exit' | 'error' | 'out-of-memory';
 
 export interface NodeExit {
   readonly reason: NodeDownReason;

@@ -3,6 +3,15 @@ import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { CodedError, messageOf } from './coded-error.ts';
 import { missingPermission } from './permission.ts';
 
+// At the import, because in a bundle other modules would fail first, with errors that name no remedy. A bundle that
+// starts no threads leaves this file out.
+if (!/\/thread\.[jt]s(\?|$)/.test(import.meta.url)) {
+  const line =
+    'quorate is bundled into this file, but its threads need its own files. Leave it out of the bundle: ' +
+    "--external:quorate for esbuild, ssr: { external: ['quorate'] } for vite";
+  throw new CodedError('ERR_THREAD_REFUSED', line);
+}
+
 /**
  * Starts a thread that runs the module at `entry`. It inherits the flags of the process, unless `options` say
  * otherwise.

@@ -2,7 +2,7 @@
 import { CodedError } from '@quorate/core';
 import type { Etcd3 } from 'etcd3';
 import { unhurried } from '../workloads/kind.ts';
-import { deadlineOf, etcdClient } from './etcd-client.ts';
+import { deadlineOf, etcdClient, hasEtcdClient } from './etcd-client.ts';
 import { etcdKv } from './etcd-kv.ts';
 import { etcdLocks } from './etcd-locks.ts';
 import { etcdVersion, withEtcdMembers } from './etcd-members.ts';
@@ -12,9 +12,11 @@ export const etcd: Peer = {
   name: 'etcd',
   async find() {
     const version = await etcdVersion();
-    return version === undefined
-      ? { install: 'apt install etcd-server, or put etcd on the PATH' }
-      : { system: `etcd ${version}` };
+    const missing = [
+      ...(version === undefined ? ['apt install etcd-server, or put etcd on the PATH'] : []),
+      ...(hasEtcdClient() ? [] : ['npm install etcd3']),
+    ];
+    return missing.length > 0 ? { install: missing.join('; ') } : { system: `etcd ${version}` };
   },
   withCluster: (directory, work) =>
     withEtcdMembers(directory, async (urls) => {

@@ -5,13 +5,17 @@
 import { pathToFileURL } from 'node:url';
 import { type InvariantError, placeOf } from '@quorate/core';
 
-const packages = ['@quorate/core', '@quorate/storage', '@quorate/consensus'];
 /** Packages that ours call. The app may call the same copies, which a stack does not tell apart. */
 const dependencies = /\/node_modules\/(comlink|msgpackr)\//;
 
 export class ProtocolCode {
-  readonly #folders = packages.flatMap((name) => {
-    const built = new URL('.', import.meta.resolve(name));
+  readonly #folders = [
+    // Each name is spelled out, so that the build can write a path in its place.
+    import.meta.resolve('@quorate/core'),
+    import.meta.resolve('@quorate/storage'),
+    import.meta.resolve('@quorate/consensus'),
+  ].flatMap((entry) => {
+    const built = new URL('.', entry);
     // With --enable-source-maps, stacks name the sources.
     return [built.href, new URL('../src/', built).href];
   });

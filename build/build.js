@@ -1,0 +1,18 @@
+/** `npm run build`. It prints only what fails, because it also runs within `npm ci` and `npm pack`. */
+import { spawnSync } from 'node:child_process';
+import { createRequire } from 'node:module';
+import { writeRelativeImports } from './relative-imports.js';
+import { root } from './workspace.js';
+
+const turbo = createRequire(import.meta.url).resolve('turbo/bin/turbo');
+const tasks = ['run', 'build', 'build:examples', '--output-logs=errors-only', '--log-prefix=none'];
+const { status, stdout, stderr } = spawnSync(process.execPath, ['--env-file=turbo.env', turbo, ...tasks], {
+  cwd: root,
+  encoding: 'utf8',
+});
+
+if (status === 0) writeRelativeImports();
+else {
+  process.stderr.write(stdout + stderr);
+  process.exitCode = 1;
+}

@@ -1,0 +1,56 @@
+// @module-tag slow
+/** The tarball, unpacked beside links to the dependencies that it declares: what needs no registry. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { root } from '../build/workspace.js';
+import { App } from './app.ts';
+import { pack } from './sources.ts';
+import { bundleWithEsbuild, bundleWithVite, compile, failsNamingTheSetting, runsMain, tsc } from './uses.ts';
+
+const app = new App(mkdtempSync(join(tmpdir(), 'quorate-tarball-')));
+const installed = join(app.folder, 'node_modules/quorate');
+
+beforeAll(async () => {
+  mkdirSync(installed, { recursive: true });
+  await app.run('tar', '-xzf', await pack(app.folder), '-C', installed, '--strip-components=1');
+  const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  for (const name of [...Object.keys(dependencies), '@types/node']) {
+    const link = join(app.folder, 'node_modules', name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(root, 'node_modules', name), link);
+  }
+});
+afterAll(() => rmSync(app.folder, { recursive: true, force: true }));
+
+test('it holds no sources, maps or tests, and no code that names a package of the workspace', () => {
+  const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
+  expect(files.filter((file) => /(?<!\.d)\.ts$|\.map$|\/test\//.test(file))).toEqual([]);
+  const code = files.filter((file) => /\.[jt]s$/.test(file));
+  expect(code.length).toBeGreaterThan(500);
+  const naming = code.filter((file) => /['"]@quorate\//.test(readFileSync(join(installed, file), 'utf8')));
+  expect(naming).toEqual([]);
+});
+
+test('its types need no DOM, and an app that is compiled to CommonJS runs', async () => {
+  await runsMain(app, [await compile(app, { compiler: tsc, type: 'commonjs', module: 'nodenext' })]);
+});
+
+test('a bundle that leaves it out runs', async () => {
+  await runsMain(app, [await bundleWithEsbuild(app, 'esm', '--external:quorate')]);
+});
+
+test('a bundle that holds it names the setting', async () => {
+  await failsNamingTheSetting(app, await bundleWithEsbuild(app, 'esm'));
+  await failsNamingTheSetting(app, await bundleWithEsbuild(app, 'cjs'));
+  await failsNamingTheSetting(app, await bundleWithVite(app, { noExternal: true }));
+});
+
+test('without the client of etcd, its row says what to install', async () => {
+  const peer = './node_modules/quorate/packages/bench/dist/peers/etcd.js';
+  const source = `import { etcd } from '${peer}'; console.log((await etcd.find()).install);`;
+  expect(await app.node('--input-type=module', '--eval', source)).toEqual([
+    expect.stringContaining('npm install etcd3'),
+  ]);
+});

@@ -1,0 +1,89 @@
+/** What an app does with the installed package. Each function fails the test that calls it if that does not work. */
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { root } from '../build/workspace.js';
+import type { App } from './app.ts';
+
+const ofCheckout = (path: string): string => join(root, 'node_modules', path);
+export const tsc = ofCheckout('typescript/bin/tsc');
+export const tsx = ofCheckout('tsx/dist/cli.mjs');
+const esbuild = ofCheckout('.bin/esbuild');
+const vite = ofCheckout('vite/bin/vite.js');
+
+const modules = ['main', 'counter', 'square'];
+const newData = (app: App): string => mkdtempSync(join(app.folder, 'data-'));
+
+export async function runsFirstExampleOfReadme(app: App): Promise<void> {
+  const [, example = ''] = readFileSync(join(root, 'README.md'), 'utf8').match(/^```ts\n(.*?)^```/ms) ?? [];
+  app.write('first.mjs', example);
+  const data = newData(app);
+  expect(await app.node('first.mjs', data)).toEqual(['invoice 1']);
+  expect(await app.node('first.mjs', data)).toEqual(['invoice 2']);
+}
+
+/** Runs a build of `app/main.ts`; `times` on the same data. */
+export async function runsMain(app: App, program: readonly string[], times = 1): Promise<void> {
+  const data = newData(app);
+  for (let count = 1; count <= times; count++)
+    expect(await app.node(...program, data)).toEqual([
+      `count ${count}`,
+      'refused true',
+      'buy milk',
+      'square 49',
+    ]);
+}
+
+export interface Compilation {
+  /** The program `tsc`. */
+  readonly compiler: string;
+  readonly type: 'module' | 'commonjs';
+  /** The option `module`. */
+  readonly module: string;
+}
+
+/** Compiles the app and an import of every entry point, with the libraries checked and no DOM. @returns the program */
+export async function compile(app: App, { compiler, type, module }: Compilation): Promise<string> {
+  const name = `tsc-${type}-${module}`;
+  app.addSources(name, type);
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const entries = Object.keys(exports).filter((entry) => entry !== './package.json');
+  const lines = entries.map((entry, at) => `export * as entry${at} from 'quorate${entry.slice(1)}';`);
+  app.write(`${name}/entries.ts`, lines.join('\n'));
+  const checks = { strict: true, skipLibCheck: false, lib: ['ES2022'], types: [], declaration: true };
+  app.write(`${name}/tsconfig.json`, {
+    compilerOptions: { ...checks, module, target: 'ES2022', esModuleInterop: true, outDir: 'out' },
+  });
+  await app.run('node', compiler, '-p', name);
+  return `${name}/out/main.js`;
+}
+
+/** @returns the program */
+export async function bundleWithEsbuild(
+  app: App,
+  format: 'esm' | 'cjs',
+  ...settings: readonly string[]
+): Promise<string> {
+  const name = `esbuild-${format}`;
+  app.addSources(name, format === 'esm' ? 'module' : 'commonjs');
+  const entries = modules.map((module) => `${name}/${module}.ts`);
+  const flags = ['--bundle', '--platform=node', `--format=${format}`, `--outdir=${name}/out`];
+  await app.run(esbuild, ...entries, ...flags, ...settings);
+  return `${name}/out/main.js`;
+}
+
+/** @param ssr the option of that name @returns the program */
+export async function bundleWithVite(app: App, ssr: object): Promise<string> {
+  app.addSources('vite', 'module');
+  const input = modules.map((module) => join(app.folder, `vite/${module}.ts`));
+  const config = { ssr, build: { ssr: true, outDir: 'out', rollupOptions: { input } } };
+  app.write('vite/vite.config.js', `export default ${JSON.stringify(config)};`);
+  await app.run('node', vite, 'build', 'vite');
+  return 'vite/out/main.js';
+}
+
+export async function failsNamingTheSetting(app: App, program: string): Promise<void> {
+  await expect(app.node(program, newData(app))).rejects.toThrow(
+    /^CodedError: quorate is bundled .* --external:quorate for esbuild, ssr: { external: \['quorate'\] }/m,
+  );
+}

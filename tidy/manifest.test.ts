@@ -1,0 +1,48 @@
+/** The root is the package `quorate`. Its manifest repeats what the packages of the workspace say, and has to agree. */
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { expect, test } from 'vitest';
+import { root, workspacePackages } from '../build/workspace.js';
+
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const packages = workspacePackages();
+
+function fromRoot(name: string, paths: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const entries = Object.entries(paths);
+  return Object.fromEntries(entries.map(([key, path]) => [key, `./${posix.join('packages', name, path)}`]));
+}
+
+test('each package is named as its folder, which the relative imports rely on, and has the version of the root', () => {
+  expect(packages.map((one) => `${one.manifest.name} ${one.manifest.version}`)).toEqual(
+    packages.map(({ name }) => `@quorate/${name} ${manifest.version}`),
+  );
+});
+
+test('the root has the commands of all packages', () => {
+  const commands = packages.flatMap((one) => Object.entries(fromRoot(one.name, one.manifest.bin)));
+  expect(manifest.bin).toEqual(Object.fromEntries(commands));
+});
+
+test.each(['dependencies', 'peerDependencies'] as const)('the root has their %s, and no others', (kind) => {
+  const listed = (names: Readonly<Record<string, string>> = {}): string[] =>
+    Object.entries(names).map(([name, version]) => `${name} ${version}`);
+  const theirs = packages.flatMap((one) => listed(one.manifest[kind]));
+  expect(new Set(listed(manifest[kind]))).toEqual(
+    new Set(theirs.filter((one) => !one.startsWith('@quorate/'))),
+  );
+});
+
+test('`@quorate/consensus` is `quorate`, and each other library is a subpath of its name', () => {
+  const libraries = packages.filter(({ name }) => name === 'consensus' || `./${name}` in manifest.exports);
+  const entries = libraries.flatMap((one) =>
+    Object.entries(one.manifest.exports ?? {}).map(([subpath, targets]) => {
+      const entry = one.name === 'consensus' ? subpath : `./${one.name}${subpath.slice(1)}`;
+      return [entry, fromRoot(one.name, targets)] as const;
+    }),
+  );
+  expect(manifest.exports).toEqual({ ...Object.fromEntries(entries), './package.json': './package.json' });
+
+  // For compilers that do not read `exports`.
+  const types = entries.map(([entry, targets]) => [entry.slice(2), [targets['types']]]);
+  expect({ '': [manifest.types], ...manifest.typesVersions['*'] }).toEqual(Object.fromEntries(types));
+});
