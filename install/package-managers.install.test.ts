@@ -17,7 +17,6 @@ import {
   runsFirstExampleOfReadme,
   runsMain,
   tsc,
-  tsx,
 } from './uses.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-install-'));
@@ -86,8 +85,12 @@ describe.each([
   beforeAll(async () => {
     const app = await appOn(installer, name, from);
     app.write('package.json', { name: 'app', private: true });
-    if (manager === 'pnpm' && source === 'git')
-      app.write('pnpm-workspace.yaml', 'onlyBuiltDependencies:\n  - quorate\n');
+    if (manager === 'pnpm' && source === 'git') {
+      const [commit] = (
+        await app.run('git', 'ls-remote', sources.git.replace('git+', ''), 'HEAD')
+      ).stdout.split('\t');
+      app.write('pnpm-workspace.yaml', `onlyBuiltDependencies:\n  - "quorate@${sources.git}#${commit}"\n`);
+    }
     await app.run(manager, add, sources[source]);
   });
 
@@ -133,10 +136,14 @@ describe('compilers and bundlers', () => {
     await runsMain(app, [await compile(app, { compiler: tsc, type: 'commonjs', module: 'nodenext' })], 2);
   });
 
-  test.each(['module', 'commonjs'] as const)('tsx runs the sources in a package of type %s', async (type) => {
-    const app = await appOn(20, name);
+  test.each([
+    ['module', 20],
+    ['commonjs', 20],
+    ['commonjs', 24],
+  ] as const)('tsx runs the sources in a package of type %s, on Node %i', async (type, node) => {
+    const app = await appOn(node, name);
     app.addSources(`tsx-${type}`, type);
-    await runsMain(app, [tsx, `tsx-${type}/main.ts`]);
+    await runsMain(app, ['node_modules/tsx/dist/cli.mjs', `tsx-${type}/main.ts`]);
   });
 
   test.each(['esm', 'cjs'] as const)('esbuild to %s needs its one setting', async (format) => {

@@ -37,6 +37,15 @@ test('its types need no DOM, and an app that is compiled to CommonJS runs', asyn
   await runsMain(app, [await compile(app, { compiler: tsc, type: 'commonjs', module: 'nodenext' })]);
 });
 
+test('a CommonJS module can require it while another module is being imported', async () => {
+  app.write('requires.cjs', `module.exports = typeof require('quorate').defineStateMachine;`);
+  const source = `
+    import { loadModule } from 'quorate/core';
+    const loading = ['quorate', './requires.cjs'].map((name) => loadModule(import.meta.resolve(name)));
+    console.log((await Promise.all(loading))[1].default);`;
+  expect(await app.node('--input-type=module', '--eval', source)).toEqual(['function']);
+});
+
 test('a bundle that leaves it out runs', async () => {
   await runsMain(app, [await bundleWithEsbuild(app, 'esm', '--external:quorate')]);
 });

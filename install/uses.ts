@@ -7,7 +7,6 @@ import type { App } from './app.ts';
 
 const ofCheckout = (path: string): string => join(root, 'node_modules', path);
 export const tsc = ofCheckout('typescript/bin/tsc');
-export const tsx = ofCheckout('tsx/dist/cli.mjs');
 const esbuild = ofCheckout('.bin/esbuild');
 const vite = ofCheckout('vite/bin/vite.js');
 

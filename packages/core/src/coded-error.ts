@@ -25,8 +25,7 @@ export const errorCodes = {
   ERR_OPTION_INVALID: 'an option has a value that is not allowed',
   ERR_EPOCH_CHANGED: 'another change of the algorithm or the members came first; this one was not made',
   ERR_STATE_DIVERGED: 'this replica computed another state than the others',
-  ERR_THREAD_REFUSED:
-    'the system, or the flags of the process, allow no further thread, or Quorate is in a bundle',
+  ERR_THREAD_REFUSED: 'the system or the flags of the process allow no thread, or Quorate is bundled',
   ERR_MODULE_INVALID: 'a module could not be loaded or does not export what it must',
   ERR_HISTORY_INVALID: 'a history holds a line that is not an event, or contradicts an earlier one',
   ERR_ASK_TIMEOUT: 'no answer came before the deadline of an ask, or of a query that waits',

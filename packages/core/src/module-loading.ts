@@ -13,6 +13,7 @@ import { promisify } from 'node:util';
 import { systemClock } from './clock.ts';
 import { CodedError, messageOf, placeOf } from './coded-error.ts';
 import { inTime } from './deadline.ts';
+import { importInTurn } from './import-in-turn.ts';
 import { missingPermission } from './permission.ts';
 import { systemErrorMeaning, systemErrorName } from './system-error.ts';
 
@@ -47,7 +48,7 @@ export async function loadModule(
     tsxRegistration ??= registerTsx(url);
     await tsxRegistration;
   }
-  const imported = import(url).then(exportsOf, async (cause) => {
+  const imported = importInTurn(url).then(exportsOf, async (cause) => {
     throw unreadable(url, cause) ?? (await loadingFailed(url, cause));
   });
   if (withinMs === Number.POSITIVE_INFINITY) return imported;
@@ -114,9 +115,9 @@ export function moduleInvalid(url: string, why: string, cause?: unknown): CodedE
 
 /** Enables the import of TypeScript in this thread, once. */
 async function registerTsx(url: string): Promise<void> {
-  let api: { register(): unknown };
+  let apis: { register(): unknown }[];
   try {
-    api = await import(tsxApiBeside(url));
+    apis = await Promise.all(tsxApisBeside(url).map((api) => import(api)));
   } catch (cause) {
     if ((process.features as { typescript?: unknown }).typescript) return;
     tsxRegistration = undefined;
@@ -125,20 +126,23 @@ async function registerTsx(url: string): Promise<void> {
       moduleInvalid(url, 'is TypeScript: install tsx (npm install tsx), or compile it first', cause)
     );
   }
-  api.register();
+  for (const api of apis) api.register();
 }
 
 /**
- * The URL of tsx's API as the module at `url` would import it. `require` alone would find the CommonJS edition, which
- * cannot register hooks for imports, and `import` would search beside this file.
+ * The URLs of tsx's APIs for ESM and for CommonJS, as the module at `url` would import them. `require` alone would find
+ * editions that cannot register hooks for imports, and `import` would search beside this file.
  */
-function tsxApiBeside(url: string): string {
+function tsxApisBeside(url: string): string[] {
   const requireFrom = createRequire(url.startsWith('file:') ? url : import.meta.url);
   const manifestPath = requireFrom.resolve('tsx/package.json');
   const { exports } = requireFrom(manifestPath) as TsxManifest;
-  return new URL(exports['./esm/api'].import.default, pathToFileURL(manifestPath)).href;
+  const apis = [exports['./esm/api'], exports['./cjs/api']];
+  return apis.map((api) => new URL(api.import.default, pathToFileURL(manifestPath)).href);
 }
 
 interface TsxManifest {
-  readonly exports: { readonly './esm/api': { readonly import: { readonly default: string } } };
+  readonly exports: Readonly<
+    Record<'./esm/api' | './cjs/api', { readonly import: { readonly default: string } }>
+  >;
 }

@@ -20,6 +20,11 @@ test('a module is loaded with all that it exports', async () => {
   expect(await loadModule(url)).toMatchObject({ default: 1, two: 2 });
 });
 
+test('a module that was compiled to CommonJS has the exports of its source', async () => {
+  const source = 'Object.defineProperty(exports, "__esModule", { value: true }); exports.default = 1;';
+  expect((await loadModule(moduleWith('compiled.cjs', source)))['default']).toBe(1);
+});
+
 test.each([
   ['is missing', () => pathToFileURL(join(directory, 'missing.mjs')).href, 'cannot be loaded'],
   ['throws while it loads', () => moduleWith('throws.mjs', 'throw new Error("on load");'), 'on load'],

@@ -33,6 +33,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/non-voting.js',
     'consensus/cluster/protocol-code.js',
     'consensus/cluster/start-timeout.js',
+    'core/import-in-turn.js',
     'core/link/message-port.js',
     'core/listeners.js',
     'core/module-loading.js',
