@@ -1,4 +1,3 @@
-// @module-tag slow
 /** The tarball, unpacked beside links to the dependencies that it declares: what needs no registry. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
