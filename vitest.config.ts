@@ -12,6 +12,7 @@
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
  *
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
+ * Files named `*.install.test.ts` need the npm registry. Only `npm run test:install` runs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +21,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 const sources = ['quorate-source', 'node', 'import', 'default'];
 
 const root = import.meta.dirname;
-const testFiles = ['packages', 'examples', 'tidy']
+const testFiles = ['packages', 'examples', 'install', 'tidy']
   .flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`),
   )
@@ -56,7 +57,7 @@ function onSources(
     test: {
       name,
       include,
-      exclude: ['**/*.threads.test.ts', '**/*.etcd.test.ts', ...exclude, ...skipped],
+      exclude: ['**/*.{threads,etcd,install}.test.ts', ...exclude, ...skipped],
       isolate,
       testTimeout: 180_000,
       hookTimeout: 60_000,
@@ -79,7 +80,7 @@ const selfContained = defineConfig({
       {
         test: {
           name: 'threads',
-          include: ['packages/*/test/**/*.threads.test.ts', 'examples/**/*.threads.test.ts'],
+          include: ['packages/*/test/**/*.threads.test.ts', '{examples,install}/**/*.threads.test.ts'],
           exclude: skipped,
           testTimeout: 60_000,
           hookTimeout: 60_000,
@@ -96,4 +97,17 @@ const needingEtcd = defineConfig({
   test: { include: ['packages/*/test/**/*.etcd.test.ts'], testTimeout: 120_000, maxWorkers: 1 },
 });
 
-export default defineConfig(({ mode }) => (mode === 'etcd' ? needingEtcd : selfContained));
+const needingRegistry = defineConfig({
+  test: {
+    include: ['install/*.install.test.ts'],
+    reporters: ['verbose'],
+    testTimeout: 900_000,
+    hookTimeout: 900_000,
+    maxWorkers: 1,
+  },
+});
+
+export default defineConfig(({ mode }) => {
+  if (mode === 'etcd') return needingEtcd;
+  return mode === 'install' ? needingRegistry : selfContained;
+});

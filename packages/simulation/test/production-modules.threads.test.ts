@@ -44,6 +44,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/start-timeout.js',
     'consensus/cluster/traffic.js',
     'core/disposal.js',
+    'core/import-in-turn.js',
     'core/link/message-port.js',
     'core/listeners.js',
     'core/module-loading.js',
