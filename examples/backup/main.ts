@@ -1,6 +1,6 @@
 /** A backup while the cluster serves, and a new cluster from it: `node examples/dist/backup/main.js ./somewhere`. */
-import { Cluster } from '@quorate/consensus';
-import { Files, Kv, Locks } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Files, Kv, Locks } from 'quorate/services';
 
 const root = process.argv[2] ?? './data';
 let lastToken = 0;

@@ -1,6 +1,6 @@
 /** One partition, and what `Kv` and `AvailableKv` do in it: `node examples/dist/cap/main.js`. */
-import { Cluster } from '@quorate/consensus';
-import { AvailableKv, Kv } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { AvailableKv, Kv } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: 'memory' });
 await using kv = await Kv.open(cluster);

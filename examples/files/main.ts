@@ -1,8 +1,8 @@
 /** A file outlives a node: `node examples/dist/files/main.js ./data`. */
 import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { Cluster } from '@quorate/consensus';
-import { Files } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Files } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
 await using files = await Files.open(cluster);

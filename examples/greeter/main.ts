@@ -1,5 +1,5 @@
 /** Two nodes, one actor, one question: `node examples/dist/greeter/main.js`. */
-import { ActorSystem } from '@quorate/core';
+import { ActorSystem } from 'quorate/core';
 
 await using system = await ActorSystem.start({ nodes: ['a', 'b'] });
 const greeter = await system.spawn<{ greet: string }, string>(

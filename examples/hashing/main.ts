@@ -1,5 +1,5 @@
 /** Spreads keys and requests over nodes. Needs no cluster. */
-import { Balancer, HashRing, jumpHash, rendezvousHash } from '@quorate/services';
+import { Balancer, HashRing, jumpHash, rendezvousHash } from 'quorate/services';
 
 const ring = new HashRing(['a', 'b', 'c']);
 console.log('owner:', ring.nodeOf('user/42'));

@@ -1,5 +1,5 @@
 /** A task: how many primes a block of numbers has. */
-import { defineTask } from '@quorate/services';
+import { defineTask } from 'quorate/services';
 
 export default defineTask(({ from, to }: { from: number; to: number }, { progress, put }) => {
   let count = 0;

@@ -1,6 +1,6 @@
 /** Tasks on all nodes, one of which dies meanwhile: `node examples/dist/jobs/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
-import { Jobs, Kv } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Jobs, Kv } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
 await using jobs = await Jobs.open(cluster, { ttlMs: 2_000 });

@@ -1,6 +1,6 @@
 /** Keys, a lease, a watch and a transaction: `node examples/dist/kv/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
-import { Kv } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Kv } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
 await using kv = await Kv.open(cluster);

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** What the two recipes guarantee, and what they do not when a holder pauses. */
-import { Cluster } from '@quorate/consensus';
-import { Fence, Kv } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Fence, Kv } from 'quorate/services';
 import { afterAll, expect, test } from 'vitest';
 import { redisLock } from './redis-lock.ts';
 import { zookeeperLock } from './zookeeper-lock.ts';

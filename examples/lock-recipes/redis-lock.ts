@@ -1,6 +1,6 @@
 /** Redis's lock on `Kv`: set if absent with an expiry, delete if still mine. */
-import { hasCode } from '@quorate/core';
-import type { Kv, Lease } from '@quorate/services';
+import { hasCode } from 'quorate/core';
+import type { Kv, Lease } from 'quorate/services';
 
 export async function redisLock(kv: Kv, name: string, lease: Lease) {
   const token = await kv.put(name, null, { ifRevision: 0, lease }).catch(falseOnConflict);

@@ -1,6 +1,6 @@
 /** ZooKeeper's lock on `Kv`: a key for each waiter, in the order of their revisions; each watches the next lower one. */
 import { randomUUID } from 'node:crypto';
-import type { Entry, Kv, Lease } from '@quorate/services';
+import type { Entry, Kv, Lease } from 'quorate/services';
 
 export async function zookeeperLock(kv: Kv, name: string, lease: Lease) {
   const { signal } = lease;

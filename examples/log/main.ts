@@ -1,7 +1,7 @@
 /** A write-ahead log alone, without actors or protocols: `node examples/dist/log/main.js ./log-data`, twice. */
 import { randomUUID } from 'node:crypto';
-import { systemClock } from '@quorate/core';
-import { lockDirectory, nodeFileSystem, openNodeDirectory, WriteAheadLog } from '@quorate/storage';
+import { systemClock } from 'quorate/core';
+import { lockDirectory, nodeFileSystem, openNodeDirectory, WriteAheadLog } from 'quorate/storage';
 
 const directory = process.argv[2] ?? './log-data';
 const group = 0;

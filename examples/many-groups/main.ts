@@ -1,5 +1,5 @@
 /** Many small state machines on three nodes: `node examples/dist/many-groups/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 import type counter from '../counter/counter.ts';
 
 await using cluster = await Cluster.start<typeof counter>({

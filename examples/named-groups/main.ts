@@ -1,5 +1,5 @@
 /** A group that is opened by name: `node examples/dist/named-groups/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 import type counter from '../counter/counter.ts';
 
 await using cluster = await Cluster.start({

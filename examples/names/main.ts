@@ -1,6 +1,6 @@
 /** A primary that says where it listens: `node examples/dist/names/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
-import { Names } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Names } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
 await using server = await Names.open(cluster);

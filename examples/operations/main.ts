@@ -1,5 +1,5 @@
 /** Reads of each kind, and changes of a running cluster: `node examples/dist/operations/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 import type counter from '../counter/counter.ts';
 
 await using cluster = await Cluster.start<typeof counter>({

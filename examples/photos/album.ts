@@ -1,8 +1,8 @@
 /** The photos are files, a job makes the thumbnail of each, and the likes are keys. */
 import { randomUUID } from 'node:crypto';
 import type { Readable } from 'node:stream';
-import { hasCode } from '@quorate/core';
-import type { Files, Jobs, Kv } from '@quorate/services';
+import { hasCode } from 'quorate/core';
+import type { Files, Jobs, Kv } from 'quorate/services';
 import type { Photo, Upload } from './thumbnail.ts';
 
 const thumbnailTask = new URL('./thumbnail.js', import.meta.url);

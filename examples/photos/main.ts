@@ -1,8 +1,8 @@
 /** A photo store with a web page: `node examples/dist/photos/main.js ./data`, and a port if 8080 is taken. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { Cluster } from '@quorate/consensus';
-import { Files, Jobs, Kv } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Files, Jobs, Kv } from 'quorate/services';
 import { Album } from './album.ts';
 import { albumServer } from './server.ts';
 

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import type { Cluster } from '@quorate/consensus';
-import { encodableText, hasCode, messageOf } from '@quorate/core';
+import type { Cluster } from 'quorate';
+import { encodableText, hasCode, messageOf } from 'quorate/core';
 import type { Album } from './album.ts';
 
 const page = new URL('../../photos/page.html', import.meta.url);

@@ -1,7 +1,8 @@
 /** The task that makes a thumbnail. It runs in a thread beside one of the nodes. */
-import { defineTask } from '@quorate/services';
+
 import jpeg from 'jpeg-js';
 import { PNG } from 'pngjs';
+import { defineTask } from 'quorate/services';
 
 export interface Upload {
   readonly id: string;

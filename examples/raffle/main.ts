@@ -1,5 +1,5 @@
 /** Enters a raffle, which remembers its entries: `node examples/dist/raffle/main.js ./data`, twice. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 import type raffle from './raffle.js';
 
 const cluster = await Cluster.start<typeof raffle>({

@@ -1,12 +1,13 @@
 /** A raffle as a replicated state machine: each entry is the winner with the same chance (reservoir sampling). */
-import { defineStateMachine } from '@quorate/consensus';
+import { defineStateMachine } from 'quorate';
 
 export default defineStateMachine({ version: 1 }, () => {
   let state = { entries: 0, winner: 'nobody', sinceMs: 0 };
   return {
     apply(name: string, context) {
       // Every node runs this: time and chance come from the context.
-      if (context.random() < 1 / ++state.entries) state = { ...state, winner: name, sinceMs: context.timeMs };
+      const wins = context.random() < 1 / ++state.entries;
+      if (wins) state = { ...state, winner: name, sinceMs: context.timeMs };
       return state.entries;
     },
     query: (_: 'state') => state,

@@ -1,6 +1,6 @@
 /** Waits for a reservation to end: `node examples/dist/reservations/main.js`. */
-import { Cluster } from '@quorate/consensus';
-import type { CodedError } from '@quorate/core';
+import { Cluster } from 'quorate';
+import type { CodedError } from 'quorate/core';
 import type seats from './seats.ts';
 
 const stateMachine = new URL('./seats.js', import.meta.url);

@@ -1,5 +1,5 @@
 /** Seats that are reserved for a while: a state machine with deadlines, waiting queries, ordered state and coded errors. */
-import { defineStateMachine, NotYet, SortedMap } from '@quorate/consensus';
+import { defineStateMachine, NotYet, SortedMap } from 'quorate';
 
 export default defineStateMachine<{ seat: string; forMs: number }, { whenFree: string }, void, true>(
   { version: 1 },

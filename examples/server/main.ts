@@ -1,7 +1,8 @@
 /** A key-value store over HTTP: `node examples/dist/server/main.js ./data`, and a port if 8080 is taken. */
-import { Cluster } from '@quorate/consensus';
-import { Kv } from '@quorate/services';
+
 import { pino } from 'pino';
+import { Cluster } from 'quorate';
+import { Kv } from 'quorate/services';
 import { kvServer } from './server.ts';
 
 const [, , directory = './data', port = '8080'] = process.argv;

@@ -1,5 +1,5 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
-import type { ClusterMetrics, NodeMetrics, OperationMetrics } from '@quorate/consensus';
+import type { ClusterMetrics, NodeMetrics, OperationMetrics } from 'quorate';
 
 /** Names of nodes consist of letters, digits and . _ -, so no label needs escaping. */
 type Labels = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 /** Code on every node: `node examples/dist/service-actor/main.js`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: 'memory' });
 const actors = await cluster.spawn<string, string>('notes', new URL('./notes.js', import.meta.url));

@@ -1,5 +1,5 @@
 /** An actor that keeps notes in the memory of its node. */
-import { defineServiceActor } from '@quorate/consensus';
+import { defineServiceActor } from 'quorate';
 
 export default defineServiceActor<string, string>(({ node }) => {
   const notes: string[] = [];

@@ -1,6 +1,6 @@
 /** A store over 64 groups grows by a node while it serves: `node examples/dist/shards/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
-import { Kv } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Kv } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 4, storage: { directory: process.argv[2] ?? './data' } });
 await using kv = await Kv.open(cluster, { shards: 64, replicas: 3 });

@@ -1,6 +1,6 @@
 /** Your own state machine under the faults of a seed: `node examples/dist/simulated-counter/main.js`. */
 import assert from 'node:assert/strict';
-import { simulateCluster } from '@quorate/simulation';
+import { simulateCluster } from 'quorate/simulation';
 import counter from '../counter/counter.ts';
 
 for (let seed = 1; seed <= 3; seed++) {

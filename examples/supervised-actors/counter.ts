@@ -2,7 +2,7 @@
  * An actor that counts words. Its state lives in the factory, so a restart begins from nothing: what
  * must survive belongs into a replicated state machine.
  */
-import { defineActor } from '@quorate/core';
+import { defineActor } from 'quorate/core';
 
 export type CounterMessage = { readonly type: 'count'; readonly line: string } | { readonly type: 'total' };
 

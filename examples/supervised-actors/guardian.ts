@@ -1,5 +1,5 @@
 /** An actor that watches others, on whatever node they live, and knows which of them have ended, and why. */
-import { defineActor, type Signal } from '@quorate/core';
+import { defineActor, type Signal } from 'quorate/core';
 
 export type GuardianMessage =
   /** Watch over the actor at this address from now on. */

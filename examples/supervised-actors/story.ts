@@ -3,7 +3,7 @@
  * and comes back. Run it: `node examples/dist/supervised-actors/story.js`.
  */
 import { pathToFileURL } from 'node:url';
-import { ActorSystem } from '@quorate/core';
+import { ActorSystem } from 'quorate/core';
 import type { CounterMessage } from './counter.ts';
 import type { End, GuardianMessage } from './guardian.ts';
 

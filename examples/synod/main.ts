@@ -1,6 +1,7 @@
 /** Single-decree Paxos by hand: a chosen value stays chosen. `node examples/dist/synod/main.js`. */
-import { type ParticipantInput, startParticipant, stepParticipant } from '@quorate/consensus/synod';
-import type { NodeId } from '@quorate/core';
+
+import type { NodeId } from 'quorate/core';
+import { type ParticipantInput, startParticipant, stepParticipant } from 'quorate/synod';
 
 const participants = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];
 const [a, b, c] = participants;

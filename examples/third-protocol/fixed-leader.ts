@@ -7,8 +7,8 @@
  *
  * The module's default export is what `Cluster.start({ algorithm: new URL(...) })` loads.
  */
-import type { Effect, Input, Protocol } from '@quorate/consensus';
-import { assertNever } from '@quorate/core';
+import type { Effect, Input, Protocol } from 'quorate';
+import { assertNever } from 'quorate/core';
 import { leaderSilent, onAppend, onSnapshot } from './follower.ts';
 import { beginReign, durable, lead, onAck, propose, read, sendRound, tick } from './leader.ts';
 import { decodeMessage, encodeMessage, type Message } from './message.ts';

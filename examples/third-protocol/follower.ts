@@ -1,6 +1,6 @@
 /** The follower's part: it takes what follows on its log, makes it durable, and says how far it has come. */
-import type { Entry, LogIndex, Outgoing, Reign } from '@quorate/consensus';
-import type { NodeId } from '@quorate/core';
+import type { Entry, LogIndex, Outgoing, Reign } from 'quorate';
+import type { NodeId } from 'quorate/core';
 import type { Append, Message } from './message.ts';
 import {
   commitTo,

@@ -4,8 +4,8 @@
  * It sends nothing before it is durable here. That costs a disk's delay that Raft saves; in return no follower
  * ever holds what the leader might forget, and there is nothing to take back, ever.
  */
-import { type Entry, type LogIndex, majorityReached, type Proposal } from '@quorate/consensus';
-import { invariant, type NodeId } from '@quorate/core';
+import { type Entry, type LogIndex, majorityReached, type Proposal } from 'quorate';
+import { invariant, type NodeId } from 'quorate/core';
 import type { Ack } from './message.ts';
 import {
   commitTo,

@@ -2,8 +2,8 @@
  * The two messages of the fixed-leader protocol, and how they cross a link: positional arrays, every field
  * checked when they come back.
  */
-import type { Entry, LogIndex, Reign } from '@quorate/consensus';
-import { bytes, integer, list, schemaViolation, tuple } from '@quorate/core';
+import type { Entry, LogIndex, Reign } from 'quorate';
+import { bytes, integer, list, schemaViolation, tuple } from 'quorate/core';
 
 /** Leader to follower. Without entries it is a heartbeat. */
 export interface Append {

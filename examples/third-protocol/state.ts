@@ -9,8 +9,8 @@ import type {
   RecoveredState,
   Reign,
   Role,
-} from '@quorate/consensus';
-import { decodeValue, encodeValue, integer, invariant, type NodeId, text, tuple } from '@quorate/core';
+} from 'quorate';
+import { decodeValue, encodeValue, integer, invariant, type NodeId, text, tuple } from 'quorate/core';
 import type { Message } from './message.ts';
 
 export type Effects = Effect<Message>[];

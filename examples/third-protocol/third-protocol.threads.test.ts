@@ -1,6 +1,6 @@
 /** The third protocol passes what it claims to pass, and runs in a cluster of real threads. */
-import { Cluster, type Protocol } from '@quorate/consensus';
-import { conformanceCases, conformanceFailures } from '@quorate/consensus/conformance';
+import { Cluster, type Protocol } from 'quorate';
+import { conformanceCases, conformanceFailures } from 'quorate/conformance';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type counter from '../counter/counter.ts';
 

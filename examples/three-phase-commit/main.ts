@@ -1,6 +1,6 @@
 /** Three-phase commit survives a crash, but not a partition: `node examples/dist/three-phase-commit/main.js`. */
-import { ActorSystem, defineActor } from '@quorate/core';
-import type { ThreePhaseOutcome, ThreePhaseTransaction } from '@quorate/services';
+import { ActorSystem, defineActor } from 'quorate/core';
+import type { ThreePhaseOutcome, ThreePhaseTransaction } from 'quorate/services';
 
 await using system = await ActorSystem.start({ nodes: ['k', 'a', 'b', 'c'] });
 const participants = ['a/participant', 'b/participant', 'c/participant'];

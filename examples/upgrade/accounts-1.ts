@@ -1,5 +1,5 @@
 /** The first release: balances in euros. The file stays as it was released, for as long as any data needs it. */
-import { defineStateMachine } from '@quorate/consensus';
+import { defineStateMachine } from 'quorate';
 
 export type Saved = [name: string, euros: number][];
 

@@ -1,5 +1,5 @@
 /** The second release counts in cents, because 0.1 + 0.2 euros were not 0.3. */
-import { defineStateMachine } from '@quorate/consensus';
+import { defineStateMachine } from 'quorate';
 import previous, { type Saved as SavedBefore } from './accounts-1.ts';
 
 export type Saved = [name: string, cents: number][];

@@ -1,5 +1,5 @@
 /** The third release has many accounts, so it keeps them in a `SortedMap`, and takes a cent for each deposit. */
-import { defineStateMachine, SortedMap } from '@quorate/consensus';
+import { defineStateMachine, SortedMap } from 'quorate';
 import previous, { type Saved as SavedBefore } from './accounts-2.ts';
 
 function migrate(saved: SavedBefore): AsyncIterable<Uint8Array> {

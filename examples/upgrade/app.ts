@@ -1,5 +1,5 @@
 /** One run of one release: `node app.js VERSION DIRECTORY`. With a third argument it dies by SIGKILL there. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from 'quorate';
 
 const [version, directory = './data', crash] = process.argv.slice(2);
 const patient = { timeoutMs: 20_000 };

@@ -1,5 +1,5 @@
 /** A task: how often each word is in one file of the store. */
-import { defineTask } from '@quorate/services';
+import { defineTask } from 'quorate/services';
 
 export default defineTask(async (path: string, { readFile }) => {
   const counts = new Map<string, number>();

@@ -1,6 +1,6 @@
 /** Counts the words of stored files on the nodes, after one has died: `node examples/dist/word-count/main.js ./data`. */
-import { Cluster } from '@quorate/consensus';
-import { Files, Jobs } from '@quorate/services';
+import { Cluster } from 'quorate';
+import { Files, Jobs } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
 await using files = await Files.open(cluster);
