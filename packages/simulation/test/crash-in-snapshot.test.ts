@@ -39,9 +39,14 @@ const courses: Readonly<Record<string, Course>> = {
   },
 };
 
-async function strike(algorithm: string, { node, before, during }: Course, write: number): Promise<Struck> {
+async function strike(
+  algorithm: string,
+  { node, before, during }: Course,
+  write: number,
+  round: number,
+): Promise<Struck> {
   const runner = new ScenarioRunner(algorithm, {});
-  runner.settings.seed = write;
+  runner.settings.seed = 1_000 * round + write;
   let side: Side | undefined;
   try {
     for (const line of [snapshots, 'cluster a b c', 'lead a', ...before]) await perform(runner, line);
@@ -93,11 +98,14 @@ describe.each(['raft', 'multi-paxos'])(
   (algorithm) => {
     test.each(Object.entries(courses))('a node %s', async (_, course) => {
       const seen = new Map<Side, number>();
-      for (let write = 1; ; write++) {
-        const { side, failure } = await strike(algorithm, course, write);
-        expect({ write, side, failure }).toEqual({ write, side, failure: undefined });
-        if (side === undefined) break;
-        seen.set(side, (seen.get(side) ?? 0) + 1);
+      // The seed decides what a crash leaves of a write, so one round may miss a side.
+      for (let round = 0; round < 4 && seen.size < 3; round++) {
+        for (let write = 1; ; write++) {
+          const { side, failure } = await strike(algorithm, course, write, round);
+          expect({ write, side, failure }).toEqual({ write, side, failure: undefined });
+          if (side === undefined) break;
+          seen.set(side, (seen.get(side) ?? 0) + 1);
+        }
       }
       expect([...seen.keys()].sort()).toEqual(['a file alone', 'a file and its record', 'no file']);
     });

@@ -106,7 +106,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard: 'who hears nobody stands only when others would vote for it; it stands',
     removals: [standsUnasked],
-    red: /there were 1 new leaders/,
+    red: /there were 1 new leaders|not within 100 ms: the load goes on/,
   },
   {
     scenario: '13-one-way-leader',

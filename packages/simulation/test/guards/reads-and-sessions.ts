@@ -120,7 +120,8 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'the table of sessions is part of the snapshot; it is not',
     removals: [forgetsSessions],
-    red: /hold different states/,
+    // Its replay comes to another hash than its mark has, so b does not open.
+    red: /not within 10000 ms: b leads/,
   },
   {
     scenario: '29-exactly-once',

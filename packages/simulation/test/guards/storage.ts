@@ -165,7 +165,7 @@ export const storageGuards: readonly PlantedGuard[] = [
             !log.matches({ index, term }),
       ),
     ],
-    red: /a stops: what is committed is never replaced/,
+    red: /a stops: ERR_STATE_DIVERGED/,
   },
   {
     scenario: '34-snapshot-and-suffix',
@@ -178,7 +178,7 @@ export const storageGuards: readonly PlantedGuard[] = [
         (original) => (held, proposed) => original(held ?? { ...proposed, timeMs: -1 }, proposed),
       ),
     ],
-    red: /stops: slot \d+ is chosen, and another value/,
+    red: /stops: ERR_STATE_DIVERGED/,
   },
   {
     scenario: '35-applied-index',
@@ -221,7 +221,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'a frame counts if its checksum fits; every frame counts',
     removals: [rule('storage/src/frame.ts#isFrameIntact', () => () => true)],
-    red: /log matching|chosen once/,
+    red: /\+ a stops: ERR_STATE_DIVERGED/,
   },
   {
     scenario: '39-disk-full',
