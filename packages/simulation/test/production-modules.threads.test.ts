@@ -67,7 +67,9 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/snapshot-tables.js',
     'consensus/sorted-map.js',
   ],
-  'for folders that were put back to an old copy: no seed does that': ['consensus/lost-commits.js'],
+  'for folders that were put back to an old copy: no seed does that': [
+    'consensus/leadership/lost-commits.js',
+  ],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',

@@ -7,7 +7,7 @@
  * to its ballot, and older leaders get no acknowledgement any more.
  */
 import { invariant, type NodeId } from '@quorate/core';
-import { lostCommits } from '../lost-commits.ts';
+import { lostCommits } from '../leadership/lost-commits.ts';
 import type { Entry, Input, PageLimits } from '../protocol.ts';
 import { pieceLimits, takeBatch } from './accept-pipeline.ts';
 import { earlierSlot, higherBallot, nextSlot, previousSlot, type Slot } from './ballot.ts';

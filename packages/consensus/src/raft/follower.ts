@@ -2,8 +2,8 @@
  * The follower: it takes what the leader of its term sends, and says what it durably holds. [Raft §5.3]
  */
 import { invariant, type NodeId } from '@quorate/core';
+import { lostCommits } from '../leadership/lost-commits.ts';
 import { isLateMessage, ownTurnMs } from '../leadership/peer-down-notices.ts';
-import { lostCommits } from '../lost-commits.ts';
 import type { Entry, LogIndex } from '../protocol.ts';
 import { followerCommitIndex } from './commit-rule.ts';
 import { conflictPosition } from './conflict-position.ts';

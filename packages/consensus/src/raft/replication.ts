@@ -1,6 +1,6 @@
 /** The leader's side of replication: sends each follower what it lacks, and learns from the answers. [Raft §5.3] */
 import { assertNever, type NodeId } from '@quorate/core';
-import { lostCommits } from '../lost-commits.ts';
+import { lostCommits } from '../leadership/lost-commits.ts';
 import type { LogIndex } from '../protocol.ts';
 import { nextToProbe } from './conflict-position.ts';
 import { appendLimits, hasRoom } from './flow-control.ts';

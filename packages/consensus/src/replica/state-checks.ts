@@ -4,7 +4,7 @@
  */
 import type { Clock, NodeId } from '@quorate/core';
 import type { WriteAheadLog } from '@quorate/storage';
-import { lostCommits } from '../lost-commits.ts';
+import { lostCommits } from '../leadership/lost-commits.ts';
 import type { LogIndex, ProtocolStatus } from '../protocol.ts';
 import { DivergenceWatch } from './divergence.ts';
 import type { Epochs } from './epochs.ts';
