@@ -18,7 +18,10 @@ const algorithms = ['raft', 'multi-paxos'] as const;
 describe.each(algorithms)('over seeds with faults, %s', (algorithm) => {
   const results: SimulationResult[] = [];
   beforeAll(async () => {
-    for (let seed = 133; seed <= 144; seed++)
+    // Stale answers are rare, so further seeds run until there has been one of each kind.
+    const lacksOne = (): boolean =>
+      total('staleReads', 'session') === 0 || total('readsBehindSession', 'eventual') === 0;
+    for (let seed = 133; seed <= 144 || (seed <= 200 && lacksOne()); seed++)
       results.push(await simulate({ algorithm, seed, operations: 300 }));
   }, sweepTimeoutMs);
 
