@@ -6,7 +6,15 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { root } from '../build/workspace.js';
 import { App } from './app.ts';
 import { pack } from './sources.ts';
-import { bundleWithEsbuild, bundleWithVite, compile, failsNamingTheSetting, runsMain, tsc } from './uses.ts';
+import {
+  bundleWithEsbuild,
+  bundleWithVite,
+  compile,
+  failsNamingTheSetting,
+  runsBothExamplesOfReadme,
+  runsMain,
+  tsc,
+} from './uses.ts';
 
 const app = new App(mkdtempSync(join(tmpdir(), 'quorate-tarball-')));
 const installed = join(app.folder, 'node_modules/quorate');
@@ -30,6 +38,10 @@ test('it holds no sources, maps or tests, and no code that names a package of th
   expect(code.length).toBeGreaterThan(500);
   const naming = code.filter((file) => /['"]@quorate\//.test(readFileSync(join(installed, file), 'utf8')));
   expect(naming).toEqual([]);
+});
+
+test('the examples of the README run beside each other', async () => {
+  await runsBothExamplesOfReadme(new App(join(app.folder, 'readme')));
 });
 
 test('its types need no DOM, and an app that is compiled to CommonJS runs', async () => {

@@ -13,12 +13,29 @@ const vite = ofCheckout('vite/bin/vite.js');
 const modules = ['main', 'counter', 'square'];
 const newData = (app: App): string => mkdtempSync(join(app.folder, 'data-'));
 
+const readme = readFileSync(join(root, 'README.md'), 'utf8');
+const [invoice = '', raffle = '', raffleMain = ''] = Array.from(
+  readme.matchAll(/^```ts\n(.*?)^```/gms),
+  ([, code]) => code,
+);
+
 export async function runsFirstExampleOfReadme(app: App): Promise<void> {
-  const [, example = ''] = readFileSync(join(root, 'README.md'), 'utf8').match(/^```ts\n(.*?)^```/ms) ?? [];
-  app.write('first.mjs', example);
+  app.write('first.mjs', invoice);
   const data = newData(app);
   expect(await app.node('first.mjs', data)).toEqual(['invoice 1']);
   expect(await app.node('first.mjs', data)).toEqual(['invoice 2']);
+}
+
+/** In one folder and without arguments, as a reader runs them. */
+export async function runsBothExamplesOfReadme(app: App): Promise<void> {
+  app.write('package.json', { type: 'module' });
+  app.write('invoice.mjs', invoice);
+  app.write('raffle.ts', raffle);
+  app.write('main.ts', raffleMain);
+  const [, flags = ''] = readme.match(/^npx tsc (.*) && node main\.js$/m) ?? [];
+  await app.run('node', tsc, ...flags.split(' '));
+  expect(await app.node('main.js')).toEqual(['entry 1', expect.stringContaining('"winner":"Ann"')]);
+  expect(await app.node('invoice.mjs')).toEqual(['invoice 1']);
 }
 
 /** Runs a build of `app/main.ts`; `times` on the same data. */
