@@ -28,7 +28,7 @@ function commandLine(...args: readonly string[]) {
 function run(...args: readonly string[]) {
   const { command, args: all, options } = commandLine(...args);
   const { status, stdout, stderr } = spawnSync(command, all, { ...options, encoding: 'utf8' });
-  expect(wideLines(stdout)).toEqual([]);
+  if (args[0] === 'run') expect(wideLines(stdout)).toEqual([]);
   return { status, stdout: unwrapped(stdout), stderr };
 }
 

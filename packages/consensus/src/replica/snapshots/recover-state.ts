@@ -149,7 +149,10 @@ async function restoreFirstWhole(
       return { state, base, damage };
     } catch (error) {
       // What is older than a damaged snapshot may be of a version that the module has dropped since.
-      if (damage !== undefined && hasCode(error, 'ERR_FOREIGN_DATA')) break;
+      const hasPresent = state.versions.includes(
+        epochRecord.epoch.machineVersion ?? epochRecord.machineVersion,
+      );
+      if (damage !== undefined && hasPresent && hasCode(error, 'ERR_FOREIGN_DATA')) break;
       if (!hasCode(error, 'ERR_LOG_CORRUPT')) throw error;
       damage ??= error;
     }
