@@ -112,8 +112,9 @@ export interface StateMachine<Command, Query, Result, Answer, Context = ApplyCon
   digest?(): Digest;
   /**
    * For a machine that gives out numbers of its own, such as ids or fencing tokens. In a cluster that was restored from a
-   * backup it is called on a new state and on the state of the backup, before any command: all later numbers have to be
-   * above `floor`. `context.position` is so in any case.
+   * backup it is called on a new state, on the state of the backup and after each `migrate`, before any command: all
+   * later numbers have to be above `floor`. A counter that is higher already has to stay. `context.position` is above
+   * `floor` in any case.
    */
   countFrom?(floor: number): void;
 }

@@ -226,6 +226,8 @@ export class ServicesState {
 
   /** Leases, tokens, jobs and transactions are numbered by the revision, and cursors by the histories. */
   countFrom(floor: number): void {
+    // It is told again after an upgrade, and watchers must keep their cursors then.
+    if (floor === this.#countFrom) return;
     // A state that was never used must not count as one that is older than shards: see `#layOut`.
     if (this.revision === 0) this.#layout ??= null;
     this.#context.revision = Math.max(this.revision, floor);

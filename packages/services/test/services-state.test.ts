@@ -53,6 +53,21 @@ test('a key that is written again and again is in a snapshot as it was then', as
   expect(restored.query(['get', 'a'])).toEqual(['a', 3, 3]);
 });
 
+test('a floor that is told again, as after an upgrade, changes nothing', async () => {
+  const bytesOf = async (state: ServicesState): Promise<Buffer> => {
+    const chunks = [];
+    for await (const chunk of state.snapshot()) chunks.push(chunk);
+    return Buffer.concat(chunks);
+  };
+  const state = newState();
+  state.countFrom(1_000);
+  state.apply([commandKind.put, 'watched', 1], context);
+  const upgraded = newState();
+  await upgraded.restore(state.snapshot());
+  upgraded.countFrom(1_000);
+  expect(await bytesOf(upgraded)).toEqual(await bytesOf(state));
+});
+
 test('a snapshot that lacks parts is restored', async () => {
   const state = newState();
   await state.restore(snapshotTables({ revision: [7], entries: [['a', 7, 'kept', 0]] }));

@@ -30,6 +30,8 @@ export interface Migration {
   readonly definition: StateMachineDefinition;
   readonly from: number;
   readonly to: number;
+  /** In a restored cluster, the number above which every version has to count; else 0. */
+  readonly countFrom: number;
   /** Whether nothing was applied to the old machine since the migration began. */
   readonly isUnchanged: () => boolean;
   /** Undefined while nothing else needs the thread. */
@@ -53,7 +55,7 @@ export async function migrated(machine: Machine, migration: Migration): Promise<
 async function migratedOnce(
   old: Machine,
   next: StateMachineDefinition,
-  { isUnchanged, clock, remedy }: Migration,
+  { countFrom, isUnchanged, clock, remedy }: Migration,
 ): Promise<Machine> {
   const { version, previous, migrate = (saved) => saved } = next;
   let step = `snapshot() of version ${previous?.version}`;
@@ -68,6 +70,9 @@ async function migratedOnce(
     step = `restore() of version ${version}`;
     if (body.asBytes) await readBy((bytes) => machine.restore(bytes), inSlices(body, clock));
     else await machine.restore(await savedIn(body, clock));
+    // The old version may lack the method or the counters, which the lost cluster had after its own upgrade.
+    step = `countFrom() of version ${version}`;
+    if (countFrom > 0) machine.countFrom?.(countFrom);
     return machine;
   } catch (error) {
     const place = error instanceof CodedError ? undefined : placeOf(error);

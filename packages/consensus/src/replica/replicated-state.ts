@@ -160,6 +160,7 @@ export class ReplicatedState {
       definition: this.#definition,
       from: this.#machineVersion,
       to,
+      countFrom: this.#countFrom,
       isUnchanged,
       clock,
       remedy,

@@ -6,7 +6,7 @@ import { restoredGroups } from '../../src/cluster/backup/restored-groups.ts';
 import type { Entry, LogIndex } from '../../src/protocol.ts';
 import { recoverEpochRecord } from '../../src/replica/epoch.ts';
 import { firstEpochRecord } from '../../src/replica/open-replica.ts';
-import { encodeOpen } from '../../src/replica/payload.ts';
+import { encodeOpen, encodeStop } from '../../src/replica/payload.ts';
 import { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 
@@ -55,6 +55,32 @@ test('sessions count on above the floor, and each state hears of a floor once', 
     expect(openSession(state)).toMatchObject({ session });
   }
   expect(state.ask(null)).toEqual([1_000, 5_000]);
+});
+
+test.each([
+  ['at its STOP', false],
+  ['from a snapshot that holds its STOP', true],
+])('a version that takes over %s hears of the floor', async (_, isSaved) => {
+  const previous = defineStateMachine({ version: 1 }, () => ({
+    apply: () => undefined,
+    query: () => [],
+    snapshot: () => [],
+    restore: () => undefined,
+  }));
+  const upgraded = defineStateMachine({ version: 2, previous }, machine.create);
+  const floorsHeard = async (floor: number | undefined): Promise<unknown> => {
+    const [state, other] = [0, 1].map(() => new ReplicatedState(upgraded, epoch, undefined, 1)) as [
+      ReplicatedState,
+      ReplicatedState,
+    ];
+    if (floor !== undefined) for (const one of [state, other]) one.countFrom(floor);
+    const next = { ...epoch, number: 2, designatedLeader: members[0], machineVersion: 2 };
+    state.apply({ index: 1, reign: 1, timeMs: 0, payload: encodeStop(next, 'nonce') } as Entry);
+    await (isSaved ? other.restore(state.snapshot()) : state.migrate());
+    return (isSaved ? other : state).ask(null);
+  };
+  expect(await floorsHeard(1_000)).toEqual([1_000]);
+  expect(await floorsHeard(undefined)).toEqual([]);
 });
 
 test('a restored group keeps the version in force, and the one with which it began', async () => {
