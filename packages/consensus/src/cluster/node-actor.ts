@@ -81,7 +81,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const machines = new NodeMachines(argument.stateMachines);
   const directory = argument.directory ?? `/${context.node}`;
   let first: OpenedReplica | undefined;
-  const reporter = new NodeReporter(context.clock);
+  const reporter = new NodeReporter(context.clock, argument.countFrom);
   const { isStarting = false } = argument;
   const saving = new NodeSaving(context.clock, { isOnDisk: argument.directory !== undefined, isStarting });
   const behavior = await openNode(context, {

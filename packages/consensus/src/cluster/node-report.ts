@@ -11,7 +11,7 @@ export interface NodeMetrics {
   readonly leaders: number;
   /** Replicas that have stopped for good. */
   readonly failedReplicas: number;
-  /** Commands in the states of its replicas, from all clients and all earlier runs. */
+  /** Commands in the states of its replicas, from all clients and all earlier runs; after a restore, those since. */
   readonly appliedCommands: number;
   /** Messages that wait for its replicas. */
   readonly mailboxDepth: number;
@@ -52,11 +52,14 @@ export interface ReportMessage {
 
 export class NodeReporter {
   readonly #clock: Clock;
+  readonly #countFrom: number;
   readonly #syncs: Meter;
   readonly #replicas = new Map<number, OpenedReplica>();
 
-  constructor(clock: Clock) {
+  /** @param countFrom the position at which the groups of a restored cluster begin */
+  constructor(clock: Clock, countFrom = 0) {
     this.#clock = clock;
+    this.#countFrom = countFrom;
     this.#syncs = new Meter(clock.nowMs());
   }
 
@@ -87,7 +90,7 @@ export class NodeReporter {
       const { role, position, mailboxDepth } = replica.status();
       if (role === 'leader') sums.leaders += 1;
       if (role === 'failed') sums.failedReplicas += 1;
-      sums.appliedCommands += position;
+      sums.appliedCommands += Math.max(0, position - this.#countFrom);
       sums.mailboxDepth += mailboxDepth;
       sums.unappliedBytes += replica.unappliedBytes;
     }

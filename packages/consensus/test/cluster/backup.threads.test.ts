@@ -79,6 +79,9 @@ test('a restore that was killed starts nothing, and its repetition gives a clust
     expect(placed.status()).toMatchObject({ members: ['b', 'c'], algorithm: 'multi-paxos' });
     for (const group of [cluster, cluster.group(1), placed, created])
       expect(await group.propose('new', { timeoutMs })).toEqual(next(1));
+    await expect
+      .poll(() => cluster.metrics(), { timeout: timeoutMs })
+      .toMatchObject({ nodes: { b: { appliedCommands: 4 } } });
     const visits = await cluster.spawn('visits', machineUrl('visits-actor'));
     expect(await visits.at('b').ask('visit', { timeoutMs })).toBe(2);
     await placed.reconfigure({ members: ['a'] }, { timeoutMs });
