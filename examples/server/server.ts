@@ -15,6 +15,7 @@ const statusCodes: Partial<Record<ErrorCode, number>> = {
   ERR_OVERLOADED: 503,
   ERR_NO_QUORUM: 503,
   ERR_STOPPED: 503,
+  ERR_UPGRADE_PENDING: 503,
   ERR_OUTCOME_UNKNOWN: 504,
 };
 

@@ -145,6 +145,11 @@ export class Client {
     this.#requests.version = version;
   }
 
+  /** As given to `callUnder`. */
+  get version(): number | undefined {
+    return this.#requests.version;
+  }
+
   /** Whether the group is known to be removed. */
   get isRemoved(): boolean {
     return this.#stopError?.code === 'ERR_NOT_FOUND';

@@ -4,7 +4,7 @@ import type { NodeRoles } from './node-report.ts';
 
 /** The answer of `Cluster.health`. */
 export interface ClusterHealth {
-  /** `unavailable`: some group cannot commit. `degraded`: all can, but a node does not take its full part. */
+  /** `unavailable`: some group cannot commit for this app. `degraded`: all can, but a node does not take its full part. */
   readonly status: 'ok' | 'degraded' | 'unavailable';
   /** What is wrong, in sentences for people; empty if the status is `ok`. */
   readonly problems: readonly string[];
@@ -22,6 +22,8 @@ export interface HealthFindings {
   /** As the clients were told it. A replica that could not be opened is missing from its node's answer. */
   readonly failureOf: (node: string) => NodeRoles['failure'] | undefined;
   readonly nameOf: (group: number) => string | undefined;
+  /** Of the group's state machine, as the app has it; undefined if it has none. */
+  readonly versionOf: (group: number) => number | undefined;
   /** A write that takes longer counts as hung. */
   readonly hungAfterMs: number;
 }
@@ -50,11 +52,31 @@ export function judgeHealth(findings: HealthFindings): ClusterHealth {
   const served = servedBy(working);
   if (!findings.isConfirmed) served.delete(0);
   const unserved = [...groups].filter((group) => !served.has(group));
-  if (unserved.length === 0) return { status: problems.length === 0 ? 'ok' : 'degraded', problems };
-  return {
-    status: 'unavailable',
-    problems: [`no leader with a quorum in ${listed(unserved, findings)}`, ...problems],
-  };
+  const outages = [
+    ...(unserved.length === 0 ? [] : [`no leader with a quorum in ${listed(unserved, findings)}`]),
+    ...otherVersions(working, findings),
+  ];
+  if (outages.length === 0) return { status: problems.length === 0 ? 'ok' : 'degraded', problems };
+  return { status: 'unavailable', problems: [...outages, ...problems] };
+}
+
+/** A group serves no call of another version than is in force, as while an upgrade waits or after its trial has failed. */
+function otherVersions(nodes: readonly NodeRoles[], findings: HealthFindings): readonly string[] {
+  const byVersions = new Map<string, { inForce: number; wanted: number; groups: Set<number> }>();
+  for (const [group, , inForce] of nodes.flatMap(({ leading }) => leading)) {
+    const wanted = findings.versionOf(group) ?? inForce;
+    if (wanted === inForce) continue;
+    const key = `${inForce} ${wanted}`;
+    if (!byVersions.has(key)) byVersions.set(key, { inForce, wanted, groups: new Set() });
+    byVersions.get(key)?.groups.add(group);
+  }
+  return [...byVersions.values()].map(({ inForce, wanted, groups }) => {
+    const where = listed(
+      [...groups].sort((one, other) => one - other),
+      findings,
+    );
+    return `version ${inForce} of the state machine is in force in ${where}, and this app has version ${wanted}`;
+  });
 }
 
 /** Why a node that has answered cannot help to commit. */

@@ -43,6 +43,8 @@ export interface ClusterMonitorParts {
   readonly clients: GroupClients;
   readonly lifecycle: Pick<NodeLifecycle, 'nodes' | 'isOpen' | 'outageOf'>;
   readonly nameOf: (group: number) => string | undefined;
+  /** Of the group's state machine, as the app has it. */
+  readonly versionOf: (group: number) => number | undefined;
   /** The longest one. */
   readonly electionTimeoutMs: number;
   readonly stopped: AbortSignal;
@@ -108,7 +110,7 @@ export class ClusterMonitor {
   }
 
   async #look(timeoutMs: number): Promise<ClusterHealth> {
-    const { clients, nameOf, electionTimeoutMs } = this.#parts;
+    const { clients, nameOf, versionOf, electionTimeoutMs } = this.#parts;
     const first = clients.of(0);
     const [nodes, isConfirmed, members] = await Promise.all([
       this.#askNodes('report-roles', timeoutMs),
@@ -125,6 +127,7 @@ export class ClusterMonitor {
       usedGroups: clients.groups(),
       failureOf: (node) => clients.failureOf(node as NodeId),
       nameOf,
+      versionOf,
       hungAfterMs: hungTimeouts * electionTimeoutMs,
     });
   }

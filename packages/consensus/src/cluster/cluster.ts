@@ -163,6 +163,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       clients: this.#clients,
       lifecycle: this.#lifecycle,
       nameOf: (group) => this.#named.nameOf(group),
+      versionOf: (group) => (group < parts.identity.groups ? this.#version : this.#clients.versionOf(group)),
       electionTimeoutMs: tuning.electionTimeoutMs[1],
     });
     this.faults = new ClusterFaults({

@@ -64,6 +64,11 @@ export class GroupClients {
     return [...this.#clients].filter(([, client]) => !client.isRemoved).map(([group]) => group);
   }
 
+  /** See `Client.callUnder`. It starts no client. */
+  versionOf(group: number): number | undefined {
+    return this.#clients.get(group)?.version;
+  }
+
   commandsQueued(): number {
     return [...this.#clients.values()].reduce((sum, client) => sum + client.commandsQueued, 0);
   }

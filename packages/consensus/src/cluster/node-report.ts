@@ -29,8 +29,8 @@ export interface NodeMetrics {
 export interface NodeRoles {
   /** Groups in which it has a vote and has not failed. */
   readonly voting: readonly number[];
-  /** Groups that it leads, each with the number of voters that a commit needs. */
-  readonly leading: readonly (readonly [group: number, quorum: number])[];
+  /** Groups that it leads, each with the number of voters that a commit needs, and the version in force. */
+  readonly leading: readonly (readonly [group: number, quorum: number, version: number])[];
   /** Groups in which it has no vote. */
   readonly learning: readonly number[];
   readonly failed: readonly number[];
@@ -105,13 +105,14 @@ export class NodeReporter {
 
   #roles(): NodeRoles {
     const [voting, learning, failed]: [number[], number[], number[]] = [[], [], []];
-    const leading: [number, number][] = [];
+    const leading: [number, number, number][] = [];
     let failure: NodeRoles['failure'] = null;
-    for (const [group, { replica }] of this.#replicas) {
+    for (const [group, { replica, state }] of this.#replicas) {
       const status = replica.status();
       const { role, acceptQuorum, members } = status;
       (role === 'failed' ? failed : role === 'learner' ? learning : voting).push(group);
-      if (role === 'leader') leading.push([group, acceptQuorum ?? majoritySize(members.length)]);
+      if (role === 'leader')
+        leading.push([group, acceptQuorum ?? majoritySize(members.length), state.version]);
       failure ??= status.failure ?? null;
     }
     return { voting, leading, learning, failed, failure, syncingForMs: this.#log?.writingForMs ?? 0 };

@@ -84,6 +84,12 @@ test('numbered groups outlast a missing previous, a failed trial and a migration
     ),
   );
   await eventually('a warning', () => warnings.some((line) => line.includes('group 0 was not upgraded')));
+  await expect
+    .poll(() => tried.health(), { timeout: patient.timeoutMs })
+    .toEqual({
+      status: 'unavailable',
+      problems: ['version 1 of the state machine is in force in groups 0, 1, and this app has version 2'],
+    });
   await tried.stop();
   const again = await start(ledgerUrl);
   await again.propose('two', patient);
@@ -106,4 +112,5 @@ test('numbered groups outlast a missing previous, a failed trial and a migration
     ['two', 10],
   ]);
   expect(await mended.group(1).query('all', patient)).toEqual([['other', 10]]);
+  expect(await mended.health(patient)).toEqual({ status: 'ok', problems: [] });
 });
