@@ -8,6 +8,7 @@
 import { CodedError, integer, list, messageOf, type NodeId, optionInvalid, text } from '@quorate/core';
 import { type FileSystem, moveDirectory, readSealed, writeSealed } from '@quorate/storage';
 import { groupsMax } from '../replica/tuning.ts';
+import { contentsName, dataName } from './backup/content.ts';
 
 export interface ClusterIdentity {
   readonly clusterId: string;
@@ -65,6 +66,11 @@ export async function openClusterDirectory(
     return { identity: await readIdentity(fileSystem, `${directory}/${identityName}`), isNew: false };
   if (names.includes(restoringName)) {
     const line = `${directory} holds a restore that was not finished: repeat it`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
+  }
+  // Otherwise the cluster would begin empty, and give out every fencing token again.
+  if (names.includes(contentsName) && names.includes(dataName)) {
+    const line = `${directory} holds a backup, on which no cluster starts: Cluster.restore makes a directory of it`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
   }
   const orphan = wanted.members.find((member) => names.includes(member));

@@ -99,6 +99,15 @@ test('a restore that was killed starts nothing, and its repetition gives a clust
 });
 
 describe('a backup', () => {
+  test('is not taken for the empty directory of a new cluster', async () => {
+    const directory = temporaryDirectory();
+    cpSync(backup, directory, { recursive: true });
+    await expect(
+      Cluster.start({ stateMachine, storage: { directory } }).then((cluster) => cluster.stop()),
+    ).rejects.toMatchObject(refusal('ERR_FOREIGN_DATA', /holds a backup.*Cluster\.restore/));
+    expect(readdirSync(directory)).toEqual(readdirSync(backup));
+  });
+
   test('refuses a folder that holds something, and leaves it alone', async () => {
     const before = readdirSync(backup, { recursive: true });
     await expect(source.backup(backup)).rejects.toMatchObject(
