@@ -5,6 +5,7 @@ import { bytesText, counted, table, wrapped } from './layout.ts';
 type ClusterReport = Extract<DirectoryReport, { kind: 'cluster' }>;
 type BackupReport = Extract<DirectoryReport, { kind: 'backup' }>;
 type NodeReport = ClusterReport['nodes'][number];
+type GroupOnNode = NodeReport['groups'][number];
 
 const nothing = { missing: 'does not exist', empty: 'is empty', unknown: 'holds no cluster and no backup' };
 const roles = { member: ', a member', joining: ', joining', former: ', no member any more', unknown: '' };
@@ -30,7 +31,14 @@ function field(name: string, value: string): string[] {
 function clusterLines({ path, identity, lock, nodes }: ClusterReport): string[] {
   const lines = field('Directory', path);
   if (identity !== undefined) {
-    const { clusterId, algorithm, epoch, members, countFrom } = identity;
+    const { clusterId, countFrom } = identity;
+    // After an upgrade, or a crash in a change of the members, the nodes know a later epoch than `cluster.json`.
+    const { algorithm, epoch, members } = nodes
+      .flatMap(({ role, groups }) => (role === 'former' ? [] : groups.filter(({ number }) => number === 0)))
+      .reduce<Pick<GroupOnNode, 'algorithm' | 'epoch' | 'members'>>(
+        (newest, group) => (group.epoch > newest.epoch ? group : newest),
+        identity,
+      );
     lines.push(
       ...field('Cluster', clusterId),
       ...field('Epoch', `${epoch}: ${algorithm} on ${members.join(', ')}`),

@@ -103,6 +103,20 @@ test('a cluster that runs is shown with its named groups, and goes on', async ()
   expect(await group.propose('still here', { timeoutMs: 30_000 })).toMatchObject({ position: 1 });
 });
 
+test('an upgraded cluster is shown in the epoch of its nodes, which cluster.json does not name', () => {
+  expect(inspect(copyOf('consensus/test/cluster/stored-data/record-3', 'upgraded'))).toEqual({
+    status: 0,
+    text: expect.stringMatching(/Epoch 2: raft on a In use .* 0 2 raft 2 .* placed 2 raft 2 .*No damage/),
+  });
+});
+
+test.each(['raft', 'multi-paxos'])('logs with marks are shown, %s', (algorithm) => {
+  expect(inspect(copyOf(`consensus/test/cluster/stored-data/marks/${algorithm}`, algorithm))).toEqual({
+    status: 0,
+    text: expect.stringMatching(new RegExp(`Node c, a member.* 0 2 ${algorithm} 1 108 .*No damage`)),
+  });
+});
+
 test('a backup is shown and verified', () => {
   const folder = copyOf('services/test/backup/stored-data/backup-1', 'backup');
   expect(inspect(folder)).toEqual({
