@@ -116,6 +116,13 @@ describe('a backup', () => {
     expect(readdirSync(backup, { recursive: true })).toEqual(before);
   });
 
+  test('of members that could get no folders is refused', async () => {
+    await using cluster = await Cluster.start({ nodes: ['cluster.json'], storage: 'memory' });
+    await expect(cluster.backup(temporaryDirectory())).rejects.toMatchObject(
+      refusal('ERR_OPTION_INVALID', /names other than cluster.json/),
+    );
+  });
+
   test('gives a folder to one of two that want it', async () => {
     const folder = temporaryDirectory();
     const outcomes = await Promise.allSettled([source.backup(folder), source.backup(folder)]);
@@ -164,14 +171,23 @@ describe('a restore', () => {
     const seal = await readSealed(nodeFileSystem(), join(directory, 'backup.json'));
     await writeSealed(nodeFileSystem(), { directory, name: 'backup.json' }, { ...seal, ...change });
   };
-  const leadOutside = (folder: string): Promise<void> => {
-    const path = join(folder, 'contents.jsonl');
-    const lines = readFileSync(path, 'utf8').replace('visits/0', '../../../outside');
-    writeFileSync(path, lines);
-    return reseal(folder, {
-      contents: { sha256: createHash('sha256').update(lines).digest('hex'), sizeBytes: lines.length },
-    });
-  };
+  const withLines =
+    (change: (lines: string) => string) =>
+    (folder: string): Promise<void> => {
+      const path = join(folder, 'contents.jsonl');
+      const lines = change(readFileSync(path, 'utf8'));
+      writeFileSync(path, lines);
+      return reseal(folder, {
+        contents: { sha256: createHash('sha256').update(lines).digest('hex'), sizeBytes: lines.length },
+      });
+    };
+  const withPaths = (...paths: string[]) =>
+    withLines((lines) =>
+      lines.replace(/.*visits\/0.*\n/, (line) =>
+        paths.map((path) => line.replace('visits/0', path)).join(''),
+      ),
+    );
+  const withMember = (name: string) => (folder: string) => reseal(folder, { members: ['a', 'b', 'c', name] });
 
   test.each<[string, (folder: string) => unknown, string, RegExp]>([
     ['a flipped bit', (folder) => flip(largest(folder)), 'ERR_LOG_CORRUPT', /checksum does not fit/],
@@ -187,7 +203,29 @@ describe('a restore', () => {
     ['no manifest', (folder) => rmSync(join(folder, 'backup.json')), 'ERR_LOG_CORRUPT', /not finished/],
     ['no folder', (folder) => rmSync(folder, { recursive: true }), 'ERR_NOT_FOUND', /holds no backup/],
     ['a later format', (folder) => reseal(folder, { format: 2 }), 'ERR_FOREIGN_DATA', /format 2/],
-    ['a path that leads outside', leadOutside, 'ERR_LOG_CORRUPT', /no name of a file/],
+    ['a path that leads outside', withPaths('../../../outside'), 'ERR_LOG_CORRUPT', /no name of a file/],
+    ['a path twice', withPaths('visits/0', 'visits/0'), 'ERR_LOG_CORRUPT', /visits\/0.*twice/],
+    ['a file in a file', withPaths('visits/0/1', 'visits/0'), 'ERR_LOG_CORRUPT', /visits\/0.*folder/],
+    [
+      'a group twice',
+      withLines((lines) => lines.replace(/.*"placed".*\n/, '$&$&')),
+      'ERR_LOG_CORRUPT',
+      /group 4096/,
+    ],
+    ['no member', (folder) => reseal(folder, { members: [] }), 'ERR_LOG_CORRUPT', /members/],
+    ['a member twice', withMember('a'), 'ERR_LOG_CORRUPT', /members/],
+    ['a member named as a file of ours', withMember('cluster.json'), 'ERR_LOG_CORRUPT', /members/],
+    ['a member with a path as its name', withMember('..\\d'), 'ERR_LOG_CORRUPT', /members/],
+    ['a time that is no date', (folder) => reseal(folder, { timeMs: 9e15 }), 'ERR_LOG_CORRUPT', /timeMs/],
+    [
+      'an archive in place of its folder',
+      (folder) => {
+        rmSync(folder, { recursive: true });
+        writeFileSync(folder, '');
+      },
+      'ERR_NOT_FOUND',
+      /is no folder/,
+    ],
     [
       'a time ahead of the clock',
       (folder) => reseal(folder, { timeMs: Date.now() + 3_600_000 }),

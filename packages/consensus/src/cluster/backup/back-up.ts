@@ -8,7 +8,7 @@ import { Attempt } from './attempt.ts';
 import { BackupFolder } from './backup-folder.ts';
 import { copyFiles, copyGroups } from './copy.ts';
 import { type CutParts, takeCut } from './cut.ts';
-import { type BackupSummary, type Manifest, summaryOf } from './manifest.ts';
+import { type BackupSummary, checkMembers, type Manifest, summaryOf } from './manifest.ts';
 import { requireNeededFiles } from './needed-files.ts';
 import { type BackupOptions, type BackupProgress, checkPath, checkProgressListener } from './options.ts';
 
@@ -109,6 +109,8 @@ class Backup {
   async #cutAndCopy(attempt: Attempt, folder: BackupFolder, operation: AdminOperation): Promise<Manifest> {
     const { clusterId, clock, named } = this.#parts;
     const cut = await takeCut(this.#parts, attempt, operation);
+    // Nodes in memory may have names that no restore could give a folder.
+    checkMembers(cut.members);
     const timeMs = Math.floor(clock.wallMs());
     const onBytes = (bytes: number): void => this.#report({ bytes: this.#progress.bytes + bytes });
     const copy = { attempt, folder, named, onBytes };

@@ -2,15 +2,20 @@
  * What a backup says of itself: `contents.jsonl`, with a line for each group and file, and `backup.json`, which is
  * written last and has the checksum of those lines. `packages/storage/FORMAT.md` describes both.
  */
-import { CodedError, integer, list, messageOf, type NodeId, optional, text } from '@quorate/core';
-import { type FileSystem, readSealed } from '@quorate/storage';
+import { dirname } from 'node:path/posix';
+import { CodedError, hasCode, integer, messageOf, type NodeId, optional, text } from '@quorate/core';
+import { errnoOf, type FileSystem, readSealed } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from '../../replica/epoch.ts';
 import { groupsMax } from '../../replica/tuning.ts';
+import { checkFolderNames } from '../cluster-directory.ts';
+import { checkNodes } from '../options.ts';
 import { backupDamaged, type Content, checkedChunks, contentsName } from './content.ts';
 
 export const manifestName = 'backup.json';
 const format = 1;
+/** The latest time that a `Date` holds. */
+const timeMsMax = 8.64e15;
 
 export interface BackupGroup extends Content {
   readonly number: number;
@@ -84,7 +89,12 @@ export function sealOf(manifest: Manifest, contents: Content): Readonly<Record<s
 /** @throws CodedError ERR_NOT_FOUND no backup; ERR_LOG_CORRUPT unfinished or damaged; ERR_FOREIGN_DATA another format */
 export async function readManifest(fileSystem: FileSystem, folder: string): Promise<Manifest> {
   const path = `${folder}/${manifestName}`;
-  const seal = await readSealed(fileSystem, path);
+  const seal = await readSealed(fileSystem, path).catch((error: unknown) => {
+    if (errnoOf(error) !== 'ENOTDIR') throw error;
+    throw new CodedError('ERR_NOT_FOUND', `${folder} is no folder: unpack a backup that is archived`, {
+      path,
+    });
+  });
   if (seal === undefined) {
     if (!(await fileSystem.list(folder)).includes(contentsName))
       throw new CodedError('ERR_NOT_FOUND', `${folder} holds no backup: it has no ${manifestName}`, { path });
@@ -101,7 +111,8 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
     throw new CodedError('ERR_FOREIGN_DATA', line, { path, found: seal['format'], expected: format });
   }
   try {
-    const members = list(folderName, 31)(seal['members'], 'members');
+    const members = membersSchema(seal['members'], 'members');
+    checkMembers(members);
     const groups: BackupGroup[] = [];
     const files: BackupFile[] = [];
     const chunks = checkedChunks(fileSystem, `${folder}/${contentsName}`, contentOf(seal['contents']));
@@ -113,18 +124,40 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
     const numbered = groups.filter(({ number }) => number < groupsMax);
     if (numbered.length === 0 || numbered.some(({ number }, at) => number !== at))
       throw new Error('a numbered group is lacking');
+    const misplaced = groups.find(({ number }, at) => number <= (groups[at - 1]?.number ?? -1));
+    if (misplaced !== undefined) throw new Error(`group ${misplaced.number} is there twice, or out of order`);
+    checkPaths(files);
     return {
       clusterId: text(64)(seal['clusterId'], 'clusterId'),
-      timeMs: integer()(seal['timeMs'], 'timeMs'),
+      timeMs: integer(0, timeMsMax)(seal['timeMs'], 'timeMs'),
       members,
       missingNodes: membersSchema(seal['missingNodes'], 'missingNodes'),
       groups,
       files,
     };
   } catch (error) {
-    if (error instanceof CodedError && error.code !== 'ERR_FRAME_INVALID') throw error;
+    const isInvalid = hasCode(error, 'ERR_FRAME_INVALID') || hasCode(error, 'ERR_OPTION_INVALID');
+    if (error instanceof CodedError && !isInvalid) throw error;
     throw backupDamaged(path, messageOf(error));
   }
+}
+
+/** A restore makes a folder of each name. @throws CodedError ERR_OPTION_INVALID */
+export function checkMembers(members: readonly NodeId[]): void {
+  // One by one, since members of release 0.1 may differ in case alone.
+  for (const name of checkNodes('members', members)) checkFolderNames('members', [name], []);
+}
+
+/** A restore has to be able to write each file. */
+function checkPaths(files: readonly BackupFile[]): void {
+  const paths = new Set<string>();
+  for (const { node, path } of files) {
+    if (paths.has(`${node}/${path}`)) throw new Error(`the file ${path} of ${node} is there twice`);
+    paths.add(`${node}/${path}`);
+  }
+  for (const path of paths)
+    for (let folder = dirname(path); folder !== '.'; folder = dirname(folder))
+      if (paths.has(folder)) throw new Error(`${folder} is both a file and a folder`);
 }
 
 type Row = Readonly<Record<string, unknown>>;
@@ -158,16 +191,11 @@ function groupOf(row: Row): BackupGroup {
 }
 
 function fileOf(row: Row, members: readonly NodeId[]): BackupFile {
-  const node = folderName(row['node'], 'node');
+  const node = text<NodeId>(128)(row['node'], 'node');
   if (!members.includes(node)) throw new Error(`${node} has a file, and is no member`);
   const path = text(4_096)(row['path'], 'path');
-  for (const name of path.split('/')) folderName(name, 'path');
+  // The file has to stay inside of the directory of a restore.
+  const odd = path.split('/').find((name) => /^\.{0,2}$|\0/.test(name));
+  if (odd !== undefined) throw new Error(`path: ${JSON.stringify(odd)} is no name of a file`);
   return { ...contentOf(row), node, path };
-}
-
-/** A restore makes paths of these names, which have to stay inside of its directory. */
-function folderName(value: unknown, at: string): NodeId {
-  const name = text<NodeId>(4_096)(value, at);
-  if (/^\.{0,2}$|[/\0]/.test(name)) throw new Error(`${at}: ${JSON.stringify(name)} is no name of a file`);
-  return name;
 }
