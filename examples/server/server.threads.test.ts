@@ -77,6 +77,7 @@ test('its leader is killed under load: no acknowledged write is lost, and health
   expect(await answer(put(`${color}?ifRevision=0`, '1'))).toMatchObject([409, { code: 'ERR_CONFLICT' }]);
   expect(await answer(put(`${origin}/keys/`, '1'))).toMatchObject([400, { code: 'ERR_OPTION_INVALID' }]);
   expect((await put(color, '{')).status).toBe(400);
+  expect(await answer(fetch(color, { method: 'PUT' }))).toMatchObject([400, { code: 'ERR_VALUE_INVALID' }]);
   expect((await put(`${color}?ifrevision=0`, '1')).status).toBe(400);
   expect(await answer(fetch(color, { method: 'DELETE' }))).toEqual([200, { existed: true }]);
   expect(await answer(fetch(color))).toMatchObject([404, { code: 'ERR_NOT_FOUND' }]);

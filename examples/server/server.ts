@@ -51,9 +51,10 @@ export function kvServer(
     return entry;
   });
 
-  server.put<KeyRequest>('/keys/*', conditional, async ({ params, query, body }) => ({
-    revision: await kv.put(params['*'], body, { ...query }),
-  }));
+  server.put<KeyRequest>('/keys/*', conditional, async ({ params, query, body }) => {
+    if (body === undefined) throw new CodedError('ERR_VALUE_INVALID', 'the body has to hold the value');
+    return { revision: await kv.put(params['*'], body, { ...query }) };
+  });
 
   server.delete<KeyRequest>('/keys/*', conditional, async ({ params, query }) => ({
     existed: await kv.delete(params['*'], { ...query }),
