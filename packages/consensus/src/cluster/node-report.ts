@@ -11,7 +11,7 @@ export interface NodeMetrics {
   readonly leaders: number;
   /** Replicas that have stopped for good. */
   readonly failedReplicas: number;
-  /** Commands in the states of its replicas, from all clients and all earlier runs. */
+  /** Commands in the states of its replicas, from all clients and all earlier runs; after a restore, those since. */
   readonly appliedCommands: number;
   /** Messages that wait for its replicas. */
   readonly mailboxDepth: number;
@@ -29,8 +29,8 @@ export interface NodeMetrics {
 export interface NodeRoles {
   /** Groups in which it has a vote and has not failed. */
   readonly voting: readonly number[];
-  /** Groups that it leads, each with the number of voters that a commit needs. */
-  readonly leading: readonly (readonly [group: number, quorum: number])[];
+  /** Groups that it leads, each with the number of voters that a commit needs, and the version in force. */
+  readonly leading: readonly (readonly [group: number, quorum: number, version: number])[];
   /** Groups in which it has no vote. */
   readonly learning: readonly number[];
   readonly failed: readonly number[];
@@ -52,11 +52,14 @@ export interface ReportMessage {
 
 export class NodeReporter {
   readonly #clock: Clock;
+  readonly #countFrom: number;
   readonly #syncs: Meter;
   readonly #replicas = new Map<number, OpenedReplica>();
 
-  constructor(clock: Clock) {
+  /** @param countFrom the position at which the groups of a restored cluster begin */
+  constructor(clock: Clock, countFrom = 0) {
     this.#clock = clock;
+    this.#countFrom = countFrom;
     this.#syncs = new Meter(clock.nowMs());
   }
 
@@ -87,7 +90,7 @@ export class NodeReporter {
       const { role, position, mailboxDepth } = replica.status();
       if (role === 'leader') sums.leaders += 1;
       if (role === 'failed') sums.failedReplicas += 1;
-      sums.appliedCommands += position;
+      sums.appliedCommands += Math.max(0, position - this.#countFrom);
       sums.mailboxDepth += mailboxDepth;
       sums.unappliedBytes += replica.unappliedBytes;
     }
@@ -102,13 +105,14 @@ export class NodeReporter {
 
   #roles(): NodeRoles {
     const [voting, learning, failed]: [number[], number[], number[]] = [[], [], []];
-    const leading: [number, number][] = [];
+    const leading: [number, number, number][] = [];
     let failure: NodeRoles['failure'] = null;
-    for (const [group, { replica }] of this.#replicas) {
+    for (const [group, { replica, state }] of this.#replicas) {
       const status = replica.status();
       const { role, acceptQuorum, members } = status;
       (role === 'failed' ? failed : role === 'learner' ? learning : voting).push(group);
-      if (role === 'leader') leading.push([group, acceptQuorum ?? majoritySize(members.length)]);
+      if (role === 'leader')
+        leading.push([group, acceptQuorum ?? majoritySize(members.length), state.version]);
       failure ??= status.failure ?? null;
     }
     return { voting, leading, learning, failed, failure, syncingForMs: this.#log?.writingForMs ?? 0 };
