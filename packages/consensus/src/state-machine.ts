@@ -156,7 +156,7 @@ export interface StateMachineDefinition<
  * Makes the default export of a state machine's module.
  *
  * @param options `version`: a whole number >= 1; `previous` and `migrate` for data of an earlier one
- * @param create called once for each replica, inside its worker
+ * @param create called inside the worker of each replica: at its start, and again to try a migration or a snapshot
  * @throws CodedError `ERR_OPTION_INVALID`
  */
 export function defineStateMachine<Command, Query = never, Result = void, Answer = Result>(

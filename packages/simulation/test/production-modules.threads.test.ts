@@ -43,6 +43,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/saving-control.js',
     'consensus/cluster/start-timeout.js',
     'consensus/cluster/traffic.js',
+    'consensus/replica/snapshots/snapshot-trial.js',
     'core/disposal.js',
     'core/import-in-turn.js',
     'core/link/message-port.js',

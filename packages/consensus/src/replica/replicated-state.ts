@@ -40,6 +40,7 @@ import { noMachine } from './no-machine.ts';
 import { type Applied, answerSome, applyAll } from './outcomes.ts';
 import { type BatchHeader, decodePayload, type Payload, stampOf } from './payload.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
+import { trySnapshot } from './snapshots/snapshot-trial.ts';
 import {
   joined,
   readBy,
@@ -375,6 +376,15 @@ export class ReplicatedState {
     ]);
     const chunks = joined(header, body);
     return { isFixed: body.isFixed, [Symbol.asyncIterator]: () => chunks };
+  }
+
+  /**
+   * For a state that stays as it is: whether a snapshot may take the place of its log.
+   * @throws CodedError ERR_MODULE_INVALID when `restore` does not bring it back
+   */
+  async trySnapshot(): Promise<boolean> {
+    if (this.position <= this.#countFrom) return true;
+    return trySnapshot(this.#machine, definitionOf(this.#definition, this.#machineVersion));
   }
 
   /**

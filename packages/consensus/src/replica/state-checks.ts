@@ -154,7 +154,7 @@ export class StateChecks {
   stop(isOrderly: boolean): void {
     if (this.#wasSound !== undefined) return;
     this.#wasSound = isOrderly && this.isSound;
-    if (this.#wasSound) this.#marks.markSoon();
+    if (this.#wasSound) this.#marks.markLast();
     if (this.divergence.hasDiverged) this.#marks.revoke(this.#parts.epochs.run.epoch.number);
   }
 }

@@ -37,6 +37,12 @@ export class StateMarks {
     this.#parts.log.appendWithNextSync(this.#mark);
   }
 
+  /** The replica has stopped. The hash is taken now: the trial of a snapshot changes a state that is outside `create`. */
+  markLast(): void {
+    const record = this.#mark(true);
+    if (record !== undefined) this.#parts.log.appendWithNextSync(() => record);
+  }
+
   /** The state has turned out wrong. A replay that comes to another one must not be refused for that. */
   revoke(epoch: number): void {
     const { group, log } = this.#parts;

@@ -8,7 +8,7 @@ import type { Clock } from '@quorate/core';
 import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
-import { type SnapshotPlace, saveSnapshot } from './state-file.ts';
+import { type SnapshotPlace, saveSnapshot, saveTriedSnapshot } from './state-file.ts';
 
 export interface SnapshotKeeperOptions {
   readonly group: number;
@@ -142,7 +142,7 @@ export class SnapshotKeeper {
     const [place, previous] = [this.#lastApplied, this.#countsFrom];
     if (place === undefined || this.unsaved === undefined) return;
     try {
-      await saveSnapshot(snapshots, { group, ...place }, state.snapshot());
+      if (!(await saveTriedSnapshot(snapshots, { group, ...place }, state))) return;
     } catch (error) {
       return warn(`the snapshot at ${place.index} could not be written`, error);
     }
