@@ -2,6 +2,7 @@
 /** Upgrades on real threads and disks: of stored data, with a migration that fails, and back to the old app. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import {
   algorithms,
@@ -43,6 +44,28 @@ test.each(algorithms)(
     expect(cluster.status().epoch).toBe(3);
   },
 );
+
+test('a restored backup of version 1 is upgraded, and outlasts a crash', async () => {
+  const [backup, storage] = [temporaryDirectory(), { directory: temporaryDirectory() }];
+  const source = await startLedger({ nodes: 1, groups: 2 });
+  await source.propose('saved', patient);
+  await source.backup(backup);
+  await Cluster.restore(backup, storage);
+  const options = { nodes: 1, groups: 2, stateMachine: upgraded, storage };
+  const restored = await startLedger(options);
+  for (const group of [0, 1]) {
+    const { position } = await restored.group(group).propose('next', patient);
+    expect(position).toBeGreaterThan(10 ** 14);
+  }
+  await restored.faults.kill('a');
+  await restored.stop();
+  const again = await startLedger(options);
+  expect(await again.query('all', patient)).toEqual([
+    ['saved', 10],
+    ['next', 10],
+  ]);
+  expect(await again.group(1).query('all', patient)).toEqual([['next', 10]]);
+});
 
 test('data of record-3 opens under version 2, and tells the old app what is possible', async () => {
   const storage = copyOf('record-3');
