@@ -24,8 +24,8 @@ import {
   anything,
   CodedError,
   decodeValue,
+  encodeBehind,
   encodeValue,
-  encodeWithin,
   flag,
   integer,
   invariant,
@@ -98,14 +98,12 @@ export type Payload =
   | { readonly type: 'wake' };
 
 export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): Uint8Array {
-  const body = encodeWithin(limitsAround(1), commands);
-  const payload = new Uint8Array(batchHeaderBytes + body.byteLength);
+  const payload = encodeBehind(batchHeaderBytes, limitsAround(1), commands);
   const view = new DataView(payload.buffer);
   view.setUint8(0, kindBatch);
   view.setFloat64(1, header.session);
   view.setFloat64(9, header.batch);
   view.setFloat64(17, header.acknowledgedBelow);
-  payload.set(body, batchHeaderBytes);
   return payload;
 }
 

@@ -7,7 +7,7 @@
 import type { NodeId } from '../brand.ts';
 import { CodedError, hasCode } from '../coded-error.ts';
 import type { Link, SignsOfLife } from '../link/link.ts';
-import { packBorrowed } from '../wire/codec.ts';
+import { isInScratch, packBorrowed } from '../wire/codec.ts';
 import type { Envelope } from '../wire/envelope.ts';
 import {
   decodeFrame,
@@ -96,7 +96,7 @@ export class Router {
   }
 
   /**
-   * Packs `envelope` at once and sends it at the end of the turn. Returns false without a link to `peer`.
+   * Packs `envelope` at once and sends it at the end of the turn, a large one now. Returns false without a link to `peer`.
    * @throws CodedError `ERR_VALUE_INVALID` if it cannot be encoded or is too large
    */
   post(peer: NodeId, envelope: Envelope): boolean {
@@ -114,6 +114,7 @@ export class Router {
     if (to.waiting.length === 0) this.#dirty.push(to);
     to.waiting.push(packed);
     to.waitingBytes += packed.length;
+    if (isInScratch(packed)) this.#send(to);
     this.#events.onPosted();
     return true;
   }
@@ -162,7 +163,8 @@ export class Router {
     peer.counters.bytesSent += frame.length;
     peer.counters.messagesSent += peer.waiting.length;
     // All users of msgpackr in a thread share its pool, so what lies before a message may be the app's.
-    for (const packed of peer.waiting) if (packed.byteOffset === 0) freeIfLarge(packed);
+    for (const packed of peer.waiting)
+      if (packed.byteOffset === 0 && !isInScratch(packed)) freeIfLarge(packed);
     peer.waiting = [];
     peer.waitingBytes = 0;
     peer.link.send(frame);

@@ -26,6 +26,14 @@ const poolBytesMax = smallBytesMax;
 const freshPoolBytes = 2 ** 13;
 
 /**
+ * msgpackr makes room for a value by allocating four times its size, which for large batches kept the garbage collector
+ * busier than all other work. So these share one buffer, which the collector may take when it runs anyway.
+ */
+let scratch: WeakRef<Buffer> | undefined;
+const scratchBytes = 4 * 2 ** 20;
+const scratchFromBytes = poolBytesMax / 4;
+
+/**
  * Encodes plain data (see {@link checkEncodable}). The result fills a buffer of its own, which can be kept or
  * transferred.
  * @throws CodedError `ERR_VALUE_INVALID`
@@ -39,16 +47,45 @@ export function encodeWithin(limits: ValueLimits, value: unknown): Uint8Array {
   return new Uint8Array(packBorrowed(value, limits));
 }
 
+/** Like {@link encodeWithin}, behind `headerBytes` zeros for the caller to fill. */
+export function encodeBehind(headerBytes: number, limits: ValueLimits, value: unknown): Uint8Array {
+  const packed = packBorrowed(value, limits);
+  const bytes = new Uint8Array(headerBytes + packed.length);
+  bytes.set(packed, headerBytes);
+  return bytes;
+}
+
 /**
  * Encodes `value` into msgpackr's pool. The result may only be read or copied, because its buffer is shared with every
- * other packed value of the thread.
+ * other packed value of the thread. If it {@link isInScratch}, the next large value overwrites it.
  * @throws CodedError `ERR_VALUE_INVALID`
  */
 export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits): Uint8Array {
-  checkEncodable(value, limits);
+  const length = checkEncodable(value, limits);
+  if (length > scratchFromBytes && length < scratchBytes) return packInScratch(value);
   const packed = packr.pack(value);
-  if (packed.buffer.byteLength > poolBytesMax) packr.useBuffer(Buffer.allocUnsafeSlow(freshPoolBytes));
+  if (packed.buffer.byteLength > poolBytesMax) beginFreshPool();
   return packed;
+}
+
+/** Whether a result of {@link packBorrowed} has to be copied before anything else is packed. */
+export function isInScratch(packed: Uint8Array): boolean {
+  return packed.length > scratchFromBytes && packed.buffer === scratch?.deref()?.buffer;
+}
+
+function packInScratch(value: unknown): Uint8Array {
+  const buffer = scratch?.deref() ?? Buffer.allocUnsafeSlow(scratchBytes);
+  scratch = new WeakRef(buffer);
+  packr.useBuffer(buffer);
+  try {
+    return packr.pack(value);
+  } finally {
+    beginFreshPool();
+  }
+}
+
+function beginFreshPool(): void {
+  packr.useBuffer(Buffer.allocUnsafeSlow(freshPoolBytes));
 }
 
 /**

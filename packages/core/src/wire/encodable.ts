@@ -12,17 +12,21 @@ import { type ValueLimits, valueLimits } from './limits.ts';
 const markKeptBytes = 64;
 
 /**
- * State of the check under way: how many more values it allows, and how deep they may be. It never awaits or re-enters.
+ * State of the check under way: how many more values it allows, how deep they may be, and the length of the strings and
+ * bytes so far. It never awaits or re-enters.
  */
 let budget = 0;
 let depthMax = 0;
+let length = 0;
 
 /**
  * Accepts null, undefined, booleans, numbers, well-formed strings, `Uint8Array`s, and arrays and plain objects of
  * these. (-0 arrives as 0, and a `Buffer` as a `Uint8Array`.)
+ * @returns the length of its strings and bytes together
  * @throws CodedError `ERR_VALUE_INVALID`, naming the place and what was found there
  */
-export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits): void {
+export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits): number {
+  length = 0;
   budget = limits.elementsMax;
   depthMax = limits.depthMax;
   const offence = offenceIn(value, 0);
@@ -30,6 +34,7 @@ export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits
     const { what, path } = offence;
     throw new CodedError('ERR_VALUE_INVALID', `value${path}: ${what} cannot be encoded`, { what, path });
   }
+  return length;
 }
 
 /**
@@ -55,6 +60,7 @@ function offenceIn(value: unknown, depth: number): Offence | undefined {
     case 'undefined':
       return undefined;
     case 'string':
+      length += value.length;
       return offenceInText(value);
     case 'object':
       return value === null ? undefined : offenceInObject(value, depth);
@@ -64,7 +70,10 @@ function offenceIn(value: unknown, depth: number): Offence | undefined {
 }
 
 function offenceInObject(value: object, depth: number): Offence | undefined {
-  if (value instanceof Uint8Array) return undefined;
+  if (value instanceof Uint8Array) {
+    length += value.length;
+    return undefined;
+  }
   if (depth >= depthMax) return { what: `nesting deeper than ${depthMax} (or a cycle)`, path: '' };
   if (Array.isArray(value)) {
     for (let at = 0; at < value.length; at++) {

@@ -1,8 +1,9 @@
 /** Large bytes can be freed at once, because no other message shares their buffer. */
 import assert from 'node:assert/strict';
 import { pack } from 'msgpackr/pack';
+import { unpack } from 'msgpackr/unpack';
 import { expect, test } from 'vitest';
-import { freeIfLarge, type NodeId } from '../../src/index.ts';
+import { encodeValue, freeIfLarge, type NodeId } from '../../src/index.ts';
 import { Router } from '../../src/router/router.ts';
 import { kinds } from '../../src/wire/envelope.ts';
 import { decodeFrame } from '../../src/wire/frame.ts';
@@ -20,15 +21,32 @@ test('a large message has a frame to itself, and those around it arrive whole an
   const frames: Uint8Array[] = [];
   const peer = 'b' as NodeId;
   router.attach(peer, { send: (frame) => void frames.push(frame), close: ignore }, 0);
-  const sizes = [1, 2, smallBytesMax + 1, smallBytesMax + 2, 3, smallBytesMax / 2, 4];
+  const sizes = [
+    1,
+    2,
+    smallBytesMax + 1,
+    smallBytesMax + 2,
+    3,
+    smallBytesMax / 2,
+    smallBytesMax / 3,
+    2 ** 23,
+    4,
+  ].map(Math.floor);
   const envelopes = sizes.map(
     (size, at) => [kinds.tell, 'to', 'from', 0, new Uint8Array(size).fill(at)] as const,
   );
   for (const envelope of envelopes) router.post(peer, envelope);
   router.flush();
   const received = frames.map((frame) => decodeFrame(frame));
-  expect(received.map(({ length }) => length)).toEqual([2, 1, 1, 3]);
+  expect(received.map(({ length }) => length)).toEqual([2, 1, 1, 2, 1, 1, 1]);
   assert.deepEqual(received.flat(), envelopes);
+});
+
+test('what the app packs after a large message is not overwritten by the next one', () => {
+  encodeValue(new Uint8Array(smallBytesMax));
+  const own = pack('own');
+  encodeValue(new Uint8Array(2 * smallBytesMax).fill(7));
+  expect(unpack(own)).toBe('own');
 });
 
 test('what the app has packed with msgpackr itself is not freed with a large message', () => {
