@@ -33,6 +33,11 @@ export interface QueryOptions extends CallOptions {
    */
   readonly node?: string;
   /**
+   * Whether all members share these reads, instead of the leader alone. A follower asks the leader only how far it has
+   * to apply, so this pays where `query` is expensive. Not with `node` or `wait`. Default false.
+   */
+  readonly spread?: boolean;
+  /**
    * Whether to wait while the state machine answers `NotYet`. Such a call has no deadline unless `timeoutMs` gives one, and
    * goes to the leader at every level unless `node` is given.
    */
@@ -40,13 +45,20 @@ export interface QueryOptions extends CallOptions {
 }
 
 /** The names of {@link QueryOptions}. */
-export const queryOptionNames: readonly string[] = [...callOptionNames, 'consistency', 'node', 'wait'];
+export const queryOptionNames: readonly string[] = [
+  ...callOptionNames,
+  'consistency',
+  'node',
+  'wait',
+  'spread',
+];
 
 /** How a read is sent; without a node, to any that can answer it. */
 export interface ReadRoute {
   readonly consistency: Consistency;
   readonly node: NodeId | undefined;
   readonly waits: boolean;
+  readonly spreads: boolean;
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */
@@ -55,13 +67,23 @@ export function routeOf(options: QueryOptions, nodes: readonly NodeId[]): ReadRo
   if (!consistencies.includes(consistency)) {
     throw optionInvalid('consistency', consistency, consistencies.join(', '));
   }
-  const node = nodes.find((known) => known === options.node);
-  if (options.node !== undefined && node === undefined) {
-    throw optionInvalid('node', options.node, nodes.join(', '));
-  }
-  const { wait = false } = options;
+  const node = options.node as NodeId | undefined;
+  if (node !== undefined && !nodes.includes(node)) throw optionInvalid('node', node, nodes.join(', '));
+  const { wait = false, spread = false } = options;
   if (typeof wait !== 'boolean') throw optionInvalid('wait', wait, 'true, false');
-  return { consistency, node, waits: wait };
+  if (typeof spread !== 'boolean') throw optionInvalid('spread', spread, 'true, false');
+  if (spread && (wait || node !== undefined))
+    throw optionInvalid('spread', spread, 'false, with node or wait');
+  return { consistency, node, waits: wait, spreads: spread };
+}
+
+function isSameRoute(one: ReadRoute, other: ReadRoute): boolean {
+  return (
+    one.consistency === other.consistency &&
+    one.node === other.node &&
+    one.waits === other.waits &&
+    one.spreads === other.spreads
+  );
 }
 
 export class Queries {
@@ -70,8 +92,9 @@ export class Queries {
   /** Approximate size of the queries in one message, and of their answers. */
   readonly #bytesMax: number;
   /** The queries of this turn, by route. */
-  readonly #waiting = new Map<string, { readonly route: ReadRoute; readonly calls: WaitingCall[] }>();
-  readonly #all = new WeakSet<WaitingCall>();
+  #waiting: { readonly route: ReadRoute; readonly calls: WaitingCall[] }[] = [];
+  /** Those with a signal. To list all would take a third of the client's time. */
+  readonly #abortable = new WeakSet<WaitingCall>();
   /** Ends the request of a query that waits. */
   readonly #giveUp = new WeakMap<WaitingCall, () => void>();
   #averageAnswerBytes = 16;
@@ -85,20 +108,20 @@ export class Queries {
 
   /** Whether some queries were not sent yet. */
   get isWaiting(): boolean {
-    return this.#waiting.size > 0;
+    return this.#waiting.length > 0;
   }
 
-  /** Whether the call is a query, and so cannot have changed anything. */
+  /** Whether a call that was aborted is a query, and so cannot have changed anything. */
   has(call: WaitingCall): boolean {
-    return this.#all.has(call);
+    return this.#abortable.has(call);
   }
 
   add(call: WaitingCall, route: ReadRoute): void {
-    this.#all.add(call);
-    const key = `${route.consistency}${route.waits ? '+' : ' '}${route.node ?? ''}`;
-    const waiting = this.#waiting.get(key);
-    if (waiting === undefined) this.#waiting.set(key, { route, calls: [call] });
-    else waiting.calls.push(call);
+    if (call.signal !== undefined) this.#abortable.add(call);
+    for (const waiting of this.#waiting) {
+      if (isSameRoute(waiting.route, route)) return void waiting.calls.push(call);
+    }
+    this.#waiting.push({ route, calls: [call] });
   }
 
   /** Notes that the session has seen the state at `index`. */
@@ -108,12 +131,14 @@ export class Queries {
 
   /** Sends the queries of this turn. */
   send(): void {
-    for (const { route, calls } of this.#waiting.values()) {
+    for (const { route, calls } of this.#waiting) {
       // Each query that waits is answered at its own time, so it is a request of its own.
-      if (route.waits) for (const call of calls) this.#ask(route, [call]);
-      else this.#ask(route, calls);
+      const requests = route.waits ? calls.length : route.spreads ? this.#requests.nodes.length : 1;
+      const share = Math.ceil(calls.length / requests);
+      for (let from = 0; from < calls.length; from += share)
+        this.#ask(route, calls.slice(from, from + share));
     }
-    this.#waiting.clear();
+    this.#waiting = [];
   }
 
   /** The call was aborted: no replica has to keep its query. */
@@ -123,8 +148,8 @@ export class Queries {
 
   /** Rejects the queries that were not sent yet. */
   drop(error: Error): void {
-    for (const { calls } of this.#waiting.values()) for (const call of calls) fail(call, error);
-    this.#waiting.clear();
+    for (const { calls } of this.#waiting) for (const call of calls) fail(call, error);
+    this.#waiting = [];
   }
 
   /** Sends as many queries as fit one message, and the others when these are answered. */
@@ -161,16 +186,16 @@ export class Queries {
   }
 
   #request(route: ReadRoute, waiting: readonly WaitingCall[], { asked, queries }: Together): ClientRequest {
-    const { consistency, node, waits } = route;
+    const { consistency, node, waits, spreads } = route;
     const isWeak = consistency === 'session' || consistency === 'eventual';
-    const isLocal = node !== undefined;
+    const isLocal = node !== undefined || spreads;
     const atLeast = this.#seen;
     let earliestMs = 0;
     // The time for which a query waits says nothing about the cluster.
     const noteAnswered = waits ? undefined : this.#traffic?.sending('reads');
     return {
       // A follower that is cut off would keep a query and never have its answer; a leader notices that.
-      target: node ?? (isWeak && !waits ? 'any' : 'leader'),
+      target: node ?? (spreads || (isWeak && !waits) ? 'any' : 'leader'),
       waitsUntilMs: waits ? waiting[0]?.deadlineMs : undefined,
       message: (requestId, version) => ({
         type: 'read',

@@ -86,6 +86,13 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   #outstanding = 0;
   #isFlushScheduled = false;
   readonly #enqueueCall = (call: WaitingCall): void => this.#enqueue(call);
+  readonly #enqueueQuery = (call: WaitingCall, options: QueryOptions): void => {
+    const route = routeOf(options, this.#parts.requests.nodes);
+    if (route.waits && options.timeoutMs === undefined) call.deadlineMs = Number.POSITIVE_INFINITY;
+    this.#admit(call);
+    this.#queries.add(call, route);
+    this.#flushLater();
+  };
   readonly #queries: Queries;
   #averageResultBytes = 16;
   #closedLine = 'the session is closed';
@@ -135,15 +142,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`; and as with {@link propose} when a majority has failed.
    */
   query(query: Query, options: QueryOptions = {}): Promise<Answered> {
-    const { clock, requests } = this.#parts;
-    const enqueue = (call: WaitingCall): void => {
-      const route = routeOf(options, requests.nodes);
-      if (route.waits && options.timeoutMs === undefined) call.deadlineMs = Number.POSITIVE_INFINITY;
-      this.#admit(call);
-      this.#queries.add(call, route);
-      this.#flushLater();
-    };
-    return waitFor(query, options, clock.nowMs(), enqueue, queryOptionNames) as Promise<Answered>;
+    const nowMs = this.#parts.clock.nowMs();
+    return waitFor(query, options, nowMs, this.#enqueueQuery, queryOptionNames) as Promise<Answered>;
   }
 
   /**

@@ -69,11 +69,11 @@ export interface WaitingCall {
  * @param enqueue takes the call, or throws to refuse it
  * @param optionNames the options that the call has
  */
-export function waitFor(
+export function waitFor<Options extends CallOptions>(
   input: unknown,
-  options: CallOptions,
+  options: Options,
   nowMs: number,
-  enqueue: (call: WaitingCall) => void,
+  enqueue: (call: WaitingCall, options: Options) => void,
   optionNames = callOptionNames,
 ): Promise<unknown> {
   let timeoutMs: number;
@@ -99,7 +99,7 @@ export function waitFor(
     isSettled: false,
   };
   try {
-    enqueue(call);
+    enqueue(call, options);
   } catch (error) {
     fail(call, error);
   }
