@@ -9,6 +9,7 @@ import { CodedError } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { isInterrupted } from './cleanup.ts';
 import { checkCommand } from './commands/check.ts';
+import { compareCommand } from './commands/compare.ts';
 import { failoverCommand } from './commands/failover.ts';
 import { groupsCommand } from './commands/groups.ts';
 import { limitCommand } from './commands/limit.ts';
@@ -21,6 +22,7 @@ import { printError, terminalWidth } from './terminal/lines.ts';
 
 const subcommands: readonly Command[] = [
   runCommand(),
+  compareCommand(),
   limitCommand(),
   failoverCommand(),
   swapCommand(),

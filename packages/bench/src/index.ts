@@ -20,9 +20,11 @@ export type {
   ResultContext,
   RunResult,
   StorageKind,
+  Swept,
   TimelineSecond,
   TimelineSlice,
   Timeouts,
+  Variant,
   WriteAudit,
 } from './result.ts';
 export { measureRuns } from './run/measure-runs.ts';

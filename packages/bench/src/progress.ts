@@ -1,10 +1,10 @@
 /** The progress bar: on a terminal only, on standard error, and removed when the work is done. */
-import { Presets, SingleBar } from 'cli-progress';
+import { Format, type GenericFormatter, Presets, SingleBar } from 'cli-progress';
 import { undoOnInterrupt } from './cleanup.ts';
-import { wrapped } from './terminal/lines.ts';
+import { terminalWidth, wrapped } from './terminal/lines.ts';
 
-/** Told how far the whole work is, 0 to 1, and in a few words what is being done. */
-export type OnProgress = (fraction: number, note: string) => void;
+/** Told how far the whole work is, 0 to 1, in a few words what is being done, and the time left if it is known. */
+export type OnProgress = (fraction: number, note: string, leftMs?: number) => void;
 
 export interface Progress {
   readonly update: OnProgress;
@@ -25,6 +25,25 @@ export async function withProgress<T>(work: (progress: Progress) => Promise<T>):
   }
 }
 
+/** Shows the time left where it is known, and otherwise the time so far. */
+function lineWithin(columns: number): GenericFormatter {
+  return (options, { progress, value, startTime }, { note, leftMs }: { note: string; leftMs?: number }) => {
+    const time =
+      leftMs === undefined ? showTime(Date.now() - startTime) : `${showTime(Math.max(leftMs, 1_000))} left`;
+    const line = ` ${Format.BarFormat(progress, options)} ${value}%  ${time}  ${note}`;
+    return line.length < columns ? line : `${line.slice(0, columns - 2)}…`;
+  };
+}
+
+/** `45s`, `2m05s`, `1h20m`. */
+function showTime(milliseconds: number): string {
+  const seconds = Math.round(milliseconds / 1_000);
+  const inTwoUnits = (amount: number, large: string, small: string): string =>
+    `${Math.floor(amount / 60)}${large}${String(amount % 60).padStart(2, '0')}${small}`;
+  if (seconds < 60) return `${seconds}s`;
+  return seconds < 3_600 ? inTwoUnits(seconds, 'm', 's') : inTwoUnits(Math.round(seconds / 60), 'h', 'm');
+}
+
 export function startProgress(stream: NodeJS.WriteStream = process.stderr): Progress {
   const say = (text: string): void => {
     stream.write(`${wrapped(text)}\n`);
@@ -32,7 +51,7 @@ export function startProgress(stream: NodeJS.WriteStream = process.stderr): Prog
   if (!stream.isTTY) return { update: () => {}, say, stop: () => {} };
   const bar = new SingleBar(
     {
-      format: ' {bar} {percentage}%  {duration_formatted}  {note}',
+      format: lineWithin(Math.min(stream.columns || terminalWidth, terminalWidth)),
       // Short, so that the longest note still fits the line.
       barsize: 10,
       stream,
@@ -44,7 +63,8 @@ export function startProgress(stream: NodeJS.WriteStream = process.stderr): Prog
   );
   bar.start(100, 0, { note: '' });
   return {
-    update: (fraction, note) => bar.update(Math.round(Math.min(Math.max(fraction, 0), 1) * 100), { note }),
+    update: (fraction, note, leftMs) =>
+      bar.update(Math.round(Math.min(Math.max(fraction, 0), 1) * 100), { note, leftMs }),
     say: (text) => {
       // The text takes the line of the bar, which then draws itself again below.
       stream.cursorTo(0);

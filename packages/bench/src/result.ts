@@ -76,8 +76,19 @@ export interface FaultRecord {
 /** Where the nodes keep their data. */
 export type StorageKind = 'disk' | 'memory';
 
+/** The values of `--sweep` as they were typed, by the name of the option: `{ payload: '1KiB' }`. */
+export type Swept = Readonly<Record<string, string>>;
+
+/** Which of the measurements of a sweep, and which of its repeats. */
+export interface Variant {
+  /** Absent without `--sweep`. A row of the limit has only the options that shape it. */
+  readonly swept?: Swept | undefined;
+  /** 1 for the first; absent without `--repeat`. */
+  readonly repeat?: number | undefined;
+}
+
 /** What is measured of every load, with a protocol or without. */
-interface Measurement {
+interface Measurement extends Variant {
   readonly nodes: number;
   readonly storage: StorageKind;
   readonly payloadBytes: number;
@@ -158,6 +169,8 @@ export interface RunResult extends Measurement, Layout {
   readonly keys: number;
   /** Share of operations that read, 0 to 1. */
   readonly reads: number;
+  /** Share of the others that compare and set. Absent in results of earlier versions. */
+  readonly compareAndSets?: number;
   readonly consistency: string;
   /** Null in a closed loop. */
   readonly ratePerSecond: number | null;
@@ -220,6 +233,8 @@ export interface BenchResult extends ResultContext {
   readonly timeouts?: Timeouts;
   /** Null with storage in memory. Absent in results of earlier versions. */
   readonly diskSync?: DiskSync | null;
+  /** A sweep or its repeats were ended by an error or a signal, and these are the runs until then. */
+  readonly incomplete?: true;
   /** Empty without `--limit`. */
   readonly limits: readonly LimitRow[];
 }

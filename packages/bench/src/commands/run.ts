@@ -5,6 +5,7 @@ import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
 import { type Fault, faultList, readFaults, requireSurvivable } from '../faults/faults.ts';
+import { requireMeasurable } from '../limit/measure-limit.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
@@ -24,16 +25,18 @@ import {
   spanCount,
   workloadsOption,
 } from '../options.ts';
-import { withProgress } from '../progress.ts';
-import { showConditions, showLoad, showMachine, showRunName } from '../report/figures.ts';
+import { showRunName } from '../report/figures.ts';
 import { writeReport } from '../report/page.ts';
-import type { BenchResult, StorageKind } from '../result.ts';
+import type { BenchResult, StorageKind, Swept } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
-import { measureRuns } from '../run/measure-runs.ts';
+import type { Measured } from '../run/measure-runs.ts';
+import { measureWithBar } from '../run/measure-with-bar.ts';
 import { planRuns, type RunOptions, type RunPlan } from '../run/plan.ts';
+import { planSeries, type Series } from '../run/series.ts';
+import { combinationsOf, requireFewRuns } from '../run/sweep.ts';
 import { whatDoesNotHold } from '../run/verdict.ts';
 import { print, printError, terminalWidth } from '../terminal/lines.ts';
-import { limitTable, runTable } from '../terminal/run-tables.ts';
+import { resultText } from '../terminal/run-text.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
 import { nodesDefault, requireUsed } from '../workloads/layout.ts';
 import { migrationKind } from '../workloads/migration.ts';
@@ -54,6 +57,8 @@ interface RunFlags extends OperationFlags {
   readonly faults: readonly Fault[] | 'list';
   readonly seed?: number;
   readonly verify: boolean;
+  readonly sweep?: readonly string[];
+  readonly repeat: number;
   readonly history?: string;
   readonly limit?: true;
   readonly report?: string;
@@ -81,6 +86,9 @@ files writes and reads --keys whole files of --payload bytes, in blocks of
 Faults strike one after the other, each in the middle of its share of the run.
 With --storage memory a killed node stays away: all it had is gone, its vote
 too, and a blank node must not vote. So kills must leave a majority.
+
+--sweep takes any option above it; several give every combination. Write
+faults=none,leader-kill+partition for a run with two faults, and verify=on,off.
 
 The disk is that of the temporary directory; TMPDIR names another place.
 
@@ -156,6 +164,14 @@ export function runCommand(): Command {
       option('--seed <number>', 'of keys, operations and targets (default: drawn)', count(0, seedMax)),
     )
     .option('--no-verify', 'keep no history and check nothing')
+    .option(
+      '--sweep <option=list>',
+      'a run for each value, such as payload=16,1KiB; may be given again',
+      (text: string, earlier: readonly string[] = []) => [...earlier, text],
+    )
+    .addOption(
+      option('--repeat <count>', 'do all runs so often, in turn, and show medians', count(1, 1_000), '1'),
+    )
     .option('--history <file>', 'write the history there; of several runs, one file each')
     .option('--limit', 'measure the limit of this machine beside the runs, and their share of it')
     .option('--report <file>', 'write an HTML report there')
@@ -164,20 +180,50 @@ export function runCommand(): Command {
     .action(run);
 }
 
-async function run(flags: RunFlags): Promise<void> {
+async function run(flags: RunFlags, command: Command): Promise<void> {
   if (flags.faults === 'list') return print(faultList());
-  const options = checkedOptions(flags, flags.faults);
-  const context = describeContext(process.argv.slice(2));
-  const measured = await withProgress(({ update }) => measureRuns(options, update));
-  const result: BenchResult = { ...context, seed: options.seed, ...measured };
+  const drawn = flags.seed ?? drawnSeed();
+  const series = checkedSeries({ ...flags, faults: flags.faults, seed: drawn }, command);
+  const plans = series.flatMap((step) => (step.kind === 'run' ? step.plan : []));
+  const context = { ...describeContext(process.argv.slice(2)), seed: plans[0]?.seed ?? drawn };
+  const keepUnfinished = (measured: Measured): void => {
+    if (flags.json === undefined || (flags.sweep === undefined && flags.repeat === 1)) return;
+    writeJsonFile(flags.json, { ...context, ...measured, incomplete: true } satisfies BenchResult);
+  };
+  const result: BenchResult = { ...context, ...(await measureWithBar(series, keepUnfinished)) };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   if (flags.report !== undefined) writeReport(result, flags.report);
-  printResult(result, options, flags.report);
-  if (result.runs.some((one) => whatDoesNotHold(one, options) !== undefined)) process.exitCode = 1;
+  printResult(result, plans, flags.report);
+  for (const [at, one] of result.runs.entries()) {
+    const plan = plans[at];
+    const failure = plan && whatDoesNotHold(one, plan);
+    if (failure === undefined) continue;
+    printError(`${showRunName(one)}: ${failure}`);
+    process.exitCode = 1;
+  }
+}
+
+type SettledFlags = RunFlags & { readonly faults: readonly Fault[]; readonly seed: number };
+
+/** @throws CodedError `ERR_OPTION_INVALID` if any run of any combination cannot be carried out */
+function checkedSeries(flags: SettledFlags, command: Command): Series {
+  const combinations = combinationsOf(flags.sweep ?? [], command).map((one) =>
+    checkedOptions({ ...flags, ...one.flags }, flags.sweep && one.swept),
+  );
+  if (flags.sweep !== undefined || flags.repeat > 1)
+    requireFewRuns(flags.repeat * combinations.reduce((sum, options) => sum + planRuns(options).length, 0));
+  const series = planSeries(combinations, flags.repeat);
+  for (const step of series) {
+    if (step.kind === 'run') requireFeasible(step.plan);
+    else requireMeasurable(step.options);
+  }
+  if (flags.report !== undefined) requireWritable('--report', flags.report);
+  if (flags.json !== undefined) requireWritable('--json', flags.json);
+  return series;
 }
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
-function checkedOptions(flags: RunFlags, faults: readonly Fault[]): RunOptions {
+function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptions {
   if (flags.history !== undefined && !flags.workload.some((name) => workloadNamed(name).hasHistory)) {
     const allowed = workloadNames.filter((name) => workloadNamed(name).hasHistory);
     throw optionInvalid('--workload', flags.workload.join(','), `with --history: ${allowed.join(', ')}`);
@@ -197,17 +243,14 @@ function checkedOptions(flags: RunFlags, faults: readonly Fault[]): RunOptions {
     durationMs: flags.duration,
     ...operationSettings(flags),
     consistency: flags.consistency,
-    faults,
-    seed: flags.seed ?? drawnSeed(),
+    faults: flags.faults,
+    seed: flags.seed,
+    swept,
     verify: flags.verify,
     historyFile: flags.history,
     limit: flags.limit ?? false,
   };
-  const plans = planRuns(options);
-  requireUsed(options, plans);
-  for (const plan of plans) requireFeasible(plan);
-  if (flags.report !== undefined) requireWritable('--report', flags.report);
-  if (flags.json !== undefined) requireWritable('--json', flags.json);
+  requireUsed(options, planRuns(options));
   return options;
 }
 
@@ -237,24 +280,13 @@ function requireFeasible(plan: RunPlan): void {
   if (historyFile !== undefined) requireWritable('--history', historyFile);
 }
 
-function printResult(result: BenchResult, options: RunOptions, report: string | undefined): void {
-  const { machine, runs, limits, seed } = result;
-  print(`${showMachine(machine)}, seed ${seed}`);
-  for (const workload of new Set(runs.map((one) => one.workload))) {
-    const first = runs.find((one) => one.workload === workload);
-    if (first !== undefined) print(showConditions(first, showLoad(first, ...runs)));
-  }
-  print(runTable(runs));
-  if (limits.length > 0) print(`the limit, with no protocol at all:\n${limitTable(limits)}`);
-  for (const { historyFile } of planRuns(options)) {
+function printResult(result: BenchResult, plans: readonly RunPlan[], report: string | undefined): void {
+  print(resultText(result));
+  for (const { historyFile } of plans) {
     if (historyFile !== undefined) print(`history: ${historyFile}`);
   }
   if (report !== undefined) {
     const link = `(${pathToFileURL(report).href})`;
     print(link.length <= terminalWidth ? `report: ${report} ${link}` : `report: ${report}`);
-  }
-  for (const one of runs) {
-    const failure = whatDoesNotHold(one, options);
-    if (failure !== undefined) printError(`${showRunName(one)}: ${failure}`);
   }
 }

@@ -44,6 +44,20 @@ export async function measureLimit(
   options: LimitOptions,
   onProgress: OnProgress = () => {},
 ): Promise<LimitRow[]> {
+  requireMeasurable(options);
+  const rows: LimitRow[] = [];
+  const rowCount = limitModes.length * options.clients.length;
+  for (const clients of options.clients) {
+    for (const mode of limitModes) {
+      callApart(onProgress, rows.length / rowCount, `limit, ${mode}, ${clients} outstanding`);
+      rows.push(await measureRow({ ...options, mode, clients }));
+    }
+  }
+  return rows;
+}
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function requireMeasurable(options: LimitOptions): void {
   for (const clients of options.clients) {
     const outstandingBytes = clients * options.payloadBytes;
     if (outstandingBytes > outstandingBytesMax) {
@@ -54,15 +68,6 @@ export async function measureLimit(
       );
     }
   }
-  const rows: LimitRow[] = [];
-  const rowCount = limitModes.length * options.clients.length;
-  for (const clients of options.clients) {
-    for (const mode of limitModes) {
-      callApart(onProgress, rows.length / rowCount, `limit, ${mode}, ${clients} outstanding`);
-      rows.push(await measureRow({ ...options, mode, clients }));
-    }
-  }
-  return rows;
 }
 
 type RowOptions = Omit<LimitOptions, 'clients'> & { readonly mode: LimitMode; readonly clients: number };

@@ -11,8 +11,10 @@ import type {
   Machine,
   MigrationRecord,
   RunResult,
+  Variant,
   WriteAudit,
 } from '../result.ts';
+import { listOptions } from '../run/sweep.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 
 type Load = Pick<RunResult, 'clients' | 'ratePerSecond'>;
@@ -60,9 +62,32 @@ export function showProperty(runs: readonly Pick<RunResult, 'workload'>[]): stri
 }
 
 /** `raft`, with another workload than the default `raft kv`, and with shards `raft bank, 8 shards, span 2`. */
-export function showRunName({ algorithm, workload = workloadDefault, shards, span }: RunResult): string {
+export function showRunName(run: RunResult): string {
+  const { algorithm, workload = workloadDefault, shards, span, repeat } = run;
   const name = workload === workloadDefault ? algorithm : `${algorithm} ${workload}`;
-  return [name, ...showLayout({ shards, span })].join(', ');
+  const which = repeat === undefined ? [] : [`repeat ${repeat}`];
+  return [name, ...showLayout({ shards, span }), ...showSwept(run), ...which].join(', ');
+}
+
+/** `payload 1KiB` for each swept option, but for those that every row shows anyway. */
+export function showSwept({ swept = {} }: Variant): string[] {
+  return Object.entries(swept).flatMap(([name, text]) =>
+    listOptions.includes(name) ? [] : `${name} ${text}`,
+  );
+}
+
+/** How to read a table of repeated runs; nothing without repeats. */
+export function showRepeats(runs: readonly Variant[]): string[] {
+  const repeats = runs.at(-1)?.repeat;
+  if (repeats === undefined) return [];
+  return [
+    `medians of ${repeats} repeats; ± is the standard deviation of the throughput; counts of operations are sums, and a verdict is the worst`,
+  ];
+}
+
+/** A standard deviation as a share of the mean, in percent without the sign. */
+export function showNoise(noise: number | undefined): string {
+  return noise === undefined ? absent : (noise * 100).toFixed(noise < 0.0995 ? 1 : 0);
 }
 
 export function showLayout({ shards, replicas, span, preload }: Layout): string[] {

@@ -88,7 +88,7 @@ function provenance(result: BenchResult): Html {
 <h2>Where these figures come from</h2>
 <dl class="facts">
 <dt>Command</dt><dd><code>${wholeWords(commandLine)}</code></dd>
-<dt>Seed</dt><dd><code>${seed}</code></dd>
+<dt>Seed</dt><dd><code>${sweptValues(result, 'seed') ?? seed}</code></dd>
 <dt>Machine</dt><dd>${wholeWords(showMachine(machine))}</dd>
 <dt>Commit</dt><dd><code>${commit ?? notKnown}</code></dd>
 <dt>Version</dt><dd>${version === undefined ? notKnown : `Quorate ${version}`}</dd>
@@ -100,10 +100,17 @@ function provenance(result: BenchResult): Html {
 
 const notKnown = 'not known';
 
-function showTimeouts({ timeouts }: BenchResult): string {
+/** Undefined if the option was not swept. */
+function sweptValues({ runs }: BenchResult, option: string): string | undefined {
+  return [...new Set(runs.flatMap(({ swept }) => swept?.[option] ?? []))].join(', ') || undefined;
+}
+
+function showTimeouts(result: BenchResult): string {
+  const { timeouts } = result;
   if (timeouts === undefined) return notKnown;
   const { electionTimeoutMs, heartbeatMs, operationTimeoutMs } = timeouts;
-  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms, operation ${showCount(operationTimeoutMs)} ms`;
+  const operation = sweptValues(result, 'timeout') ?? `${showCount(operationTimeoutMs)} ms`;
+  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms, operation ${operation}`;
 }
 
 function showDiskSync({ diskSync }: BenchResult): string {

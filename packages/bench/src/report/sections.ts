@@ -1,6 +1,7 @@
 /** The sections of the HTML report that show results: the verdict, the table of all runs, each run, and the limit. */
 import { migrationFault } from '../migration/copies.ts';
 import type { FaultRecord, LimitRow, RunResult } from '../result.ts';
+import { limitMedians, type Medians, runMedians } from '../run/medians.ts';
 import {
   absent,
   findingsOf,
@@ -9,10 +10,13 @@ import {
   showCount,
   showMicroseconds,
   showMs,
+  showNoise,
   showOutage,
   showProperty,
+  showRepeats,
   showRunName,
   showShare,
+  showSwept,
   showVerdict,
 } from './figures.ts';
 import { type Html, html, together, wholeWords } from './html.ts';
@@ -69,12 +73,13 @@ function cell(label: string, text: string, kind = ''): Html {
 }
 
 /** The cells that a run and a row of the limit have in common. */
-function figureCells(row: RunResult | LimitRow): Html[] {
+function figureCells(row: Medians<RunResult | LimitRow>): Html[] {
+  const noise = row.noise === undefined ? '' : ` ±${showNoise(row.noise)}\u00a0%`;
   const { p50, p90, p99, p999, max } = row.latencyMs;
   const latencies = Object.entries({ p50, p90, p99, 'p99.9': p999, max });
   return [
     cell('outstanding', showCount(row.clients)),
-    cell('ok per second', showCount(Math.round(row.throughputPerSecond)), 'main'),
+    cell('ok per second', `${showCount(Math.round(row.throughputPerSecond))}${noise}`, 'main'),
     ...latencies.map(([name, milliseconds]) => cell(`${name} ms`, showMs(milliseconds))),
     cell('CPU µs per op', showMicroseconds(row.cpuMicrosecondsPerOperation)),
   ];
@@ -102,15 +107,15 @@ ${(['ok', 'failed', 'unknown'] as const).map((end) => cell(end, showCount(run.op
 <tr><th rowspan="2" class="name">algorithm</th><th rowspan="2" class="verdict-cell">${showProperty(runs)}</th>${figureGroups}${limitHead}<th colspan="3" class="group">operations</th></tr>
 <tr>${latencyHeads}<th>ok</th><th>failed</th><th>unknown</th></tr>
 </thead>
-<tbody>${runs.map(row)}</tbody>
-</table></div>`;
+<tbody>${runMedians(runs).map(row)}</tbody>
+</table></div>${showRepeats(runs).map((note) => html`<p class="options">${wholeWords(note)}</p>`)}`;
 }
 
 /** Empty if the limit was not measured. */
 export function limitSection(rows: readonly LimitRow[]): Html {
   if (rows.length === 0) return html``;
   const row = (limit: LimitRow): Html =>
-    html`<tr><th scope="row">${limit.mode}</th>${figureCells(limit)}</tr>`;
+    html`<tr><th scope="row">${[limit.mode, ...showSwept(limit)].join(', ')}</th>${figureCells(limit)}</tr>`;
   return html`<section>
 <h2>The limit of this machine</h2>
 <p>The same bytes through the same threads and the same disk, with no protocol at all: commands as opaque bytes, and
@@ -120,7 +125,7 @@ decoded at each replica. Runs are compared with the decoded row of the same load
 <tr><th rowspan="2" class="name">commands</th>${figureGroups}</tr>
 <tr>${latencyHeads}</tr>
 </thead>
-<tbody>${rows.map(row)}</tbody>
+<tbody>${limitMedians(rows).map(row)}</tbody>
 </table></div>
 </section>`;
 }

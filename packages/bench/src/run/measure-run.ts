@@ -36,6 +36,8 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
   return {
     algorithm,
     workload,
+    swept: plan.swept,
+    repeat: plan.repeat,
     nodes,
     shards,
     replicas,
@@ -59,6 +61,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     limitRatio: null,
     keys,
     reads,
+    compareAndSets: plan.compareAndSets,
     consistency,
     ratePerSecond: plan.ratePerSecond ?? null,
     slices: load.slices,

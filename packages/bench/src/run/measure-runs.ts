@@ -3,54 +3,63 @@
  */
 
 import { defaultTuning } from '@quorate/consensus';
-import { callApart } from '@quorate/core';
+import { systemClock } from '@quorate/core';
 import { measureLimit } from '../limit/measure-limit.ts';
 import { measureDiskSync } from '../measurement/disk-sync.ts';
-import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
 import type { BenchResult, LimitRow, RunResult } from '../result.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 import { measureRun } from './measure-run.ts';
-import { planRuns, type RunOptions } from './plan.ts';
+import type { RunOptions } from './plan.ts';
+import { type LimitStep, planSeries, type Series } from './series.ts';
+import { forEachStep } from './series-progress.ts';
 
-/** A row of the limit needs no longer than this, however long the runs are: nothing disturbs it. */
-const limitRowMsMax = 3_000;
-
-/** For the progress bar: about how long a run or a row takes beyond its load. */
-const overheadMs = 1_500;
+export type Measured = Pick<BenchResult, 'runs' | 'limits' | 'timeouts' | 'diskSync'>;
 
 /**
  * @param onProgress is told how far all of it is
  * @throws CodedError see {@link measureRun} and {@link measureLimit}
  */
-export async function measureRuns(
-  options: RunOptions,
-  onProgress: OnProgress = () => {},
-): Promise<Pick<BenchResult, 'runs' | 'limits' | 'timeouts' | 'diskSync'>> {
-  const { nodes, storage, payloadBytes, clients } = options;
-  const plans = planRuns(options);
-  const rowMs = Math.min(limitRowMsMax, options.durationMs);
-  const runMs = options.durationMs + warmUpMsDefault + overheadMs;
-  const limitMs = options.limit ? 2 * clients.length * (rowMs + overheadMs) : 0;
-  const totalMs = plans.length * runMs + limitMs;
+export async function measureRuns(options: RunOptions, onProgress: OnProgress = () => {}): Promise<Measured> {
+  return measureSeries(planSeries([options], 1), onProgress);
+}
 
+/**
+ * @param onRun is given all that has been measured, after each run
+ * @returns the runs in the order of their steps
+ * @throws CodedError see {@link measureRun} and {@link measureLimit}
+ */
+export async function measureSeries(
+  series: Series,
+  onProgress: OnProgress,
+  onRun: (measured: Measured) => void = () => {},
+): Promise<Measured> {
+  const plans = series.flatMap((step) => (step.kind === 'run' ? step.plan : []));
   const { electionTimeoutMs, heartbeatMs } = defaultTuning;
-  const timeouts = { electionTimeoutMs, heartbeatMs, operationTimeoutMs: options.timeoutMs };
-  const diskSync = storage === 'disk' ? await measureDiskSync() : null;
-  const limits = options.limit
-    ? await measureLimit({ nodes, storage, payloadBytes, clients, durationMs: rowMs }, (fraction, note) =>
-        onProgress((fraction * limitMs) / totalMs, note),
-      )
-    : [];
-  const runs: RunResult[] = [];
-  for (const plan of plans) {
-    const beforeMs = limitMs + runs.length * runMs;
-    const run = await measureRun(plan, (fraction, note) =>
-      callApart(onProgress, (beforeMs + fraction * runMs) / totalMs, note),
-    );
-    runs.push(withLimitShare(run, limits));
-  }
-  return { runs: runs.map((run) => withShares(run, runs)), limits, timeouts, diskSync };
+  const timeouts = { electionTimeoutMs, heartbeatMs, operationTimeoutMs: plans[0]?.timeoutMs ?? 0 };
+  const diskSync = plans.some(({ storage }) => storage === 'disk') ? await measureDiskSync() : null;
+  const limits = new Map<LimitStep | undefined, LimitRow[]>();
+  const combinations = new Map<RunOptions, RunResult[]>();
+  const measured = (): Measured => ({
+    runs: [...combinations.values()].flatMap((runs) => runs.map((run) => withShares(run, runs))),
+    limits: [...limits.values()].flat(),
+    timeouts,
+    diskSync,
+  });
+  await forEachStep(series, { clock: systemClock, onProgress }, async (step, onStepProgress) => {
+    if (step.kind === 'limit') {
+      const rows = await measureLimit(step.options, onStepProgress);
+      limits.set(
+        step,
+        rows.map((row) => ({ ...row, ...step.variant })),
+      );
+      return;
+    }
+    const run = withLimitShare(await measureRun(step.plan, onStepProgress), limits.get(step.limit) ?? []);
+    combinations.set(step.combination, [...(combinations.get(step.combination) ?? []), run]);
+    onRun(measured());
+  });
+  return measured();
 }
 
 /** Both get the run itself and no copy, or it would be compared with itself. */

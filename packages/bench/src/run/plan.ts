@@ -3,14 +3,16 @@
  */
 
 import type { Fault } from '../faults/faults.ts';
-import type { Layout, StorageKind } from '../result.ts';
+import type { Layout, StorageKind, Swept, Variant } from '../result.ts';
 import type { WorkloadSettings } from '../workloads/kind.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 import { type LayoutChoices, layoutsOf } from '../workloads/layout.ts';
+import { listOptions } from './sweep.ts';
 
 /** What all runs of a bench have in common. */
 export interface RunConditions
-  extends Omit<WorkloadSettings, 'isRecorded' | 'measuresOutages' | keyof Layout> {
+  extends Omit<WorkloadSettings, 'isRecorded' | 'measuresOutages' | keyof Layout>,
+    Variant {
   readonly nodes: number;
   readonly storage: StorageKind;
   /** Operations that are due per second, whether or not earlier ones have ended; undefined: a closed loop. */
@@ -54,6 +56,7 @@ export function planRuns(options: RunOptions): RunPlan[] {
     replicas,
     spans,
     preload,
+    swept,
     ...conditions
   } = options;
   const planOf = (count: number, algorithm: string, workload: string, layout: Layout): RunPlan => {
@@ -62,10 +65,13 @@ export function planRuns(options: RunOptions): RunPlan[] {
       ...(workloads.length > 1 ? [workload] : []),
       ...((shards?.length ?? 0) > 1 && layout.shards !== undefined ? [`${layout.shards}-shards`] : []),
       ...(clients.length > 1 ? [count] : []),
+      ...Object.entries(swept ?? {}).flatMap((entry) => (listOptions.includes(entry[0]) ? [] : entry)),
+      ...(options.repeat === undefined ? [] : ['repeat', options.repeat]),
     ];
     const isWritten = workloadNamed(workload).hasHistory && historyFile !== undefined;
     const file = isWritten ? withSuffix(historyFile, names.join('-')) : undefined;
-    return { ...conditions, ...layout, algorithm, workload, clients: count, historyFile: file };
+    const plan = { ...conditions, ...layout, algorithm, workload, clients: count, historyFile: file };
+    return swept === undefined ? plan : { ...plan, swept: withOwnItems(swept, plan) };
   };
   const variants = workloads.flatMap((workload) =>
     layoutsOf(workloadNamed(workload), options.nodes, { shards, replicas, spans, preload }).map((layout) => ({
@@ -78,6 +84,15 @@ export function planRuns(options: RunOptions): RunPlan[] {
       variants.map(({ workload, layout }) => planOf(count, algorithm, workload, layout)),
     ),
   );
+}
+
+/** Of a list that is swept, a run has one item, or none if the option does not apply to its workload. */
+function withOwnItems(swept: Swept, plan: RunPlan): Swept {
+  const entries = Object.entries(swept).flatMap(([name, text]) => {
+    const own = listOptions.includes(name) ? plan[name as keyof RunPlan] : text;
+    return own === undefined ? [] : [[name, String(own)] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 export function settingsOf(plan: RunPlan): WorkloadSettings {

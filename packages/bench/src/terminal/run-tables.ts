@@ -7,12 +7,15 @@ import {
   showFault,
   showMicroseconds,
   showMs,
+  showNoise,
   showProperty,
   showRunName,
   showShare,
+  showSwept,
   showVerdict,
 } from '../report/figures.ts';
 import type { LimitRow, RunResult } from '../result.ts';
+import { limitMedians, type Medians, repeatKey, runMedians } from '../run/medians.ts';
 import { terminalWidth, wrapped } from './lines.ts';
 import { type Column, renderTable } from './table.ts';
 
@@ -28,8 +31,13 @@ export const clientsColumn: Column<Pick<RunResult, 'clients'>> = {
   cell: ({ clients }) => showCount(clients),
 };
 
-const speedColumns: readonly Column<RunResult | LimitRow>[] = [
+type Speeds = Medians<RunResult | LimitRow>;
+
+const noiseColumn: Column<Speeds> = { head: '±\n%', align: 'right', cell: ({ noise }) => showNoise(noise) };
+
+const speedColumns = (rows: readonly Speeds[]): readonly Column<Speeds>[] => [
   { head: 'ok/s', align: 'right', cell: (row) => showCount(Math.round(row.throughputPerSecond)) },
+  ...(rows.some(({ noise }) => noise !== undefined) ? [noiseColumn] : []),
   ...latencyColumns,
   { head: 'CPU\nµs/op', align: 'right', cell: (row) => showMicroseconds(row.cpuMicrosecondsPerOperation) },
 ];
@@ -42,8 +50,10 @@ const nameColumn: Column<RunResult> = {
 
 /** A long name takes several lines, which leaves the width to the figures. */
 function stacked(name: string): string {
-  const [first = '', ...layout] = name.split(', ');
-  return [...(first.length > nameWidthMax ? first.split(' ') : [first]), ...layout].join('\n  ');
+  return name
+    .split(', ')
+    .flatMap((part) => (part.length > nameWidthMax ? part.split(/ |(?=\+)/) : part))
+    .join('\n  ');
 }
 
 const nameWidthMax = 16;
@@ -67,13 +77,13 @@ const limitShareColumn: Column<RunResult> = {
 
 /** A table of speeds and one of outcomes, with a row for each run; below them a line for each fault, with the outage that it caused, and the notes. */
 export function runTable(runs: readonly RunResult[]): string {
+  const rows = runMedians(runs);
   const hasLimit = runs.some(({ limitRatio }) => limitRatio !== null);
   const names = [nameColumn, clientsColumn];
   const outcomes = [...outcomeColumns, verdictColumn(runs), ...(hasLimit ? [limitShareColumn] : [])];
-  const faults = runs.flatMap((run) =>
-    run.faults.map((fault) => `  ${nameOf(run, runs)}: ${showFault(fault)}`),
-  );
-  const notes = noteLines(runs);
+  const nameOf = namesAmong(runs);
+  const faults = runs.flatMap((run) => run.faults.map((fault) => `  ${nameOf(run)}: ${showFault(fault)}`));
+  const notes = noteLines(withMedianShares(runs, rows));
   const lines = [
     ...recordingLine(runs),
     ...(faults.length === 0
@@ -82,7 +92,7 @@ export function runTable(runs: readonly RunResult[]): string {
     ...(notes.length === 0 ? [] : ['notes:', ...notes]),
   ];
   return wrapped(
-    [renderTable(names, speedColumns, runs), renderTable(names, outcomes, runs), ...lines].join('\n'),
+    [renderTable(names, speedColumns(rows), rows), renderTable(names, outcomes, rows), ...lines].join('\n'),
   );
 }
 
@@ -96,16 +106,33 @@ function recordingLine(runs: readonly RunResult[]): string[] {
   return [`recording the history took ${range} µs of the CPU time of an operation`];
 }
 
+/** Repeats get one name and the same shares, so that what they have in common is said once. */
+function withMedianShares(runs: readonly RunResult[], rows: readonly RunResult[]): RunResult[] {
+  const medians = new Map(rows.map((row) => [repeatKey(row), row]));
+  return runs.map((run) => {
+    if (run.repeat === undefined) return run;
+    const { registerRatio, baseline } = medians.get(repeatKey(run)) ?? run;
+    return {
+      ...run,
+      ...(registerRatio && { registerRatio }),
+      ...(baseline && { baseline }),
+      repeat: undefined,
+    };
+  });
+}
+
 /** Every note only once, with the names of its runs. */
 function noteLines(runs: readonly RunResult[]): string[] {
-  const names = new Map<string, string[]>();
+  const nameOf = namesAmong(runs);
+  const names = new Map<string, Set<string>>();
   for (const run of runs) {
     for (const note of [...findingsOf(run), ...notesOf(run)])
-      names.set(note, [...(names.get(note) ?? []), nameOf(run, runs)]);
+      names.set(note, (names.get(note) ?? new Set<string>()).add(nameOf(run)));
   }
+  const all = new Set(runs.map(nameOf)).size;
   const notes = [...names].map(([note, about]) => ({
     note,
-    name: about.length === runs.length && about.length > 1 ? 'all' : about.join('; '),
+    name: about.size === all && all > 1 ? 'all' : [...about].join('; '),
   }));
   const lines = notes.map(({ name, note }) => `  ${name}: ${note}`);
   if (lines.every((line) => line.length <= terminalWidth)) return lines;
@@ -115,15 +142,19 @@ function noteLines(runs: readonly RunResult[]): string[] {
   ]);
 }
 
-/** With the load, if several runs have the same name. */
-function nameOf(run: RunResult, runs: readonly RunResult[]): string {
-  const name = showRunName(run);
-  const isOnly = runs.filter((other) => showRunName(other) === name).length === 1;
-  return isOnly ? name : `${name} with ${showCount(run.clients)}`;
+/** Names a run, with its load if the runs have several. */
+function namesAmong(runs: readonly RunResult[]): (run: RunResult) => string {
+  const hasOneLoad = new Set(runs.map(({ clients }) => clients)).size === 1;
+  return (run) => (hasOneLoad ? showRunName(run) : `${showRunName(run)} with ${showCount(run.clients)}`);
 }
 
 /** A row for each load, with opaque and with decoded commands. */
-export function limitTable(rows: readonly LimitRow[]): string {
-  const mode: Column<LimitRow> = { head: 'commands', align: 'left', cell: (row) => row.mode };
-  return renderTable([mode, clientsColumn], speedColumns, rows);
+export function limitTable(measured: readonly LimitRow[]): string {
+  const rows = limitMedians(measured);
+  const mode: Column<LimitRow> = {
+    head: 'commands',
+    align: 'left',
+    cell: (row) => stacked([row.mode, ...showSwept(row)].join(', ')),
+  };
+  return renderTable<LimitRow>([mode, clientsColumn], speedColumns(rows), rows);
 }

@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkCommand } from '../../src/commands/check.ts';
+import { compareCommand } from '../../src/commands/compare.ts';
 import { failoverCommand } from '../../src/commands/failover.ts';
 import { groupsCommand } from '../../src/commands/groups.ts';
 import { limitCommand } from '../../src/commands/limit.ts';
@@ -56,6 +57,7 @@ test('a long command goes on after a backslash, and keeps each option with its v
 
 const commands = [
   checkCommand,
+  compareCommand,
   failoverCommand,
   groupsCommand,
   limitCommand,

@@ -1,0 +1,69 @@
+/** `quorate-bench compare`: says what changed beyond noise between two results of `run`. */
+import { resolve } from 'node:path';
+import { optionInvalid } from '@quorate/core';
+import { Command } from 'commander';
+import { compareResults, isNoWorse } from '../compare/comparison.ts';
+import { readResult, type StoredResult } from '../compare/read-result.ts';
+import { choice, option } from '../options.ts';
+import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { comparisonText } from '../terminal/comparison-text.ts';
+import { print } from '../terminal/lines.ts';
+
+interface CompareFlags {
+  readonly algorithm?: readonly [a: string, b: string];
+  readonly json?: string;
+}
+
+const notes = `
+Runs under the same conditions are partners. If each file has one algorithm
+only, these two are compared. Noise is known from repeats, so write the files
+with run --repeat 5 or more: single runs give hints and no verdict.
+
+  quorate-bench compare before.json after.json
+  quorate-bench compare both.json both.json --algorithm raft,multi-paxos
+
+Exit code: 0 nothing is shown to be worse; 1 a figure of B is worse beyond
+noise, or a run of B failed its check or acknowledged nothing; 2 wrong usage, a
+file that is no result, or no run with a partner.`;
+
+export function compareCommand(): Command {
+  return new Command('compare')
+    .description(
+      'Pairs the runs of two results of run --json, and says which of throughput, latency and CPU time changed ' +
+        'beyond noise.',
+    )
+    .argument('<A.json>', 'the baseline')
+    .argument('<B.json>', 'what is judged against it')
+    .addOption(option('--algorithm <of-A,of-B>', 'take only these runs from each file', readAlgorithms))
+    .option('--json <file>', 'write the whole result there')
+    .addHelpText('after', notes)
+    .action(compare);
+}
+
+function readAlgorithms(name: string, text: string): readonly [string, string] {
+  const [ofA, ofB, ...more] = text.split(',').map((part) => part.trim());
+  if (!ofA || more.length > 0) throw optionInvalid(name, text, 'one or two names, such as raft,multi-paxos');
+  return [ofA, ofB ?? ofA];
+}
+
+function compare(fileA: string, fileB: string, { algorithm, json }: CompareFlags): void {
+  if (json !== undefined) {
+    if ([fileA, fileB].some((file) => resolve(file) === resolve(json)))
+      throw optionInvalid('--json', json, 'another file than those compared');
+    requireWritable('--json', json);
+  }
+  const comparison = compareResults(
+    withOnly(algorithm?.[0], readResult(fileA)),
+    withOnly(algorithm?.[1], readResult(fileB)),
+  );
+  if (json !== undefined) writeJsonFile(json, comparison);
+  print(comparisonText(comparison));
+  if (!isNoWorse(comparison)) process.exitCode = 1;
+}
+
+function withOnly(algorithm: string | undefined, result: StoredResult): StoredResult {
+  if (algorithm === undefined) return result;
+  const quotable = (name: string): string => JSON.stringify(name).slice(1, -1);
+  choice('--algorithm', quotable(algorithm), [...new Set(result.runs.map((run) => quotable(run.algorithm)))]);
+  return { ...result, runs: result.runs.filter((run) => run.algorithm === algorithm) };
+}

@@ -1,0 +1,74 @@
+/** What a reader has to know before trusting a comparison. */
+import { median } from '../measurement/samples.ts';
+import { showBytes, showCount, showMs } from '../report/figures.ts';
+import type { Machine } from '../result.ts';
+import type { Pairing, Repeats } from './pairs.ts';
+import type { StoredResult, StoredRun } from './read-result.ts';
+
+/** With fewer runs on a side, the test finds only changes of many times the noise. */
+const runsAdvised = 5;
+
+export function caveatsOf(a: StoredResult, b: StoredResult, { pairs }: Pairing): string[] {
+  const unfinished = Object.entries({ A: a, B: b }).filter(([, { incomplete }]) => incomplete === true);
+  return [
+    ...machineCaveats(a.machine, b.machine),
+    ...diskCaveats(a.diskSync?.p50Ms, b.diskSync?.p50Ms),
+    ...unfinished.map(([side]) => `${side} was stopped before all its runs were done`),
+    ...new Set(pairs.flatMap((pair) => sampleCaveats(pair.a.runs.length, pair.b.runs.length))),
+    ...pairs.flatMap((pair) => pairCaveats(pair.a, pair.b).map((caveat) => `${pair.name}: ${caveat}`)),
+  ];
+}
+
+export function failuresOf({ runs }: Repeats): string[] {
+  return [
+    ...(runs.some(({ verified }) => verified === false) ? ['a run failed its check'] : []),
+    ...(runs.some(({ operations }) => operations.ok === 0) ? ['a run acknowledged nothing'] : []),
+  ];
+}
+
+function machineCaveats(a: Machine, b: Machine): string[] {
+  const traits: Record<string, (machine: Machine) => string | number> = {
+    CPU: ({ cpu }) => cpu,
+    cores: ({ cores }) => cores,
+    memory: ({ memoryBytes }) => showBytes(memoryBytes),
+    platform: ({ platform }) => platform,
+    Node: ({ node }) => node,
+  };
+  const differing = Object.entries(traits).flatMap(([name, of]) => (of(a) === of(b) ? [] : name));
+  if (differing.length === 0) return [];
+  return [`the machines differ (${differing.join(', ')}), which may be the cause of any change`];
+}
+
+function diskCaveats(a: number | null | undefined, b: number | null | undefined): string[] {
+  if (!a || !b || !areFarApart(a, b)) return [];
+  return [`the disks differ: a sync took ${showMs(a)} ms in A and ${showMs(b)} ms in B`];
+}
+
+function sampleCaveats(a: number, b: number): string[] {
+  const advice = `take run --repeat ${runsAdvised} or more`;
+  if (Math.max(a, b) === 1)
+    return [
+      `single runs do not show their noise; "maybe" rests on the seconds of their timelines, which understate it: ${advice}`,
+    ];
+  if (Math.min(a, b) === 1) return [`a single run is taken to be as noisy as its partners: ${advice}`];
+  return Math.min(a, b) < runsAdvised ? [`so few runs show only large changes: ${advice}`] : [];
+}
+
+function pairCaveats(a: Repeats, b: Repeats): string[] {
+  const seconds = ({ runs }: Repeats): number => median(runs.map((run) => run.durationSeconds));
+  const notOk = ({ operations }: StoredRun): number => operations.failed + operations.unknown;
+  const errors = ({ runs }: Repeats): number => runs.reduce((sum, run) => sum + notOk(run), 0);
+  return [
+    ...failuresOf(a).map((failure) => `in A ${failure}`),
+    ...(areFarApart(seconds(a), seconds(b))
+      ? [`a run took ${seconds(a).toFixed(1)} s in A and ${seconds(b).toFixed(1)} s in B`]
+      : []),
+    ...(errors(a) + errors(b) > 0
+      ? [`operations that did not end well: ${showCount(errors(a))} in A, ${showCount(errors(b))} in B`]
+      : []),
+  ];
+}
+
+function areFarApart(one: number, other: number): boolean {
+  return Math.max(one, other) > 1.5 * Math.min(one, other);
+}

@@ -1,0 +1,95 @@
+/** Finds for the runs of one result those of another that had the same conditions. */
+import { CodedError } from '@quorate/core';
+import { groupedBy } from '../measurement/samples.ts';
+import { workloadDefault } from '../workloads/kinds.ts';
+import type { StoredResult, StoredRun } from './read-result.ts';
+
+/** By the names of the options of `run`. Null: it does not apply, or was not set. */
+export type Conditions = Readonly<Record<string, string | number | null>>;
+
+/** Runs under the same conditions. Those that differ only in their seed are repeats too. */
+export interface Repeats {
+  readonly conditions: Conditions;
+  readonly runs: readonly StoredRun[];
+}
+
+export interface Pairing {
+  readonly pairs: readonly { readonly name: string; readonly a: Repeats; readonly b: Repeats }[];
+  /** The names of the runs without a partner. */
+  readonly onlyInA: readonly string[];
+  readonly onlyInB: readonly string[];
+}
+
+/**
+ * If each result has one algorithm only, these are partners, whichever they are.
+ * @throws CodedError `ERR_OPTION_INVALID` if no run has a partner
+ */
+export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing {
+  const [ofA, ofB] = [repeatsOf(resultA), repeatsOf(resultB)];
+  const isOneEach = [ofA, ofB].every((side) => !varyingIn(side).includes('algorithm'));
+  const keyOf = ({ conditions }: Repeats): string =>
+    JSON.stringify(isOneEach ? { ...conditions, algorithm: null } : conditions);
+  const varying = varyingIn([...ofA, ...ofB]);
+  const shown = varying.filter((name) => name !== 'algorithm');
+  const nameOf = ({ conditions }: Repeats, partner?: Repeats): string =>
+    [
+      [...new Set([conditions, partner?.conditions ?? conditions].map((one) => one['algorithm']))].join(
+        ' → ',
+      ),
+      ...shown.flatMap((name) => (conditions[name] === null ? [] : `${name} ${conditions[name]}`)),
+    ].join(', ');
+  const byKey = (side: readonly Repeats[]) => new Map(side.map((one) => [keyOf(one), one]));
+  const [inA, inB] = [byKey(ofA), byKey(ofB)];
+  const pairs = ofA.flatMap((a) => {
+    const b = inB.get(keyOf(a));
+    return b === undefined ? [] : { name: nameOf(a, b), a, b };
+  });
+  if (pairs.length === 0) {
+    const why = `no run has a partner under the same conditions; they differ in ${(isOneEach ? shown : varying).join(', ')}`;
+    throw new CodedError('ERR_OPTION_INVALID', why);
+  }
+  return {
+    pairs,
+    onlyInA: ofA.filter((one) => !inB.has(keyOf(one))).map((one) => nameOf(one)),
+    onlyInB: ofB.filter((one) => !inA.has(keyOf(one))).map((one) => nameOf(one)),
+  };
+}
+
+function repeatsOf({ runs, commandLine }: StoredResult): Repeats[] {
+  // Earlier versions kept `--cas` only in the command line.
+  const cas = Number(/ --cas[ =]([\d.]+)/.exec(commandLine)?.[1] ?? 0);
+  return groupedBy(runs, (run) => JSON.stringify(conditionsOf(run, cas))).map((repeats) => ({
+    conditions: conditionsOf(repeats[0], cas),
+    runs: repeats,
+  }));
+}
+
+function conditionsOf(run: StoredRun, cas: number): Conditions {
+  return {
+    algorithm: run.algorithm,
+    workload: run.workload ?? workloadDefault,
+    nodes: run.nodes,
+    shards: run.shards ?? null,
+    replicas: run.replicas ?? null,
+    span: run.span ?? null,
+    preload: run.preload ?? null,
+    storage: run.storage,
+    clients: run.clients,
+    rate: run.ratePerSecond ?? null,
+    payload: run.payloadBytes,
+    keys: run.keys ?? null,
+    reads: run.reads ?? null,
+    cas: run.compareAndSets ?? cas,
+    consistency: run.consistency ?? null,
+    faults: run.faults.map(({ kind }) => kind).join('+') || 'none',
+    history: run.recorded ? 'recorded' : 'not recorded',
+    // They part runs only where they were swept: a longer run measures the same thing.
+    duration: run.swept?.['duration'] ?? null,
+    timeout: run.swept?.['timeout'] ?? null,
+  };
+}
+
+function varyingIn(all: readonly Repeats[]): string[] {
+  const first = all[0]?.conditions ?? {};
+  return Object.keys(first).filter((name) => all.some(({ conditions }) => conditions[name] !== first[name]));
+}

@@ -1,0 +1,79 @@
+/** Reads `--sweep OPTION=V1,V2`, and makes the combinations of several sweeps. */
+import { optionInvalid } from '@quorate/core';
+import type { Command } from 'commander';
+import { choice } from '../options.ts';
+import type { Swept } from '../result.ts';
+
+/** They take a list anyway, so a sweep of one is that list, and its runs stay shares of each other. */
+export const listOptions: readonly string[] = ['algorithm', 'workload', 'shards', 'span', 'clients'];
+
+/** They say what is measured beside the runs or where it goes. Every other option shapes a run. */
+const unsweepable = ['sweep', 'repeat', 'limit', 'history', 'report', 'json'];
+
+/** Bounds the result, which is kept in memory and written as one file. */
+const runsMax = 2_000;
+
+/** One value of each sweep. */
+export interface Combination {
+  /** As typed. Of an option that takes a list, the whole list. */
+  readonly swept: Swept;
+  /** As the options would have been read, by the names that commander gives them. */
+  readonly flags: Readonly<Record<string, unknown>>;
+}
+
+interface Sweep {
+  readonly name: string;
+  readonly values: readonly { readonly text: string; readonly value: unknown }[];
+}
+
+/**
+ * Every combination of the values; the last sweep varies fastest. Without a sweep, one that changes nothing.
+ * @param command has read its other options
+ * @throws CodedError `ERR_OPTION_INVALID`
+ */
+export function combinationsOf(texts: readonly string[], command: Command): Combination[] {
+  const sweeps = texts.map((text) => readSweep(text, command));
+  const twice = sweeps.find(({ name }, at) => sweeps.findIndex((other) => other.name === name) < at);
+  if (twice !== undefined) throw optionInvalid('--sweep', twice.name, 'one --sweep for each option');
+  requireFewRuns(sweeps.reduce((product, { values }) => product * values.length, 1));
+  return sweeps.reduce<Combination[]>(
+    (combinations, { name, values }) =>
+      combinations.flatMap(({ swept, flags }) =>
+        values.map(({ text, value }) => ({
+          swept: { ...swept, [name]: text },
+          flags: { ...flags, [name]: value },
+        })),
+      ),
+    [{ swept: {}, flags: {} }],
+  );
+}
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function requireFewRuns(runs: number): void {
+  if (runs > runsMax)
+    throw optionInvalid('--sweep and --repeat', `${runs} runs`, `at most ${runsMax} runs in all`);
+}
+
+function readSweep(text: string, command: Command): Sweep {
+  const [, typedName, list] = /^(?:--)?([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (typedName === undefined || list === undefined)
+    throw optionInvalid('--sweep', text, 'OPTION=V1,V2 such as payload=16,1KiB');
+  const names = command.options.map((one) => one.attributeName()).filter((one) => !unsweepable.includes(one));
+  const name = choice('--sweep', typedName, names);
+  if (command.getOptionValueSource(name) === 'cli')
+    throw optionInvalid('--sweep', text, `a sweep of ${name} or its own option, not both`);
+  const items = listOptions.includes(name) ? [list] : list.split(',').map((item) => item.trim());
+  const values = items.map((item) => ({ text: item, value: readValue(name, item, command) }));
+  if (new Set(values.map(({ value }) => JSON.stringify(value))).size < values.length)
+    throw optionInvalid('--sweep', text, 'a comma-separated list, no value twice');
+  return { name, values };
+}
+
+function readValue(name: string, text: string, command: Command): unknown {
+  const read = command.options.find((one) => one.attributeName() === name)?.parseArg;
+  if (read === undefined) return choice(`--sweep ${name}`, text, ['on', 'off']) === 'on';
+  if (name !== 'faults') return read<unknown>(text, undefined);
+  if (text === 'list') throw optionInvalid('--sweep faults', text, 'the faults that --faults list prints');
+  // The comma parts the values of the sweep, so `+` joins the faults of one run.
+  return read<unknown>(text.replaceAll('+', ','), undefined);
+}

@@ -1,0 +1,90 @@
+/** A comparison as text for the terminal. */
+import type { Change, ComparedFigure, ComparedPair, Comparison } from '../compare/comparison.ts';
+import { absent, showCount, showMachine, showMicroseconds, showMs } from '../report/figures.ts';
+import { wrapped } from './lines.ts';
+import { type Column, renderTable } from './table.ts';
+
+const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
+  throughputPerSecond: 'ok/s',
+  p50Ms: 'p50 ms',
+  p90Ms: 'p90 ms',
+  p99Ms: 'p99 ms',
+  p999Ms: 'p99.9 ms',
+  cpuMicrosecondsPerOperation: 'CPU µs/op',
+};
+
+const nameColumn: Column<ComparedFigure> = {
+  head: 'figure',
+  align: 'left',
+  cell: ({ figure }) => figureNames[figure],
+};
+
+const columns: readonly Column<ComparedFigure>[] = [
+  { head: 'A', align: 'right', cell: ({ figure, a }) => showFigure(figure, a) },
+  { head: 'B', align: 'right', cell: ({ figure, b }) => showFigure(figure, b) },
+  { head: 'change\n%', align: 'right', cell: ({ ratio }) => (ratio === null ? absent : showChange(ratio)) },
+  {
+    head: '95 % interval\nof the change',
+    align: 'right',
+    cell: ({ interval }) => interval?.map(showChange).join(' to ') ?? absent,
+  },
+  { head: 'B is', align: 'left', cell: ({ change }) => change },
+];
+
+export function comparisonText(comparison: Comparison): string {
+  const { a, b, method, pairs, onlyInA, onlyInB, caveats, failures } = comparison;
+  const sources = Object.entries({ A: a, B: b }).flatMap(([side, { file, commit, machine }]) => [
+    `${side}: ${file}, commit ${commit ?? 'not known'}`,
+    `  ${showMachine(machine)}`,
+  ]);
+  const isTested = pairs.some(({ figures }) => figures.some(({ p }) => p !== null));
+  const lines = [
+    ...sources,
+    ...pairs.flatMap(pairLines),
+    ...listed('without a partner, only in A:', onlyInA),
+    ...listed('without a partner, only in B:', onlyInB),
+    ...listed('read with care:', caveats),
+    ...listed('failed in B:', failures),
+    `method: ${method}${isTested ? '; A and B are geometric means' : ''}`,
+    summaryOf(pairs),
+  ];
+  // Names come from files, and must not steer the terminal.
+  return wrapped(lines.map((line) => line.replaceAll(/[\p{Cc}\p{Cf}]/gu, '\uFFFD')).join('\n'));
+}
+
+function pairLines({ name, a, b, figures }: ComparedPair): string[] {
+  return [
+    `${name}: ${a.runs} ${a.runs === 1 ? 'run' : 'runs'} in A, ${b.runs} in B`,
+    ...renderTable([nameColumn], columns, figures).split('\n'),
+  ];
+}
+
+function listed(heading: string, items: readonly string[]): string[] {
+  return items.length === 0 ? [] : [heading, ...items.map((item) => `  ${item}`)];
+}
+
+function summaryOf(pairs: readonly ComparedPair[]): string {
+  const changes = pairs.flatMap(({ figures }) => figures.map(({ change }) => change));
+  const counted = (...kinds: readonly Change[]): number =>
+    changes.filter((one) => kinds.includes(one)).length;
+  const counts = Object.entries({
+    worse: counted('worse'),
+    better: counted('better'),
+    'within noise': counted('within noise'),
+    'cannot be judged': counted('maybe better', 'maybe worse', 'too few runs', 'no data'),
+  }).flatMap(([words, count]) => (count === 0 ? [] : `${count} ${words}`));
+  return `of ${changes.length} figures: ${counts.join(', ')}`;
+}
+
+function showFigure(figure: ComparedFigure['figure'], value: number | null): string {
+  if (value === null) return absent;
+  if (figure === 'throughputPerSecond') return showCount(value);
+  return figure === 'cpuMicrosecondsPerOperation' ? showMicroseconds(value) : showMs(value);
+}
+
+/** In percent; from elevenfold as a factor, which stays short. */
+function showChange(ratio: number): string {
+  if (ratio >= 11) return ratio < 1_000 ? `×${ratio.toFixed(0)}` : '>×999';
+  const percent = Math.abs(ratio - 1) * 100;
+  return `${ratio < 1 ? '-' : '+'}${percent.toFixed(percent < 10 ? 1 : 0)}`;
+}

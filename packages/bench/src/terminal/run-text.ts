@@ -1,0 +1,31 @@
+/** The conditions and the tables of a result of `run`, as text for the terminal. */
+import { groupedBy } from '../measurement/samples.ts';
+import { showConditions, showLoad, showMachine, showRepeats } from '../report/figures.ts';
+import type { BenchResult, RunResult } from '../result.ts';
+import { wrapped } from './lines.ts';
+import { limitTable, runTable } from './run-tables.ts';
+
+export function resultText({ machine, runs, limits, seed }: BenchResult): string {
+  const isSeedSwept = runs.some(({ swept }) => swept?.['seed'] !== undefined);
+  const lines = [
+    isSeedSwept ? showMachine(machine) : `${showMachine(machine)}, seed ${seed}`,
+    ...groupedBy(runs, ({ workload }) => String(workload)).map(sharedConditions),
+    ...showRepeats(runs),
+    runTable(runs),
+    ...(limits.length === 0 ? [] : [`the limit, with no protocol at all:\n${limitTable(limits)}`]),
+  ];
+  return wrapped(lines.join('\n'));
+}
+
+/** Without those that a sweep varies, which name the rows. */
+function sharedConditions(runs: readonly [RunResult, ...RunResult[]]): string {
+  const [first] = runs;
+  // The measured time differs a little from run to run.
+  const measured = first.swept?.['duration'] === undefined ? { durationSeconds: first.durationSeconds } : {};
+  const itemsOf = (run: RunResult): string[] =>
+    showConditions({ ...run, ...measured }, showLoad(run, ...runs)).split(' · ');
+  const others = groupedBy(runs, ({ swept }) => JSON.stringify(swept ?? {})).map(([run]) => itemsOf(run));
+  return itemsOf(first)
+    .filter((item) => others.every((items) => items.includes(item)))
+    .join(' · ');
+}

@@ -1,0 +1,140 @@
+import { expect, test } from 'vitest';
+import { runCommand } from '../../src/commands/run.ts';
+import { renderReport } from '../../src/report/page.ts';
+import type { RunOptions } from '../../src/run/plan.ts';
+import { planSeries } from '../../src/run/series.ts';
+import { forEachStep } from '../../src/run/series-progress.ts';
+import { combinationsOf } from '../../src/run/sweep.ts';
+import { resultText } from '../../src/terminal/run-text.ts';
+import { ManualClock } from '../manual-clock.ts';
+import { sampleResult, sampleRun } from '../sample-result.ts';
+import { rowsOf, wideLines } from '../terminal-text.ts';
+
+const options: RunOptions = {
+  algorithms: ['raft'],
+  nodes: 3,
+  storage: 'disk',
+  clients: [64],
+  ratePerSecond: undefined,
+  durationMs: 10_000,
+  payloadBytes: 16,
+  keys: 1_000,
+  reads: 0.5,
+  compareAndSets: 0,
+  consistency: 'linearizable',
+  timeoutMs: 5_000,
+  faults: [],
+  seed: 1,
+  verify: true,
+  historyFile: 'h',
+  limit: false,
+};
+
+test('sweeps give every combination, read as the options themselves are', () => {
+  const texts = ['payload=16,1KiB', '--verify=on,off', 'clients=1,8', 'faults=leader-kill+partition'];
+  const faults = [{ name: 'leader-kill' }, { name: 'partition' }];
+  expect(combinationsOf(texts, runCommand()).map(({ flags }) => flags)).toMatchObject([
+    { payload: 16, verify: true, clients: [1, 8], faults },
+    { payload: 16, verify: false },
+    { payload: 1_024, verify: true },
+    { payload: 1_024, verify: false },
+  ]);
+});
+
+test.each([
+  ['--sweep payload', /--sweep.*OPTION=V1,V2/],
+  ['--sweep json=a,b', /--sweep.*algorithm, workload, nodes/],
+  ['--sweep payload=16,7', /--payload.*from 8/],
+  ['--sweep payload=16,', /--payload.*from 8/],
+  ['--sweep payload=1KiB,1024', /no value twice/],
+  ['--sweep keys=1 --sweep keys=2', /one --sweep for each/],
+  ['--sweep keys=1,2 --keys 3', /not both/],
+  ['--sweep faults=none,list', /--sweep faults/],
+  ['--sweep nodes=3,1 --faults partition', /--faults.*nodes or more/],
+  ['--sweep payload=16,1MiB --clients 1024 --limit', /--payload.*1024 outstanding/],
+  ['--sweep keys=1,2 --repeat 501', /2004 runs/],
+  ['--repeat 0', /--repeat.*1 to/],
+])('%s is refused before the first run', async (line, message) => {
+  // A run that began would outlast the test.
+  const typed = [...line.split(' '), '--duration', '1h'];
+  await expect(runCommand().parseAsync(typed, { from: 'user' })).rejects.toThrow(message);
+});
+
+test('repeats take turns, each run has its own history, and a limit is shared only by runs that are alike', () => {
+  const combinations = [
+    { payloadBytes: 16, swept: { payload: '16', reads: '0.5' } },
+    { payloadBytes: 16, swept: { payload: '16', reads: '1' } },
+    { payloadBytes: 64, swept: { payload: '64', reads: '1' } },
+  ].map((changes) => ({ ...options, ...changes, limit: true }));
+  const series = planSeries(combinations, 2);
+  expect(series.map((step) => (step.kind === 'run' ? step.plan.historyFile : step.variant))).toEqual(
+    [1, 2].flatMap((repeat) => [
+      { swept: { payload: '16' }, repeat },
+      `h-payload-16-reads-0.5-repeat-${repeat}`,
+      `h-payload-16-reads-1-repeat-${repeat}`,
+      { swept: { payload: '64' }, repeat },
+      `h-payload-64-reads-1-repeat-${repeat}`,
+    ]),
+  );
+  for (const { plan, limit } of series.flatMap((step) => (step.kind === 'run' ? step : []))) {
+    expect(limit).toMatchObject({
+      options: { payloadBytes: plan.payloadBytes },
+      variant: { repeat: plan.repeat },
+    });
+  }
+});
+
+test('the time left is right once each run has been timed, however long their checks take', async () => {
+  const clock = new ManualClock();
+  const series = planSeries([options, { ...options, durationMs: 2_000 }], 3);
+  const told: { atMs: number; fraction: number; leftMs: number }[] = [];
+  const ended = forEachStep(
+    series,
+    { clock, onProgress: (fraction, _, leftMs = 0) => told.push({ atMs: clock.nowMs(), fraction, leftMs }) },
+    async ({ loadMs }, onProgress) => {
+      onProgress(0, 'load');
+      await new Promise<void>((resolve) => clock.after(loadMs, resolve));
+      onProgress(0.99, 'check');
+      await new Promise<void>((resolve) => clock.after(loadMs, resolve));
+    },
+  );
+  await clock.advanceTo(100_000);
+  await ended;
+  const errorsMs = told.flatMap(({ atMs, leftMs }) =>
+    atMs > 30_000 ? Math.abs(atMs + leftMs - 90_000) : [],
+  );
+  expect(errorsMs.length).toBeGreaterThan(200);
+  expect(Math.max(...errorsMs)).toBeLessThan(200);
+  expect(told.map(({ fraction }) => fraction)).toEqual(
+    told.map(({ fraction }) => fraction).sort((a, b) => a - b),
+  );
+  expect(told.at(-1)?.atMs).toBeLessThanOrEqual(90_000);
+});
+
+test('table and report name rows by their swept values, and show medians, noise and the worst verdict', () => {
+  const runs = [900, 1_200, 900].flatMap((rate, at) =>
+    ['linearizable', 'lease'].map((consistency, place) =>
+      sampleRun({
+        consistency,
+        swept: { consistency },
+        repeat: at + 1,
+        throughputPerSecond: rate * (place + 1),
+        verified: at + place < 3,
+      }),
+    ),
+  );
+  const text = resultText(sampleResult({ runs }));
+  expect(rowsOf(text)).toMatchObject([
+    {
+      algorithm: 'raft consistency linearizable',
+      'ok/s': '900',
+      '± %': '17',
+      failed: '9',
+      linearizable: 'yes',
+    },
+    { algorithm: 'raft consistency lease', 'ok/s': '1,800', linearizable: 'NO' },
+  ]);
+  expect(text).not.toContain('reads, linearizable');
+  expect(wideLines(text)).toEqual([]);
+  expect(renderReport(sampleResult({ runs }))).toContain('1,800 ±17');
+});
