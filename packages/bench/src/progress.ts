@@ -1,5 +1,5 @@
 /** The progress bar: on a terminal only, on standard error, and removed when the work is done. */
-import { Format, type GenericFormatter, Presets, SingleBar } from 'cli-progress';
+import cliProgress, { type GenericFormatter, Presets, SingleBar } from 'cli-progress';
 import { undoOnInterrupt } from './cleanup.ts';
 import { terminalWidth, wrapped } from './terminal/lines.ts';
 
@@ -30,7 +30,7 @@ function lineWithin(columns: number): GenericFormatter {
   return (options, { progress, value, startTime }, { note, leftMs }: { note: string; leftMs?: number }) => {
     const time =
       leftMs === undefined ? showTime(Date.now() - startTime) : `${showTime(Math.max(leftMs, 1_000))} left`;
-    const line = ` ${Format.BarFormat(progress, options)} ${value}%  ${time}  ${note}`;
+    const line = ` ${cliProgress.Format.BarFormat(progress, options)} ${value}%  ${time}  ${note}`;
     return line.length < columns ? line : `${line.slice(0, columns - 2)}…`;
   };
 }

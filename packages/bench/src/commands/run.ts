@@ -5,7 +5,6 @@ import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
 import { type Fault, faultList, readFaults, requireSurvivable } from '../faults/faults.ts';
-import { requireMeasurable } from '../limit/measure-limit.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
@@ -215,7 +214,6 @@ function checkedSeries(flags: SettledFlags, command: Command): Series {
   const series = planSeries(combinations, flags.repeat);
   for (const step of series) {
     if (step.kind === 'run') requireFeasible(step.plan);
-    else requireMeasurable(step.options);
   }
   if (flags.report !== undefined) requireWritable('--report', flags.report);
   if (flags.json !== undefined) requireWritable('--json', flags.json);

@@ -29,8 +29,7 @@ export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing 
   const isOneEach = [ofA, ofB].every((side) => !varyingIn(side).includes('algorithm'));
   const keyOf = ({ conditions }: Repeats): string =>
     JSON.stringify(isOneEach ? { ...conditions, algorithm: null } : conditions);
-  const varying = varyingIn([...ofA, ...ofB]);
-  const shown = varying.filter((name) => name !== 'algorithm');
+  const shown = varyingIn([...ofA, ...ofB]).filter((name) => name !== 'algorithm');
   const nameOf = ({ conditions }: Repeats, partner?: Repeats): string =>
     [
       [...new Set([conditions, partner?.conditions ?? conditions].map((one) => one['algorithm']))].join(
@@ -45,7 +44,12 @@ export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing 
     return b === undefined ? [] : { name: nameOf(a, b), a, b };
   });
   if (pairs.length === 0) {
-    const why = `no run has a partner under the same conditions; they differ in ${(isOneEach ? shown : varying).join(', ')}`;
+    const valuesOf = (side: readonly Repeats[], name: string): string =>
+      JSON.stringify([...new Set(side.map(({ conditions }) => conditions[name]))].sort());
+    const differing = (isOneEach ? shown : ['algorithm', ...shown]).filter(
+      (name) => valuesOf(ofA, name) !== valuesOf(ofB, name),
+    );
+    const why = `no run has a partner: A and B differ in ${differing.join(', ') || 'how they combine their options'}`;
     throw new CodedError('ERR_OPTION_INVALID', why);
   }
   return {

@@ -1,5 +1,5 @@
 /** Puts the runs of a sweep and its repeats in order, with the measurements of the limit that they need. */
-import type { LimitOptions } from '../limit/measure-limit.ts';
+import { type LimitOptions, requireMeasurable } from '../limit/measure-limit.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { Variant } from '../result.ts';
 import { planRuns, type RunOptions, type RunPlan } from './plan.ts';
@@ -31,6 +31,7 @@ export type Series = readonly (LimitStep | RunStep)[];
 /**
  * Everything once, and then everything again: a machine that gets slower then slows all rows alike.
  * @param combinations the options for each combination of swept values
+ * @throws CodedError `ERR_OPTION_INVALID` where a limit cannot be measured
  */
 export function planSeries(combinations: readonly RunOptions[], repeats: number): Series {
   return Array.from({ length: repeats }, (_, at) => (repeats === 1 ? undefined : at + 1)).flatMap((repeat) =>
@@ -45,6 +46,7 @@ function planRepeat(combinations: readonly RunOptions[]): Series {
     for (const [place, plan] of planRuns(combination).entries()) {
       const needed = combination.limit ? limitFor(plan) : undefined;
       if (needed !== undefined && !limits.has(needed.name)) {
+        requireMeasurable(needed.options);
         limits.set(needed.name, needed);
         steps.push(needed);
       }

@@ -28,7 +28,7 @@ test('the runs of commit 8056aac are partners of those of today', () => {
     'multi-paxos',
   ]);
   expect(() => compareResults({ ...old, commandLine: 'run --cas 0.5' }, { ...old, runs })).toThrow(
-    /cas$/,
+    /differ in cas$/,
   );
 });
 
