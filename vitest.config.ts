@@ -12,6 +12,7 @@
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
  *
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
+ * Files named `*.nats.test.ts` need nats-server installed. Only `npm run test:nats` runs them.
  * Files named `*.install.test.ts` need the npm registry. Only `npm run test:install` runs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -57,7 +58,7 @@ function onSources(
     test: {
       name,
       include,
-      exclude: ['**/*.{threads,etcd,install}.test.ts', ...exclude, ...skipped],
+      exclude: ['**/*.{threads,etcd,nats,install}.test.ts', ...exclude, ...skipped],
       isolate,
       testTimeout: 180_000,
       hookTimeout: 60_000,
@@ -93,9 +94,10 @@ const selfContained = defineConfig({
   },
 });
 
-const needingEtcd = defineConfig({
-  test: { include: ['packages/*/test/**/*.etcd.test.ts'], testTimeout: 120_000, maxWorkers: 1 },
-});
+const needingServer = (server: string) =>
+  defineConfig({
+    test: { include: [`packages/*/test/**/*.${server}.test.ts`], testTimeout: 120_000, maxWorkers: 1 },
+  });
 
 const needingRegistry = defineConfig({
   test: {
@@ -108,6 +110,6 @@ const needingRegistry = defineConfig({
 });
 
 export default defineConfig(({ mode }) => {
-  if (mode === 'etcd') return needingEtcd;
+  if (mode === 'etcd' || mode === 'nats') return needingServer(mode);
   return mode === 'install' ? needingRegistry : selfContained;
 });

@@ -8,6 +8,7 @@
 import { CodedError } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { isInterrupted } from './cleanup.ts';
+import { actorsCommand } from './commands/actors.ts';
 import { checkCommand } from './commands/check.ts';
 import { failoverCommand } from './commands/failover.ts';
 import { groupsCommand } from './commands/groups.ts';
@@ -26,6 +27,7 @@ const subcommands: readonly Command[] = [
   swapCommand(),
   groupsCommand(),
   peersCommand(),
+  actorsCommand(),
   checkCommand(),
   simCommand(),
 ];

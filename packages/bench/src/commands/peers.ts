@@ -1,8 +1,9 @@
-/** `quorate-bench peers`: the same work on Quorate and on etcd. */
+/** `quorate-bench peers`: the same work on Quorate, etcd and NATS JetStream. */
 import { Command } from 'commander';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
+  choice,
   count,
   drawnSeed,
   listOf,
@@ -16,6 +17,7 @@ import {
 } from '../options.ts';
 import { etcd } from '../peers/etcd.ts';
 import { measurePeers, type PeerWorkload, peerWorkloads } from '../peers/measure-peers.ts';
+import { nats } from '../peers/nats.ts';
 import { members } from '../peers/peer.ts';
 import { quorateWith } from '../peers/quorate.ts';
 import { type PeerConditions, type PeersResult, peerTables } from '../peers/result.ts';
@@ -27,6 +29,7 @@ import { print, printError } from '../terminal/lines.ts';
 
 interface PeersFlags extends OperationFlags {
   readonly algorithm: string[];
+  readonly peer: (keyof typeof others)[];
   readonly workload: PeerWorkload[];
   readonly clients: number[];
   readonly duration: number;
@@ -35,23 +38,40 @@ interface PeersFlags extends OperationFlags {
   readonly json?: string;
 }
 
+const others = { etcd, nats };
+const otherNames = Object.keys(others) as (keyof typeof others)[];
+
 const difference = `Quorate's members are threads of this process, and its client batches calls.
-etcd's are processes on loopback, and each call is a gRPC request from Node.`;
+The others' are processes on loopback, and each call is a request from Node.`;
 
 const notes = `
-Each row has a new cluster of three members, which answers a write after
-fdatasync on a quorum. Its data is in the temporary directory (TMPDIR), and etcd
-listens on free ports of 127.0.0.1. An etcd that already runs is never used.
+Each row has a new cluster of three members. Quorate and etcd acknowledge a
+write after fdatasync on a quorum, JetStream without a sync. The data is in the
+temporary directory (TMPDIR), and the servers listen on free ports of 127.0.0.1.
+A server that already runs is never used.
 
 ${difference}
 
-Exit code: 0 all is well, also if etcd is not installed; 1 a system could not be
-measured, or failed its check; 2 wrong usage.`;
+etcd needs:       apt install etcd-server; npm install etcd3
+JetStream needs:  apt install nats-server; npm install nats
+
+Exit code: 0 all is well, also if a peer is not installed; 1 a system could not
+be measured, or failed its check; 2 wrong usage.`;
 
 export function peersCommand(): Command {
   const command = new Command('peers')
-    .description('Runs the same work on keys and locks against Quorate and against etcd, and checks both.')
+    .description(
+      'Runs the same work on keys and locks against Quorate, etcd and NATS JetStream, and checks each.',
+    )
     .addOption(algorithmsOption())
+    .addOption(
+      option(
+        '--peer <list>',
+        `beside Quorate: ${otherNames.join(', ')}`,
+        (name, text) => listOf(name, text, (item, one) => choice(item, one, otherNames)),
+        otherNames.join(','),
+      ),
+    )
     .addOption(workloadsOption(peerWorkloads, peerWorkloads.join(',')))
     .addOption(
       option(
@@ -83,13 +103,13 @@ async function run(flags: PeersFlags): Promise<void> {
     verify: flags.verify,
   };
   const context = describeContext(process.argv.slice(2));
-  const peers = [...flags.algorithm.map(quorateWith), etcd];
+  const peers = [...flags.algorithm.map(quorateWith), ...flags.peer.map((name) => others[name])];
   const options = { peers, workloads: flags.workload, clients: flags.clients, conditions };
   const rows = await withProgress(({ update }) => measurePeers(options, update));
   const result: PeersResult = { ...context, conditions, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(context.machine));
-  print(`${members} members · fdatasync on a quorum · ${flags.duration / 1_000} s · seed ${conditions.seed}`);
+  print(`${members} members · ${flags.duration / 1_000} s · seed ${conditions.seed}`);
   print(`\n${peerTables(result)}\n\n${difference}`);
   for (const row of rows) {
     if ('install' in row) continue;

@@ -1,5 +1,4 @@
 /** A connection to one member of etcd, whose errors are coded as ours are. */
-import { createRequire } from 'node:module';
 import { CodedError } from '@quorate/core';
 import type { Etcd3, IOptions } from 'etcd3';
 
@@ -10,16 +9,6 @@ const tryOnce = { execute: (call: () => Promise<unknown>) => call().catch(throwC
 
 function throwCoded(cause: Error): never {
   throw new CodedError('ERR_OUTCOME_UNKNOWN', `etcd: ${cause.message}`, {}, { cause });
-}
-
-/** The client is not installed with Quorate: it brings gRPC, which no app needs. */
-export function hasEtcdClient(): boolean {
-  try {
-    createRequire(import.meta.url).resolve('etcd3');
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 export async function etcdClient(url: string): Promise<Etcd3> {

@@ -2,19 +2,20 @@
 import { CodedError } from '@quorate/core';
 import type { Etcd3 } from 'etcd3';
 import { unhurried } from '../workloads/kind.ts';
-import { deadlineOf, etcdClient, hasEtcdClient } from './etcd-client.ts';
+import { deadlineOf, etcdClient } from './etcd-client.ts';
 import { etcdKv } from './etcd-kv.ts';
 import { etcdLocks } from './etcd-locks.ts';
 import { etcdVersion, withEtcdMembers } from './etcd-members.ts';
-import type { Peer } from './peer.ts';
+import { isInstalled, type Peer } from './peer.ts';
 
 export const etcd: Peer = {
   name: 'etcd',
+  acknowledgement: { isSynced: true, meaning: 'after fdatasync on a quorum' },
   async find() {
     const version = await etcdVersion();
     const missing = [
       ...(version === undefined ? ['apt install etcd-server, or put etcd on the PATH'] : []),
-      ...(hasEtcdClient() ? [] : ['npm install etcd3']),
+      ...(isInstalled('etcd3') ? [] : ['npm install etcd3']),
     ];
     return missing.length > 0 ? { install: missing.join('; ') } : { system: `etcd ${version}` };
   },

@@ -52,17 +52,13 @@ async function rowOf(plan: Plan, conditions: PeerConditions): Promise<PeerRow> {
   // A cluster that started now would be too late for the cleanup.
   if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
   if ('install' in found) return { system: peer.name, workload, clients, ...found };
+  const row = { ...found, workload, clients, acknowledgement: peer.acknowledgement };
   return withTemporaryDirectory('peers', async (directory) => {
     try {
-      return {
-        ...found,
-        workload,
-        clients,
-        ...(await measure(plan, conditions, join(directory, 'cluster'))),
-      };
+      return { ...row, ...(await measure(plan, conditions, join(directory, 'cluster'))) };
     } catch (error) {
       if (!(error instanceof CodedError) || isInterrupted()) throw error;
-      return { ...found, workload, clients, failure: error.message };
+      return { ...row, failure: error.message };
     }
   });
 }

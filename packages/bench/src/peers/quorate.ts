@@ -9,6 +9,7 @@ import { members, type Peer } from './peer.ts';
 export function quorateWith(algorithm: string): Peer {
   return {
     name: algorithm,
+    acknowledgement: { isSynced: true, meaning: 'after fdatasync on a quorum' },
     find: async () => ({ system: `Quorate ${algorithm}` }),
     withCluster: (directory, work) =>
       withStarted(

@@ -13,6 +13,7 @@ import type { RunConditions } from '../run/plan.ts';
 import { wrapped } from '../terminal/lines.ts';
 import { clientsColumn } from '../terminal/run-tables.ts';
 import { type Column, renderTable } from '../terminal/table.ts';
+import type { Acknowledgement } from './peer.ts';
 
 export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults'>;
 
@@ -32,9 +33,8 @@ export interface PeerFigures
 
 /** One system under one load: its figures, or what to install, or why it could not be measured. */
 export type PeerRow = { readonly system: string; readonly workload: string; readonly clients: number } & (
-  | PeerFigures
+  | ({ readonly acknowledgement: Acknowledgement } & (PeerFigures | { readonly failure: string }))
   | { readonly install: string }
-  | { readonly failure: string }
 );
 
 export interface PeersResult extends ResultContext {
@@ -42,20 +42,23 @@ export interface PeersResult extends ResultContext {
   readonly rows: readonly PeerRow[];
 }
 
-/** A table for each workload, and at the end what is to be installed. */
+/** A table for each workload, and at the end what acknowledgements mean and what is to be installed. */
 export function peerTables({ conditions, rows }: Pick<PeersResult, 'conditions' | 'rows'>): string {
   const blocks = [...new Set(rows.map(({ workload }) => workload))].map((workload) => {
     const own = rows.filter((row) => row.workload === workload);
     return [
       `${workload}: ${showOperations({ ...conditions, workload })}`,
-      tableOf(own.filter((row) => !('install' in row))),
+      tableOf(own),
       ...own.flatMap(noteLines),
     ].join('\n');
   });
   const missing = rows.flatMap((row) =>
     'install' in row ? `${row.system} is not installed: ${row.install}` : [],
   );
-  return wrapped([...blocks, ...new Set(missing)].join('\n\n'));
+  const meanings = rows.flatMap((row) =>
+    'install' in row ? [] : `${row.system} acknowledges a write ${row.acknowledgement.meaning}.`,
+  );
+  return wrapped([...blocks, [...new Set(meanings)].join('\n'), ...new Set(missing)].join('\n\n'));
 }
 
 function tableOf(rows: readonly PeerRow[]): string {
@@ -65,7 +68,7 @@ function tableOf(rows: readonly PeerRow[]): string {
     cell: (row) => ('verified' in row ? show(row) : absent),
   });
   return renderTable<PeerRow>(
-    [{ head: 'system', align: 'left', cell: ({ system }) => system }, clientsColumn],
+    [{ head: 'system\n  acknowledgement', align: 'left', cell: systemCell }, clientsColumn],
     [
       figure('ok/s', ({ throughputPerSecond }) => showCount(Math.round(throughputPerSecond))),
       figure('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
@@ -78,6 +81,12 @@ function tableOf(rows: readonly PeerRow[]): string {
     ],
     rows,
   );
+}
+
+/** On two lines, because another column would not fit. */
+function systemCell(row: PeerRow): string {
+  if ('install' in row) return `${row.system}\n  not installed`;
+  return `${row.system}\n  quorum, ${row.acknowledgement.isSynced ? 'synced' : 'no sync'}`;
 }
 
 function noteLines(row: PeerRow): string[] {

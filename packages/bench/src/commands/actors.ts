@@ -1,0 +1,81 @@
+/** `quorate-bench actors`: messages between two threads, with Quorate's actors and with what one would take instead. */
+import { systemClock } from '@quorate/core';
+import { Command } from 'commander';
+import { comlink } from '../actors/comlink.ts';
+import { measureActors } from '../actors/measure-actors.ts';
+import { messagePort } from '../actors/message-port.ts';
+import { DeliveryError } from '../actors/operations.ts';
+import { piscina } from '../actors/piscina.ts';
+import { quorate } from '../actors/quorate.ts';
+import { type ActorsResult, actorTables } from '../actors/result.ts';
+import { isInterrupted } from '../cleanup.ts';
+import { describeContext } from '../machine.ts';
+import { count, durationMs, option } from '../options.ts';
+import { withProgress } from '../progress.ts';
+import { showMachine } from '../report/figures.ts';
+import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { print, printError } from '../terminal/lines.ts';
+
+interface ActorsFlags {
+  readonly clients: number;
+  readonly rounds: number;
+  readonly duration: number;
+  readonly json?: string;
+}
+
+const difference = `Quorate sends the messages of one turn together and gives each ask a deadline;
+the others post each message alone. What is spawned is an actor in Quorate, a
+proxied function in comlink, and a new channel with a bare MessagePort.`;
+
+const notes = `
+The app's thread sends small numbered messages to one other thread. The receiver
+counts them, and every answer is compared with what was sent. The libraries take
+turns in each round, after one round of warm-up.
+
+${difference}
+
+Exit code: 0 all is well; 1 a message or an answer was lost, doubled or out of
+order; 2 wrong usage.`;
+
+export function actorsCommand(): Command {
+  return new Command('actors')
+    .description(
+      "Measures tell, ask and spawn of Quorate's actors beside comlink, piscina and a bare MessagePort.",
+    )
+    .addOption(
+      option('--clients <count>', 'tells in a burst, and asks outstanding', count(1, 100_000), '1024'),
+    )
+    .addOption(option('--rounds <count>', 'of which the median is taken', count(1, 1_000), '5'))
+    .addOption(
+      option(
+        '--duration <time>',
+        'of each row in each round',
+        (name, text) => durationMs(name, text, { min: 10, max: 600_000 }),
+        '300ms',
+      ),
+    )
+    .option('--json <file>', 'write the whole result there')
+    .addHelpText('after', notes)
+    .action((flags: ActorsFlags) => run(flags).catch(reportDeliveryError));
+}
+
+async function run({ clients, rounds, duration, json }: ActorsFlags): Promise<void> {
+  if (json !== undefined) requireWritable('--json', json);
+  const context = describeContext(process.argv.slice(2));
+  const conditions = { clients, rounds, durationMs: duration };
+  const libraries = [quorate, messagePort, comlink, piscina];
+  const rows = await withProgress(({ update }) => measureActors(libraries, conditions, systemClock, update));
+  const result: ActorsResult = { ...context, conditions, rows };
+  if (json !== undefined) writeJsonFile(json, result);
+  print(showMachine(context.machine));
+  print(
+    `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${duration} ms · every message arrived once and in order`,
+  );
+  print(`\n${actorTables(rows)}\n\n${difference}`);
+}
+
+function reportDeliveryError(error: unknown): void {
+  if (!(error instanceof DeliveryError) || isInterrupted()) throw error;
+  printError(error.message);
+  process.exitCode = 1;
+}

@@ -1,0 +1,100 @@
+/** The processes of a peer's cluster on loopback, which end with the work on them. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { createInterface } from 'node:readline';
+import { CodedError } from '@quorate/core';
+import { withStarted } from '../cleanup.ts';
+
+export const startMsMax = 30_000;
+
+export interface Server {
+  /** As errors name it. */
+  readonly name: string;
+  readonly command: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** Part of the line that a member writes to stderr when it serves. */
+  readonly readyText: string;
+}
+
+export interface MemberPlan {
+  readonly clientUrl: string;
+  readonly args: readonly string[];
+}
+
+interface Member {
+  readonly clientUrl: string;
+  /** Rejects if the process ends before it serves. */
+  readonly ready: Promise<void>;
+  /** Why the process has ended; undefined while it runs. */
+  failure(): CodedError | undefined;
+  stop(): Promise<void>;
+}
+
+/** @throws CodedError `ERR_STOPPED` if a member ends by itself; `ERR_NO_QUORUM` if one does not start in time */
+export function withMembers<T>(
+  server: Server,
+  planning: Promise<readonly MemberPlan[]>,
+  work: (clientUrls: string[]) => Promise<T>,
+): Promise<T> {
+  return withStarted(
+    planning.then((plans) => plans.map((plan) => startMember(server, plan))),
+    async (started) => void (await Promise.all(started.map((member) => member.stop()))),
+    async (started) => {
+      await Promise.all(started.map(({ ready }) => ready));
+      // The end of a member explains any other error, and figures of the remaining two would mislead.
+      return work(started.map(({ clientUrl }) => clientUrl)).finally(() => {
+        const [failure] = started.flatMap((member) => member.failure() ?? []);
+        if (failure !== undefined) throw failure;
+      });
+    },
+  );
+}
+
+function startMember({ name, command, env, readyText }: Server, { clientUrl, args }: MemberPlan): Member {
+  const child = spawn(command, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
+  // Its data is thrown away, so an orderly end would only take longer.
+  const kill = (): void => void child.kill('SIGKILL');
+  // An uncaught error or a second Ctrl-C ends this process without any `finally`.
+  process.once('exit', kill);
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  let lastLine = '';
+  let failure: CodedError | undefined;
+  const ready = new Promise<void>((resolve, reject) => {
+    const late = (): void =>
+      reject(new CodedError('ERR_NO_QUORUM', `${name} did not start within ${startMsMax} ms: ${lastLine}`));
+    const timer = setTimeout(late, startMsMax);
+    createInterface(child.stderr).on('line', (line) => {
+      lastLine = line;
+      if (line.includes(readyText)) resolve();
+    });
+    child.on('error', ({ message }) => (lastLine = message));
+    child.once('close', (code, signal) => {
+      clearTimeout(timer);
+      process.off('exit', kill);
+      const reason = signal ?? `code ${code}: ${lastLine}`;
+      failure = new CodedError('ERR_STOPPED', `a member of ${name} ended with ${reason}`);
+      reject(failure);
+    });
+  });
+  return {
+    clientUrl,
+    ready,
+    failure: () => failure,
+    async stop() {
+      kill();
+      await closed;
+    },
+  };
+}
+
+/** Members must know each other's ports before they start, so they cannot let the system choose. */
+export async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  try {
+    await Promise.all(servers.map((server) => once(server, 'listening')));
+    return servers.map((server) => (server.address() as AddressInfo).port);
+  } finally {
+    await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  }
+}
