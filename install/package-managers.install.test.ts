@@ -120,7 +120,7 @@ describe('compilers and bundlers', () => {
 
   test('neither gRPC nor a package of the workspace is installed', () => {
     const installed = readdirSync(join(folder, name, 'node_modules'));
-    expect(installed.filter((one) => /grpc|etcd|quorate/.test(one))).toEqual(['quorate']);
+    expect(installed.filter((one) => /grpc|etcd|nats|quorate/.test(one))).toEqual(['quorate']);
   });
 
   test.each([

@@ -67,10 +67,13 @@ test('a bundle that holds it names the setting', async () => {
   await failsNamingTheSetting(app, await bundleWithVite(app, { noExternal: true }));
 });
 
-test('without the client of etcd, its row says what to install', async () => {
-  const peer = './node_modules/quorate/packages/bench/dist/peers/etcd.js';
-  const source = `import { etcd } from '${peer}'; console.log((await etcd.find()).install);`;
+test.each([
+  ['etcd', 'etcd3'],
+  ['nats', 'nats'],
+])('without the client of %s, its row says what to install', async (name, client) => {
+  const peer = `./node_modules/quorate/packages/bench/dist/peers/${name}.js`;
+  const source = `import { ${name} } from '${peer}'; console.log((await ${name}.find()).install);`;
   expect(await app.node('--input-type=module', '--eval', source)).toEqual([
-    expect.stringContaining('npm install etcd3'),
+    expect.stringContaining(`npm install ${client}`),
   ]);
 });

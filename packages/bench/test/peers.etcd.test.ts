@@ -16,14 +16,14 @@ function membersIn(directory: string): number[] {
   return stdout.split('\n').filter(Boolean).map(Number);
 }
 
-const peers = 'peers --algorithm raft --clients 16 --keys 4 --cas 0.3 --duration 1s';
+const peers = 'peers --algorithm raft --peer etcd --clients 16 --keys 4 --cas 0.3 --duration 1s';
 const patient = { timeoutMs: 10_000 };
 
 test('both systems pass the same checks, whatever ETCD_ variables are set, and nothing is left', async () => {
   const { ended, directory } = startBench<PeersResult>(peers, { ETCD_NAME: 'mine' });
   const { exit, result } = await ended;
   expect(exit).toEqual(cleanExit);
-  const good = { verified: true, operations: { failed: 0, unknown: 0 } };
+  const good = { verified: true, acknowledgement: { isSynced: true }, operations: { failed: 0, unknown: 0 } };
   const ofEtcd = { ...good, system: expect.stringMatching(/^etcd 3/) };
   expect(result?.rows).toMatchObject([good, ofEtcd, good, ofEtcd]);
   expect(membersIn(directory)).toEqual([]);

@@ -17,10 +17,10 @@ export function temporaryDirectory(): string {
   return directory;
 }
 
-export function startBench<Result>(line: string, env: NodeJS.ProcessEnv = {}) {
+export function startBench<Result>(line: string, env: NodeJS.ProcessEnv = {}, seed = ['--seed', '5']) {
   const directory = temporaryDirectory();
   const json = join(temporaryDirectory(), 'result.json');
-  const child = spawn(process.execPath, [cli, ...line.split(' '), '--seed', '5', '--json', json], {
+  const child = spawn(process.execPath, [cli, ...line.split(' '), ...seed, '--json', json], {
     env: { ...process.env, ...env, TMPDIR: directory },
   });
   onTestFinished(() => void child.kill());

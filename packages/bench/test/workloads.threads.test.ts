@@ -50,11 +50,12 @@ test('swap: no key is lost there and back', async () => {
 
 const peers = 'peers --algorithm multi-paxos --clients 4 --duration 500ms --workload';
 
-test('peers: without etcd it says what to install, and Quorate runs', async () => {
+test('peers: without the servers it says what to install, and Quorate runs', async () => {
   const { exit, stdout } = await startBench(`${peers} kv`, { PATH: temporaryDirectory() }).ended;
   expect(exit).toEqual(cleanExit);
   expect(stdout).toMatch(/│ Quorate multi-paxos │ +4 │.* yes /);
   expect(stdout).toContain('etcd is not installed: apt install etcd-server');
+  expect(stdout).toContain('JetStream is not installed: apt install nats-server');
 });
 
 test('peers: an etcd that does not start is quoted, and Quorate runs', async () => {
@@ -64,5 +65,5 @@ test('peers: an etcd that does not start is quoted, and Quorate runs', async () 
   const { exit, result } = await startBench<PeersResult>(`${peers} lock`, { PATH }).ended;
   expect(exit).toMatchObject({ status: 1, left: [], wide: [] });
   expect(exit.stderr).toContain('code 1: no room');
-  expect(result?.rows).toMatchObject([{ verified: true }, { system: 'etcd 0.1' }]);
+  expect(result?.rows).toMatchObject([{ verified: true }, { system: 'etcd 0.1' }, { system: 'JetStream' }]);
 });

@@ -6,6 +6,9 @@ import { answerMsMax, type Library } from './library.ts';
 import { DeliveryError, type Operation, operationsWith, type Step, type Subject } from './operations.ts';
 import { type ActorConditions, type ActorRow, type Round, rowsOfOperation } from './result.ts';
 
+/** Round 0 is not counted, and is as long as this many: code is optimized only after thousands of messages. */
+const warmUpRounds = 3;
+
 /**
  * @param libraries the first is the one to which the others are compared
  * @throws DeliveryError
@@ -27,13 +30,13 @@ export function measureActors(
         step: operation.stepOf(subject),
         rounds: [] as Round[],
       }));
-      // Round 0 warms up.
       for (let round = 0; round <= rounds; round++) {
         onProgress((at + round / (rounds + 1)) / operations.length, operation.name);
+        const roundMs = round === 0 ? warmUpRounds * durationMs : durationMs;
         // The order changes, since each inherits the garbage of the one before it.
         for (const { system, step, rounds } of rotated(series, round)) {
           if (typeof step === 'string') continue;
-          const measured = await measureRound(operation, step, durationMs, clock).catch((cause: unknown) => {
+          const measured = await measureRound(operation, step, roundMs, clock).catch((cause: unknown) => {
             if (!(cause instanceof DeliveryError || cause instanceof CodedError)) throw cause;
             throw new DeliveryError(`${system}, ${operation.name}: ${cause.message}`, { cause });
           });

@@ -30,7 +30,7 @@ proxied function in comlink, and a new channel with a bare MessagePort.`;
 const notes = `
 The app's thread sends small numbered messages to one other thread. The receiver
 counts them, and every answer is compared with what was sent. The libraries take
-turns in each round, after one round of warm-up.
+turns in each round, after a warm-up as long as three rounds.
 
 ${difference}
 

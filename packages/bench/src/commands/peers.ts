@@ -55,6 +55,8 @@ ${difference}
 etcd needs:       apt install etcd-server; npm install etcd3
 JetStream needs:  apt install nats-server; npm install nats
 
+With --cas, JetStream up to 2.9.20 can fail the check (nats-server #4320).
+
 Exit code: 0 all is well, also if a peer is not installed; 1 a system could not
 be measured, or failed its check; 2 wrong usage.`;
 

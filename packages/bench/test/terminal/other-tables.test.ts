@@ -42,9 +42,11 @@ test('peers: figures, a failure and what to install stand within 80 columns', ()
   };
   const load = { workload: 'kv', clients: 100_000 };
   const errors = { ERR_OUTCOME_UNKNOWN: 123_456, ERR_NO_QUORUM: 123_456, ERR_OVERLOADED: 1 };
+  const synced = { acknowledgement: { isSynced: true, meaning: 'after a sync' } };
+  const unsynced = { acknowledgement: { isSynced: false, meaning: 'at once' } };
   const rows: PeerRow[] = [
-    { ...sampleRun({ errors }), ...load, audit: null, system: 'Quorate multi-paxos' },
-    { ...load, system: 'Quorate raft', failure: 'no room' },
+    { ...sampleRun({ errors }), ...load, ...synced, audit: null, system: 'Quorate multi-paxos' },
+    { ...load, ...unsynced, system: 'JetStream 2.9.10', failure: 'no room' },
     { ...load, system: 'etcd', install: 'apt install etcd-server' },
   ];
   const text = peerTables({ conditions, rows });
@@ -52,6 +54,13 @@ test('peers: figures, a failure and what to install stand within 80 columns', ()
   expect(rowsOf(text)).toMatchObject([
     { 'ok/s': '30,554', 'p50 ms': '1.25', 'p99 ms': '7.13', linearizable: 'yes' },
     { 'ok/s': '–', linearizable: 'not measured' },
+    { 'ok/s': '–', linearizable: 'not measured' },
   ]);
+  expect(rowsOf(text).map((row) => row['system acknowledgement'])).toEqual([
+    'Quorate multi-paxos quorum, synced',
+    'JetStream 2.9.10 quorum, no sync',
+    'etcd not installed',
+  ]);
+  expect(text).toContain('JetStream 2.9.10 acknowledges a write at once.');
   expect(text).toContain('etcd is not installed: apt install etcd-server');
 });
