@@ -1,7 +1,14 @@
 /** The thread with a counter behind each bare port. */
 import { type MessagePort, parentPort } from 'node:worker_threads';
-import { newCounter } from './counter.ts';
-import type { Answer, Request } from './message-port.ts';
+import { type Numbered, newCounter } from './counter.ts';
+
+/** A tell, an ask, or the port for a new counter. */
+type Request = Numbered | (Numbered & { readonly id: number }) | { readonly port: MessagePort };
+
+export interface Answer {
+  readonly id: number;
+  readonly count: number;
+}
 
 function serve(port: MessagePort): void {
   const count = newCounter();

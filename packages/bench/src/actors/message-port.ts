@@ -3,14 +3,7 @@ import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threa
 import { startThread } from '@quorate/core';
 import type { Numbered } from './counter.ts';
 import type { Library } from './library.ts';
-
-/** A tell, an ask, or the port for a new counter. */
-export type Request = Numbered | (Numbered & { readonly id: number }) | { readonly port: MessagePort };
-
-export interface Answer {
-  readonly id: number;
-  readonly count: number;
-}
+import type { Answer } from './message-port-worker.ts';
 
 export const messagePort: Library = {
   name: 'MessagePort',
