@@ -68,7 +68,9 @@ export class AskTable {
       const ask = ++this.#lastId;
       const deadlineMs = this.#clock.nowMs() + timeoutMs;
       const release = signal === undefined ? undefined : this.#abortable(ask, signal);
-      this.#pending.set(ask, { ...to, timeoutMs, deadlineMs, resolve, reject, release });
+      // Spreading `to` would take longer than all the rest of an ask.
+      const { node, address } = to;
+      this.#pending.set(ask, { node, address, timeoutMs, deadlineMs, resolve, reject, release });
       this.#sweepBy(deadlineMs);
       try {
         send(ask);
