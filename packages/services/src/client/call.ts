@@ -1,7 +1,16 @@
 /** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
 import type { CallOptions } from '@quorate/consensus';
-import { abortReasonOf, atDeadline, type Clock, CodedError, inTime } from '@quorate/core';
+import {
+  abortReasonOf,
+  atDeadline,
+  type Clock,
+  CodedError,
+  inTime,
+  onAbort,
+  type Timer,
+} from '@quorate/core';
 import { whenAborted } from './abort.ts';
+import { type Link, LinkedList } from './linked-list.ts';
 
 /** The longest that a call of a group may take, 24 days: for steps that only a signal ends. */
 export const endlessMs = 2 ** 31;
@@ -14,9 +23,19 @@ export interface CallLimits {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** That a call ends with a signal. */
+interface Ending {
+  readonly calls: LinkedList<Call>;
+  readonly link: Link<Call>;
+  readonly earlier: Ending | undefined;
+}
+
+/** All calls that end with a signal share one listener, which stays as long as the signal. */
+const callsBySignal = new WeakMap<AbortSignal, LinkedList<Call>>();
+
 export class Call implements Disposable {
   /** Makes the error for the deadline. A call replaces it when it knows better what it waits for. */
-  lateError = (): CodedError => new CodedError('ERR_NO_QUORUM', 'no leader answered in time', {});
+  lateError = noLeaderAnswered;
   readonly #clock: Clock;
   readonly #deadlineMs: number;
   readonly #callersSignal: AbortSignal | undefined;
@@ -24,22 +43,22 @@ export class Call implements Disposable {
   #controller: AbortController | undefined;
   #aborted: { readonly error: unknown } | undefined;
   /** Rejects the steps that are under way. */
-  readonly #steps = new Set<(error: unknown) => void>();
+  readonly #steps = new LinkedList<(error: unknown) => void>();
   #heldUpBy: Set<CodedError> | undefined;
-  readonly #cleanUps: (() => void)[] = [];
+  readonly #timer: Timer | undefined;
+  readonly #stopListening: (() => void) | undefined;
+  #latestEnding: Ending | undefined;
 
   constructor(clock: Clock, { timeoutMs, signal }: CallLimits) {
     this.#clock = clock;
     this.#callersSignal = signal;
-    this.#deadlineMs = clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+    this.#deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nowMs() + timeoutMs;
     if (timeoutMs !== undefined) {
-      const timer = atDeadline(clock, timeoutMs, () =>
+      this.#timer = atDeadline(clock, timeoutMs, () =>
         this.abort(this.#heldUpBy?.values().next().value ?? this.lateError()),
       );
-      this.#cleanUps.push(() => timer.cancel());
     }
-    if (signal === undefined) return;
-    this.#cleanUps.push(whenAborted(signal, () => this.abort(abortedBy(signal))));
+    if (signal !== undefined) this.#stopListening = whenAborted(signal, () => this.abort(abortedBy(signal)));
   }
 
   get signal(): AbortSignal {
@@ -58,16 +77,20 @@ export class Call implements Disposable {
     return this.#callersSignal === undefined ? { timeoutMs } : { timeoutMs, signal: this.#callersSignal };
   }
 
-  /** The call also ends with this signal, and with its reason as the error. */
+  /** The call also ends with this signal, and with its reason as the error. Not for a signal of the app. */
   endsWith(signal: AbortSignal): this {
-    this.#cleanUps.push(whenAborted(signal, () => this.abort(signal.reason)));
+    if (signal.aborted) this.abort(signal.reason);
+    else {
+      const calls = callsBySignal.get(signal) ?? listenTo(signal);
+      this.#latestEnding = { calls, link: calls.add(this), earlier: this.#latestEnding };
+    }
     return this;
   }
 
   abort(error: unknown): void {
     if (this.#aborted !== undefined) return;
     this.#aborted = { error };
-    for (const reject of this.#steps) reject(error);
+    for (const reject of this.#steps.items()) reject(error);
     this.#controller?.abort(error);
   }
 
@@ -83,7 +106,7 @@ export class Call implements Disposable {
   /**
    * As `step`, for a read in a call with a deadline. It is not cancelled but ends a little after that, which saves the signal.
    */
-  read<T>(run: (options: CallOptions) => Promise<T>): Promise<T> {
+  read<T>(run: (options: { readonly timeoutMs: number }) => Promise<T>): Promise<T> {
     const timeoutMs = Math.min(Math.max(0, this.leftMs) + readOutlastsMs, endlessMs);
     return this.unlessAborted(() => run({ timeoutMs }));
   }
@@ -92,10 +115,17 @@ export class Call implements Disposable {
   unlessAborted<T>(run: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.throwIfAborted();
-      this.#steps.add(reject);
-      void run()
-        .then(resolve, reject)
-        .then(() => this.#steps.delete(reject));
+      const step = this.#steps.add(reject);
+      run().then(
+        (value) => {
+          this.#steps.remove(step);
+          resolve(value);
+        },
+        (error: unknown) => {
+          this.#steps.remove(step);
+          reject(error);
+        },
+      );
     });
   }
 
@@ -114,8 +144,24 @@ export class Call implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
+    this.#timer?.cancel();
+    this.#stopListening?.();
+    for (let ending = this.#latestEnding; ending !== undefined; ending = ending.earlier)
+      ending.calls.remove(ending.link);
   }
+}
+
+function listenTo(signal: AbortSignal): LinkedList<Call> {
+  const calls = new LinkedList<Call>();
+  callsBySignal.set(signal, calls);
+  onAbort(signal, () => {
+    for (const call of calls.items()) call.abort(signal.reason);
+  });
+  return calls;
+}
+
+function noLeaderAnswered(): CodedError {
+  return new CodedError('ERR_NO_QUORUM', 'no leader answered in time', {});
 }
 
 /** The error for the caller's own signal. */

@@ -189,7 +189,7 @@ export class Kv implements AsyncDisposable {
     const timeoutMs = this.#lifetime.admit(options, allowed.transact);
     checkFunction('run', run);
     const conditions = this.#conditionsOf(options);
-    using call = this.#lifetime.call({ ...options, timeoutMs });
+    using call = this.#lifetime.call({ timeoutMs, signal: options.signal });
     return await transact(
       { shards: this.#shards, recovery: this.#recovery, call, random: this.#random, conditions },
       run,

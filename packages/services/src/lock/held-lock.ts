@@ -39,10 +39,9 @@ export class HeldLock implements Lock {
 
   async release(options: CallOptions = {}): Promise<void> {
     const { clock, requests, number } = this.#grant;
-    using call = new Call(clock, { ...options, timeoutMs: timeoutMsOf(options) });
+    using call = new Call(clock, { timeoutMs: timeoutMsOf(options), signal: options.signal });
     call.throwIfAborted();
-    call.lateError = () =>
-      new CodedError('ERR_OUTCOME_UNKNOWN', 'no answer in time; the release goes on in the background', {});
+    call.lateError = releaseUnanswered;
     const released = this.#released ?? requests.release(number);
     this.#released = released;
     this.#review();
@@ -76,4 +75,12 @@ export class HeldLock implements Lock {
     const { name, token } = this;
     return new CodedError('ERR_LEASE_EXPIRED', `the lock ${JSON.stringify(name)} ${what}`, { name, token });
   }
+}
+
+function releaseUnanswered(): CodedError {
+  return new CodedError(
+    'ERR_OUTCOME_UNKNOWN',
+    'no answer in time; the release goes on in the background',
+    {},
+  );
 }
