@@ -33,12 +33,22 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
       attempt.isReading
         ? unanswered()
         : new CodedError('ERR_ASK_TIMEOUT', 'the transaction did not end in time; nothing was written', {});
-    const [outcome] = await Promise.allSettled([call.unlessAborted(async () => run(attempt))]);
+    let outcome: PromiseSettledResult<R>;
+    try {
+      outcome = { status: 'fulfilled', value: await call.unlessAborted(() => Promise.resolve(run(attempt))) };
+    } catch (reason) {
+      outcome = { status: 'rejected', reason };
+    }
     call.lateError = unanswered;
     // A read has given up waiting for a lock, shortly before the deadline.
     if (outcome.status === 'rejected' && isLocked(outcome.reason) && call.leftMs < lastAttemptMs)
       call.abort(outcome.reason);
-    const conflict = await finish(parts, attempt, outcome.status === 'fulfilled').catch(asConflict);
+    let conflict: CodedError | undefined;
+    try {
+      await finish(parts, attempt, outcome.status === 'fulfilled');
+    } catch (error) {
+      conflict = asConflict(error);
+    }
     if (conflict === undefined) {
       if (outcome.status === 'rejected') throw outcome.reason;
       return outcome.value;
@@ -61,22 +71,28 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
  * Commits, or validates where nothing is to be written. That holds also if the function has thrown: it may have done so
  * because it saw keys of different moments.
  */
-async function finish(parts: TransactParts, attempt: Attempt, hasReturned: boolean): Promise<undefined> {
-  const { shards, recovery, call, conditions } = parts;
+function finish(parts: TransactParts, attempt: Attempt, hasReturned: boolean): Promise<unknown> {
+  const { call, conditions } = parts;
   const accessed = attempt.end(hasReturned, conditions.lock?.[0]);
   call.throwIfAborted();
   if (accessed.every(({ writes }) => writes.length === 0)) return validate(parts, accessed);
-  const [home, ...others] = (await withLeases(parts, accessed)) as [ShardAccess, ...ShardAccess[]];
-  if (others.length > 0) await new Coordinator(shards, recovery).commit(home, others, conditions, call);
-  else {
-    // Only the session knows whether a command that it gives up may still take effect, so its error is passed on.
-    await recovery.pastLocks(home.shard, call, () =>
-      shards
-        .at(home.shard)
-        .propose([commandKind.commit, home.reads, home.writes, conditions], call.remaining()),
-    );
-  }
-  return undefined;
+  if (!accessed.some(namesLease)) return commit(parts, accessed);
+  return withLeases(parts, accessed).then((leased) => commit(parts, leased));
+}
+
+function commit(
+  { shards, recovery, call, conditions }: TransactParts,
+  accessed: readonly ShardAccess[],
+): Promise<unknown> {
+  const home = accessed[0] as ShardAccess;
+  if (accessed.length > 1)
+    return new Coordinator(shards, recovery).commit(home, accessed.slice(1), conditions, call);
+  // Only the session knows whether a command that it gives up may still take effect, so its error is passed on.
+  return recovery.pastLocks(home.shard, call, () =>
+    shards
+      .at(home.shard)
+      .propose([commandKind.commit, home.reads, home.writes, conditions], call.remaining()),
+  );
 }
 
 /**
@@ -107,12 +123,15 @@ function reliesOnAbsence({ reads }: ShardAccess): boolean {
   return reads.ranges.length > 0 || reads.keys.some(([, revision]) => revision === 0);
 }
 
+function namesLease({ writes }: ShardAccess): boolean {
+  return writes.some((write) => write[2] !== undefined);
+}
+
 /** With the ids that the leases of the writes have in their shards. */
-async function withLeases(
+function withLeases(
   { shards, call }: TransactParts,
   accessed: readonly ShardAccess[],
 ): Promise<readonly ShardAccess[]> {
-  if (accessed.every(({ writes }) => writes.every(([, , lease]) => lease === undefined))) return accessed;
   const inShard = async (shard: number, write: Write): Promise<Write> => {
     const [key, value = null, lease] = write;
     return lease === undefined ? write : [key, value, await leaseIn(shards, shard, lease, call)];

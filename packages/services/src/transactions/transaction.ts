@@ -59,7 +59,7 @@ export class Attempt implements Transaction {
   async get<T>(key: string): Promise<Entry<T> | undefined> {
     this.#touch(key);
     const write = this.#writes.get(key);
-    const [row = null] = write === undefined ? [await this.#read(key)] : rowsOf(write);
+    const row = write === undefined ? await this.#read(key) : (rowsOf(write)[0] ?? null);
     return row === null ? undefined : entryOf(row);
   }
 
@@ -126,14 +126,23 @@ export class Attempt implements Transaction {
   }
 
   #read(key: string): Promise<EntryRow | null> {
-    const asked =
-      this.#asked.get(key) ??
-      this.#query<EntryRow | null>(this.#shards.shardOf(key), ['get', key]).then((row) => {
-        this.#readKeys.push([key, row?.[1] ?? 0]);
-        return row;
-      });
+    const asked = this.#asked.get(key) ?? this.#readKey(key);
     this.#asked.set(key, asked);
     return asked;
+  }
+
+  async #readKey(key: string): Promise<EntryRow | null> {
+    const shard = this.#shards.shardOf(key);
+    this.#unanswered += 1;
+    try {
+      const row = await this.#recovery.pastLocks(shard, this.#call, () =>
+        this.#query<EntryRow | null>(shard, ['get', key]),
+      );
+      this.#readKeys.push([key, row?.[1] ?? 0]);
+      return row;
+    } finally {
+      this.#unanswered -= 1;
+    }
   }
 
   async #readPage(
@@ -142,32 +151,30 @@ export class Attempt implements Transaction {
     after: string | null,
     divisor: number,
   ): Promise<Page<EntryRow>> {
-    const page = await this.#query<Page<EntryRow>>(shard, ['list', prefix, after, false, divisor]);
-    const { rows, hasMore, revision } = page;
-    const through = hasMore ? (rows.at(-1) as EntryRow)[0] : null;
-    this.#readRanges.push([shard, [prefix, after, through, rows.length, revision]]);
-    return page;
-  }
-
-  /** The leader's lease is enough, whatever the clocks do: every read is validated at the end. */
-  async #query<Answer>(shard: number, query: Query): Promise<Answer> {
     this.#requireOpen();
     this.#unanswered += 1;
     try {
-      const attempt = (): Promise<Answer> =>
-        this.#call.read((options) =>
-          this.#shards.at(shard).query(query, { consistency: 'lease', ...options }),
-        );
-      if (query[0] === 'list')
-        return await this.#recovery.pagePastLocks(shard, query[1], this.#call, attempt);
-      return await this.#recovery.pastLocks(shard, this.#call, attempt);
+      const page = await this.#recovery.pagePastLocks(shard, prefix, this.#call, () =>
+        this.#query<Page<EntryRow>>(shard, ['list', prefix, after, false, divisor]),
+      );
+      const { rows, hasMore, revision } = page;
+      const through = hasMore ? (rows.at(-1) as EntryRow)[0] : null;
+      this.#readRanges.push([shard, [prefix, after, through, rows.length, revision]]);
+      return page;
     } finally {
       this.#unanswered -= 1;
     }
   }
 
+  /** The leader's lease is enough, whatever the clocks do: every read is validated at the end. */
+  #query<Answer>(shard: number, query: Query): Promise<Answer> {
+    return this.#call.read(({ timeoutMs }) =>
+      this.#shards.at(shard).query(query, { consistency: 'lease', timeoutMs }),
+    );
+  }
+
   #write(write: Write): void {
-    const [key] = write;
+    const key = write[0];
     this.#touch(key);
     const bytes = this.#writtenBytes + bytesOf(write) - bytesOf(this.#writes.get(key));
     if (bytes > bytesMax) throw tooLarge(`at most ${bytesMax} bytes`);
