@@ -37,8 +37,8 @@ export class Store {
   readonly #entries = new SortedMap<string, StoredEntry>();
   readonly #keysByLease = new Map<number, Set<string>>();
   /**
-   * Entries that were overwritten lately, and that no snapshot reads. Their next write changes them in place, which saves the
-   * search in the tree. It is bounded, because a large `Map` holds the thread while it grows.
+   * Entries that were overwritten lately, and that no snapshot reads. Their next write changes them in place, which saves it
+   * and all reads the search in the tree. It is bounded, because a large `Map` holds the thread while it grows.
    */
   readonly #recent = new Map<string, RecentEntry>();
 
@@ -52,12 +52,12 @@ export class Store {
   }
 
   get(key: string): StoredEntry | undefined {
-    return this.#entries.get(key);
+    return this.#recent.get(key) ?? this.#entries.get(key);
   }
 
   /** 0 for a key that does not exist. */
   revisionOf(key: string): number {
-    return this.#entries.get(key)?.revision ?? 0;
+    return this.get(key)?.revision ?? 0;
   }
 
   /** @returns the revision of the write */

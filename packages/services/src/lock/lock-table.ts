@@ -75,8 +75,14 @@ export class LockTable {
     if (!used.use(number)) return byNumber.get(number)?.token ?? 0;
     const conflict = this.#checkCount(wish);
     if (conflict !== undefined) return conflict;
-    const request = this.#enqueue(lease, number, wish);
-    this.#grantNext(request.lock);
+    const request = this.#newRequest(lease, number, wish);
+    const { lock } = request;
+    // Most locks are free, and the way through the queue would end the same.
+    if (isFree(lock) && wish.mode !== 'barrier') this.#grant(request);
+    else {
+      lock.queue.set(request.arrival, request);
+      this.#grantNext(lock);
+    }
     if (request.token === 0 && !wish.waits) this.#remove(request);
     return request.token;
   }
@@ -158,13 +164,15 @@ export class LockTable {
     else if (row[0] === 'delay') this.#delay(this.#lockOf(row[1]), row[2]);
     else {
       const [, lease, number, wish, token] = row;
-      const request = this.#enqueue(lease, number, wish);
-      if (token !== 0) this.#hold(request, token);
+      const request = this.#newRequest(lease, number, wish);
+      if (token === 0) request.lock.queue.set(request.arrival, request);
+      else this.#hold(request, token);
     }
   }
 
   #checkCount(wish: LockWish): Refusal | undefined {
     const { space, name, mode, count } = wish;
+    if (mode === 'exclusive' || mode === 'shared') return undefined;
     const lock = this.#locks.get(keyOf(space, name));
     const inUse = lock && countInUse(lock, mode);
     if (inUse === undefined || inUse === count) return undefined;
@@ -173,7 +181,8 @@ export class LockTable {
     return refusal('ERR_CONFLICT', line, { name, [what]: inUse });
   }
 
-  #enqueue(lease: number, number: number, wish: LockWish): LockRequest {
+  /** It neither waits nor holds yet. */
+  #newRequest(lease: number, number: number, wish: LockWish): LockRequest {
     const lock = this.#lockOf(keyOf(wish.space, wish.name));
     const request = {
       lease,
@@ -183,7 +192,6 @@ export class LockTable {
       arrival: this.#arrivals++,
       token: 0,
     };
-    lock.queue.set(request.arrival, request);
     if (wish.mode === 'semaphore') {
       lock.semaphoreUsers += 1;
       lock.permits = wish.count;
@@ -202,10 +210,14 @@ export class LockTable {
       const isDue =
         wish.mode === 'barrier' ? arrived >= wish.count : mayJoinHolders(wish, holder?.wish, holders.size);
       if (!isDue) return;
-      this.#hold(request, this.#context.nextRevision());
-      this.#tell(request);
+      this.#grant(request);
     }
     if (holders.size === 0) this.#locks.delete(lock.key);
+  }
+
+  #grant(request: LockRequest): void {
+    this.#hold(request, this.#context.nextRevision());
+    this.#tell(request);
   }
 
   #hold(request: LockRequest, token: number): void {
@@ -259,11 +271,15 @@ export class LockTable {
   }
 }
 
+function isFree({ holders, queue, notBeforeMs }: LockState): boolean {
+  return holders.size === 0 && queue.size === 0 && notBeforeMs === 0;
+}
+
 /** The permits of a semaphore or the parties of a barrier, as others have named them. */
-function countInUse(lock: LockState, mode: LockWish['mode']): number | undefined {
+function countInUse(lock: LockState, mode: 'semaphore' | 'barrier'): number | undefined {
   // The holders of a barrier have passed it, and do not concern the next round.
   if (mode === 'barrier') return lock.queue.first()?.[1].wish.count;
-  return mode === 'semaphore' && lock.semaphoreUsers > 0 ? lock.permits : undefined;
+  return lock.semaphoreUsers > 0 ? lock.permits : undefined;
 }
 
 function keyOf(space: LockSpace, name: string): string {

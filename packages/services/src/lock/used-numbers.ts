@@ -18,7 +18,8 @@ export class UsedNumbers {
   /** @returns whether the number is new */
   use(number: number): boolean {
     if (number <= this.#through || this.#above.has(number)) return false;
-    this.#above.add(number);
+    if (number === this.#through + 1) this.#through = number;
+    else this.#above.add(number);
     while (this.#above.delete(this.#through + 1)) this.#through += 1;
     return true;
   }
