@@ -107,7 +107,8 @@ export class Lane {
   /** A copy that nobody else can change, valid until the turn ends. */
   stage(bytes: Uint8Array): Uint8Array {
     const staged = this.#room(bytes.length);
-    staged.set(bytes);
+    // `set` copies into shared memory byte by byte unless the source is aligned, which that of a message rarely is.
+    Buffer.from(staged.buffer, 0, staged.length).fill(bytes);
     return staged;
   }
 
