@@ -1,6 +1,7 @@
 /**
  * Measures a file on three nodes beside a plain copy that writes and syncs as many replicas, in rounds that take turns:
- * `npm run build && npx tsx packages/services/test/files/measure-copies.ts [MiB] [rounds]`.
+ * `npm run build && npx tsx packages/services/test/files/measure-copies.ts [mebibytes] [rounds]`.
+ * Each round needs nine times that room in the temporary directory.
  */
 import assert from 'node:assert/strict';
 import { createHash, randomFillSync } from 'node:crypto';
@@ -11,7 +12,7 @@ import { Cluster } from '@quorate/consensus';
 import { Files } from '@quorate/services';
 import { median } from '../median.ts';
 
-const [mebibytes = 256, rounds = 5] = process.argv.slice(2).map(Number);
+const [mebibytes = 128, rounds = 5] = process.argv.slice(2).map(Number);
 assert(
   [mebibytes, rounds].every((count) => Number.isInteger(count) && count > 0),
   'the arguments are a size in MiB and a number of rounds',
