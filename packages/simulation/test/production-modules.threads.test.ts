@@ -65,6 +65,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/directory-lock.js',
     'storage/disk-thread-entry.js',
     'storage/disk-thread.js',
+    'storage/gradual-removal.js',
     'storage/listening-sockets.js',
     'storage/local-file-system.js',
     'storage/lock-claim.js',

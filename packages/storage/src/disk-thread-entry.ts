@@ -11,15 +11,20 @@ import fs from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { totalBytes } from './disk-operation.ts';
 import type { DiskReply, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
+import { GradualRemoval } from './gradual-removal.ts';
 
 if (parentPort === null) throw new Error('the disk thread is a worker');
 const port = parentPort;
 const { doorbell } = workerData as DiskThreadData;
+const removal = new GradualRemoval();
 
 function perform(request: DiskRequest): unknown {
   switch (request[1]) {
-    case 'open':
-      return fs.openSync(request[2], request[3]);
+    case 'open': {
+      const descriptor = fs.openSync(request[2], request[3]);
+      removal.openDescriptors.add(descriptor);
+      return descriptor;
+    }
     case 'read': {
       const [, , descriptor, into, position] = request;
       return fs.readSync(descriptor, into, 0, into.byteLength, position);
@@ -43,6 +48,7 @@ function perform(request: DiskRequest): unknown {
     case 'truncate':
       return fs.ftruncateSync(request[2], request[3]);
     case 'close':
+      removal.openDescriptors.delete(request[2]);
       return fs.closeSync(request[2]);
     case 'list':
       return fs.readdirSync(request[2]);
@@ -54,7 +60,7 @@ function perform(request: DiskRequest): unknown {
     case 'rename':
       return fs.renameSync(request[2], request[3]);
     case 'remove':
-      return fs.unlinkSync(request[2]);
+      return removal.remove(request[2]);
     case 'removeDirectory':
       return fs.rmdirSync(request[2]);
     default:
@@ -79,7 +85,8 @@ for (;;) {
   const rung = Atomics.load(doorbell, 0);
   for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) {
     answer(next.message as DiskRequest);
+    removal.answered();
   }
   // Returns at once if a request has arrived since.
-  Atomics.wait(doorbell, 0, rung);
+  if (Atomics.wait(doorbell, 0, rung, removal.sleepMsMax) === 'timed-out') removal.step();
 }

@@ -65,6 +65,21 @@ function append(log: WriteAheadLog, ...records: LogRecord[]): Promise<void> {
 }
 
 describe('a file system on a disk thread', () => {
+  test('frees a large file while it is idle, but not one that is still being read', async () => {
+    const { fileSystem } = start();
+    const sizeBytes = 128 * 2 ** 20;
+    const [unused, read] = [join(directory, 'unused'), join(directory, 'read')];
+    await using watched = await open(unused, 'w');
+    await watched.truncate(sizeBytes);
+    const file = await fileSystem.open(read, 'create');
+    await file.truncate(sizeBytes);
+    await fileSystem.remove(unused);
+    await fileSystem.remove(read);
+    await expect.poll(async () => (await watched.stat()).size, { timeout: 20_000 }).toBe(0);
+    expect(await file.sizeBytes()).toBe(sizeBytes);
+    await file.close();
+  }, 30_000);
+
   test('writes and reads what it is given, shared memory or not, part of a buffer or all of it', async () => {
     const { fileSystem } = start();
     const file = await fileSystem.open(join(directory, 'f'), 'create');

@@ -1,6 +1,6 @@
 /** Reads and checks the folder of one node. What is damaged is reported, and the rest is read nevertheless. */
 import { lstat, readdir } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { messageOf } from '@quorate/core';
 import {
   type FileSystem,
@@ -56,11 +56,7 @@ export async function inspectNode(
     );
 
   const snapshots = (await orProblem(() => listSnapshots(fileSystem, `${directory}/snapshots`))) ?? [];
-  for (const snapshot of snapshots) {
-    await orProblem(async () => {
-      for await (const _ of snapshot.read());
-    });
-  }
+  for (const snapshot of snapshots) await orProblem(() => verify(fileSystem, snapshot));
   const groups =
     log && (await orProblem(() => replicasIn(log, snapshots, (line) => problems.push(`${name}: ${line}`))));
   const services = [];
@@ -79,6 +75,15 @@ export async function inspectNode(
   return role === 'former'
     ? { report, problems: [], notes: [...notes, ...problems] }
     : { report, problems, notes };
+}
+
+/** A running node may remove a snapshot while it is read, and that is no damage. */
+async function verify(fileSystem: FileSystem, { path, read }: SnapshotFile): Promise<void> {
+  try {
+    for await (const _ of read());
+  } catch (error) {
+    if ((await fileSystem.list(dirname(path))).includes(basename(path))) throw error;
+  }
 }
 
 function roleOf(name: string, identity: ClusterIdentity | undefined): NodeReport['role'] {
