@@ -30,6 +30,8 @@ export interface SnapshotMeta extends SnapshotPosition {
 export interface SnapshotWriter {
   /** Appends to the content. The bytes are copied. */
   append(chunk: Uint8Array): Promise<void>;
+  /** Syncs the full blocks so far, so that less is left for a later sync, which those of the log would wait for. */
+  sync(): Promise<void>;
   /** Resolves when the snapshot survives a power failure. */
   commit(): Promise<SnapshotMeta>;
   /** Removes what was written. */
@@ -123,6 +125,7 @@ export class SnapshotStore {
     let isOpen = true;
     return {
       append: (chunk) => writer.append(chunk),
+      sync: () => writer.sync(),
       commit: async () => {
         const sizeBytes = await writer.finish();
         isOpen = false;
@@ -292,6 +295,12 @@ class BlockWriter {
     }
   }
 
+  async sync(): Promise<void> {
+    if (this.#unsyncedBytes === 0) return;
+    await this.#file.datasync();
+    this.#unsyncedBytes = 0;
+  }
+
   async finish(): Promise<number> {
     if (this.#filled > 0) await this.#flush();
     const end = blockPosition(this.#blocks) - (this.#blocks * blockPayloadBytes - this.#sizeBytes);
@@ -309,8 +318,6 @@ class BlockWriter {
     this.#sizeBytes += this.#filled;
     this.#unsyncedBytes += block.byteLength;
     this.#filled = 0;
-    if (this.#unsyncedBytes < unsyncedBytesMax) return;
-    await this.#file.datasync();
-    this.#unsyncedBytes = 0;
+    if (this.#unsyncedBytes >= unsyncedBytesMax) await this.sync();
   }
 }

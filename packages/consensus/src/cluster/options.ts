@@ -63,7 +63,10 @@ export interface ClusterOptions {
    * machines. Default true.
    */
   readonly peerDownHints?: boolean;
-  /** Payload bytes applied between two snapshots; 4 KiB to 1 GiB. Default 64 MiB. */
+  /**
+   * Payload bytes applied between two snapshots; 4 KiB to 1 GiB. A small state is saved earlier after very many
+   * commands. Default 64 MiB.
+   */
   readonly snapshotEveryBytes?: number;
   /** Size of one file of the log; 4 KiB to 1 GiB. Default 64 MiB. */
   readonly segmentBytes?: number;

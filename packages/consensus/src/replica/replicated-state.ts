@@ -71,6 +71,7 @@ export class ReplicatedState {
   #migratesTo: number | undefined;
   /** Of the last snapshot that was taken or restored. */
   #savedVersion: number;
+  #savedPosition = 0;
   readonly #sessions: SessionTable;
   readonly #context = new ReplicaApplyContext();
   readonly #hash = new StateHash();
@@ -132,9 +133,15 @@ export class ReplicatedState {
     return this.#savedVersion !== this.#machineVersion;
   }
 
+  /** Commands applied since the last snapshot that was taken or restored. */
+  get unsavedCommands(): number {
+    return this.position - Math.max(this.#savedPosition, this.#countFrom);
+  }
+
   /** A snapshot for the replica's own disk is begun; one for a backup does not count. */
   noteSaving(): void {
     this.#savedVersion = this.#machineVersion;
+    this.#savedPosition = this.position;
   }
 
   /** Changes over to the version that the STOP has named. @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA */
@@ -428,6 +435,7 @@ export class ReplicatedState {
       this.#machineVersion = version;
     }
     this.#savedVersion = version;
+    this.#savedPosition = position;
     this.#changes += 1;
     const saved = asBytes ? undefined : decodeValue(await reader.all(), stateLimits);
     try {

@@ -8,6 +8,7 @@ import type { Clock } from '@quorate/core';
 import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
+import { SnapshotPace } from './snapshot-pace.ts';
 import { type SnapshotPlace, saveSnapshot, saveTriedSnapshot } from './state-file.ts';
 
 export interface SnapshotKeeperOptions {
@@ -46,6 +47,12 @@ const backlogs = new WeakMap<WriteAheadLog, { bytes: number }>();
 /** However many groups a node has, none is saved more often than after this part of `everyBytes`, or these bytes. */
 const earlyShareMin = 1 / 32;
 const earlyBytesMin = 64 * 1024;
+
+/** To apply a command again takes about as long as to read so many bytes of the log. */
+const bytesPerCommand = 128;
+const manyCommandsMin = 2 ** 19;
+/** A snapshot for many commands adds at most this share to what the log has written for them. */
+const manyCommandsShareMax = 1 / 8;
 
 export class SnapshotKeeper {
   readonly #backlog: { bytes: number };
@@ -114,15 +121,20 @@ export class SnapshotKeeper {
     const { clock, everyBytes, pauseMs, state, warn } = this.#options;
     if (state.isMigrating) return;
     const isDue =
-      this.#isWanted || state.isSnapshotOutdated || this.#bytesSince >= everyBytes || this.#isDueEarly();
+      this.#isWanted ||
+      state.isSnapshotOutdated ||
+      this.#bytesSince >= everyBytes ||
+      this.#isDueEarly() ||
+      this.#isDueByCommands();
     if (this.#isWriting || this.#isStopped || !isDue || clock.nowMs() < this.#notBeforeMs) return;
     const place = this.#options.saving?.allowsSnapshots === false ? undefined : this.#placeToTake();
     if (place === undefined) return;
+    const pace = this.#newPace();
     this.#isWriting = true;
     this.#isWanted = false;
     state.noteSaving();
     this.#count(-this.#bytesSince);
-    this.#written = this.#write(place).then(
+    this.#written = this.#write(place, pace).then(
       () => {
         this.#isWriting = false;
       },
@@ -179,6 +191,13 @@ export class SnapshotKeeper {
     );
   }
 
+  /** Millions of small commands fit into `everyBytes`, and a start after a crash would apply all of them again. */
+  #isDueByCommands(): boolean {
+    const { everyBytes, snapshots, group, state } = this.#options;
+    if (state.unsavedCommands < Math.max(manyCommandsMin, everyBytes / bytesPerCommand)) return false;
+    return (snapshots.latest(group)?.sizeBytes ?? 0) <= manyCommandsShareMax * this.#bytesSince;
+  }
+
   #count(bytes: number): void {
     this.#bytesSince += bytes;
     this.#backlog.bytes += bytes;
@@ -196,10 +215,19 @@ export class SnapshotKeeper {
     return isHeld || state.appliedIndex !== countsFrom.index ? undefined : countsFrom;
   }
 
-  async #write(place: SnapshotPlace): Promise<void> {
+  /** Entries stay in memory until the snapshot is written, so it hurries when the next one is half due. */
+  #newPace(): SnapshotPace {
+    const { clock, state, everyBytes } = this.#options;
+    const wasWanted = this.#isWanted;
+    const isUrgent = (): boolean =>
+      wasWanted || this.#isWanted || this.#isStopped || this.#bytesSince >= everyBytes / 2;
+    return new SnapshotPace({ clock, state, isUrgent });
+  }
+
+  async #write(place: SnapshotPlace, pace: SnapshotPace): Promise<void> {
     const { group, snapshots, log, replica } = this.#options;
     const { epoch, index, reign } = place;
-    await saveSnapshot(snapshots, { group, epoch, index, reign }, this.#draw());
+    await saveSnapshot(snapshots, { group, epoch, index, reign }, this.#draw(), pace);
     const previous = this.#countsFrom;
     // A snapshot that was received meanwhile holds more, and the log names that one.
     if (this.#isStopped || index < (previous?.index ?? 0)) return;

@@ -11,6 +11,7 @@ import {
 import type { LogIndex, Reign } from '../../protocol.ts';
 import type { EpochRecord } from '../epoch.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
+import type { SnapshotPace } from './snapshot-pace.ts';
 import { triedBytesMax } from './snapshot-trial.ts';
 
 /** The last entry that a snapshot holds, and the epoch of that entry. */
@@ -46,8 +47,9 @@ export async function saveSnapshot(
   snapshots: SnapshotStore,
   position: SnapshotPosition,
   chunks: AsyncIterable<Uint8Array>,
+  pace?: SnapshotPace,
 ): Promise<void> {
-  await commitSnapshot(await draftSnapshot(snapshots, position, chunks));
+  await commitSnapshot(await draftSnapshot(snapshots, position, chunks, pace));
 }
 
 /**
@@ -81,10 +83,14 @@ export async function draftSnapshot(
   snapshots: SnapshotStore,
   position: SnapshotPosition,
   chunks: AsyncIterable<Uint8Array>,
+  pace?: SnapshotPace,
 ): Promise<SnapshotWriter> {
   const writer = await snapshots.create(position);
   try {
-    for await (const chunk of chunks) await writer.append(chunk);
+    for await (const chunk of chunks) {
+      await writer.append(chunk);
+      await pace?.appended(chunk.byteLength, writer);
+    }
     return writer;
   } catch (error) {
     await writer.abort();

@@ -1,0 +1,91 @@
+/** When many small commands make a snapshot due, and when its writing pauses for commands. */
+import { expect, test } from 'vitest';
+import type { LogIndex, Reign } from '../../src/protocol.ts';
+import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
+import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
+import { defineStateMachine } from '../../src/state-machine.ts';
+import { firstEpoch } from './first-epoch.ts';
+import { keeperOf } from './keeper-of.ts';
+
+const mebibyte = 2 ** 20;
+
+/** A keeper of a state of that size, with a clock on which each reading takes a millisecond. */
+async function keptState(stateBytes: number, everyBytes: number) {
+  const machine = defineStateMachine({ version: 1 }, () => ({
+    apply: () => null,
+    query: () => null as never,
+    snapshot: () => new Uint8Array(stateBytes),
+    restore: () => undefined,
+  }));
+  const state = new ReplicatedState(machine, firstEpoch);
+  const pauses: number[] = [];
+  let nowMs = 0;
+  const after = (delayMs: number, run: () => void) => {
+    pauses.push(delayMs);
+    setImmediate(run);
+    return { cancel: () => undefined };
+  };
+  const clock = { nowMs: () => nowMs++, after, defer: setImmediate };
+  const { keeper, snapshots } = await keeperOf(state, { everyBytes, clock });
+  const applyPayload = (payload: Uint8Array, weight = payload.byteLength) => {
+    const place = { index: (state.appliedIndex + 1) as LogIndex, reign: 1 as Reign };
+    const applied = state.apply({ ...place, timeMs: 0, payload });
+    keeper.applied({ epoch: 1, ...place }, weight);
+    return applied;
+  };
+  const opened = applyPayload(encodeOpen(undefined, 'nonce'));
+  const session = opened.type === 'opened' ? opened.session : Number.NaN;
+  let batch = 0;
+  const apply = (commands: number, weight?: number): void => {
+    batch += 1;
+    const header = { session, batch, acknowledgedBelow: batch };
+    applyPayload(encodeBatch(header, new Array(commands).fill(0)), weight);
+  };
+  /** @returns whether a snapshot was taken after these commands */
+  const savesAfter = async (commands: number): Promise<boolean> => {
+    for (let left = commands; left > 0; left -= 4_096) apply(Math.min(left, 4_096));
+    keeper.takeIfDue();
+    await keeper.written;
+    return snapshots.latest(0)?.index === state.appliedIndex;
+  };
+  return { machine, keeper, snapshots, pauses, apply, savesAfter };
+}
+
+test('a small state is saved after half a million commands, which count from the restored snapshot', async () => {
+  const { machine, snapshots, savesAfter } = await keptState(100, 64 * mebibyte);
+  expect(await savesAfter(2 ** 19 - 1)).toBe(false);
+  expect(await savesAfter(1)).toBe(true);
+  expect(await savesAfter(2 ** 18)).toBe(false);
+  const restored = new ReplicatedState(machine, firstEpoch);
+  for (const latest of [snapshots.latest(0) ?? []].flat()) await restoreSnapshot(snapshots, latest, restored);
+  expect([restored.position, restored.unsavedCommands]).toEqual([2 ** 19, 0]);
+});
+
+test('not so a state that is large beside these commands, nor under a larger snapshotEveryBytes', async () => {
+  const large = await keptState(mebibyte, 64 * mebibyte);
+  large.keeper.want();
+  await large.keeper.written;
+  expect(await large.savesAfter(2 ** 19)).toBe(false);
+  expect(await (await keptState(100, 128 * mebibyte)).savesAfter(2 ** 19)).toBe(false);
+});
+
+test.each([
+  ['commands come', true],
+  ['no command comes', false],
+  ['a peer needs it', false],
+  ['a peer has asked for it', false],
+  ['the replica stops', false],
+  ['the next one is half due', false],
+])('whether a snapshot pauses when %s: %s', async (when, doesPause) => {
+  const { keeper, snapshots, pauses, apply } = await keptState(mebibyte, mebibyte);
+  apply(1, mebibyte);
+  if (when === 'a peer has asked for it') keeper.want();
+  else keeper.takeIfDue();
+  if (when !== 'no command comes') apply(1, when === 'the next one is half due' ? mebibyte / 2 : 1);
+  if (when === 'a peer needs it') keeper.want();
+  if (when === 'the replica stops') keeper.stop();
+  await keeper.written;
+  expect(pauses).toHaveLength(doesPause ? 4 : 0);
+  expect(snapshots.latest(0)?.sizeBytes).toBeGreaterThan(mebibyte);
+});
