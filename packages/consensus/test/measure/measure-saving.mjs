@@ -70,7 +70,8 @@ function medianOf(results, field) {
 
 async function measure(cluster) {
   for (let first = 0; first < records; first += 1_000) await cluster.propose({ first, count: 1_000 });
-  await writeUntil(cluster, sleep(1_000));
+  // The garbage of the filling is collected before the calm is measured.
+  await writeUntil(cluster, sleep(4_000));
   const phases = { calm: [], saving: [] };
   for (let round = 0; round < rounds; round++) phases.calm.push(await writeUntil(cluster, sleep(calmMs)));
   for (let round = 0; round < rounds; round++) {
