@@ -5,6 +5,7 @@
  * process ends meanwhile, the system frees the rest.
  */
 import fs from 'node:fs';
+import { dirname } from 'node:path';
 
 /** Above the default size of a segment: a busy log removes those too often to wait. */
 const largeBytesMin = 128 * 1024 * 1024;
@@ -25,7 +26,7 @@ export class GradualRemoval {
     return this.#file === undefined ? Number.POSITIVE_INFINITY : idleMs;
   }
 
-  /** Throws what `unlink` throws. */
+  /** Throws what `unlink` and the sync of the directory throw. */
   remove(path: string): void {
     const descriptor = openIfLarge(path);
     let isKept = false;
@@ -35,6 +36,8 @@ export class GradualRemoval {
       const { nlink, ino, size } = fs.fstatSync(descriptor);
       // Whoever has another name for the file, or still reads it, needs its content.
       if (nlink > 0 || [...this.openDescriptors].some((open) => fs.fstatSync(open).ino === ino)) return;
+      // Otherwise a power failure could bring the name back with a part of the content.
+      syncDirectory(dirname(path));
       this.#finish();
       this.#file = { descriptor, sizeBytes: size };
       isKept = true;
@@ -81,5 +84,14 @@ function openIfLarge(path: string): number | undefined {
     return stats.isFile() && stats.size >= largeBytesMin ? fs.openSync(path, 'r+') : undefined;
   } catch {
     return undefined;
+  }
+}
+
+function syncDirectory(directory: string): void {
+  const descriptor = fs.openSync(directory, 'r');
+  try {
+    fs.fsyncSync(descriptor);
+  } finally {
+    fs.closeSync(descriptor);
   }
 }
