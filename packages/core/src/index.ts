@@ -68,7 +68,7 @@ export { systemErrorMeaning, systemErrorName } from './system-error.ts';
 export type { ActorSystemOptions } from './system-options.ts';
 export { startThread, threadFailureOf } from './thread.ts';
 export { outliveUnhandledRejections } from './unhandled-rejections.ts';
-export { decodeValue, encodeBehind, encodeValue, encodeWithin } from './wire/codec.ts';
+export { decodeCopy, decodeValue, encodeBehind, encodeValue, encodeWithin } from './wire/codec.ts';
 export { checkEncodable, encodableText } from './wire/encodable.ts';
 export type { Envelope } from './wire/envelope.ts';
 export {

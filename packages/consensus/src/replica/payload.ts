@@ -23,6 +23,7 @@
 import {
   anything,
   CodedError,
+  decodeCopy,
   decodeValue,
   encodeBehind,
   encodeValue,
@@ -271,7 +272,8 @@ function decodeUnstamped(payload: Uint8Array): Payload {
   switch (payload[0]) {
     case kindBatch: {
       const header = readBatchHeader(payload);
-      const commands = decodeValue(payload.subarray(batchHeaderBytes));
+      // A machine may keep and change the bytes in a command, while the log still sends the entry to other nodes.
+      const commands = decodeCopy(payload.subarray(batchHeaderBytes));
       if (!Array.isArray(commands)) throw malformed('a batch carries an array of commands');
       return { type: 'batch', ...header, commands };
     }

@@ -517,9 +517,7 @@ export class ReplicatedState {
     if (entry.payload.byteLength === 0) return { type: 'nothing' };
     let payload: Payload;
     try {
-      // A copy, because decoded bytes are views into the payload: a machine may keep and change them, while the log still
-      // sends the entry to other nodes.
-      payload = decodePayload(new Uint8Array(entry.payload));
+      payload = decodePayload(entry.payload);
     } catch {
       // Every replica has the same bytes, and ignores them alike.
       return { type: 'nothing' };

@@ -26,12 +26,11 @@ const poolBytesMax = smallBytesMax;
 const freshPoolBytes = 2 ** 13;
 
 /**
- * msgpackr makes room for a value by allocating four times its size, which for large batches kept the garbage collector
- * busier than all other work. So these share one buffer, which the collector may take when it runs anyway.
+ * V8 collects the whole heap after every ten megabytes of new buffers, and msgpackr allocates up to four times the size
+ * of a value. So all values that do not fit a fresh pool are packed into this one buffer.
  */
-let scratch: WeakRef<Buffer> | undefined;
+let scratch: Buffer | undefined;
 const scratchBytes = 4 * 2 ** 20;
-const scratchFromBytes = poolBytesMax / 4;
 
 /**
  * Encodes plain data (see {@link checkEncodable}). The result fills a buffer of its own, which can be kept or
@@ -62,7 +61,7 @@ export function encodeBehind(headerBytes: number, limits: ValueLimits, value: un
  */
 export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits): Uint8Array {
   const length = checkEncodable(value, limits);
-  if (length > scratchFromBytes && length < scratchBytes) return packInScratch(value);
+  if (length > freshPoolBytes && length < scratchBytes) return packInScratch(value);
   const packed = packr.pack(value);
   if (packed.buffer.byteLength > poolBytesMax) beginFreshPool();
   return packed;
@@ -70,13 +69,12 @@ export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits):
 
 /** Whether a result of {@link packBorrowed} has to be copied before anything else is packed. */
 export function isInScratch(packed: Uint8Array): boolean {
-  return packed.length > scratchFromBytes && packed.buffer === scratch?.deref()?.buffer;
+  return packed.length > freshPoolBytes && packed.buffer === scratch?.buffer;
 }
 
 function packInScratch(value: unknown): Uint8Array {
-  const buffer = scratch?.deref() ?? Buffer.allocUnsafeSlow(scratchBytes);
-  scratch = new WeakRef(buffer);
-  packr.useBuffer(buffer);
+  scratch ??= Buffer.allocUnsafeSlow(scratchBytes);
+  packr.useBuffer(scratch);
   try {
     return packr.pack(value);
   } finally {
@@ -94,8 +92,21 @@ function beginFreshPool(): void {
  */
 export function decodeValue(bytes: Uint8Array, limits: ValueLimits = carriedLimits): unknown {
   scan(bytes, limits);
-  // A new view, because msgpackr adds a property to the array that it reads.
-  const view = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return unpack(viewOf(bytes));
+}
+
+/** Like {@link decodeValue}, but the result shares no memory with `bytes`. */
+export function decodeCopy(bytes: Uint8Array): unknown {
+  const holdsBytes = scan(bytes, carriedLimits);
+  return unpack(holdsBytes ? new Uint8Array(bytes) : viewOf(bytes));
+}
+
+function viewOf(bytes: Uint8Array): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+/** @param view a new one, because msgpackr adds a property to the array that it reads */
+function unpack(view: Uint8Array): unknown {
   try {
     return packr.unpack(view);
   } catch (cause) {

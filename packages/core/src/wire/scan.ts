@@ -20,10 +20,11 @@ const prototypeKey = new TextEncoder().encode('__proto__');
 
 /**
  * Checks that `bytes` hold exactly one complete value within `limits`.
- * @returns how many values it consists of
+ * @returns whether there is a byte array in it
  * @throws CodedError `ERR_FRAME_INVALID`, with what is wrong and the offset
  */
-export function scan(bytes: Uint8Array, limits: ValueLimits): number {
+export function scan(bytes: Uint8Array, limits: ValueLimits): boolean {
+  let holdsBytes = false;
   let at = 0;
   let depth = 0;
   let elements = 0;
@@ -35,7 +36,7 @@ export function scan(bytes: Uint8Array, limits: ValueLimits): number {
       if (depth === 0) {
         if (at > end) throw invalid('bytes end inside a value', end);
         if (at < end) throw invalid('bytes after the value', at);
-        return elements;
+        return holdsBytes;
       }
       depth--;
     }
@@ -47,6 +48,7 @@ export function scan(bytes: Uint8Array, limits: ValueLimits): number {
     if (isMap[depth] === 1 && (left & 1) === 0) checkKey(bytes, at, head);
     const count = itemsOf(bytes, at, head);
     if (count < 0) {
+      holdsBytes ||= head >= 0xc4 && head <= 0xc6;
       // A value that reaches beyond the end is noticed after the loop.
       at -= count;
       continue;

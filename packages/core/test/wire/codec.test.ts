@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
 import {
+  decodeCopy,
   decodeValue,
   encodableText,
   encodeValue,
@@ -79,6 +80,15 @@ test('bytes in a value are bytes again, as views of what was decoded', () => {
   const [text, one] = decodeValue(encoded) as [Uint8Array, Uint8Array];
   expect(text).toEqual(new Uint8Array([97, 98]));
   expect(one.buffer).toBe(encoded.buffer);
+});
+
+test.each([1, 300, 70_000])('%i bytes that are decoded as a copy share no memory', (length) => {
+  const encoded = encodeValue(['text', { deep: [new Uint8Array(length).fill(7)] }]);
+  const before = encoded.slice();
+  const [, { deep }] = decodeCopy(encoded) as [string, { deep: [Uint8Array] }];
+  expect(Buffer.compare(deep[0], Buffer.alloc(length, 7))).toBe(0);
+  deep[0].fill(1);
+  expect(Buffer.compare(encoded, before)).toBe(0);
 });
 
 test('decoding does not change the array that it reads', () => {
@@ -161,7 +171,7 @@ test.each<[string, Uint8Array | number[]]>([
 
 test('values are counted against the limit', () => {
   const bytes = encodeValue([1, 2, { a: [3] }]);
-  expect(scan(bytes, { depthMax: 64, elementsMax: 7 })).toBe(7);
+  expect(() => scan(bytes, { depthMax: 64, elementsMax: 7 })).not.toThrow();
   expect(() => scan(bytes, { depthMax: 64, elementsMax: 6 })).toThrowError(frameInvalid);
 });
 
