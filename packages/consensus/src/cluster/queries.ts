@@ -86,6 +86,9 @@ function isSameRoute(one: ReadRoute, other: ReadRoute): boolean {
   );
 }
 
+/** With fewer, a second message costs more than it gains. */
+const halvedFromQueries = 512;
+
 export class Queries {
   readonly #requests: ClientRequests;
   readonly #traffic: Traffic | undefined;
@@ -129,16 +132,22 @@ export class Queries {
     if (index > this.#seen) this.#seen = index;
   }
 
-  /** Sends the queries of this turn. */
+  /**
+   * Sends the queries of this turn. If they are many and nothing is under way, half of them stay for the next turn: then the
+   * app handles the answers to one half while the node works on the other, instead of each waiting for the other.
+   */
   send(): void {
-    for (const { route, calls } of this.#waiting) {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const { route, calls } of waiting) {
+      if (calls.length >= halvedFromQueries && this.#requests.size === 0)
+        this.#waiting.push({ route, calls: calls.splice(calls.length >> 1) });
       // Each query that waits is answered at its own time, so it is a request of its own.
       const requests = route.waits ? calls.length : route.spreads ? this.#requests.nodes.length : 1;
       const share = Math.ceil(calls.length / requests);
       for (let from = 0; from < calls.length; from += share)
         this.#ask(route, calls.slice(from, from + share));
     }
-    this.#waiting = [];
   }
 
   /** The call was aborted: no replica has to keep its query. */

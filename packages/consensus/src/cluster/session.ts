@@ -246,6 +246,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
 
   #flush(): void {
     this.#queries.send();
+    if (this.#queries.isWaiting) this.#flushLater();
     const { batchCommandsMax, batchBytesMax } = this.#parts.limits;
     while (this.#queue.length > 0 && this.#mayAddToFlight()) {
       if (!this.#isOpen()) return this.#open();

@@ -534,6 +534,24 @@ describe('a read', () => {
     expect(hand.next().message).toMatchObject({ consistency: 'session', atLeast: index });
   });
 
+  test('among very many goes in one of two messages, unless another is under way', async () => {
+    hand.leads('a');
+    const queries = Array.from({ length: 2_048 }, (_, at) => `k${at}`);
+    const askAll = () => Promise.all(queries.map((query) => hand.session.query(query)));
+    const first = askAll();
+    const halves = [hand.next(), hand.next()];
+    const second = askAll();
+    const whole = hand.next();
+    expect(hand.asked).toEqual([]);
+    const sizes = [...halves, whole].map((question) => {
+      const asked = decodeValue((question.message as ReplicaMessage & { type: 'read' }).queries) as string[];
+      hand.answerQueries(question, asked);
+      return asked.length;
+    });
+    expect(sizes).toEqual([1_024, 1_024, 2_048]);
+    expect([await first, await second]).toEqual([queries, queries]);
+  });
+
   test('without an answer is never unknown: it changed nothing', async () => {
     hand.leads('a');
     const outcome = outcomeOf(hand.session.query('k', { timeoutMs: 50 }));
