@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { GradualRemoval } from '../src/gradual-removal.ts';
 
 const mebibyte = 2 ** 20;
@@ -16,6 +16,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  vi.restoreAllMocks();
   for (const descriptor of descriptors) fs.closeSync(descriptor);
   fs.rmSync(directory, { recursive: true });
 });
@@ -40,6 +41,33 @@ test('the name goes at once and the content in steps, also on a busy disk, and t
   for (let steps = 1; steps < 128; steps++) removal.step();
   expect(file.sizeBytes()).toBe(0);
   expect(removal.sleepMsMax).toBe(Number.POSITIVE_INFINITY);
+});
+
+test('the directory is synced without the name before any content is freed', () => {
+  const removal = new GradualRemoval();
+  const file = fileOf('large', largeBytes);
+  const { fsyncSync } = fs;
+  const syncs: object[] = [];
+  vi.spyOn(fs, 'fsyncSync').mockImplementation((descriptor) => {
+    const { ino } = fs.fstatSync(descriptor);
+    syncs.push({ ino, names: fs.readdirSync(directory), sizeBytes: file.sizeBytes() });
+    fsyncSync(descriptor);
+  });
+  removal.remove(file.path);
+  for (let steps = 0; steps < 128; steps++) removal.step();
+  expect(file.sizeBytes()).toBe(0);
+  expect(syncs).toEqual([{ ino: fs.statSync(directory).ino, names: [], sizeBytes: largeBytes }]);
+});
+
+test('if that sync fails, the name may come back, and so the content stays whole', () => {
+  const removal = new GradualRemoval();
+  const file = fileOf('large', largeBytes);
+  vi.spyOn(fs, 'fsyncSync').mockImplementation(() => {
+    throw new Error('EIO');
+  });
+  expect(() => removal.remove(file.path)).toThrow('EIO');
+  removal.step();
+  expect(file.sizeBytes()).toBe(largeBytes);
 });
 
 test.each(['is small', 'is being read', 'has another name'])('a file that %s is only unlinked', (why) => {
