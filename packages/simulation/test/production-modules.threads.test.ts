@@ -72,6 +72,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/lock-holder.js',
     'storage/lock-judgement.js',
     'storage/node-file-system.js',
+    'storage/shared-write.js',
     'storage/system-calls.js',
     'storage/tracing-file-system.js',
   ],

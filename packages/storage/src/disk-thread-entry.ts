@@ -10,83 +10,93 @@
 import fs from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { totalBytes } from './disk-operation.ts';
-import type { DiskReply, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
-import { GradualRemoval } from './gradual-removal.ts';
+import type { DiskCallError, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
+import { GradualRemoval, syncDirectory } from './gradual-removal.ts';
+import { SharedWrite } from './shared-write.ts';
 
 if (parentPort === null) throw new Error('the disk thread is a worker');
 const port = parentPort;
-const { doorbell } = workerData as DiskThreadData;
+const { doorbell, writeMemory } = workerData as DiskThreadData;
+const sharedWrite = new SharedWrite(writeMemory);
 const removal = new GradualRemoval();
 
 function perform(request: DiskRequest): unknown {
-  switch (request[1]) {
+  switch (request[0]) {
     case 'open': {
-      const descriptor = fs.openSync(request[2], request[3]);
+      const descriptor = fs.openSync(request[1], request[2]);
       removal.openDescriptors.add(descriptor);
       return descriptor;
     }
     case 'read': {
-      const [, , descriptor, into, position] = request;
+      const [, descriptor, into, position] = request;
       return fs.readSync(descriptor, into, 0, into.byteLength, position);
     }
     case 'write': {
-      const [, , descriptor, buffers, position] = request;
+      const [, descriptor, buffers, position] = request;
       return fs.writevSync(descriptor, buffers as Uint8Array[], position);
     }
     case 'writeDurably': {
-      const [, , descriptor, buffers, position] = request;
+      const [, descriptor, buffers, position] = request;
       const written = fs.writevSync(descriptor, buffers as Uint8Array[], position);
       if (written === totalBytes(buffers)) fs.fdatasyncSync(descriptor);
       return written;
     }
     case 'datasync':
-      return fs.fdatasyncSync(request[2]);
-    case 'sync':
-      return fs.fsyncSync(request[2]);
+      return fs.fdatasyncSync(request[1]);
+    case 'syncDirectory':
+      return syncDirectory(request[1]);
     case 'sizeBytes':
-      return fs.fstatSync(request[2]).size;
+      return fs.fstatSync(request[1]).size;
     case 'truncate':
-      return fs.ftruncateSync(request[2], request[3]);
+      return fs.ftruncateSync(request[1], request[2]);
     case 'close':
-      removal.openDescriptors.delete(request[2]);
-      return fs.closeSync(request[2]);
+      removal.openDescriptors.delete(request[1]);
+      return fs.closeSync(request[1]);
     case 'list':
-      return fs.readdirSync(request[2]);
+      return fs.readdirSync(request[1]);
     case 'isDirectory':
-      return fs.statSync(request[2]).isDirectory();
+      return fs.statSync(request[1]).isDirectory();
     case 'makeDirectory':
-      fs.mkdirSync(request[2]);
+      fs.mkdirSync(request[1]);
       return undefined;
     case 'rename':
-      return fs.renameSync(request[2], request[3]);
+      return fs.renameSync(request[1], request[2]);
     case 'remove':
-      return removal.remove(request[2]);
+      return removal.remove(request[1]);
     case 'removeDirectory':
-      return fs.rmdirSync(request[2]);
+      return fs.rmdirSync(request[1]);
     default:
       request satisfies never;
       throw new Error('no such call of a disk');
   }
 }
 
-function answer(request: DiskRequest): void {
-  const [id] = request;
-  let reply: DiskReply;
+/** A shared write is the oldest call, because it is put only when all others are answered. */
+function performNext(): unknown {
+  const length = sharedWrite.takeLength();
+  if (length === 0) return perform(receiveMessageOnPort(port)?.message as DiskRequest);
+  const { descriptor, bytes, position } = sharedWrite;
+  const written = fs.writeSync(descriptor, bytes, 0, length, position);
+  if (written === length) fs.fdatasyncSync(descriptor);
+  return written;
+}
+
+function answerNext(): void {
+  let reply: unknown;
   try {
-    reply = [id, perform(request)];
+    reply = performNext();
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    reply = [id, undefined, { code: code ?? 'UNKNOWN', message }];
+    const { code = 'UNKNOWN', message } = error as NodeJS.ErrnoException;
+    reply = { code, message } satisfies DiskCallError;
   }
   port.postMessage(reply);
 }
 
-for (;;) {
-  const rung = Atomics.load(doorbell, 0);
-  for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) {
-    answer(next.message as DiskRequest);
-    removal.answered();
+// The count wraps around as the doorbell does.
+for (let answered = 0; ; answered = (answered + 1) | 0) {
+  while (Atomics.load(doorbell, 0) === answered) {
+    if (Atomics.wait(doorbell, 0, answered, removal.sleepMsMax) === 'timed-out') removal.step();
   }
-  // Returns at once if a request has arrived since.
-  if (Atomics.wait(doorbell, 0, rung, removal.sleepMsMax) === 'timed-out') removal.step();
+  answerNext();
+  removal.answered();
 }

@@ -1,27 +1,27 @@
 /**
- * The messages between a node's thread and its disk thread. They are arrays, because a port carries those for a third
- * of the cost of objects, and each commit needs some.
+ * The messages between a node's thread and its disk thread. Each call gets one reply, in the order of the calls. They
+ * are arrays and plain values, because a port carries those for a third of the cost of objects.
  */
 import type { SystemCalls } from './system-calls.ts';
 
 /** A call by its name, with arguments that structured clone can copy. */
 export type DiskRequest = {
-  [Name in keyof SystemCalls]: readonly [id: number, name: Name, ...values: DiskArguments<Name>];
+  [Name in keyof SystemCalls]: readonly [name: Name, ...values: Parameters<SystemCalls[Name]>];
 }[keyof SystemCalls];
 
-/** The arguments. Buffers are in memory that both threads share. */
-export type DiskArguments<Name extends keyof SystemCalls> = Readonly<Parameters<SystemCalls[Name]>>;
-
-export type DiskReply =
-  | readonly [id: number, result: unknown]
-  | readonly [id: number, result: undefined, error: DiskCallError];
+export type DiskResult = number | boolean | readonly string[] | undefined;
 
 export interface DiskCallError {
   readonly code: string;
   readonly message: string;
 }
 
-/** What the disk thread is started with. It sleeps on this number, which every request increments. */
+export type DiskReply = DiskResult | DiskCallError;
+
+/** What the disk thread is started with. */
 export interface DiskThreadData {
+  /** It sleeps on this number, which counts the calls. */
   readonly doorbell: Int32Array<SharedArrayBuffer>;
+  /** Of a `SharedWrite`. A call that stands there has no request. */
+  readonly writeMemory: SharedArrayBuffer;
 }

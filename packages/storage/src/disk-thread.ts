@@ -5,9 +5,10 @@
  * other node, and everything else that needs those threads.
  */
 import { startThread, threadFailureOf } from '@quorate/core';
-import type { DiskArguments, DiskReply, DiskThreadData } from './disk-thread-message.ts';
+import type { DiskCallError, DiskReply, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
 import type { FileSystem } from './file-system.ts';
 import { nodeFileSystem } from './node-file-system.ts';
+import { SharedWrite } from './shared-write.ts';
 import type { SystemCalls } from './system-calls.ts';
 
 /** A disk whose calls do not wait for those of other disks. */
@@ -36,28 +37,27 @@ const readBytesMax = 1024 * 1024;
  */
 export function startDiskThread(): DiskThread {
   const doorbell = new Int32Array(new SharedArrayBuffer(4));
-  const workerData: DiskThreadData = { doorbell };
+  const sharedWrite = new SharedWrite();
+  const workerData: DiskThreadData = { doorbell, writeMemory: sharedWrite.memory };
   const worker = startThread(new URL('./disk-thread-entry.js', import.meta.url), {
     workerData,
     name: 'quorate-disk',
     // It runs plain JavaScript, so it needs no loader.
     execArgv: [],
   });
-  const waiting = new Map<number, Waiting>();
-  let lastId = 0;
+  /** Oldest first. */
+  const waiting: Waiting[] = [];
   let isOver = false;
   worker.unref();
-  worker.on('message', ([id, result, error]: DiskReply) => {
-    const call = waiting.get(id);
-    waiting.delete(id);
-    if (waiting.size === 0) worker.unref();
-    if (error === undefined) call?.resolve(result as never);
-    else call?.reject(Object.assign(new Error(error.message), { code: error.code }));
+  worker.on('message', (reply: DiskReply) => {
+    const call = waiting.shift();
+    if (waiting.length === 0) worker.unref();
+    if (isError(reply)) call?.reject(Object.assign(new Error(reply.message), { code: reply.code }));
+    else call?.resolve(reply as never);
   });
   const end = (): void => {
     isOver = true;
-    for (const { reject } of waiting.values()) reject(gone(diedOf));
-    waiting.clear();
+    for (const { reject } of waiting.splice(0)) reject(gone(diedOf));
   };
   const exited = new Promise<void>((resolve) => {
     worker.on('exit', () => {
@@ -70,18 +70,25 @@ export function startDiskThread(): DiskThread {
   worker.on('error', (error) => {
     diedOf = error;
   });
-  const ask: Ask = (name, ...values) => {
+  /** Tells the thread of a call that was just posted or put. */
+  const ring = (resolve: Waiting['resolve'], reject: Waiting['reject']): void => {
+    Atomics.add(doorbell, 0, 1);
+    Atomics.notify(doorbell, 0);
+    if (waiting.push({ resolve, reject }) === 1) worker.ref();
+  };
+  const ask: Ask = (...request) => {
     if (isOver) return Promise.reject(gone(diedOf));
     return new Promise((resolve, reject) => {
-      if (waiting.size === 0) worker.ref();
-      waiting.set(++lastId, { resolve, reject });
-      worker.postMessage([lastId, name, ...values]);
-      Atomics.add(doorbell, 0, 1);
-      Atomics.notify(doorbell, 0);
+      worker.postMessage(request);
+      ring(resolve, reject);
     });
   };
+  const writeDurably: SystemCalls['writeDurably'] = (descriptor, buffers, position) =>
+    !isOver && waiting.length === 0 && sharedWrite.put(descriptor, buffers, position)
+      ? new Promise<number>(ring)
+      : ask('writeDurably', descriptor, buffers.map(portable), position);
   return {
-    fileSystem: nodeFileSystem(callsBy(ask)),
+    fileSystem: nodeFileSystem(callsBy(ask, writeDurably)),
     async close() {
       end();
       await worker.terminate();
@@ -96,9 +103,13 @@ function gone(diedOf: unknown): Error {
   return Object.assign(new Error(`the thread of the disk ${why}`, { cause: diedOf }), { code: 'ECANCELED' });
 }
 
-type Ask = <Name extends keyof SystemCalls>(name: Name, ...values: DiskArguments<Name>) => Promise<never>;
+function isError(reply: DiskReply): reply is DiskCallError {
+  return typeof reply === 'object' && 'code' in reply;
+}
 
-function callsBy(ask: Ask): SystemCalls {
+type Ask = (...request: DiskRequest) => Promise<never>;
+
+function callsBy(ask: Ask, writeDurably: SystemCalls['writeDurably']): SystemCalls {
   let shared: Uint8Array<SharedArrayBuffer> | undefined;
   const read: SystemCalls['read'] = async (descriptor, into, position) => {
     shared ??= new Uint8Array(new SharedArrayBuffer(readBytesMax));
@@ -117,10 +128,9 @@ function callsBy(ask: Ask): SystemCalls {
       return result;
     },
     write: (descriptor, buffers, position) => ask('write', descriptor, buffers.map(portable), position),
-    writeDurably: (descriptor, buffers, position) =>
-      ask('writeDurably', descriptor, buffers.map(portable), position),
+    writeDurably,
     datasync: (descriptor) => ask('datasync', descriptor),
-    sync: (descriptor) => ask('sync', descriptor),
+    syncDirectory: (directory) => ask('syncDirectory', directory),
     sizeBytes: (descriptor) => ask('sizeBytes', descriptor),
     truncate: (descriptor, sizeBytes) => ask('truncate', descriptor, sizeBytes),
     close: (descriptor) => ask('close', descriptor),

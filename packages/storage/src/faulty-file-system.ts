@@ -118,6 +118,7 @@ function faultyFile(file: File, path: string, faults: Faults): File {
 }
 
 class Faults {
+  areNone = true;
   readonly #options: FaultyOptions;
   #conditions: DiskConditions = {};
   #failuresLeft = Number.POSITIVE_INFINITY;
@@ -132,12 +133,9 @@ class Faults {
     return { ...this.#counts };
   }
 
-  get areNone(): boolean {
-    return Object.keys(this.#conditions).length === 0;
-  }
-
   set(conditions: DiskConditions): void {
     this.#conditions = conditions;
+    this.areNone = Object.keys(conditions).length === 0;
     this.#failuresLeft = conditions.fail?.times ?? Number.POSITIVE_INFINITY;
     const released = this.#hung;
     this.#hung = [];

@@ -33,12 +33,11 @@ export interface File {
 }
 
 /** Writes `buffers` from `position`. Resolves when they, and everything written before, survive a power failure. */
-export async function writeDurably(
-  file: File,
-  buffers: readonly Uint8Array[],
-  position: number,
-): Promise<void> {
-  if (file.writeDurably !== undefined) return file.writeDurably(buffers, position);
+export function writeDurably(file: File, buffers: readonly Uint8Array[], position: number): Promise<void> {
+  return file.writeDurably?.(buffers, position) ?? writeThenSync(file, buffers, position);
+}
+
+async function writeThenSync(file: File, buffers: readonly Uint8Array[], position: number): Promise<void> {
   await file.write(buffers, position);
   await file.datasync();
 }

@@ -6,7 +6,6 @@
  */
 import { assertNever, invariant } from '@quorate/core';
 import {
-  blankMark,
   type CommitMark,
   commitFrameBytes,
   finishFrame,
@@ -19,6 +18,7 @@ import {
   putUint53,
 } from './frame.ts';
 import type { EntriesRecord, LogRecord, SnapshotEnds, SnapshotRecord } from './record.ts';
+import { copyToShared } from './shared-copy.ts';
 
 /** Index, reign, time and payload length, which precede the payload of an entry in the file. */
 export const entryHeadBytes = 28;
@@ -29,8 +29,6 @@ export const snapshotReplaces: readonly SnapshotRecord['replaces'][] = ['earlier
 /** A buffer that has grown beyond this is dropped once it is empty. */
 const retainedBytesMax = 16 * 1024 * 1024;
 const firstBytes = 64 * 1024;
-/** Up to this size, `set` copies faster. */
-const smallBytes = 256;
 
 /** The state of one log where a segment begins. */
 export interface Checkpoint extends SnapshotEnds {
@@ -43,7 +41,7 @@ export interface Checkpoint extends SnapshotEnds {
 
 export class FrameBuffer {
   // Shared memory, so that the disk thread can write it without a copy.
-  #bytes = Buffer.from(new SharedArrayBuffer(firstBytes));
+  #bytes = new Uint8Array(new SharedArrayBuffer(firstBytes));
   #view = new DataView(this.#bytes.buffer);
   #length = 0;
 
@@ -68,13 +66,13 @@ export class FrameBuffer {
     this.#length += bytes.byteLength;
   }
 
-  /** Appends the frame at the beginning of a commit; {@link setCommit} fills it in later. */
+  /** Leaves room for the frame at the beginning of a commit, which {@link setCommit} writes. */
   addCommit(): void {
     this.#reserve(commitFrameBytes);
-    this.#length = putCommitFrame(this.#bytes, this.#view, this.#length, blankMark);
+    this.#length += commitFrameBytes;
   }
 
-  /** Rewrites the commit frame at `at`. */
+  /** Writes the commit frame at `at`. */
   setCommit(at: number, mark: CommitMark): void {
     putCommitFrame(this.#bytes, this.#view, at, mark);
   }
@@ -153,7 +151,7 @@ export class FrameBuffer {
       putUint53(view, at + 8, entry.reign);
       view.setFloat64(at + 16, entry.timeMs, true);
       view.setUint32(at + 24, entry.payload.byteLength, true);
-      this.#put(entry.payload, at + entryHeadBytes);
+      copyToShared(entry.payload, this.#bytes, at + entryHeadBytes);
       at += entryHeadBytes + entry.payload.byteLength;
     }
     this.#finish();
@@ -183,23 +181,17 @@ export class FrameBuffer {
     this.#length = finishFrame(this.#bytes, this.#view, this.#length);
   }
 
-  /** `fill` copies whole blocks into shared memory, forty times faster than `set` does. */
-  #put(payload: Uint8Array, at: number): void {
-    if (payload.byteLength < smallBytes) this.#bytes.set(payload, at);
-    else this.#bytes.fill(payload, at, at + payload.byteLength);
-  }
-
   #reserve(bytes: number): void {
     const needed = this.#length + bytes;
     if (needed <= this.#bytes.byteLength) return;
     invariant(needed < 2 ** 32, 'a staging buffer stays below four gigabytes');
     const old = this.#bytes.subarray(0, this.#length);
     this.#allocate(Math.max(needed, this.#bytes.byteLength * 2));
-    this.#put(old, 0);
+    copyToShared(old, this.#bytes, 0);
   }
 
   #allocate(capacity: number): void {
-    this.#bytes = Buffer.from(new SharedArrayBuffer(capacity));
+    this.#bytes = new Uint8Array(new SharedArrayBuffer(capacity));
     this.#view = new DataView(this.#bytes.buffer);
   }
 }

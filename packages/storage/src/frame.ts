@@ -78,12 +78,15 @@ export function putFrameHead(
  * length is right, and with it the place where the frame should have ended.
  */
 function headCheck(view: DataView, at: number): number {
-  let check = 0x2545f491;
-  for (const field of [4, 12, 16, 20]) {
-    check = Math.imul(check ^ view.getUint32(at + field, true), 0x9e3779b1);
-    check ^= check >>> 15;
-  }
+  let check = mixed(0x2545f491, view.getInt32(at + 4, true));
+  for (let field = 12; field < frameHeadBytes; field += 4)
+    check = mixed(check, view.getInt32(at + field, true));
   return check & 0xffffff;
+}
+
+function mixed(check: number, word: number): number {
+  const product = Math.imul(check ^ word, 0x9e3779b1);
+  return product ^ (product >>> 15);
 }
 
 export function frameTypeAt(view: DataView, at: number): number {
@@ -107,7 +110,7 @@ export function frameEnd(view: DataView, at: number, limit = view.byteLength): n
 export function finishFrame(bytes: Uint8Array, view: DataView, at: number): number {
   const length = view.getUint32(at + 4, true);
   const end = at + paddedBytes(length);
-  bytes.fill(0, at + length, end);
+  for (let padding = at + length; padding < end; padding++) bytes[padding] = 0;
   bytes[end - 1] = frameTrailer;
   view.setUint32(at, crc32(bytes.subarray(at + 4, end)), true);
   return end;
@@ -138,9 +141,6 @@ export interface CommitMark {
   /** Length of the commit including this frame. A commit is replayed as a whole or not at all. */
   readonly commitBytes: number;
 }
-
-/** A placeholder until the commit is written. */
-export const blankMark: CommitMark = { syncedTo: 0, oldestSequence: 0, commitBytes: 0 };
 
 export function putCommitFrame(bytes: Uint8Array, view: DataView, at: number, mark: CommitMark): number {
   putFrameHead(view, at, { length: commitFrameLength, type: frameType.commit, group: 0, epoch: 0 });

@@ -55,7 +55,7 @@ export class IndexRanges {
 
   /** Removes every index from `first` to `last`. */
   remove(first: number, last: number): void {
-    if (last < first || first > this.highest) return;
+    if (last < first || last < (this.#bounds[0] ?? 0) || first > this.highest) return;
     const at = this.#firstEndingAt(first);
     const kept: number[] = [];
     let end = at;

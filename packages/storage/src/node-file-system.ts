@@ -60,13 +60,11 @@ class NodeFile implements File {
   }
 
   async writeDurably(buffers: readonly Uint8Array[], position: number): Promise<void> {
-    const whole = withoutEmpty(buffers);
-    if (whole.length === 0) return this.datasync();
     const written = await this.#call('write-durably', (descriptor) =>
-      this.#calls.writeDurably(descriptor, whole, position),
+      this.#calls.writeDurably(descriptor, buffers, position),
     );
-    if (written === totalBytes(whole)) return;
-    await this.write(skipBytes(whole, written), position + written);
+    if (written === totalBytes(buffers)) return;
+    await this.write(skipBytes(buffers, written), position + written);
     await this.datasync();
   }
 
@@ -128,14 +126,8 @@ function skipBytes(buffers: readonly Uint8Array[], bytes: number): Uint8Array[] 
  * `details.errno`.
  */
 export function nodeFileSystem(calls: SystemCalls = poolCalls): FileSystem {
-  const syncDirectory = async (directory: string): Promise<void> => {
-    const descriptor = await coded('sync-directory', directory, calls.open(directory, 'r'));
-    try {
-      await coded('sync-directory', directory, calls.sync(descriptor));
-    } finally {
-      await coded('close', directory, calls.close(descriptor));
-    }
-  };
+  const syncDirectory = (directory: string): Promise<void> =>
+    coded('sync-directory', directory, calls.syncDirectory(directory));
 
   const makeOne = async (directory: string): Promise<'made' | 'exists' | 'no-parent'> => {
     try {

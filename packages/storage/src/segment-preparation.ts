@@ -10,6 +10,8 @@ import { createSegment, extendSegment, type Segment, type SegmentPlace, segmentP
 
 /** Small enough that syncing it takes hardly longer than syncing a commit. */
 const pieceBytes = 256 * 1024;
+/** A commit makes about so many times its bytes due. After a large one they share a sync, or they would fall behind. */
+const duePerCommitByte = 3;
 
 export class SegmentPreparation {
   readonly #place: SegmentPlace;
@@ -23,6 +25,8 @@ export class SegmentPreparation {
   readonly #background: Promise<void>;
   /** How many bytes may be prepared by now. */
   #dueBytes = 0;
+  /** Of the latest commit. */
+  #commitBytes = 0;
   #onDue: (() => void) | undefined;
   /** Set when the log waits for the segment, or no longer needs it. */
   #isBackgroundOver = false;
@@ -44,9 +48,10 @@ export class SegmentPreparation {
   }
 
   /** Allows the background work to reach this part of the segment; 1 or more: all of it. */
-  advance(part: number): void {
+  advance(part: number, commitBytes: number): void {
+    this.#commitBytes = commitBytes;
     this.#dueBytes = Math.max(this.#dueBytes, Math.min(1, part) * this.#sizeBytes);
-    this.#onDue?.();
+    if (this.#dueBytes > (this.#segment?.sizeBytes ?? 0)) this.#onDue?.();
   }
 
   /**
@@ -79,7 +84,9 @@ export class SegmentPreparation {
         const { sizeBytes } = this.#segment;
         await this.#due(sizeBytes);
         if (this.#isBackgroundOver) return;
-        await extendSegment(this.#segment, Math.min(sizeBytes + pieceBytes, this.#sizeBytes));
+        const bytes = Math.min(this.#dueBytes - sizeBytes, duePerCommitByte * this.#commitBytes);
+        const pieces = Math.max(1, Math.floor(bytes / pieceBytes));
+        await extendSegment(this.#segment, Math.min(sizeBytes + pieces * pieceBytes, this.#sizeBytes));
       } catch (error) {
         if (!isDiskFull(error)) throw error;
         // There may be room again when the log has grown by another piece, or needs the segment.

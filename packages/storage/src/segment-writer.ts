@@ -107,6 +107,11 @@ export class SegmentWriter {
     return this.#active && this.#catalog.pinning(this.#active.sequence);
   }
 
+  /** Whether commits are written by another thread, and so end in a later turn of the event loop. */
+  get isOnAnotherThread(): boolean {
+    return this.#active?.file.writeDurably !== undefined;
+  }
+
   /** Bytes of entries that were copied forward. */
   get copiedBytes(): number {
     return this.#copiedBytes;
@@ -121,7 +126,7 @@ export class SegmentWriter {
     const bytes = await this.#write(commit);
     // Only after this commit, which records that the segments before `oldestNeeded` may be missing.
     while (this.#oldestOnDisk < oldestNeeded) this.#removeLater(this.#oldestOnDisk++);
-    this.#lookAhead();
+    this.#lookAhead(bytes);
     return bytes;
   }
 
@@ -280,13 +285,13 @@ export class SegmentWriter {
     return new SegmentPreparation(this.#place, this.#room, { sequence, sizeBytes, left });
   }
 
-  #lookAhead(): void {
+  #lookAhead(commitBytes: number): void {
     const active = this.#active;
     if (active === undefined) return;
     const used = this.#position / active.sizeBytes;
     if (used >= prepareFromPart) {
       this.#next ??= this.#prepare(undefined);
-      this.#next.advance((used - prepareFromPart) / (preparedAtPart - prepareFromPart));
+      this.#next.advance((used - prepareFromPart) / (preparedAtPart - prepareFromPart), commitBytes);
     }
     if (this.#catalog.takeMayFreeSegments()) this.#oldestNeeded = this.#catalog.oldestNeeded(active.sequence);
     if (this.#copy?.isOver === true) {

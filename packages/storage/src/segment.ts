@@ -11,8 +11,10 @@ const formatVersionMin = 3;
 const magic = new TextEncoder().encode('QUORATEL');
 const diskIdAt = 64;
 export const diskIdBytesMax = segmentHeaderBytes - diskIdAt;
-/** Zeroes are written and synced in chunks of this size, so that a commit in between waits little. */
-const zeroChunk = new Uint8Array(new SharedArrayBuffer(1024 * 1024));
+const mebibyte = 1024 * 1024;
+const zeroChunk = new Uint8Array(new SharedArrayBuffer(mebibyte));
+/** So many zeroes are synced at once at most, so that a commit in between waits little. */
+const zeroBytesMax = 4 * mebibyte;
 
 /** The header of a segment file. */
 export interface SegmentHeader {
@@ -108,13 +110,14 @@ export function segmentPath(directory: string, sequence: number): string {
 }
 
 /** Size of the first segment. It is small, so that a node starts at once, and later ones are larger. */
-const firstSegmentBytes = 4 * 1024 * 1024;
-const growth = 4;
+const firstSegmentBytes = 4 * mebibyte;
+/** Also the zeroes that each byte of a young log costs, because the next segment is prepared while one fills. */
+const growth = 1.25;
 
 /** The size of the next segment. `previousBytes` is that of the previous one, if there is one. */
-export function segmentSize(segmentBytesMax: number, previousBytes: number | undefined): number {
-  const bytes = previousBytes === undefined ? firstSegmentBytes : previousBytes * growth;
-  return Math.min(bytes, segmentBytesMax);
+export function segmentSize(segmentBytesMax: number, previousBytes = 0): number {
+  const grownBytes = Math.ceil((previousBytes * growth) / mebibyte) * mebibyte;
+  return Math.min(Math.max(firstSegmentBytes, grownBytes), segmentBytesMax);
 }
 
 /** Opens an existing segment. */
@@ -149,8 +152,11 @@ export async function orClose(segment: Segment, work: () => Promise<void>): Prom
  */
 export async function extendSegment(segment: Segment, sizeBytes: number): Promise<void> {
   while (segment.sizeBytes < sizeBytes) {
-    const bytes = Math.min(zeroChunk.byteLength, sizeBytes - segment.sizeBytes);
-    await writeDurably(segment.file, [zeroChunk.subarray(0, bytes)], segment.sizeBytes);
+    const bytes = Math.min(zeroBytesMax, sizeBytes - segment.sizeBytes);
+    const zeroes = Array.from({ length: Math.ceil(bytes / mebibyte) }, (_, at) =>
+      zeroChunk.subarray(0, bytes - at * mebibyte),
+    );
+    await writeDurably(segment.file, zeroes, segment.sizeBytes);
     segment.sizeBytes += bytes;
   }
 }

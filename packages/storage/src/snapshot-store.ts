@@ -7,6 +7,7 @@
  */
 import { CodedError, hasCode } from '@quorate/core';
 import type { File, FileSystem } from './file-system.ts';
+import { copyToShared } from './shared-copy.ts';
 import {
   blockHeadBytes,
   blockPayloadBytes,
@@ -273,7 +274,7 @@ class BlockWriter {
   readonly #file: File;
   readonly #seed: number;
   readonly #header: Uint8Array;
-  readonly #block = new Uint8Array(blockHeadBytes + blockPayloadBytes);
+  readonly #block = new Uint8Array(new SharedArrayBuffer(blockHeadBytes + blockPayloadBytes));
   #filled = 0;
   #blocks = 0;
   #sizeBytes = 0;
@@ -288,7 +289,7 @@ class BlockWriter {
   async append(chunk: Uint8Array): Promise<void> {
     for (let taken = 0; taken < chunk.byteLength; ) {
       const take = Math.min(blockPayloadBytes - this.#filled, chunk.byteLength - taken);
-      this.#block.set(chunk.subarray(taken, taken + take), blockHeadBytes + this.#filled);
+      copyToShared(chunk.subarray(taken, taken + take), this.#block, blockHeadBytes + this.#filled);
       this.#filled += take;
       taken += take;
       if (this.#filled === blockPayloadBytes) await this.#flush();

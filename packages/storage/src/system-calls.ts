@@ -16,7 +16,7 @@ export interface SystemCalls {
   datasync(descriptor: number): Promise<void>;
   /** `write`, and then `datasync` if everything was written. */
   writeDurably(descriptor: number, buffers: readonly Uint8Array[], position: number): Promise<number>;
-  sync(descriptor: number): Promise<void>;
+  syncDirectory(directory: string): Promise<void>;
   sizeBytes(descriptor: number): Promise<number>;
   truncate(descriptor: number, sizeBytes: number): Promise<void>;
   close(descriptor: number): Promise<void>;
@@ -63,7 +63,14 @@ export const poolCalls: SystemCalls = {
       fs.writev(descriptor, buffers as Uint8Array[], position, (error, written) => done(error, written)),
     ),
   datasync: (descriptor) => run((done) => fs.fdatasync(descriptor, done)),
-  sync: (descriptor) => run((done) => fs.fsync(descriptor, done)),
+  async syncDirectory(directory) {
+    const descriptor = await poolCalls.open(directory, 'r');
+    try {
+      await run((done) => fs.fsync(descriptor, done));
+    } finally {
+      await poolCalls.close(descriptor);
+    }
+  },
   sizeBytes: async (descriptor) => (await call<fs.Stats>((done) => fs.fstat(descriptor, done))).size,
   truncate: (descriptor, sizeBytes) => run((done) => fs.ftruncate(descriptor, sizeBytes, done)),
   close: (descriptor) => run((done) => fs.close(descriptor, done)),

@@ -113,6 +113,7 @@ const spareBatchesMax = 2;
 const idleMsMin = 500;
 /** On a slow disk it waits for this many commit durations, because a new commit has to wait for the record. */
 const idlePerCommit = 10;
+const resolved = Promise.resolve();
 
 /** The log of a node, for all its groups. The caller has to hold the lock of the directory. */
 export class WriteAheadLog {
@@ -133,10 +134,12 @@ export class WriteAheadLog {
   readonly #late = new Set<LateRecord>();
   #inFlight: Batch | undefined;
   /** The latest write to the segments. */
-  #writing: Promise<void> | undefined;
+  #writing: Promise<unknown> | undefined;
   /** Set while `recoverHeld` reads the segments, or waits to. */
   #reading: Promise<void> | undefined;
   #isWoken = false;
+  /** Whether the last commit had a single append, and none came meanwhile. */
+  #isAlone = false;
   #onIdle: (() => void) | undefined;
   #commitMs = 0;
   #inFlightSinceMs = 0;
@@ -360,20 +363,21 @@ export class WriteAheadLog {
     });
   }
 
-  /** Begins the next commit once the messages of this turn are handled, unless one is being written. */
+  /**
+   * Begins the next commit, unless one is being written. It waits for the messages of this turn, which may append too,
+   * except while appends come one at a time.
+   */
   #wake(): void {
     if (this.#isWoken || this.#inFlight !== undefined) return;
     this.#isWoken = true;
-    this.#clock.defer(() => {
-      this.#isWoken = false;
-      // Thrown in a later turn, because the thread would survive a rejection but must not survive a broken invariant.
-      this.#commitNext().catch((error: unknown) => {
-        nextTick(() => {
-          throw error;
-        });
-      });
-    });
+    if (this.#isAlone) void resolved.then(this.#begin);
+    else this.#clock.defer(this.#begin);
   }
+
+  readonly #begin = (): void => {
+    this.#isWoken = false;
+    this.#commitNext().catch(throwInLaterTurn);
+  };
 
   async #commitNext(): Promise<void> {
     const batch = this.#queue.shift();
@@ -384,11 +388,18 @@ export class WriteAheadLog {
     this.#inFlight = batch;
     this.#inFlightSinceMs = this.#clock.nowMs?.() ?? 0;
     const isIdle = batch.records.length === 0;
-    this.#addLateRecords(this.#queue.at(-1) ?? batch, isIdle);
+    if (this.#late.size > 0) this.#addLateRecords(this.#queue.at(-1) ?? batch, isIdle);
     while (this.#reading !== undefined) await this.#reading;
     try {
-      this.#writing = isIdle ? this.#mark(batch) : this.#commit(batch);
-      await this.#writing;
+      if (isIdle) {
+        this.#writing = this.#mark(batch);
+        await this.#writing;
+      } else {
+        const beganMs = this.#clock.nowMs?.() ?? 0;
+        const writing = this.#writer.commit(batch);
+        this.#writing = writing;
+        this.#committed(await writing, beganMs);
+      }
     } catch (error) {
       this.#fail(error);
       return;
@@ -398,14 +409,15 @@ export class WriteAheadLog {
     const { onDurable } = batch;
     for (let at = 0; at < onDurable.length; at++) callBack(onDurable[at] as () => void);
     this.#inFlight = undefined;
+    // A disk in memory answers within the turn, so commits that follow each other would keep the event loop from running.
+    this.#isAlone = onDurable.length === 1 && this.#queue.length === 0 && this.#writer.isOnAnotherThread;
     this.#recycle(batch);
     if (this.#queue.length > 0) this.#wake();
     else this.#onIdle?.();
   }
 
-  async #commit(batch: Batch): Promise<void> {
-    const beganMs = this.#clock.nowMs?.() ?? 0;
-    this.#syncedBytes += await this.#writer.commit(batch);
+  #committed(bytes: number, beganMs: number): void {
+    this.#syncedBytes += bytes;
     this.#commitMs = (this.#clock.nowMs?.() ?? 0) - beganMs;
     this.#groupCommits++;
     this.#onSynced?.(this.#commitMs);
@@ -475,6 +487,13 @@ function callBack(callback: () => void): void {
       throw error;
     });
   }
+}
+
+/** The thread would survive a rejection, but must not survive a broken invariant. */
+function throwInLaterTurn(error: unknown): void {
+  nextTick(() => {
+    throw error;
+  });
 }
 
 function newBatch(): Batch {

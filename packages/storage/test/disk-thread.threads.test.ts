@@ -1,11 +1,19 @@
 /** The disk thread of a node: a disk that hangs does not block other nodes. */
 import { execFileSync, spawn } from 'node:child_process';
 import { constants, mkdtempSync, rmSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@quorate/core';
-import { type DiskThread, type LogRecord, startDiskThread, WriteAheadLog } from '@quorate/storage';
+import { seededRandom, systemClock } from '@quorate/core';
+import {
+  type DiskThread,
+  type LogClock,
+  type LogRecord,
+  type OpenMode,
+  startDiskThread,
+  WriteAheadLog,
+  writeDurably,
+} from '@quorate/storage';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 
 let directory: string;
@@ -44,11 +52,15 @@ function letGo(fifo: string): Promise<FileHandle> {
   return open(fifo, constants.O_RDWR | constants.O_NONBLOCK);
 }
 
-async function openLog(thread: DiskThread, name: string): Promise<WriteAheadLog> {
+async function openLog(
+  thread: DiskThread,
+  name: string,
+  clock: LogClock = systemClock,
+): Promise<WriteAheadLog> {
   return WriteAheadLog.open({
     fileSystem: thread.fileSystem,
     directory: join(directory, name),
-    clock: systemClock,
+    clock,
     segmentBytes: 1024 * 1024,
     onFailure: (error) => {
       throw error;
@@ -106,6 +118,55 @@ describe('a file system on a disk thread', () => {
     await fileSystem.remove(join(directory, 'a/b/g'));
     await fileSystem.remove(join(directory, 'a/b/g'));
     expect(await fileSystem.list(join(directory, 'a/b'))).toEqual([]);
+  });
+
+  test('makes its calls in their order, whether they are small durable writes or not', async () => {
+    const file = await start().fileSystem.open(join(directory, 'f'), 'create');
+    const random = seededRandom(1);
+    const expected = Buffer.alloc(200_000);
+    await file.write([expected], 0);
+    for (let round = 0; round < 40; round++) {
+      const calls = Array.from({ length: 1 + random.below(4) }, () => {
+        const length = random.chance(0.7) ? 1 + random.below(300) : 128 * 1024 + random.below(2);
+        const [bytes, position] = [Buffer.alloc(length, 1 + random.below(255)), random.below(100)];
+        expected.set(bytes, position);
+        return random.chance(0.7) ? writeDurably(file, [bytes], position) : file.write([bytes], position);
+      });
+      await Promise.all(calls);
+      expect(expected.equals(await readFile(join(directory, 'f')))).toBe(true);
+    }
+    await file.close();
+  });
+
+  test('a small durable write fails if its write or its sync does, and the next call is answered', async () => {
+    const { fileSystem } = start();
+    await writeFile(join(directory, 'f'), '');
+    // The null device takes every write, and on Linux refuses to sync.
+    const refusing = [{ path: join(directory, 'f'), mode: 'read' as OpenMode, errno: 'EBADF' }];
+    if (process.platform === 'linux') refusing.push({ path: '/dev/null', mode: 'update', errno: 'EINVAL' });
+    for (const { path, mode, errno } of refusing) {
+      const file = await fileSystem.open(path, mode);
+      await expect(writeDurably(file, [Uint8Array.of(1)], 0)).rejects.toMatchObject({
+        details: { errno, path },
+      });
+      await file.close();
+    }
+  });
+
+  test('a log that gets one append at a time does not wait for the next turn, and one that gets more does', async () => {
+    let deferred = 0;
+    const defer = (run: () => void): void => {
+      deferred++;
+      systemClock.defer(run);
+    };
+    const log = await openLog(start(), 'log', { defer });
+    let index = 0;
+    const appendOne = () => append(log, record(++index, Uint8Array.of(1)));
+    for (let round = 0; round < 5; round++) await appendOne();
+    expect(deferred).toBe(1);
+    for (let round = 0; round < 3; round++) await Promise.all([appendOne(), appendOne()]);
+    expect([deferred, log.status.groupCommits]).toEqual([3, 8]);
+    await log.close();
   });
 
   test('names what fails', async () => {

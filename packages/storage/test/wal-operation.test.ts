@@ -1,5 +1,5 @@
 /** The log in normal operation, and on a disk that fails. */
-import { type CodedError, invariant, seededRandom } from '@quorate/core';
+import { type CodedError, invariant, seededRandom, systemClock } from '@quorate/core';
 import { describe, expect, test, vi } from 'vitest';
 import { uncaughtErrors } from '../../core/test/uncaught-errors.ts';
 import {
@@ -141,6 +141,21 @@ describe('group commit', () => {
     expect(events.length).toBe(2);
   });
 
+  test('on a disk in memory, appends that follow each other let the event loop run', async () => {
+    const log = await WriteAheadLog.open({
+      fileSystem: new MemoryFileSystem(),
+      directory: '/log',
+      clock: { defer: systemClock.defer },
+      onFailure: () => expect.unreachable(),
+    });
+    await append(log, small(1));
+    const other = vi.fn();
+    setImmediate(other);
+    await append(log, small(2));
+    expect(other).toHaveBeenCalled();
+    await log.close();
+  });
+
   test('a batch that has grown large is closed, so that no single commit takes everything', async () => {
     const { events, open } = setUp(32 * 1024 * 1024);
     const log = await open();
@@ -148,7 +163,10 @@ describe('group commit', () => {
     for (let index = 1; index <= 12; index++)
       void append(log, entriesRecord(index, new Uint8Array(1024 * 1024)));
     await append(log);
-    const commits = events.filter((event) => event.kind === 'write' && event.length > 1024 * 1024 + 100);
+    const commits = events.filter(
+      ({ kind, length, bytes }) =>
+        kind === 'write' && length > 1024 * 1024 && bytes?.some((byte) => byte !== 0),
+    );
     expect(commits.length).toBe(3);
     await log.close();
   });
@@ -191,6 +209,20 @@ describe('segments', () => {
     expect(pieces.length).toBeGreaterThan(16);
     const between = pieces.slice(1).map((at, before) => at - (pieces[before] ?? 0));
     expect(Math.min(...between)).toBeGreaterThanOrEqual(6);
+  });
+
+  test('large commits have the next segment prepared in few pieces, and in time', async () => {
+    const { events, open } = setUp(8 * 1024 * 1024);
+    const log = await open();
+    for (let index = 1; index <= 20; index++) {
+      events.length = 0;
+      await append(log, entriesRecord(index, new Uint8Array(500_000).fill(1)));
+      await quiet();
+      const writes = events.filter(({ kind }) => kind === 'write');
+      expect(writes[0]?.bytes?.some((byte) => byte !== 0)).toBe(true);
+      expect(writes.length).toBeLessThanOrEqual(3);
+    }
+    expect(log.status.segments).toBe(3);
   });
 
   test('a restart late in a segment makes up for the next one in small pieces too', async () => {
@@ -236,13 +268,13 @@ describe('segments', () => {
   });
 
   test('segments grow: the first is small, so that a node starts at once', async () => {
-    const { memory, open } = setUp(20 * 1024 * 1024);
+    const { memory, open } = setUp(8 * 1024 * 1024);
     const log = await open();
     for (let index = 1; index <= 9; index++)
       await append(log, entriesRecord(index, new Uint8Array(3_000_000).fill(1)));
     await log.close();
     const sizes = memory.paths().map((path) => memory.image(path).byteLength / 1024 / 1024);
-    expect(sizes.slice(0, 3)).toEqual([4, 16, 20]);
+    expect(sizes.slice(0, 5)).toEqual([4, 5, 7, 8, 8]);
   });
 
   test('a segment goes once a snapshot covers its entries, and the rest replays the same', async () => {
