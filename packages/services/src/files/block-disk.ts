@@ -30,8 +30,8 @@ function laneOf(nameOrFolder: string): number {
   return Number.parseInt(folderOf(nameOrFolder), 16) % laneCount;
 }
 
-function isMissing(error: unknown): boolean {
-  return error instanceof CodedError && error.details['errno'] === 'ENOENT';
+function hasErrno(error: unknown, errno: string): boolean {
+  return error instanceof CodedError && error.details['errno'] === errno;
 }
 
 export function isBlockName(name: string): boolean {
@@ -96,6 +96,8 @@ export class Lane {
   readonly #directory: string;
   /** Folders that certainly survive a power failure, with all names in them. */
   readonly #synced = new Set<string>();
+  /** Whether every folder of this lane that exists survives a power failure, with those above it. */
+  #areFoldersDurable = false;
   /** Shared memory reaches the disk thread without a copy, which that thread would collect late. */
   #shared = new Uint8Array(new SharedArrayBuffer(0));
 
@@ -116,15 +118,15 @@ export class Lane {
   async write(name: string, staged: Uint8Array): Promise<void> {
     const folder = `${this.#directory}/${folderOf(name)}`;
     const unfinished = `${folder}/${unfinishedName}`;
-    if (!this.#synced.delete(folder)) {
-      await this.#makeDurable(folder);
-      await this.#fileSystem.remove(unfinished);
-    }
+    if (!this.#synced.delete(folder)) await this.#makeDurable(folder);
     const file = await this.#fileSystem.open(unfinished, 'create').catch(async (error: unknown) => {
-      if (!isMissing(error)) throw error;
-      // Somebody has removed the folder, and perhaps all above it.
-      this.#synced.clear();
-      await this.#makeDurable(folder);
+      if (hasErrno(error, 'EEXIST')) await this.#fileSystem.remove(unfinished);
+      else if (hasErrno(error, 'ENOENT')) {
+        // Somebody has removed the folder, and perhaps all above it.
+        this.#synced.clear();
+        this.#areFoldersDurable = false;
+        await this.#makeDurable(folder);
+      } else throw error;
       return this.#fileSystem.open(unfinished, 'create');
     });
     try {
@@ -155,7 +157,7 @@ export class Lane {
   /** The bytes are valid until the turn ends. Undefined if there is no such block. */
   async read(name: string): Promise<Uint8Array | undefined> {
     const file = await this.#fileSystem.open(this.#pathOf(name), 'read').catch((error: unknown) => {
-      if (isMissing(error)) return undefined;
+      if (hasErrno(error, 'ENOENT')) return undefined;
       throw error;
     });
     if (file === undefined) return undefined;
@@ -184,12 +186,17 @@ export class Lane {
     return names.filter((name) => isBlockName(name) && folderOf(name) === folder);
   }
 
-  /** `makeDirectory` does not sync a folder that exists, and an earlier life or the other lane may just have made it. */
+  /**
+   * `makeDirectory` does not sync a folder that exists, which an earlier life, the other lane or a call that failed may
+   * have made.
+   */
   async #makeDurable(folder: string): Promise<void> {
-    await this.#fileSystem.makeDirectory(folder);
     const services = parentOf(this.#directory);
-    const above = this.#synced.size === 0 ? [services, parentOf(services)] : [];
-    for (const parent of [this.#directory, ...above]) await this.#fileSystem.syncDirectory(parent);
+    const unsynced = this.#areFoldersDurable ? [] : [this.#directory, services, parentOf(services)];
+    this.#areFoldersDurable = false;
+    await this.#fileSystem.makeDirectory(folder);
+    for (const parent of unsynced) await this.#fileSystem.syncDirectory(parent);
+    this.#areFoldersDurable = true;
   }
 
   #room(sizeBytes: number): Uint8Array {
