@@ -340,6 +340,8 @@ export class WriteAheadLog {
     const earlier = this.#queue.at(-1) ?? this.#inFlight;
     if (earlier !== undefined) earlier.onDurable.push(onDurable);
     else {
+      // The next commit has to begin after this callback, or its own might come first.
+      this.#isAlone = false;
       this.#clock.defer(() => {
         if (this.#failure === undefined) callBack(onDurable);
       });

@@ -169,6 +169,17 @@ describe('a file system on a disk thread', () => {
     await log.close();
   });
 
+  test('an append without records is not overtaken by a commit that follows it', async () => {
+    const log = await openLog(start(), 'log', { defer: (run) => void setTimeout(run, 50) });
+    await append(log, record(1, Uint8Array.of(1)));
+    const order: string[] = [];
+    log.append([], () => order.push('without'));
+    log.append([record(2, Uint8Array.of(2))], () => order.push('with'));
+    await append(log);
+    expect(order).toEqual(['without', 'with']);
+    await log.close();
+  });
+
   test('names what fails', async () => {
     const { fileSystem } = start();
     const path = join(directory, 'missing');
