@@ -71,20 +71,12 @@ function perform(request: DiskRequest): unknown {
   }
 }
 
-/** A shared write is the oldest call, because it is put only when all others are answered. */
-function performNext(): unknown {
-  const length = sharedWrite.takeLength();
-  if (length === 0) return perform(receiveMessageOnPort(port)?.message as DiskRequest);
-  const { descriptor, bytes, position } = sharedWrite;
-  const written = fs.writeSync(descriptor, bytes, 0, length, position);
-  if (written === length) fs.fdatasyncSync(descriptor);
-  return written;
-}
-
 function answerNext(): void {
+  // A shared write is the oldest call, because it is put only when all others are answered.
+  const request = sharedWrite.take() ?? (receiveMessageOnPort(port)?.message as DiskRequest);
   let reply: unknown;
   try {
-    reply = performNext();
+    reply = perform(request);
   } catch (error) {
     const { code = 'UNKNOWN', message } = error as NodeJS.ErrnoException;
     reply = { code, message } satisfies DiskCallError;

@@ -2,8 +2,8 @@
  * Prepares the next segment of a log in small pieces, while commits go to the present one.
  *
  * A commit has to wait while zeroes are being synced. The nodes of a group fill their segments at the same pace, so all
- * of them prepare the next one at the same time, and a quorum would wait. So the pieces are small beside the commits, and are spread over
- * many commits by the growth of the log.
+ * of them prepare the next one at the same time, and a quorum would wait. So the pieces are small beside the commits,
+ * and are spread over many of them by the growth of the log.
  */
 import { type DiskRoom, isDiskFull } from './disk-room.ts';
 import { createSegment, extendSegment, type Segment, type SegmentPlace, segmentPath } from './segment.ts';
