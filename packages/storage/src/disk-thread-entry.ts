@@ -11,7 +11,7 @@ import fs from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { totalBytes } from './disk-operation.ts';
 import type { DiskCallError, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
-import { GradualRemoval, syncDirectory } from './gradual-removal.ts';
+import { GradualRemoval } from './gradual-removal.ts';
 import { SharedWrite } from './shared-write.ts';
 
 if (parentPort === null) throw new Error('the disk thread is a worker');
@@ -43,8 +43,8 @@ function perform(request: DiskRequest): unknown {
     }
     case 'datasync':
       return fs.fdatasyncSync(request[1]);
-    case 'syncDirectory':
-      return syncDirectory(request[1]);
+    case 'sync':
+      return fs.fsyncSync(request[1]);
     case 'sizeBytes':
       return fs.fstatSync(request[1]).size;
     case 'truncate':

@@ -130,7 +130,7 @@ function callsBy(ask: Ask, writeDurably: SystemCalls['writeDurably']): SystemCal
     write: (descriptor, buffers, position) => ask('write', descriptor, buffers.map(portable), position),
     writeDurably,
     datasync: (descriptor) => ask('datasync', descriptor),
-    syncDirectory: (directory) => ask('syncDirectory', directory),
+    sync: (descriptor) => ask('sync', descriptor),
     sizeBytes: (descriptor) => ask('sizeBytes', descriptor),
     truncate: (descriptor, sizeBytes) => ask('truncate', descriptor, sizeBytes),
     close: (descriptor) => ask('close', descriptor),

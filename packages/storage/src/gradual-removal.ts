@@ -87,7 +87,7 @@ function openIfLarge(path: string): number | undefined {
   }
 }
 
-export function syncDirectory(directory: string): void {
+function syncDirectory(directory: string): void {
   const descriptor = fs.openSync(directory, 'r');
   try {
     fs.fsyncSync(descriptor);

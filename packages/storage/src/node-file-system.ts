@@ -126,8 +126,14 @@ function skipBytes(buffers: readonly Uint8Array[], bytes: number): Uint8Array[] 
  * `details.errno`.
  */
 export function nodeFileSystem(calls: SystemCalls = poolCalls): FileSystem {
-  const syncDirectory = (directory: string): Promise<void> =>
-    coded('sync-directory', directory, calls.syncDirectory(directory));
+  const syncDirectory = async (directory: string): Promise<void> => {
+    const descriptor = await coded('sync-directory', directory, calls.open(directory, 'r'));
+    try {
+      await coded('sync-directory', directory, calls.sync(descriptor));
+    } finally {
+      await coded('close', directory, calls.close(descriptor));
+    }
+  };
 
   const makeOne = async (directory: string): Promise<'made' | 'exists' | 'no-parent'> => {
     try {

@@ -16,7 +16,7 @@ export interface SystemCalls {
   datasync(descriptor: number): Promise<void>;
   /** `write`, and then `datasync` if everything was written. */
   writeDurably(descriptor: number, buffers: readonly Uint8Array[], position: number): Promise<number>;
-  syncDirectory(directory: string): Promise<void>;
+  sync(descriptor: number): Promise<void>;
   sizeBytes(descriptor: number): Promise<number>;
   truncate(descriptor: number, sizeBytes: number): Promise<void>;
   close(descriptor: number): Promise<void>;
@@ -63,14 +63,7 @@ export const poolCalls: SystemCalls = {
       fs.writev(descriptor, buffers as Uint8Array[], position, (error, written) => done(error, written)),
     ),
   datasync: (descriptor) => run((done) => fs.fdatasync(descriptor, done)),
-  async syncDirectory(directory) {
-    const descriptor = await poolCalls.open(directory, 'r');
-    try {
-      await run((done) => fs.fsync(descriptor, done));
-    } finally {
-      await poolCalls.close(descriptor);
-    }
-  },
+  sync: (descriptor) => run((done) => fs.fsync(descriptor, done)),
   sizeBytes: async (descriptor) => (await call<fs.Stats>((done) => fs.fstat(descriptor, done))).size,
   truncate: (descriptor, sizeBytes) => run((done) => fs.ftruncate(descriptor, sizeBytes, done)),
   close: (descriptor) => run((done) => fs.close(descriptor, done)),

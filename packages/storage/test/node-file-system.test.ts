@@ -255,11 +255,17 @@ test('log and snapshots keep what they are given on a real disk', async () => {
 
 test('each directory that got a new one is synced, the outermost first, and no other', async () => {
   const synced: string[] = [];
+  const paths = new Map<number, string>();
   const calls: SystemCalls = {
     ...poolCalls,
-    async syncDirectory(path) {
-      synced.push(path);
-      await poolCalls.syncDirectory(path);
+    async open(path, flags) {
+      const descriptor = await poolCalls.open(path, flags);
+      paths.set(descriptor, path);
+      return descriptor;
+    },
+    async sync(descriptor) {
+      synced.push(paths.get(descriptor) ?? '');
+      await poolCalls.sync(descriptor);
     },
   };
   const traced = nodeFileSystem(calls);
