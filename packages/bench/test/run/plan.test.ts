@@ -4,26 +4,9 @@ import { planRuns, type RunOptions } from '../../src/run/plan.ts';
 import { whatDoesNotHold } from '../../src/run/verdict.ts';
 import { whyNotJudged } from '../../src/verification/verify.ts';
 import { sampleLimit, sampleRun } from '../sample-result.ts';
+import { registerOptions } from './register-options.ts';
 
-const options: RunOptions = {
-  algorithms: ['raft'],
-  nodes: 3,
-  storage: 'disk',
-  clients: [64],
-  ratePerSecond: undefined,
-  durationMs: 10_000,
-  payloadBytes: 16,
-  keys: 1_000,
-  reads: 0.5,
-  compareAndSets: 0,
-  consistency: 'linearizable',
-  timeoutMs: 5_000,
-  faults: [],
-  seed: 1,
-  verify: true,
-  historyFile: 'out/history.jsonl',
-  limit: false,
-};
+const options = { ...registerOptions, historyFile: 'out/history.jsonl' };
 
 describe('the runs that options mean', () => {
   const algorithms = ['raft', 'multi-paxos'];

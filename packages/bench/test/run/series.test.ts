@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { runCommand } from '../../src/commands/run.ts';
 import { renderReport } from '../../src/report/page.ts';
-import type { RunOptions } from '../../src/run/plan.ts';
 import { planSeries } from '../../src/run/series.ts';
 import { forEachStep } from '../../src/run/series-progress.ts';
 import { combinationsOf } from '../../src/run/sweep.ts';
@@ -9,26 +8,9 @@ import { resultText } from '../../src/terminal/run-text.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { sampleResult, sampleRun } from '../sample-result.ts';
 import { rowsOf, wideLines } from '../terminal-text.ts';
+import { registerOptions } from './register-options.ts';
 
-const options: RunOptions = {
-  algorithms: ['raft'],
-  nodes: 3,
-  storage: 'disk',
-  clients: [64],
-  ratePerSecond: undefined,
-  durationMs: 10_000,
-  payloadBytes: 16,
-  keys: 1_000,
-  reads: 0.5,
-  compareAndSets: 0,
-  consistency: 'linearizable',
-  timeoutMs: 5_000,
-  faults: [],
-  seed: 1,
-  verify: true,
-  historyFile: 'h',
-  limit: false,
-};
+const options = { ...registerOptions, historyFile: 'h' };
 
 test('sweeps give every combination, read as the options themselves are', () => {
   const texts = ['payload=16,1KiB', '--verify=on,off', 'clients=1,8', 'faults=leader-kill+partition'];
