@@ -8,6 +8,7 @@ import { algorithms } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Option } from 'commander';
 import { payloadBytesMin, textBytesMin } from './load/register-command.ts';
+import { warmUpMsDefault } from './measurement/measure-load.ts';
 import { workloadDefault, workloadNames } from './workloads/kinds.ts';
 
 /**
@@ -85,6 +86,14 @@ export const runDurationOption = (byDefault: string) =>
     'of each run, after its warm-up',
     (name, text) => durationMs(name, text, { min: 500, max: 3_600_000 }),
     byDefault,
+  );
+
+export const warmUpOption = () =>
+  option(
+    '--warm-up <time>',
+    'load that is not measured; with few clients the code is optimized only after some 20s',
+    (name, text) => durationMs(name, text, { min: 0, max: 600_000 }),
+    `${warmUpMsDefault / 1_000}s`,
   );
 
 /** Reads a whole number within these bounds, both included. */

@@ -94,6 +94,8 @@ interface Measurement extends Variant {
   readonly payloadBytes: number;
   /** How many operations are outstanding; in an open loop, the most that may be. */
   readonly clients: number;
+  /** The load before the measured time. Absent in results of earlier versions, where it was 0.7 or 1.5. */
+  readonly warmUpSeconds?: number;
   readonly durationSeconds: number;
   readonly operations: OperationCounts;
   readonly throughputPerSecond: number;
@@ -172,6 +174,8 @@ export interface RunResult extends Measurement, Layout {
   /** Share of the others that compare and set. Absent in results of earlier versions. */
   readonly compareAndSets?: number;
   readonly consistency: string;
+  /** Whether the members shared the reads. Absent in results of earlier versions, where they did not. */
+  readonly spread?: boolean;
   /** Null in a closed loop. */
   readonly ratePerSecond: number | null;
   readonly slices: readonly TimelineSlice[];

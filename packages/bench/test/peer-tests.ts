@@ -23,7 +23,7 @@ function membersIn(directory: string): number[] {
 }
 
 export function testPeer(peer: Peer, { options, env, system, isSynced }: PeerCase): void {
-  const line = `peers --algorithm raft --clients 16 --keys 4 ${options}`;
+  const line = `peers --algorithm raft --clients 16 --keys 4 --warm-up 200ms ${options}`;
 
   beforeAll(async () => {
     const found = await peer.find();

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import type { BenchResult } from '../src/result.ts';
 import { sampleResult, sampleRun } from './sample-result.ts';
 import { cleanExit, startBench, temporaryDirectory } from './start-bench.ts';
+import { unwrapped } from './terminal-text.ts';
 
 test('a sweep runs each value, and keeps the runs that had ended when it is interrupted', async () => {
   const histories = temporaryDirectory();
@@ -23,6 +24,18 @@ test('a sweep runs each value, and keeps the runs that had ended when it is inte
   expect(result?.incomplete).toBe(true);
   expect(result?.runs[0]).toMatchObject({ swept: { duration: '500ms' }, recorded: true });
   expect(result?.runs[0]?.operations.ok).toBeGreaterThan(0);
+});
+
+test('spread reads are linearizable, and a run and its limit have the warm-up that was asked for', async () => {
+  const line = 'run --algorithm raft --storage memory --duration 500ms --warm-up 100ms --spread --limit';
+  const { exit, result, stdout } = await startBench<BenchResult>(line).ended;
+  expect(exit).toEqual(cleanExit);
+  const asked = { warmUpSeconds: 0.1 };
+  expect(result).toMatchObject({
+    runs: [{ ...asked, spread: true, verified: true }],
+    limits: [asked, asked],
+  });
+  expect(unwrapped(stdout)).toContain('reads spread · warm-up 0.1 s');
 });
 
 test('compare exits with 0 if nothing is worse, 1 if something is, and 2 with one line for a bad file', () => {

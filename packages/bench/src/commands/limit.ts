@@ -2,9 +2,9 @@
 import { Command } from 'commander';
 import { measureLimit } from '../limit/measure-limit.ts';
 import { describeContext } from '../machine.ts';
-import { choice, count, durationMs, listOf, option, payloadOption } from '../options.ts';
+import { choice, count, durationMs, listOf, option, payloadOption, warmUpOption } from '../options.ts';
 import { withProgress } from '../progress.ts';
-import { showMachine, showPayload } from '../report/figures.ts';
+import { showMachine, showPayload, showWarmUp } from '../report/figures.ts';
 import type { LimitResult, StorageKind } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { print } from '../terminal/lines.ts';
@@ -14,6 +14,7 @@ interface LimitFlags {
   readonly clients: number[];
   readonly payload: number;
   readonly duration: number;
+  readonly warmUp: number;
   readonly storage: StorageKind;
   readonly nodes: number;
   readonly json?: string;
@@ -42,6 +43,7 @@ export function limitCommand(): Command {
         '3s',
       ),
     )
+    .addOption(warmUpOption())
     .addOption(
       option(
         '--storage <kind>',
@@ -58,12 +60,14 @@ export function limitCommand(): Command {
 async function runLimit(flags: LimitFlags): Promise<void> {
   if (flags.json !== undefined) requireWritable('--json', flags.json);
   const context = describeContext(process.argv.slice(2));
-  const { clients, payload: payloadBytes, duration, storage, nodes } = flags;
-  const load = { clients, payloadBytes, durationMs: duration, storage, nodes };
+  const { clients, payload: payloadBytes, duration, warmUp, storage, nodes } = flags;
+  const load = { clients, payloadBytes, durationMs: duration, warmUpMs: warmUp, storage, nodes };
   const limits = await withProgress(({ update }) => measureLimit(load, update));
   const result: LimitResult = { ...context, limits };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(result.machine));
-  print(`no protocol; nodes: ${nodes}, storage: ${storage}, ${showPayload(payloadBytes)}`);
+  print(
+    `no protocol; nodes: ${nodes}, storage: ${storage}, ${showPayload(payloadBytes)}, ${showWarmUp(warmUp / 1_000)}`,
+  );
   print(limitTable(result.limits));
 }

@@ -13,6 +13,7 @@ import {
   option,
   runDurationOption,
   seedMax,
+  warmUpOption,
   workloadsOption,
 } from '../options.ts';
 import { etcd } from '../peers/etcd.ts';
@@ -22,7 +23,7 @@ import { members } from '../peers/peer.ts';
 import { quorateWith } from '../peers/quorate.ts';
 import { type PeerConditions, type PeersResult, peerTables } from '../peers/result.ts';
 import { withProgress } from '../progress.ts';
-import { showMachine } from '../report/figures.ts';
+import { showMachine, showWarmUp } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { whatDoesNotHold } from '../run/verdict.ts';
 import { print, printError } from '../terminal/lines.ts';
@@ -33,6 +34,7 @@ interface PeersFlags extends OperationFlags {
   readonly workload: PeerWorkload[];
   readonly clients: number[];
   readonly duration: number;
+  readonly warmUp: number;
   readonly seed?: number;
   readonly verify: boolean;
   readonly json?: string;
@@ -83,7 +85,8 @@ export function peersCommand(): Command {
         '1,64,1024',
       ),
     )
-    .addOption(runDurationOption('4s'));
+    .addOption(runDurationOption('4s'))
+    .addOption(warmUpOption());
   for (const one of operationOptions()) command.addOption(one);
   return command
     .addOption(option('--seed <number>', 'of keys and operations (default: drawn)', count(0, seedMax)))
@@ -99,6 +102,7 @@ async function run(flags: PeersFlags): Promise<void> {
     nodes: members,
     storage: 'disk',
     durationMs: flags.duration,
+    warmUpMs: flags.warmUp,
     ...operationSettings(flags),
     consistency: 'linearizable',
     seed: flags.seed ?? drawnSeed(),
@@ -111,7 +115,9 @@ async function run(flags: PeersFlags): Promise<void> {
   const result: PeersResult = { ...context, conditions, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(context.machine));
-  print(`${members} members · ${flags.duration / 1_000} s · seed ${conditions.seed}`);
+  print(
+    `${members} members · ${showWarmUp(flags.warmUp / 1_000)} · ${flags.duration / 1_000} s · seed ${conditions.seed}`,
+  );
   print(`\n${peerTables(result)}\n\n${difference}`);
   for (const row of rows) {
     if ('install' in row) continue;

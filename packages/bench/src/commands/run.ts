@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
-import { type Fault, faultList, readFaults, requireSurvivable } from '../faults/faults.ts';
+import { type Fault, faultList, readFaults } from '../faults/faults.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
@@ -22,12 +22,14 @@ import {
   seedMax,
   shardCount,
   spanCount,
+  warmUpOption,
   workloadsOption,
 } from '../options.ts';
 import { showRunName } from '../report/figures.ts';
 import { writeReport } from '../report/page.ts';
 import type { BenchResult, StorageKind, Swept } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { requireFeasible } from '../run/feasible.ts';
 import type { Measured } from '../run/measure-runs.ts';
 import { measureWithBar } from '../run/measure-with-bar.ts';
 import { planRuns, type RunOptions, type RunPlan } from '../run/plan.ts';
@@ -38,7 +40,6 @@ import { print, printError, terminalWidth } from '../terminal/lines.ts';
 import { resultText } from '../terminal/run-text.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
 import { nodesDefault, requireUsed } from '../workloads/layout.ts';
-import { migrationKind } from '../workloads/migration.ts';
 
 interface RunFlags extends OperationFlags {
   readonly workload: string[];
@@ -52,7 +53,9 @@ interface RunFlags extends OperationFlags {
   readonly clients?: number[];
   readonly rate?: number;
   readonly duration: number;
+  readonly warmUp: number;
   readonly consistency: Consistency;
+  readonly spread?: boolean;
   readonly faults: readonly Fault[] | 'list';
   readonly seed?: number;
   readonly verify: boolean;
@@ -87,7 +90,8 @@ With --storage memory a killed node stays away: all it had is gone, its vote
 too, and a blank node must not vote. So kills must leave a majority.
 
 --sweep takes any option above it; several give every combination. Write
-faults=none,leader-kill+partition for a run with two faults, and verify=on,off.
+faults=none,leader-kill+partition for a run with two faults, and verify=on,off
+or spread=on,off for a switch.
 
 The disk is that of the temporary directory; TMPDIR names another place.
 
@@ -140,7 +144,8 @@ export function runCommand(): Command {
         count(1, 10_000_000),
       ),
     )
-    .addOption(runDurationOption('10s'));
+    .addOption(runDurationOption('10s'))
+    .addOption(warmUpOption());
   for (const one of operationOptions()) command.addOption(one);
   return command
     .addOption(
@@ -151,6 +156,7 @@ export function runCommand(): Command {
         'linearizable',
       ),
     )
+    .option('--spread', 'register: followers share the reads with the leader')
     .addOption(
       option(
         '--faults <list>',
@@ -239,8 +245,10 @@ function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptio
     clients: flags.clients ?? [fallback],
     ratePerSecond: flags.rate,
     durationMs: flags.duration,
+    warmUpMs: flags.warmUp,
     ...operationSettings(flags),
     consistency: flags.consistency,
+    spread: flags.spread ?? false,
     faults: flags.faults,
     seed: flags.seed,
     swept,
@@ -250,32 +258,6 @@ function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptio
   };
   requireUsed(options, planRuns(options));
   return options;
-}
-
-/** Every replica keeps its share of it in the memory of this process. */
-const preloadBytesMax = 2 ** 28;
-
-/** @throws CodedError `ERR_OPTION_INVALID` */
-function requireFeasible(plan: RunPlan): void {
-  const { faults, storage, preload = 0, payloadBytes, historyFile } = plan;
-  requireSurvivable(faults, { nodes: plan.replicas ?? plan.nodes, storage });
-  if (plan.workload === migrationKind.name && storage === 'memory' && faults.some(({ isKill }) => isKill))
-    throw optionInvalid(
-      '--storage',
-      storage,
-      'disk, since a node that is killed in a migration has to come back',
-    );
-  const { shards = 1, replicas = 1, nodes } = plan;
-  if (plan.workload === migrationKind.name && shards * replicas <= nodes)
-    throw optionInvalid(
-      '--shards',
-      shards,
-      `more than ${Math.floor(nodes / replicas)}, or no copy has to move`,
-    );
-  const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
-  if (preload > preloadMax)
-    throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);
-  if (historyFile !== undefined) requireWritable('--history', historyFile);
 }
 
 function printResult(result: BenchResult, plans: readonly RunPlan[], report: string | undefined): void {

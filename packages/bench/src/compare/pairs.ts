@@ -4,6 +4,9 @@ import { groupedBy } from '../measurement/samples.ts';
 import { workloadDefault } from '../workloads/kinds.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';
 
+/** Results from before `--warm-up` had this one or 0.7 s, and do not say which. */
+const earlierWarmUpSeconds = 1.5;
+
 /** By the names of the options of `run`. Null: it does not apply, or was not set. */
 export type Conditions = Readonly<Record<string, string | number | null>>;
 
@@ -85,6 +88,8 @@ function conditionsOf(run: StoredRun, cas: number): Conditions {
     reads: run.reads ?? null,
     cas: run.compareAndSets ?? cas,
     consistency: run.consistency ?? null,
+    spread: run.spread ? 'on' : 'off',
+    'warm-up': `${run.warmUpSeconds ?? earlierWarmUpSeconds}s`,
     faults: run.faults.map(({ kind }) => kind).join('+') || 'none',
     history: run.recorded ? 'recorded' : 'not recorded',
     // They part runs only where they were swept: a longer run measures the same thing.

@@ -34,6 +34,8 @@ export interface LimitOptions {
   readonly payloadBytes: number;
   /** How long each row is measured, after its warm-up. */
   readonly durationMs: number;
+  /** Default: 1,500. */
+  readonly warmUpMs?: number;
 }
 
 /**
@@ -78,18 +80,18 @@ function measureRow(options: RowOptions): Promise<LimitRow> {
 }
 
 async function measureIn(directory: string | undefined, options: RowOptions): Promise<LimitRow> {
-  const { mode, nodes, storage, payloadBytes, clients, durationMs } = options;
+  const { mode, nodes, storage, payloadBytes, clients, durationMs, warmUpMs = warmUpMsDefault } = options;
   const groupBytesMax = clients * (payloadBytes + commandOverheadBytes);
   const measure = async (pipeline: Pipeline): Promise<LimitRow> => {
     const workload = writesTo(pipeline, payloadBytes);
     const load = measureLoad({
       drive: (meter, signal) => closedLoop({ clients, workload, meter, clock: systemClock, signal }),
-      warmUpMs: warmUpMsDefault,
+      warmUpMs,
       durationMs,
       clock: systemClock,
     });
     const figures = figuresOf(await Promise.race([load, pipeline.failed]));
-    return { mode, nodes, storage, payloadBytes, clients, ...figures };
+    return { mode, nodes, storage, payloadBytes, clients, warmUpSeconds: warmUpMs / 1_000, ...figures };
   };
   const starting = Pipeline.start({ mode, nodes, directory, groupBytesMax });
   return withStarted(starting, (pipeline) => pipeline.stop(), measure);

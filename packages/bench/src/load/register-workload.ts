@@ -72,6 +72,8 @@ export type RegisterCluster = Cluster<typeof registerMachine>;
 
 export interface RegisterWorkloadOptions extends RegisterCalls {
   readonly cluster: Pick<RegisterCluster, 'propose' | 'query'>;
+  /** Whether the members share the reads. */
+  readonly spread?: boolean;
 }
 
 /** What is to be asked of a store, and how. */
@@ -96,9 +98,9 @@ interface AskedOperation extends DrawnOperation {
 
 /** Carries out operations on a cluster, and keeps no history. */
 export function registerWorkload(options: RegisterWorkloadOptions): Workload<AskedOperation> {
-  const { cluster, operations, textOf, errors } = options;
-  const queryOptions = { consistency: options.consistency, timeoutMs: options.timeoutMs };
-  const proposeOptions = { timeoutMs: options.timeoutMs };
+  const { cluster, operations, textOf, errors, consistency, timeoutMs, spread } = options;
+  const queryOptions = { consistency, timeoutMs, ...(spread && { spread }) };
+  const proposeOptions = { timeoutMs };
   return {
     next() {
       const drawn = operations.next();

@@ -8,7 +8,7 @@ import type { Clock } from '@quorate/core';
 import type { RunResult } from '../result.ts';
 import { LoadMeter, type MeteredLoad } from './load-meter.ts';
 
-/** After this time every thread runs optimized code, on a busy machine too. */
+/** Enough for V8 to optimize the code under many calls. Under few it takes some 20 s. */
 export const warmUpMsDefault = 1_500;
 
 export interface MeasuredLoad extends MeteredLoad {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CodedError, systemClock } from '@quorate/core';
 import { isInterrupted, withTemporaryDirectory } from '../cleanup.ts';
 import { closedLoop } from '../load/loops.ts';
-import { figuresOf, measureLoad, warmUpMsDefault } from '../measurement/measure-load.ts';
+import { figuresOf, measureLoad } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
 import type { WorkloadSettings } from '../workloads/kind.ts';
 import { kvLoad } from '../workloads/kv.ts';
@@ -74,7 +74,7 @@ async function measure(
     const load = await loads[workload](services, settings);
     const measured = await measureLoad({
       drive: (meter, signal) => closedLoop({ clients, workload: load.operations, meter, clock, signal }),
-      warmUpMs: warmUpMsDefault,
+      warmUpMs: conditions.warmUpMs,
       durationMs: conditions.durationMs,
       clock,
     });

@@ -15,7 +15,9 @@ import { clientsColumn } from '../terminal/run-tables.ts';
 import { type Column, renderTable } from '../terminal/table.ts';
 import type { Acknowledgement } from './peer.ts';
 
-export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults'>;
+export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults' | 'spread'> & {
+  readonly warmUpMs: number;
+};
 
 export interface PeerFigures
   extends Pick<

@@ -130,11 +130,17 @@ export function showConditions(run: RunResult, load = showLoad(run)): string {
     run.storage,
     load,
     showOperations(run),
+    ...(run.spread && run.reads > 0 ? ['reads spread'] : []),
+    ...(run.warmUpSeconds === undefined ? [] : [showWarmUp(run.warmUpSeconds)]),
     `${run.durationSeconds.toFixed(1)} s`,
     ...(workloadNamed(workload).hasHistory
       ? [run.recorded ? 'history recorded' : 'history not recorded']
       : []),
   ].join(' · ');
+}
+
+export function showWarmUp(seconds: number): string {
+  return `warm-up ${seconds} s`;
 }
 
 /** `16 B values · 1,000 keys · writes only`, or what the workload says of itself. */

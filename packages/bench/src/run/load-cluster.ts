@@ -6,7 +6,7 @@ import { seededRandom, systemClock } from '@quorate/core';
 import { injectFaults, type StruckFault, scheduleFaults } from '../faults/inject.ts';
 import { closedLoop, openLoop } from '../load/loops.ts';
 import type { Meter } from '../load/workload.ts';
-import { type MeasuredLoad, measureLoad, warmUpMsDefault } from '../measurement/measure-load.ts';
+import { type MeasuredLoad, measureLoad } from '../measurement/measure-load.ts';
 import type { OpenWorkload } from '../workloads/kind.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 import { type EndedLoad, withWorkload } from '../workloads/with-workload.ts';
@@ -46,7 +46,7 @@ async function loadWithFaults(
   cluster: Cluster,
   { group, load: { operations }, migration }: OpenWorkload,
 ): Promise<Pick<LoadedCluster, 'load' | 'struck'>> {
-  const { ratePerSecond, clients, durationMs } = plan;
+  const { ratePerSecond, clients, warmUpMs, durationMs } = plan;
   const clock = systemClock;
   const ended = new AbortController();
   let injection: Promise<StruckFault[]> = Promise.resolve([]);
@@ -79,7 +79,7 @@ async function loadWithFaults(
     if (ratePerSecond === undefined) return closedLoop({ ...loop, clients });
     return openLoop({ ...loop, ratePerSecond, outstandingMax: clients });
   };
-  const load = await measureLoad({ drive, warmUpMs: warmUpMsDefault, durationMs, clock, onBegin });
+  const load = await measureLoad({ drive, warmUpMs, durationMs, clock, onBegin });
   ended.abort();
   await moving;
   return { load, struck: await injection };

@@ -6,7 +6,7 @@ import { writeHistoryFile } from '@quorate/simulation';
 import { asDiskError } from '@quorate/storage';
 import { withTemporaryDirectory } from '../cleanup.ts';
 import { firstAckAfterMs } from '../measurement/load-meter.ts';
-import { figuresOf, warmUpMsDefault } from '../measurement/measure-load.ts';
+import { figuresOf } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
 import type { RunResult } from '../result.ts';
 import type { Verdict } from '../verification/verify.ts';
@@ -46,6 +46,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     storage,
     payloadBytes,
     clients,
+    warmUpSeconds: plan.warmUpMs / 1_000,
     ...figuresOf(load),
     timeline: load.timeline,
     faults: struck.map((fault) => ({
@@ -63,6 +64,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     reads,
     compareAndSets: plan.compareAndSets,
     consistency,
+    spread: plan.spread ?? false,
     ratePerSecond: plan.ratePerSecond ?? null,
     slices: load.slices,
     errors: Object.fromEntries(errors),
@@ -77,7 +79,7 @@ function skippedFaultLines({ faults }: RunPlan, struck: number): string[] {
 
 async function loadWithProgress(plan: RunPlan, onProgress: OnProgress): Promise<LoadedCluster> {
   onProgress(0, `${nameOf(plan)}: starting`);
-  const loadMs = warmUpMsDefault + plan.durationMs;
+  const loadMs = plan.warmUpMs + plan.durationMs;
   let ticker: NodeJS.Timeout | undefined;
   const onBegin = (): void => {
     const beganMs = performance.now();

@@ -3,6 +3,7 @@
  */
 
 import type { Fault } from '../faults/faults.ts';
+import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { Layout, StorageKind, Swept, Variant } from '../result.ts';
 import type { WorkloadSettings } from '../workloads/kind.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
@@ -19,6 +20,8 @@ export interface RunConditions
   readonly ratePerSecond: number | undefined;
   /** How long each run is measured, after its warm-up. */
   readonly durationMs: number;
+  /** How long the load runs before it is measured; default: 1,500. */
+  readonly warmUpMs?: number;
   readonly faults: readonly Fault[];
   readonly verify: boolean;
 }
@@ -41,6 +44,7 @@ export interface RunPlan extends RunConditions, Layout {
   readonly algorithm: string;
   readonly workload: string;
   readonly clients: number;
+  readonly warmUpMs: number;
   readonly historyFile: string | undefined;
 }
 
@@ -57,6 +61,7 @@ export function planRuns(options: RunOptions): RunPlan[] {
     spans,
     preload,
     swept,
+    warmUpMs = warmUpMsDefault,
     ...conditions
   } = options;
   const planOf = (count: number, algorithm: string, workload: string, layout: Layout): RunPlan => {
@@ -70,7 +75,15 @@ export function planRuns(options: RunOptions): RunPlan[] {
     ];
     const isWritten = workloadNamed(workload).hasHistory && historyFile !== undefined;
     const file = isWritten ? withSuffix(historyFile, names.join('-')) : undefined;
-    const plan = { ...conditions, ...layout, algorithm, workload, clients: count, historyFile: file };
+    const plan = {
+      ...conditions,
+      ...layout,
+      warmUpMs,
+      algorithm,
+      workload,
+      clients: count,
+      historyFile: file,
+    };
     return swept === undefined ? plan : { ...plan, swept: withOwnItems(swept, plan) };
   };
   const variants = workloads.flatMap((workload) =>

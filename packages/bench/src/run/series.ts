@@ -1,6 +1,5 @@
 /** Puts the runs of a sweep and its repeats in order, with the measurements of the limit that they need. */
 import { type LimitOptions, requireMeasurable } from '../limit/measure-limit.ts';
-import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { Variant } from '../result.ts';
 import { planRuns, type RunOptions, type RunPlan } from './plan.ts';
 import type { Step } from './time-left.ts';
@@ -9,7 +8,7 @@ import type { Step } from './time-left.ts';
 const limitRowMsMax = 3_000;
 
 /** The options that shape the limit, beside `--clients`. */
-const ofLimit = ['nodes', 'storage', 'payload', 'duration'];
+const ofLimit = ['nodes', 'storage', 'payload', 'duration', 'warm-up'];
 
 export interface LimitStep extends Step {
   readonly kind: 'limit';
@@ -51,21 +50,22 @@ function planRepeat(combinations: readonly RunOptions[]): Series {
         steps.push(needed);
       }
       const limit = needed && limits.get(needed.name);
-      const loadMs = warmUpMsDefault + plan.durationMs;
+      const loadMs = plan.warmUpMs + plan.durationMs;
       steps.push({ kind: 'run', name: `${at} ${place}`, loadMs, plan, combination, limit });
     }
   }
   return steps;
 }
 
-function limitFor({ nodes, storage, payloadBytes, clients, durationMs, swept, repeat }: RunPlan): LimitStep {
+function limitFor(plan: RunPlan): LimitStep {
+  const { nodes, storage, payloadBytes, clients, warmUpMs, durationMs, swept, repeat } = plan;
   const rowMs = Math.min(limitRowMsMax, durationMs);
   const shaping = Object.entries(swept ?? {}).filter(([name]) => ofLimit.includes(name));
   return {
     kind: 'limit',
     name: JSON.stringify([clients, shaping]),
-    loadMs: 2 * (warmUpMsDefault + rowMs),
-    options: { nodes, storage, payloadBytes, clients: [clients], durationMs: rowMs },
+    loadMs: 2 * (warmUpMs + rowMs),
+    options: { nodes, storage, payloadBytes, clients: [clients], warmUpMs, durationMs: rowMs },
     variant: { swept: shaping.length === 0 ? undefined : Object.fromEntries(shaping), repeat },
   };
 }

@@ -1,6 +1,6 @@
 /** Reads `--sweep OPTION=V1,V2`, and makes the combinations of several sweeps. */
 import { optionInvalid } from '@quorate/core';
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import { choice } from '../options.ts';
 import type { Swept } from '../result.ts';
 
@@ -23,6 +23,8 @@ export interface Combination {
 
 interface Sweep {
   readonly name: string;
+  /** As commander names it: `warmUp` for `warm-up`. */
+  readonly flag: string;
   readonly values: readonly { readonly text: string; readonly value: unknown }[];
 }
 
@@ -37,11 +39,11 @@ export function combinationsOf(texts: readonly string[], command: Command): Comb
   if (twice !== undefined) throw optionInvalid('--sweep', twice.name, 'one --sweep for each option');
   requireFewRuns(sweeps.reduce((product, { values }) => product * values.length, 1));
   return sweeps.reduce<Combination[]>(
-    (combinations, { name, values }) =>
+    (combinations, { name, flag, values }) =>
       combinations.flatMap(({ swept, flags }) =>
         values.map(({ text, value }) => ({
           swept: { ...swept, [name]: text },
-          flags: { ...flags, [name]: value },
+          flags: { ...flags, [flag]: value },
         })),
       ),
     [{ swept: {}, flags: {} }],
@@ -58,19 +60,21 @@ function readSweep(text: string, command: Command): Sweep {
   const [, typedName, list] = /^(?:--)?([^=]+)=(.*)$/s.exec(text) ?? [];
   if (typedName === undefined || list === undefined)
     throw optionInvalid('--sweep', text, 'OPTION=V1,V2 such as payload=16,1KiB');
-  const names = command.options.map((one) => one.attributeName()).filter((one) => !unsweepable.includes(one));
+  const options = new Map(command.options.map((one) => [one.name().replace(/^no-/, ''), one]));
+  const names = [...options.keys()].filter((one) => !unsweepable.includes(one));
   const name = choice('--sweep', typedName, names);
-  if (command.getOptionValueSource(name) === 'cli')
+  const option = options.get(name) as Option;
+  const flag = option.attributeName();
+  if (command.getOptionValueSource(flag) === 'cli')
     throw optionInvalid('--sweep', text, `a sweep of ${name} or its own option, not both`);
   const items = listOptions.includes(name) ? [list] : list.split(',').map((item) => item.trim());
-  const values = items.map((item) => ({ text: item, value: readValue(name, item, command) }));
+  const values = items.map((item) => ({ text: item, value: readValue(name, item, option) }));
   if (new Set(values.map(({ value }) => JSON.stringify(value))).size < values.length)
     throw optionInvalid('--sweep', text, 'a comma-separated list, no value twice');
-  return { name, values };
+  return { name, flag, values };
 }
 
-function readValue(name: string, text: string, command: Command): unknown {
-  const read = command.options.find((one) => one.attributeName() === name)?.parseArg;
+function readValue(name: string, text: string, { parseArg: read }: Option): unknown {
   if (read === undefined) return choice(`--sweep ${name}`, text, ['on', 'off']) === 'on';
   if (name !== 'faults') return read<unknown>(text, undefined);
   if (text === 'list') throw optionInvalid('--sweep faults', text, 'the faults that --faults list prints');

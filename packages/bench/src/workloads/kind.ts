@@ -17,6 +17,8 @@ export interface WorkloadSettings extends Layout {
   /** Share of the other operations that compare and set, 0 to 1. */
   readonly compareAndSets: number;
   readonly consistency: Consistency;
+  /** Whether the members share the reads, which only `register` can have them do. */
+  readonly spread?: boolean;
   /** Each operation's own deadline. */
   readonly timeoutMs: number;
   readonly seed: number;

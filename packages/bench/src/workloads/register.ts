@@ -33,7 +33,8 @@ export const registerKind: WorkloadKind = {
 };
 
 function loadOn(cluster: RegisterWorkloadOptions['cluster'], settings: WorkloadSettings): Load {
-  return registerLoad(settings, (calls) => registerWorkload({ ...calls, cluster }));
+  const { spread = false } = settings;
+  return registerLoad(settings, (calls) => registerWorkload({ ...calls, cluster, spread }));
 }
 
 /** For how many commands the count is asked for at once. */

@@ -24,6 +24,7 @@ test.each([
   ['--clients', '1,,2', /whole number/],
   ['--rate', '0', /1 to/],
   ['--duration', '10', /10s/],
+  ['--warm-up', '20', /10s.*from 0s/],
   ['--payload', '7', /from 8/],
   ['--keys', 'many', /1 to/],
   ['--reads', '1.5', /0 to 1/],
@@ -61,6 +62,7 @@ test('a history of locks is refused, since there is none', async () => {
 
 test.each([
   ['--workload migration --shards 1', /--shards.*no copy has to move/],
+  ['--workload register,lock --spread', /--workload.*lock.*with --spread: register/],
   ['--shards 4', /--shards.*other than register/],
   ['--workload kv --shards 257', /--shards.*1 to 256/],
   ['--workload kv --replicas 4', /--replicas.*at most --nodes/],

@@ -21,6 +21,8 @@ test('the runs of commit 8056aac are partners of those of today', () => {
     ...run,
     workload: 'register',
     compareAndSets: 0,
+    spread: false,
+    warmUpSeconds: 1.5,
     swept: { rate: '500' },
   }));
   expect(compareResults(old, { ...old, runs }).pairs.map(({ name }) => name)).toEqual([
@@ -30,6 +32,12 @@ test('the runs of commit 8056aac are partners of those of today', () => {
   expect(() => compareResults({ ...old, commandLine: 'run --cas 0.5' }, { ...old, runs })).toThrow(
     /differ in cas$/,
   );
+});
+
+test('runs with another warm-up, or with reads spread, are no partners of theirs', () => {
+  const old = readResult(released);
+  const runs = old.runs.map((run) => ({ ...run, spread: true, warmUpSeconds: 20 }));
+  expect(() => compareResults(old, { ...old, runs })).toThrow(/differ in spread, warm-up$/);
 });
 
 test.each([

@@ -4,27 +4,20 @@ import { type RunPlan, settingsOf } from '../../src/run/plan.ts';
 import { clientMicroseconds, recordingMicroseconds } from '../../src/run/recording-cost.ts';
 import { workloadNamed } from '../../src/workloads/kinds.ts';
 import { instantAnswers } from '../../src/workloads/stand-in.ts';
+import { registerOptions } from './register-options.ts';
 
 const load = { operations: 50_000, clients: 1_024 };
 
 const plan: RunPlan = {
+  ...registerOptions,
   algorithm: 'raft',
   workload: 'register',
-  nodes: 3,
+  warmUpMs: 0,
   storage: 'memory',
-  ratePerSecond: undefined,
   durationMs: 1_000,
-  payloadBytes: 16,
-  keys: 1_000,
   reads: 0,
-  compareAndSets: 0,
-  consistency: 'linearizable',
-  timeoutMs: 5_000,
-  faults: [],
-  seed: 1,
   verify: false,
   clients: load.clients,
-  historyFile: undefined,
 };
 
 async function bareMicroseconds(): Promise<number> {

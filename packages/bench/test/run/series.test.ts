@@ -23,7 +23,29 @@ test('sweeps give every combination, read as the options themselves are', () => 
   ]);
 });
 
+test('an option is swept by the name that is typed, and a limit has the warm-up of its runs', () => {
+  const swept = combinationsOf(['warm-up=0s,20s', 'spread=on,off'], runCommand());
+  expect(swept[1]).toEqual({
+    swept: { 'warm-up': '0s', spread: 'off' },
+    flags: { warmUp: 0, spread: false },
+  });
+  const combinations = swept.map(({ swept, flags }) => ({
+    ...options,
+    swept,
+    warmUpMs: flags['warmUp'] as number,
+    limit: true,
+  }));
+  expect(planSeries(combinations, 1)).toMatchObject(
+    [0, 20_000].flatMap((warmUpMs) => {
+      const run = { plan: { warmUpMs }, loadMs: warmUpMs + 10_000, limit: { options: { warmUpMs } } };
+      return [{ kind: 'limit', loadMs: 2 * (warmUpMs + 3_000) }, run, run];
+    }),
+  );
+});
+
 test.each([
+  ['--sweep warm-up=1s,2s --warm-up 3s', /not both/],
+  ['--sweep spread=off,on --workload kv', /--workload.*kv.*with --spread: register/],
   ['--sweep payload', /--sweep.*OPTION=V1,V2/],
   ['--sweep json=a,b', /--sweep.*algorithm, workload, nodes/],
   ['--sweep payload=16,7', /--payload.*from 8/],

@@ -30,6 +30,7 @@ test('peers: figures, a failure and what to install stand within 80 columns', ()
   const conditions: PeerConditions = {
     nodes: 3,
     storage: 'disk',
+    warmUpMs: 1_500,
     durationMs: 4_000,
     payloadBytes: 8,
     keys: 10_000_000,

@@ -1,0 +1,35 @@
+/** Refuses a run that cannot be carried out, before the first one begins. */
+import { optionInvalid } from '@quorate/core';
+import { requireSurvivable } from '../faults/faults.ts';
+import { requireWritable } from '../result-file.ts';
+import { migrationKind } from '../workloads/migration.ts';
+import { registerKind } from '../workloads/register.ts';
+import type { RunPlan } from './plan.ts';
+
+/** Every replica keeps its share of it in the memory of this process. */
+const preloadBytesMax = 2 ** 28;
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function requireFeasible(plan: RunPlan): void {
+  const { faults, storage, preload = 0, payloadBytes, historyFile } = plan;
+  if (plan.spread && plan.workload !== registerKind.name)
+    throw optionInvalid('--workload', plan.workload, `with --spread: ${registerKind.name}`);
+  requireSurvivable(faults, { nodes: plan.replicas ?? plan.nodes, storage });
+  if (plan.workload === migrationKind.name && storage === 'memory' && faults.some(({ isKill }) => isKill))
+    throw optionInvalid(
+      '--storage',
+      storage,
+      'disk, since a node that is killed in a migration has to come back',
+    );
+  const { shards = 1, replicas = 1, nodes } = plan;
+  if (plan.workload === migrationKind.name && shards * replicas <= nodes)
+    throw optionInvalid(
+      '--shards',
+      shards,
+      `more than ${Math.floor(nodes / replicas)}, or no copy has to move`,
+    );
+  const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
+  if (preload > preloadMax)
+    throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);
+  if (historyFile !== undefined) requireWritable('--history', historyFile);
+}
