@@ -7,6 +7,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CodedError } from '@quorate/core';
+import { removeIfLeft } from './watchdog.ts';
 
 type Undo = () => void | Promise<void>;
 
@@ -69,7 +70,11 @@ export async function withTemporaryDirectory<T>(
   work: (directory: string) => Promise<T>,
 ): Promise<T> {
   const directory = await makeDirectory(purpose);
-  const remove = (): void => rmSync(directory, { recursive: true, force: true });
+  const unwatch = removeIfLeft({ directory });
+  const remove = (): void => {
+    rmSync(directory, { recursive: true, force: true });
+    unwatch();
+  };
   const release = undoOnInterrupt(remove);
   try {
     return await work(directory);

@@ -1,5 +1,6 @@
 /** What has to hold of every peer that runs as processes of its own. */
 import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import type { Peer } from '../dist/peers/peer.js';
 import type { PeersResult } from '../src/peers/result.ts';
@@ -47,6 +48,15 @@ export function testPeer(peer: Peer, { options, env, system, isSynced }: PeerCas
     child.kill('SIGINT');
     expect((await ended).exit).toEqual({ ...cleanExit, status: 130 });
     expect(membersIn(directory)).toEqual([]);
+  });
+
+  test('kill -9 leaves no process and no file', async () => {
+    const { directory, child } = startBench(line);
+    await expect.poll(() => membersIn(directory), { timeout: 60_000 }).toHaveLength(3);
+    child.kill('SIGKILL');
+    await expect
+      .poll(() => [...membersIn(directory), ...readdirSync(directory)], { timeout: 10_000 })
+      .toEqual([]);
   });
 
   test('a member that dies fails the measurement, and the others are stopped', async () => {

@@ -11,6 +11,7 @@ import { undoOnInterrupt, withStarted, withTemporaryDirectory } from '../cleanup
 import { distinctTexts } from '../load/register-command.ts';
 import type registers from '../load/register-machine.ts';
 import { pause } from '../pause.ts';
+import { killIfLeft } from '../watchdog.ts';
 import type { GroupsLoad, GroupsRow } from './result.ts';
 
 interface GroupsOptions {
@@ -31,10 +32,20 @@ const writeMsMax = 120_000;
 /** After this time without requests every group is quiesced. */
 const calmMs = 3_000;
 
+/** How long a measurement takes beside its start. */
+export function plannedMs({ idleMs, clients, durationMs }: GroupsOptions): number {
+  return calmMs + idleMs + clients.length * 2 * durationMs;
+}
+
 /** @throws CodedError whatever keeps the cluster from starting, or a group from answering */
 export async function measureGroups(options: GroupsOptions): Promise<GroupsRow> {
   const child = fork(fileURLToPath(import.meta.url), [JSON.stringify(options)]);
-  const release = undoOnInterrupt(() => void child.kill());
+  killIfLeft(child);
+  const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
+  const release = undoOnInterrupt(() => {
+    child.kill();
+    return exited;
+  });
   try {
     const report = await new Promise<Report>((resolve, reject) => {
       child.once('message', (message) => resolve(message as Report));

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { CodedError } from '@quorate/core';
 import { withStarted } from '../cleanup.ts';
+import { killIfLeft } from '../watchdog.ts';
 
 export const startMsMax = 30_000;
 
@@ -53,10 +54,7 @@ export function withMembers<T>(
 
 function startMember({ name, command, env, readyText }: Server, { clientUrl, args }: MemberPlan): Member {
   const child = spawn(command, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
-  // Its data is thrown away, so an orderly end would only take longer.
-  const kill = (): void => void child.kill('SIGKILL');
-  // An uncaught error or a second Ctrl-C ends this process without any `finally`.
-  process.once('exit', kill);
+  killIfLeft(child);
   const closed = new Promise((resolve) => child.once('close', resolve));
   let lastLine = '';
   let failure: CodedError | undefined;
@@ -71,7 +69,6 @@ function startMember({ name, command, env, readyText }: Server, { clientUrl, arg
     child.on('error', ({ message }) => (lastLine = message));
     child.once('close', (code, signal) => {
       clearTimeout(timer);
-      process.off('exit', kill);
       const reason = signal ?? `code ${code}: ${lastLine}`;
       failure = new CodedError('ERR_STOPPED', `a member of ${name} ended with ${reason}`);
       reject(failure);
@@ -82,7 +79,8 @@ function startMember({ name, command, env, readyText }: Server, { clientUrl, arg
     ready,
     failure: () => failure,
     async stop() {
-      kill();
+      // Its data is thrown away, so an orderly end would only take longer.
+      child.kill('SIGKILL');
       await closed;
     },
   };
