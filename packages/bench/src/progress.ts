@@ -1,9 +1,11 @@
 /** The progress bar: on a terminal only, on standard error, and removed when the work is done. */
+import { systemClock } from '@quorate/core';
 import cliProgress, { type GenericFormatter, Presets, SingleBar } from 'cli-progress';
 import { undoOnInterrupt } from './cleanup.ts';
+import { Pace } from './pace.ts';
 import { terminalWidth, wrapped } from './terminal/lines.ts';
 
-/** Told how far the whole work is, 0 to 1, in a few words what is being done, and the time left if it is known. */
+/** Told how far the whole work is, 0 to 1, in a few words what is being done, and the time left if the work knows it. */
 export type OnProgress = (fraction: number, note: string, leftMs?: number) => void;
 
 export interface Progress {
@@ -13,9 +15,18 @@ export interface Progress {
   stop(): void;
 }
 
+interface ProgressOptions {
+  readonly stream?: NodeJS.WriteStream;
+  /** For work of long parts, whose pace is known late: about how long all of it takes. */
+  readonly expectedMs?: number;
+}
+
 /** Shows a bar while `work` goes on. */
-export async function withProgress<T>(work: (progress: Progress) => Promise<T>): Promise<T> {
-  const progress = startProgress();
+export async function withProgress<T>(
+  work: (progress: Progress) => Promise<T>,
+  options?: ProgressOptions,
+): Promise<T> {
+  const progress = startProgress(options);
   const release = undoOnInterrupt(() => progress.stop());
   try {
     return await work(progress);
@@ -25,11 +36,11 @@ export async function withProgress<T>(work: (progress: Progress) => Promise<T>):
   }
 }
 
-/** Shows the time left where it is known, and otherwise the time so far. */
-function lineWithin(columns: number): GenericFormatter {
-  return (options, { progress, value, startTime }, { note, leftMs }: { note: string; leftMs?: number }) => {
-    const time =
-      leftMs === undefined ? showTime(Date.now() - startTime) : `${showTime(Math.max(leftMs, 1_000))} left`;
+/** Shows the time left, as the work tells it or as its pace suggests. */
+function lineWithin(columns: number, pace: Pace): GenericFormatter {
+  return (options, { progress, value }, told: { note: string; leftMs?: number }) => {
+    const { note, leftMs = pace.leftMs(systemClock.nowMs()) } = told;
+    const time = `${leftMs === undefined ? '?' : showTime(Math.max(leftMs, 1_000))} left`;
     const line = ` ${cliProgress.Format.BarFormat(progress, options)} ${value}%  ${time}  ${note}`;
     return line.length < columns ? line : `${line.slice(0, columns - 2)}…`;
   };
@@ -44,14 +55,15 @@ function showTime(milliseconds: number): string {
   return seconds < 3_600 ? inTwoUnits(seconds, 'm', 's') : inTwoUnits(Math.round(seconds / 60), 'h', 'm');
 }
 
-export function startProgress(stream: NodeJS.WriteStream = process.stderr): Progress {
+export function startProgress({ stream = process.stderr, expectedMs }: ProgressOptions = {}): Progress {
   const say = (text: string): void => {
     stream.write(`${wrapped(text)}\n`);
   };
   if (!stream.isTTY) return { update: () => {}, say, stop: () => {} };
+  const pace = new Pace(systemClock.nowMs(), expectedMs);
   const bar = new SingleBar(
     {
-      format: lineWithin(Math.min(stream.columns || terminalWidth, terminalWidth)),
+      format: lineWithin(Math.min(stream.columns || terminalWidth, terminalWidth), pace),
       // Short, so that the longest note still fits the line.
       barsize: 10,
       stream,
@@ -63,8 +75,10 @@ export function startProgress(stream: NodeJS.WriteStream = process.stderr): Prog
   );
   bar.start(100, 0, { note: '' });
   return {
-    update: (fraction, note, leftMs) =>
-      bar.update(Math.round(Math.min(Math.max(fraction, 0), 1) * 100), { note, leftMs }),
+    update: (fraction, note, leftMs) => {
+      pace.reach(fraction, systemClock.nowMs());
+      bar.update(Math.round(Math.min(Math.max(fraction, 0), 1) * 100), { note, leftMs });
+    },
     say: (text) => {
       // The text takes the line of the bar, which then draws itself again below.
       stream.cursorTo(0);

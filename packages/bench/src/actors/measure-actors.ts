@@ -31,7 +31,8 @@ export function measureActors(
         rounds: [] as Round[],
       }));
       for (let round = 0; round <= rounds; round++) {
-        onProgress((at + round / (rounds + 1)) / operations.length, operation.name);
+        const passed = round === 0 ? 0 : warmUpRounds + round - 1;
+        onProgress((at + passed / (warmUpRounds + rounds)) / operations.length, operation.name);
         const roundMs = round === 0 ? warmUpRounds * durationMs : durationMs;
         // The order changes, since each inherits the garbage of the one before it.
         for (const { system, step, rounds } of rotated(series, round)) {

@@ -1,6 +1,6 @@
 /** `quorate-bench groups`: what it costs to have many groups on the same nodes. */
 import { Command } from 'commander';
-import { measureGroups } from '../groups/measure-groups.ts';
+import { measureGroups, plannedMs } from '../groups/measure-groups.ts';
 import { type GroupsResult, type GroupsRow, groupsTable, loadsTable } from '../groups/result.ts';
 import { describeContext } from '../machine.ts';
 import { algorithmsOption, count, durationMs, listOf, option } from '../options.ts';
@@ -87,12 +87,16 @@ async function run(flags: GroupsFlags): Promise<void> {
     })),
   );
   const rows: GroupsRow[] = [];
-  await withProgress(async ({ update }) => {
-    for (const plan of plans) {
-      update(rows.length / plans.length, `${plan.algorithm}, ${plan.groups} groups`);
-      rows.push(await measureGroups(plan));
-    }
-  });
+  const expectedMs = plans.reduce((sum, plan) => sum + plannedMs(plan), 0);
+  await withProgress(
+    async ({ update }) => {
+      for (const plan of plans) {
+        update(rows.length / plans.length, `${plan.algorithm}, ${plan.groups} groups`);
+        rows.push(await measureGroups(plan));
+      }
+    },
+    { expectedMs },
+  );
   const result: GroupsResult = { ...context, idleMs: flags.idle, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(result.machine));

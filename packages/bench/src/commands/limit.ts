@@ -1,5 +1,6 @@
 /** `quorate-bench limit`: the throughput of this machine without a consensus protocol. */
 import { Command } from 'commander';
+import { limitModes } from '../limit/batch.ts';
 import { measureLimit } from '../limit/measure-limit.ts';
 import { describeContext } from '../machine.ts';
 import { choice, count, durationMs, listOf, option, payloadOption, warmUpOption } from '../options.ts';
@@ -62,7 +63,8 @@ async function runLimit(flags: LimitFlags): Promise<void> {
   const context = describeContext(process.argv.slice(2));
   const { clients, payload: payloadBytes, duration, warmUp, storage, nodes } = flags;
   const load = { clients, payloadBytes, durationMs: duration, warmUpMs: warmUp, storage, nodes };
-  const limits = await withProgress(({ update }) => measureLimit(load, update));
+  const expectedMs = limitModes.length * clients.length * (warmUp + duration);
+  const limits = await withProgress(({ update }) => measureLimit(load, update), { expectedMs });
   const result: LimitResult = { ...context, limits };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(result.machine));

@@ -43,8 +43,12 @@ interface PeersFlags extends OperationFlags {
 const others = { etcd, nats };
 const otherNames = Object.keys(others) as (keyof typeof others)[];
 
+/** For the progress bar: about how long a cluster takes to start and to stop. */
+const startMsUsual = 1_500;
+
 const difference = `Quorate's members are threads of this process, and its client batches calls.
-The others' are processes on loopback, and each call is a request from Node.`;
+The others' are processes on loopback, and each call is a request from Node.
+Quorate and etcd ask a quorum for a read; JetStream's leader answers alone.`;
 
 const notes = `
 Each row has a new cluster of three members. Quorate and etcd acknowledge a
@@ -111,7 +115,9 @@ async function run(flags: PeersFlags): Promise<void> {
   const context = describeContext(process.argv.slice(2));
   const peers = [...flags.algorithm.map(quorateWith), ...flags.peer.map((name) => others[name])];
   const options = { peers, workloads: flags.workload, clients: flags.clients, conditions };
-  const rows = await withProgress(({ update }) => measurePeers(options, update));
+  const rowCount = peers.length * flags.workload.length * flags.clients.length;
+  const expectedMs = rowCount * (startMsUsual + flags.warmUp + flags.duration);
+  const rows = await withProgress(({ update }) => measurePeers(options, update), { expectedMs });
   const result: PeersResult = { ...context, conditions, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(context.machine));

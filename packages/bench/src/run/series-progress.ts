@@ -15,11 +15,11 @@ export async function forEachStep(
 ): Promise<void> {
   const beganMs = clock.nowMs();
   const timeLeft = new TimeLeft(series, beganMs);
-  let current = { fraction: 0, note: '' };
+  let current = { fraction: 0, atMs: beganMs, note: '' };
   let done = 0;
   const tell = (): void => {
     const nowMs = clock.nowMs();
-    const leftMs = timeLeft.leftMs(nowMs, current.fraction);
+    const leftMs = timeLeft.leftMs(nowMs, current);
     // The time left may grow, but the bar does not go back.
     done = Math.max(done, (nowMs - beganMs) / (nowMs - beganMs + leftMs));
     callApart(onProgress, done, current.note, leftMs);
@@ -34,7 +34,11 @@ export async function forEachStep(
     for (const [at, step] of series.entries()) {
       const swept = showSwept(step.kind === 'run' ? step.plan : step.variant);
       await carryOut(step, (fraction, note) => {
-        current = { fraction, note: `${at + 1}/${series.length} ${[...swept, note].join(', ')}` };
+        current = {
+          fraction,
+          atMs: clock.nowMs(),
+          note: `${at + 1}/${series.length} ${[...swept, note].join(', ')}`,
+        };
         tell();
       });
       timeLeft.endStep(clock.nowMs());

@@ -24,12 +24,13 @@ export class TimeLeft {
     this.#laterMs = this.#expectedLaterMs();
   }
 
-  /** @param fraction how far the current step says it is; it counts when the step takes longer than expected */
-  leftMs(nowMs: number, fraction: number): number {
+  /** @param told how far the current step said it was, and when; it counts when the step takes longer than expected */
+  leftMs(nowMs: number, told: { readonly fraction: number; readonly atMs: number }): number {
     const step = this.#steps[this.#ended];
     if (step === undefined) return 0;
     const byClock = this.#expectedMs(step) - (nowMs - this.#stepBeganMs);
-    return Math.max(byClock, (1 - fraction) * step.loadMs) + this.#laterMs;
+    const byStep = (1 - told.fraction) * step.loadMs - (nowMs - told.atMs);
+    return Math.max(byClock, byStep, 0) + this.#laterMs;
   }
 
   endStep(nowMs: number): void {

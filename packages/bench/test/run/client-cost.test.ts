@@ -1,6 +1,6 @@
 /** The bench must not measure itself: its client costs hardly more than a loop that does nothing but call. */
 import { assert, expect, test } from 'vitest';
-import { type RunPlan, settingsOf } from '../../src/run/plan.ts';
+import { planRuns, type RunPlan, settingsOf } from '../../src/run/plan.ts';
 import { clientMicroseconds, recordingMicroseconds } from '../../src/run/recording-cost.ts';
 import { workloadNamed } from '../../src/workloads/kinds.ts';
 import { instantAnswers } from '../../src/workloads/stand-in.ts';
@@ -8,17 +8,13 @@ import { registerOptions } from './register-options.ts';
 
 const load = { operations: 50_000, clients: 1_024 };
 
-const plan: RunPlan = {
+const [plan] = planRuns({
   ...registerOptions,
-  algorithm: 'raft',
-  workload: 'register',
-  warmUpMs: 0,
   storage: 'memory',
-  durationMs: 1_000,
   reads: 0,
   verify: false,
-  clients: load.clients,
-};
+  clients: [load.clients],
+}) as [RunPlan];
 
 async function bareMicroseconds(): Promise<number> {
   const answer = instantAnswers();

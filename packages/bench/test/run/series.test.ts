@@ -115,6 +115,18 @@ test('the time left is right once each run has been timed, however long their ch
   expect(told.at(-1)?.atMs).toBeLessThanOrEqual(90_000);
 });
 
+test('the time left runs down while a step says nothing', async () => {
+  const clock = new ManualClock();
+  const told: (number | undefined)[] = [];
+  void forEachStep(
+    planSeries([options], 1),
+    { clock, onProgress: (_fraction, _note, leftMs) => told.push(leftMs) },
+    (_, onProgress) => new Promise(() => onProgress(0, 'load')),
+  );
+  await clock.advanceTo(10_000);
+  expect(told.at(-1)).toBe(3_000);
+});
+
 test('table and report name rows by their swept values, and show medians, noise and the worst verdict', () => {
   const runs = [900, 1_200, 900].flatMap((rate, at) =>
     ['linearizable', 'lease'].map((consistency, place) =>

@@ -80,6 +80,21 @@ test.each(commands.map((command) => [command.name(), command] as const))(
   },
 );
 
+test('the progress bar shows the time left of work that tells only how far it is', async () => {
+  const stream = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });
+  let shown = '';
+  stream.on('data', (chunk) => (shown += chunk));
+  const progress = startProgress({ stream: stream as unknown as NodeJS.WriteStream, expectedMs: 7_200_000 });
+  try {
+    await expect.poll(() => shown, { timeout: 10_000 }).toContain('2h00m left');
+    progress.update(0, 'first');
+    progress.update(0.99, 'last');
+    await expect.poll(() => shown, { timeout: 10_000 }).toContain('99%  1s left  last');
+  } finally {
+    progress.stop();
+  }
+});
+
 test('the progress bar leaves room for the longest note, and for a time of hours', async () => {
   const stream = Object.assign(new PassThrough(), { isTTY: true, columns: 200 });
   let line = '';
@@ -87,12 +102,12 @@ test('the progress bar leaves room for the longest note, and for a time of hours
     if (String(chunk).includes('%')) line = stripVTControlCharacters(String(chunk));
   });
   const note = 'multi-paxos, list-append, 100000 clients: starting';
-  const progress = startProgress(stream as unknown as NodeJS.WriteStream);
+  const progress = startProgress({ stream: stream as unknown as NodeJS.WriteStream });
   try {
     progress.update(0.99, note);
     await expect.poll(() => line, { timeout: 10_000 }).toContain(note);
   } finally {
     progress.stop();
   }
-  expect(wideLines(line.replace(/ \d+s /, ' 10h59m59s '))).toEqual([]);
+  expect(wideLines(line.replace('? left', '10h59m left'))).toEqual([]);
 });
