@@ -62,6 +62,9 @@ export interface OperationFlags {
   readonly timeout: number;
 }
 
+/** Of `run`, as they would be typed. */
+export const timeDefaults = { duration: '10s', timeout: '5s' } as const;
+
 /** What the operations of a workload are like, as `run` and `peers` take it. */
 export const operationOptions = () => [
   payloadOption(),
@@ -72,7 +75,7 @@ export const operationOptions = () => [
     '--timeout <time>',
     "each operation's own deadline",
     (name, text) => durationMs(name, text, { min: 1, max: 600_000 }),
-    '5s',
+    timeDefaults.timeout,
   ),
 ];
 
@@ -176,11 +179,15 @@ const bytesPer: Readonly<Record<string, number>> = { '': 1, B: 1, KiB: 2 ** 10, 
 /** Reads `500ms`, `10s`, `1.5s`, `2m` or `1h`, into whole milliseconds. */
 export function durationMs(option: string, text: string, { min, max }: Bounds): number {
   const allowed = `a duration such as 500ms, 10s or 2m, from ${showDuration(min)} to ${showDuration(max)}`;
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? [];
-  if (amount === undefined || unit === undefined) throw optionInvalid(option, text, allowed);
-  const milliseconds = Math.round(Number(amount) * (millisecondsPer[unit] ?? Number.NaN));
+  const milliseconds = millisecondsIn(text);
   if (!(milliseconds >= min && milliseconds <= max)) throw optionInvalid(option, text, allowed);
   return milliseconds;
+}
+
+/** NaN if the text is no duration. */
+export function millisecondsIn(text: string): number {
+  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? [];
+  return Math.round(Number(amount) * (millisecondsPer[unit] ?? Number.NaN));
 }
 
 /** Reads `150-300`: two whole numbers of milliseconds, the first one smaller. */
@@ -237,7 +244,7 @@ export function listOf<T>(option: string, text: string, item: (option: string, t
   return items;
 }
 
-function showDuration(milliseconds: number): string {
+export function showDuration(milliseconds: number): string {
   if (milliseconds >= 3_600_000 && milliseconds % 3_600_000 === 0) return `${milliseconds / 3_600_000}h`;
   return milliseconds % 1_000 === 0 ? `${milliseconds / 1_000}s` : `${milliseconds}ms`;
 }

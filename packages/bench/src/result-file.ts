@@ -1,13 +1,18 @@
 /** The files that a subcommand is asked to write. */
-import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { optionInvalid } from '@quorate/core';
 import { asDiskError } from '@quorate/storage';
 
 /**
  * Makes sure that a file can be written, before a long run and not after it. Creates no file.
+ * @param others the files that the command reads or also writes, of which it must be none
  * @throws CodedError `ERR_OPTION_INVALID`
  */
-export function requireWritable(option: string, path: string): void {
+export function requireWritable(
+  option: string,
+  path: string,
+  others: readonly (string | undefined)[] = [],
+): void {
   const isNew = !existsSync(path);
   try {
     closeSync(openSync(path, 'a'));
@@ -15,7 +20,16 @@ export function requireWritable(option: string, path: string): void {
     const { code } = error as NodeJS.ErrnoException;
     throw optionInvalid(option, path, `a file that can be written (the system says ${code})`);
   }
+  const same = others.find((other) => other !== undefined && isSameFile(path, other));
   if (isNew) rmSync(path);
+  if (same !== undefined) throw optionInvalid(option, path, `another file than ${JSON.stringify(same)}`);
+}
+
+/** By what the names lead to, since they may be links. A terminal or a pipe can take several outputs. */
+function isSameFile(existing: string, other: string): boolean {
+  if (!existsSync(other)) return false;
+  const [one, two] = [statSync(existing, { bigint: true }), statSync(other, { bigint: true })];
+  return one.isFile() && one.dev === two.dev && one.ino === two.ino;
 }
 
 /** @throws CodedError `ERR_DISK_FULL` or `ERR_DISK_FAILED` */

@@ -42,7 +42,7 @@ export function checkCommand(): Command {
 
 async function runCheck(files: readonly string[], options: CheckOptions): Promise<void> {
   const { model, timeout: timeoutMs, json } = options;
-  if (json !== undefined) requireWritable('--json', json);
+  if (json !== undefined) requireWritable('--json', json, files);
   const results: FileResult[] = [];
   for await (const { file, judgement } of checkFiles(files, { model, timeoutMs })) {
     if ('unreadable' in judgement) {

@@ -1,5 +1,4 @@
 /** `quorate-bench compare`: says what changed beyond noise between two results of `run`. */
-import { resolve } from 'node:path';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
 import { compareResults, isNoWorse } from '../compare/comparison.ts';
@@ -23,14 +22,14 @@ with run --repeat 5 or more: single runs give hints and no verdict.
   quorate-bench compare both.json both.json --algorithm raft,multi-paxos
 
 Exit code: 0 nothing is shown to be worse; 1 a figure of B is worse beyond
-noise, or a run of B failed its check or acknowledged nothing; 2 wrong usage, a
-file that is no result, or no run with a partner.`;
+noise, or a run of B failed its check, lost its quorum or acknowledged nothing;
+2 wrong usage, a file that is no result, or no run with a partner.`;
 
 export function compareCommand(): Command {
   return new Command('compare')
     .description(
-      'Pairs the runs of two results of run --json, and says which of throughput, latency and CPU time changed ' +
-        'beyond noise.',
+      'Pairs the runs of two results of run --json, and says which of throughput, latency, CPU time and the ' +
+        'gap after faults changed beyond noise.',
     )
     .argument('<A.json>', 'the baseline')
     .argument('<B.json>', 'what is judged against it')
@@ -47,11 +46,7 @@ function readAlgorithms(name: string, text: string): readonly [string, string] {
 }
 
 function compare(fileA: string, fileB: string, { algorithm, json }: CompareFlags): void {
-  if (json !== undefined) {
-    if ([fileA, fileB].some((file) => resolve(file) === resolve(json)))
-      throw optionInvalid('--json', json, 'another file than those compared');
-    requireWritable('--json', json);
-  }
+  if (json !== undefined) requireWritable('--json', json, [fileA, fileB]);
   const comparison = compareResults(
     withOnly(algorithm?.[0], readResult(fileA)),
     withOnly(algorithm?.[1], readResult(fileB)),

@@ -22,6 +22,7 @@ import {
   seedMax,
   shardCount,
   spanCount,
+  timeDefaults,
   warmUpOption,
   workloadsOption,
 } from '../options.ts';
@@ -144,7 +145,7 @@ export function runCommand(): Command {
         count(1, 10_000_000),
       ),
     )
-    .addOption(runDurationOption('10s'))
+    .addOption(runDurationOption(timeDefaults.duration))
     .addOption(warmUpOption());
   for (const one of operationOptions()) command.addOption(one);
   return command
@@ -218,11 +219,13 @@ function checkedSeries(flags: SettledFlags, command: Command): Series {
   if (flags.sweep !== undefined || flags.repeat > 1)
     requireFewRuns(flags.repeat * combinations.reduce((sum, options) => sum + planRuns(options).length, 0));
   const series = planSeries(combinations, flags.repeat);
-  for (const step of series) {
-    if (step.kind === 'run') requireFeasible(step.plan);
+  const { report, json } = flags;
+  for (const { plan } of series.filter((step) => step.kind === 'run')) {
+    requireFeasible(plan);
+    if (plan.historyFile !== undefined) requireWritable('--history', plan.historyFile, [report, json]);
   }
-  if (flags.report !== undefined) requireWritable('--report', flags.report);
-  if (flags.json !== undefined) requireWritable('--json', flags.json);
+  if (report !== undefined) requireWritable('--report', report, [json]);
+  if (json !== undefined) requireWritable('--json', json);
   return series;
 }
 

@@ -107,7 +107,7 @@ async function runSim(flags: SimFlags): Promise<void> {
   if (flags.scenario === 'list') return listScenarios();
   const context = describeContext(process.argv.slice(2));
   if (flags.json !== undefined) requireWritable('--json', flags.json);
-  if (flags.trace !== undefined) requireWritable('--trace', flags.trace);
+  if (flags.trace !== undefined) requireWritable('--trace', flags.trace, [flags.json]);
   if (flags.scenario !== undefined) return runScenarios(flags.scenario, flags, context);
   const simulation: SeedsOptions['simulation'] = {
     operations: flags.operations,

@@ -1,7 +1,8 @@
 /** What a reader has to know before trusting a comparison. */
 import { median } from '../measurement/samples.ts';
 import { showBytes, showCount, showMs } from '../report/figures.ts';
-import type { Machine } from '../result.ts';
+import type { Machine, Timeouts } from '../result.ts';
+import { whyStoppedForGood } from '../run/verdict.ts';
 import type { Pairing, Repeats } from './pairs.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';
 
@@ -13,6 +14,8 @@ export function caveatsOf(a: StoredResult, b: StoredResult, { pairs }: Pairing):
   return [
     ...machineCaveats(a.machine, b.machine),
     ...diskCaveats(a.diskSync?.p50Ms, b.diskSync?.p50Ms),
+    ...timeoutCaveats(a, b),
+    ...warmUpCaveats(a, b),
     ...unfinished.map(([side]) => `${side} was stopped before all its runs were done`),
     ...new Set(pairs.flatMap((pair) => sampleCaveats(pair.a.runs.length, pair.b.runs.length))),
     ...pairs.flatMap((pair) => pairCaveats(pair.a, pair.b).map((caveat) => `${pair.name}: ${caveat}`)),
@@ -23,6 +26,7 @@ export function failuresOf({ runs }: Repeats): string[] {
   return [
     ...(runs.some(({ verified }) => verified === false) ? ['a run failed its check'] : []),
     ...(runs.some(({ operations }) => operations.ok === 0) ? ['a run acknowledged nothing'] : []),
+    ...(runs.some(whyStoppedForGood) ? ['a run lost its quorum for good'] : []),
   ];
 }
 
@@ -34,7 +38,7 @@ function machineCaveats(a: Machine, b: Machine): string[] {
     platform: ({ platform }) => platform,
     Node: ({ node }) => node,
   };
-  const differing = Object.entries(traits).flatMap(([name, of]) => (of(a) === of(b) ? [] : name));
+  const differing = differingIn(traits, a, b);
   if (differing.length === 0) return [];
   return [`the machines differ (${differing.join(', ')}), which may be the cause of any change`];
 }
@@ -42,6 +46,29 @@ function machineCaveats(a: Machine, b: Machine): string[] {
 function diskCaveats(a: number | null | undefined, b: number | null | undefined): string[] {
   if (!a || !b || !areFarApart(a, b)) return [];
   return [`the disks differ: a sync took ${showMs(a)} ms in A and ${showMs(b)} ms in B`];
+}
+
+function timeoutCaveats(a: StoredResult, b: StoredResult): string[] {
+  const [ofA, ofB] = [a.timeouts, b.timeouts];
+  if (!ofA || !ofB) return [];
+  // Several timeouts of operations part the runs, so partners have the same.
+  const isSwept = [a, b].some(({ runs }) => new Set(runs.map(({ swept }) => swept?.['timeout'])).size > 1);
+  const traits: Record<string, (timeouts: Timeouts) => string | number> = {
+    election: ({ electionTimeoutMs }) => electionTimeoutMs.join(),
+    heartbeat: ({ heartbeatMs }) => heartbeatMs,
+    ...(isSwept ? {} : { operation: ({ operationTimeoutMs }) => operationTimeoutMs }),
+  };
+  const differing = differingIn(traits, ofA, ofB);
+  return differing.length === 0 ? [] : [`the timeouts differ (${differing.join(', ')})`];
+}
+
+function warmUpCaveats(a: StoredResult, b: StoredResult): string[] {
+  const [inA, inB] = [a, b].map(({ runs }) => runs.some(({ warmUpSeconds }) => warmUpSeconds !== undefined));
+  return inA === inB ? [] : [`${inA ? 'B' : 'A'} does not say its warm-up, which was 1.5 s or 0.7 s`];
+}
+
+function differingIn<T>(traits: Record<string, (of: T) => string | number>, a: T, b: T): string[] {
+  return Object.entries(traits).flatMap(([name, of]) => (of(a) === of(b) ? [] : name));
 }
 
 function sampleCaveats(a: number, b: number): string[] {

@@ -1,4 +1,5 @@
 /** Compares two results of `run`, figure by figure. What `compare --json` writes: fields are added, never renamed. */
+import { silenceMsMin } from '../measurement/load-meter.ts';
 import { mean } from '../measurement/samples.ts';
 import type { TimelineSecond } from '../result.ts';
 import { caveatsOf, failuresOf } from './caveats.ts';
@@ -39,7 +40,7 @@ export interface Comparison {
   readonly onlyInB: readonly string[];
   /** What may explain a change, or hide one. */
   readonly caveats: readonly string[];
-  /** The runs of B that failed their check or acknowledged nothing. */
+  /** The runs of B that failed their check, lost their quorum or acknowledged nothing, with a partner or not. */
   readonly failures: readonly string[];
 }
 
@@ -47,6 +48,8 @@ interface Figure {
   readonly ofRun: (run: StoredRun) => number | null;
   readonly ofSecond?: (second: TimelineSecond) => number | null;
   readonly isMoreBetter?: boolean;
+  /** Default: to every run. */
+  readonly appliesTo?: (run: StoredRun) => boolean;
 }
 
 const figures = {
@@ -60,7 +63,17 @@ const figures = {
   p99Ms: { ofRun: (run) => run.latencyMs.p99, ofSecond: ({ p99Ms }) => p99Ms },
   p999Ms: { ofRun: (run) => run.latencyMs.p999 },
   cpuMicrosecondsPerOperation: { ofRun: (run) => run.cpuMicrosecondsPerOperation },
+  gapMs: { ofRun: longestGapMs, appliesTo: ({ faults }) => faults.length > 0 },
 } satisfies Record<string, Figure>;
+
+/** A gap that never ended lasted at least for the rest of the run. One too short to be seen counts as the shortest. */
+function longestGapMs({ faults, durationSeconds }: StoredRun): number {
+  return faults.reduce(
+    (longest, { atMs, firstAckAfterMs }) =>
+      Math.max(longest, firstAckAfterMs ?? durationSeconds * 1_000 - atMs),
+    silenceMsMin,
+  );
+}
 
 const method = `Welch's t-test on logarithms, with Holm's correction at ${significanceLevel * 100} % over all figures`;
 
@@ -70,13 +83,17 @@ export function compareResults(resultA: StoredResult, resultB: StoredResult): Co
   const names = Object.keys(figures) as (keyof typeof figures)[];
   const tested = pairing.pairs.map((pair) => ({
     ...pair,
-    tests: names.map((figure) => testFigure(figure, pair.a.runs, pair.b.runs)),
+    tests: names.flatMap((figure) => {
+      const { appliesTo = () => true }: Figure = figures[figure];
+      return pair.a.runs.every(appliesTo) ? testFigure(figure, pair.a.runs, pair.b.runs) : [];
+    }),
   }));
   const all = tested.flatMap(({ tests }) => tests);
   const thresholds = {
     p: holmThreshold(all.flatMap(({ p }) => p ?? [])),
     timelineP: holmThreshold(all.flatMap(({ timelineP }) => timelineP ?? [])),
   };
+  const allOfB = [...pairing.pairs.map(({ name, b }) => ({ ...b, name })), ...pairing.onlyInB];
   const sourceOf = ({ file, machine, commit }: StoredResult) => ({ file, machine, commit: commit ?? null });
   return {
     a: sourceOf(resultA),
@@ -91,10 +108,10 @@ export function compareResults(resultA: StoredResult, resultB: StoredResult): Co
         return { ...figure, change: changeOf(test, thresholds) };
       }),
     })),
-    onlyInA: pairing.onlyInA,
-    onlyInB: pairing.onlyInB,
+    onlyInA: pairing.onlyInA.map(({ name }) => name),
+    onlyInB: pairing.onlyInB.map(({ name }) => name),
     caveats: caveatsOf(resultA, resultB, pairing),
-    failures: pairing.pairs.flatMap(({ name, b }) => failuresOf(b).map((failure) => `${name}: ${failure}`)),
+    failures: allOfB.flatMap((one) => failuresOf(one).map((failure) => `${one.name}: ${failure}`)),
   };
 }
 

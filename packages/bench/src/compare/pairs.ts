@@ -1,11 +1,15 @@
 /** Finds for the runs of one result those of another that had the same conditions. */
 import { CodedError } from '@quorate/core';
 import { groupedBy } from '../measurement/samples.ts';
+import { millisecondsIn, showDuration, timeDefaults } from '../options.ts';
 import { workloadDefault } from '../workloads/kinds.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';
 
 /** Results from before `--warm-up` had this one or 0.7 s, and do not say which. */
 const earlierWarmUpSeconds = 1.5;
+
+type Time = keyof typeof timeDefaults;
+const times = Object.keys(timeDefaults) as Time[];
 
 /** By the names of the options of `run`. Null: it does not apply, or was not set. */
 export type Conditions = Readonly<Record<string, string | number | null>>;
@@ -16,11 +20,13 @@ export interface Repeats {
   readonly runs: readonly StoredRun[];
 }
 
+export type NamedRepeats = Repeats & { readonly name: string };
+
 export interface Pairing {
   readonly pairs: readonly { readonly name: string; readonly a: Repeats; readonly b: Repeats }[];
-  /** The names of the runs without a partner. */
-  readonly onlyInA: readonly string[];
-  readonly onlyInB: readonly string[];
+  /** The runs without a partner. */
+  readonly onlyInA: readonly NamedRepeats[];
+  readonly onlyInB: readonly NamedRepeats[];
 }
 
 /**
@@ -28,7 +34,11 @@ export interface Pairing {
  * @throws CodedError `ERR_OPTION_INVALID` if no run has a partner
  */
 export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing {
-  const [ofA, ofB] = [repeatsOf(resultA), repeatsOf(resultB)];
+  // They part runs only where a result has several: a longer run measures the same thing.
+  const parting = times.filter((name) =>
+    [resultA, resultB].some(({ runs }) => new Set(runs.map(({ swept }) => swept?.[name])).size > 1),
+  );
+  const [ofA, ofB] = [repeatsOf(resultA, parting), repeatsOf(resultB, parting)];
   const isOneEach = [ofA, ofB].every((side) => !varyingIn(side).includes('algorithm'));
   const keyOf = ({ conditions }: Repeats): string =>
     JSON.stringify(isOneEach ? { ...conditions, algorithm: null } : conditions);
@@ -57,16 +67,25 @@ export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing 
   }
   return {
     pairs,
-    onlyInA: ofA.filter((one) => !inB.has(keyOf(one))).map((one) => nameOf(one)),
-    onlyInB: ofB.filter((one) => !inA.has(keyOf(one))).map((one) => nameOf(one)),
+    onlyInA: ofA.filter((one) => !inB.has(keyOf(one))).map((one) => ({ ...one, name: nameOf(one) })),
+    onlyInB: ofB.filter((one) => !inA.has(keyOf(one))).map((one) => ({ ...one, name: nameOf(one) })),
   };
 }
 
-function repeatsOf({ runs, commandLine }: StoredResult): Repeats[] {
+function repeatsOf({ runs, commandLine }: StoredResult, parting: readonly Time[]): Repeats[] {
+  const typed = (name: string) => new RegExp(` --${name}[ =]([\\w.]+)`).exec(commandLine)?.[1];
   // Earlier versions kept `--cas` only in the command line.
-  const cas = Number(/ --cas[ =]([\d.]+)/.exec(commandLine)?.[1] ?? 0);
-  return groupedBy(runs, (run) => JSON.stringify(conditionsOf(run, cas))).map((repeats) => ({
-    conditions: conditionsOf(repeats[0], cas),
+  const cas = Number(typed('cas') ?? 0);
+  const timeOf = ({ swept }: StoredRun, name: Time): string | null =>
+    parting.includes(name)
+      ? showDuration(millisecondsIn(swept?.[name] ?? typed(name) ?? timeDefaults[name]))
+      : null;
+  const allOf = (run: StoredRun): Conditions => ({
+    ...conditionsOf(run, cas),
+    ...Object.fromEntries(times.map((name) => [name, timeOf(run, name)])),
+  });
+  return groupedBy(runs, (run) => JSON.stringify(allOf(run))).map((repeats) => ({
+    conditions: allOf(repeats[0]),
     runs: repeats,
   }));
 }
@@ -92,9 +111,6 @@ function conditionsOf(run: StoredRun, cas: number): Conditions {
     'warm-up': `${run.warmUpSeconds ?? earlierWarmUpSeconds}s`,
     faults: run.faults.map(({ kind }) => kind).join('+') || 'none',
     history: run.recorded ? 'recorded' : 'not recorded',
-    // They part runs only where they were swept: a longer run measures the same thing.
-    duration: run.swept?.['duration'] ?? null,
-    timeout: run.swept?.['timeout'] ?? null,
   };
 }
 

@@ -1,6 +1,7 @@
 /** Reads what `run --json` has written, in any version, also after an editor or a shell has changed its encoding. */
 import { readFileSync, statSync } from 'node:fs';
 import { CodedError } from '@quorate/core';
+import { millisecondsIn } from '../options.ts';
 import type { BenchResult, RunResult } from '../result.ts';
 
 /** The fields that a comparison reads. */
@@ -89,6 +90,7 @@ function list(check: Check): Check {
 }
 
 const figure = optional(amount);
+const time = holds((value) => typeof value === 'string' && millisecondsIn(value) >= 0);
 
 const runShape = {
   algorithm: text,
@@ -107,7 +109,7 @@ const runShape = {
   consistency: optional(text),
   spread: optional(flag),
   ratePerSecond: figure,
-  swept: optional(object({ duration: optional(text), timeout: optional(text) })),
+  swept: optional(object({ duration: optional(time), timeout: optional(time) })),
   warmUpSeconds: figure,
   durationSeconds: amount,
   operations: object({ ok: amount, failed: amount, unknown: amount }),
@@ -115,7 +117,8 @@ const runShape = {
   cpuMicrosecondsPerOperation: figure,
   latencyMs: object({ p50: figure, p90: figure, p99: figure, p999: figure }),
   timeline: list(object({ second: amount, ok: amount, p50Ms: figure, p99Ms: figure })),
-  faults: list(object({ kind: text })),
+  faults: list(object({ kind: text, atMs: amount, firstAckAfterMs: figure })),
+  errors: object({}),
   recorded: flag,
   verified: optional(flag),
 };
@@ -126,5 +129,8 @@ const resultShape = {
   commit: optional(text),
   commandLine: optional(text),
   diskSync: optional(object({ p50Ms: figure })),
+  timeouts: optional(
+    object({ electionTimeoutMs: list(amount), heartbeatMs: amount, operationTimeoutMs: amount }),
+  ),
   incomplete: optional(flag),
 };

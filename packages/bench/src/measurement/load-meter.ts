@@ -16,7 +16,7 @@ const sliceMs = 100;
 const slicesPerSecond = 10;
 
 /** Shorter gaps between two acknowledgements are not kept as silences: a batch takes about as long. */
-const silenceMsMin = 5;
+export const silenceMsMin = 5;
 
 export interface MeteredLoad {
   readonly durationMs: number;

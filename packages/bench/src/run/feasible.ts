@@ -1,7 +1,6 @@
 /** Refuses a run that cannot be carried out, before the first one begins. */
 import { optionInvalid } from '@quorate/core';
 import { requireSurvivable } from '../faults/faults.ts';
-import { requireWritable } from '../result-file.ts';
 import { migrationKind } from '../workloads/migration.ts';
 import { registerKind } from '../workloads/register.ts';
 import type { RunPlan } from './plan.ts';
@@ -11,7 +10,7 @@ const preloadBytesMax = 2 ** 28;
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
 export function requireFeasible(plan: RunPlan): void {
-  const { faults, storage, preload = 0, payloadBytes, historyFile } = plan;
+  const { faults, storage, preload = 0, payloadBytes } = plan;
   if (plan.spread && plan.workload !== registerKind.name)
     throw optionInvalid('--workload', plan.workload, `with --spread: ${registerKind.name}`);
   requireSurvivable(faults, { nodes: plan.replicas ?? plan.nodes, storage });
@@ -31,5 +30,4 @@ export function requireFeasible(plan: RunPlan): void {
   const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
   if (preload > preloadMax)
     throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);
-  if (historyFile !== undefined) requireWritable('--history', historyFile);
 }

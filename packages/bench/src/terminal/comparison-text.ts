@@ -11,6 +11,7 @@ const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
   p99Ms: 'p99 ms',
   p999Ms: 'p99.9 ms',
   cpuMicrosecondsPerOperation: 'CPU µs/op',
+  gapMs: 'gap ms',
 };
 
 const nameColumn: Column<ComparedFigure> = {

@@ -79,13 +79,47 @@ const thrice = (changes: Partial<RunResult> = {}): RunResult[] => [1, 2, 3].map(
 
 test('more CPU time is worse', () => {
   const comparison = compared(thrice(), thrice({ cpuMicrosecondsPerOperation: 30 }));
-  expect(changesOf(comparison)).toEqual([...Array(5).fill('within noise'), 'worse']);
+  expect(changesOf(comparison)).toEqual([...Array(5).fill('within noise'), 'worse', 'within noise']);
+});
+
+test.each([
+  [2_000, 'worse'],
+  [null, 'worse'],
+  [0, 'better'],
+])('a gap of %s ms after a fault is %s than one of 287', (firstAckAfterMs, change) => {
+  const faults = sampleRun().faults.map((fault) => ({ ...fault, firstAckAfterMs }));
+  const [pair] = compared(thrice(), thrice({ faults })).pairs;
+  expect(pair?.figures.at(-1)).toMatchObject({ figure: 'gapMs', change });
+});
+
+test('runs without a fault have no gap to compare', () => {
+  expect(changesOf(compared(thrice({ faults: [] }), thrice({ faults: [] })))).toHaveLength(6);
+});
+
+test('a swept time finds its partner, however that was typed', () => {
+  const lasting = (...texts: string[]) => texts.map((duration) => sampleRun({ swept: { duration } }));
+  const namesWith = (runs: RunResult[], ofB: Partial<BenchResult> = {}) =>
+    compared(lasting('1s', '10s'), runs, ofB).pairs.map(({ name }) => name);
+  expect(namesWith(lasting('1000ms', '2s'))).toEqual(['raft, duration 1s']);
+  expect(namesWith([sampleRun()])).toEqual(['raft, duration 10s']);
+  expect(namesWith([sampleRun()], { commandLine: 'run --duration 1.0s' })).toEqual(['raft, duration 1s']);
+  expect(compared(lasting('1s'), [sampleRun()]).pairs).toHaveLength(1);
+});
+
+test('other timeouts, and a warm-up that only one side tells, are said', () => {
+  const timeouts = { electionTimeoutMs: [500, 900], heartbeatMs: 50, operationTimeoutMs: 5 } as const;
+  expect(compared(thrice(), thrice({ warmUpSeconds: 1.5 }), { timeouts }).caveats).toEqual(
+    expect.arrayContaining([
+      expect.stringContaining('the timeouts differ (election, operation)'),
+      expect.stringContaining('A does not say its warm-up'),
+    ]),
+  );
 });
 
 test('single runs give a hint from their whole seconds, and no verdict', () => {
   const random = seededRandom(3);
   const comparison = compared(noisyRuns(1, random, normal), noisyRuns(1, random, normal, 20_000));
-  expect(changesOf(comparison)).toEqual(['maybe worse', ...Array(5).fill('too few runs')]);
+  expect(changesOf(comparison)).toEqual(['maybe worse', ...Array(6).fill('too few runs')]);
   expect(isNoWorse(comparison)).toBe(true);
   expect(comparison.caveats[0]).toMatch(/understate.*--repeat/);
 });
@@ -119,6 +153,8 @@ test.each([
     { throughputPerSecond: 0, operations: { ok: 0, failed: 9, unknown: 0 } },
     'raft: a run acknowledged nothing',
   ],
+  [{ errors: { ERR_DISK_FULL: 9 } }, 'raft: a run lost its quorum for good'],
+  [{ verified: false, clients: 7 }, 'raft, clients 7: a run failed its check'],
 ])('a run of B with %j is a failure', (changes, failure) => {
   const comparison = compared(thrice(), [sampleRun(), sampleRun(changes)]);
   expect(comparison.failures).toEqual([failure]);

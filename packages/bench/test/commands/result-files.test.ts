@@ -1,0 +1,23 @@
+import { symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { checkCommand } from '../../src/commands/check.ts';
+import { compareCommand } from '../../src/commands/compare.ts';
+import { runCommand } from '../../src/commands/run.ts';
+import { simCommand } from '../../src/commands/sim.ts';
+import { sampleResult } from '../sample-result.ts';
+import { temporaryDirectory } from '../start-bench.ts';
+
+test.each([
+  ['@/old @/old --json @/link', compareCommand],
+  ['@/old --model cas-register --json @/link', checkCommand],
+  ['--report @/new --json @/./new --duration 500ms', runCommand],
+  ['--algorithm raft --history @/old --report @/link --duration 500ms', runCommand],
+  ['--seeds 1 --trace @/new --json @/new', simCommand],
+])('%s is refused, since one file would overwrite another', async (line, commandOf) => {
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, 'old'), JSON.stringify(sampleResult()));
+  symlinkSync('old', join(directory, 'link'));
+  const typed = line.split(' ').map((word) => word.replace('@', directory));
+  await expect(commandOf().parseAsync(typed, { from: 'user' })).rejects.toThrow('another file than');
+});
