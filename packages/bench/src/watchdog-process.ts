@@ -1,7 +1,8 @@
 /** The watchdog: each line of its input lists what the bench would leave, and the input ends when the bench does. */
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { Leftover } from './watchdog.ts';
+
+export type Leftover = { readonly pid: number } | { readonly directory: string };
 
 let leftovers: readonly Leftover[] = [];
 for await (const line of createInterface(process.stdin)) leftovers = JSON.parse(line);

@@ -5,8 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
-
-export type Leftover = { readonly pid: number } | { readonly directory: string };
+import type { Leftover } from './watchdog-process.ts';
 
 const watched = new Set<Leftover>();
 let toWatchdog: Socket | undefined;

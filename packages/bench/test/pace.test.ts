@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest';
 import { Pace } from '../src/pace.ts';
 
-test('the time left follows the pace since the first report, and runs down between reports', () => {
+test('the time left follows the pace since the work began, and runs down between reports', () => {
   const pace = new Pace(0);
   pace.reach(0, 5_000);
   expect(pace.leftMs(5_500)).toBeUndefined();
   pace.reach(0.25, 6_000);
   pace.reach(0.25, 6_200);
   expect([6_200, 6_500].map((nowMs) => pace.leftMs(nowMs))).toEqual([2_800, 2_500]);
+});
+
+test('the first part that ends gives a pace', () => {
+  const pace = new Pace(0);
+  pace.reach(0.25, 1_000);
+  expect(pace.leftMs(1_000)).toBe(3_000);
 });
 
 test('what was expected counts until there is a pace', () => {

@@ -8,13 +8,13 @@ import { registerOptions } from './register-options.ts';
 
 const load = { operations: 50_000, clients: 1_024 };
 
-const [plan] = planRuns({
+const plan = planRuns({
   ...registerOptions,
   storage: 'memory',
   reads: 0,
   verify: false,
   clients: [load.clients],
-}) as [RunPlan];
+})[0] as RunPlan;
 
 async function bareMicroseconds(): Promise<number> {
   const answer = instantAnswers();

@@ -109,5 +109,5 @@ test('the progress bar leaves room for the longest note, and for a time of hours
   } finally {
     progress.stop();
   }
-  expect(wideLines(line.replace('? left', '10h59m left'))).toEqual([]);
+  expect(wideLines(line.replace(/\d+s left/, '10h59m left'))).toEqual([]);
 });
