@@ -13,6 +13,7 @@ import {
   option,
   runDurationOption,
   seedMax,
+  warmUpOption,
   workloadsOption,
 } from '../options.ts';
 import { etcd } from '../peers/etcd.ts';
@@ -22,7 +23,7 @@ import { members } from '../peers/peer.ts';
 import { quorateWith } from '../peers/quorate.ts';
 import { type PeerConditions, type PeersResult, peerTables } from '../peers/result.ts';
 import { withProgress } from '../progress.ts';
-import { showMachine } from '../report/figures.ts';
+import { showMachine, showWarmUp } from '../report/figures.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { whatDoesNotHold } from '../run/verdict.ts';
 import { print, printError } from '../terminal/lines.ts';
@@ -33,6 +34,7 @@ interface PeersFlags extends OperationFlags {
   readonly workload: PeerWorkload[];
   readonly clients: number[];
   readonly duration: number;
+  readonly warmUp: number;
   readonly seed?: number;
   readonly verify: boolean;
   readonly json?: string;
@@ -41,8 +43,12 @@ interface PeersFlags extends OperationFlags {
 const others = { etcd, nats };
 const otherNames = Object.keys(others) as (keyof typeof others)[];
 
+/** For the progress bar: about how long a cluster takes to start and to stop. */
+const startMsUsual = 1_500;
+
 const difference = `Quorate's members are threads of this process, and its client batches calls.
-The others' are processes on loopback, and each call is a request from Node.`;
+The others' are processes on loopback, and each call is a request from Node.
+Quorate and etcd ask a quorum for a read; JetStream's leader answers alone.`;
 
 const notes = `
 Each row has a new cluster of three members. Quorate and etcd acknowledge a
@@ -83,7 +89,8 @@ export function peersCommand(): Command {
         '1,64,1024',
       ),
     )
-    .addOption(runDurationOption('4s'));
+    .addOption(runDurationOption('4s'))
+    .addOption(warmUpOption());
   for (const one of operationOptions()) command.addOption(one);
   return command
     .addOption(option('--seed <number>', 'of keys and operations (default: drawn)', count(0, seedMax)))
@@ -99,6 +106,7 @@ async function run(flags: PeersFlags): Promise<void> {
     nodes: members,
     storage: 'disk',
     durationMs: flags.duration,
+    warmUpMs: flags.warmUp,
     ...operationSettings(flags),
     consistency: 'linearizable',
     seed: flags.seed ?? drawnSeed(),
@@ -107,11 +115,15 @@ async function run(flags: PeersFlags): Promise<void> {
   const context = describeContext(process.argv.slice(2));
   const peers = [...flags.algorithm.map(quorateWith), ...flags.peer.map((name) => others[name])];
   const options = { peers, workloads: flags.workload, clients: flags.clients, conditions };
-  const rows = await withProgress(({ update }) => measurePeers(options, update));
+  const rowCount = peers.length * flags.workload.length * flags.clients.length;
+  const expectedMs = rowCount * (startMsUsual + flags.warmUp + flags.duration);
+  const rows = await withProgress(({ update }) => measurePeers(options, update), { expectedMs });
   const result: PeersResult = { ...context, conditions, rows };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(context.machine));
-  print(`${members} members · ${flags.duration / 1_000} s · seed ${conditions.seed}`);
+  print(
+    `${members} members · ${showWarmUp(flags.warmUp / 1_000)} · ${flags.duration / 1_000} s · seed ${conditions.seed}`,
+  );
   print(`\n${peerTables(result)}\n\n${difference}`);
   for (const row of rows) {
     if ('install' in row) continue;

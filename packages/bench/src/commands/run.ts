@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
-import { type Fault, faultList, readFaults, requireSurvivable } from '../faults/faults.ts';
+import { type Fault, faultList, readFaults } from '../faults/faults.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
@@ -22,12 +22,15 @@ import {
   seedMax,
   shardCount,
   spanCount,
+  timeDefaults,
+  warmUpOption,
   workloadsOption,
 } from '../options.ts';
 import { showRunName } from '../report/figures.ts';
 import { writeReport } from '../report/page.ts';
 import type { BenchResult, StorageKind, Swept } from '../result.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { requireFeasible } from '../run/feasible.ts';
 import type { Measured } from '../run/measure-runs.ts';
 import { measureWithBar } from '../run/measure-with-bar.ts';
 import { planRuns, type RunOptions, type RunPlan } from '../run/plan.ts';
@@ -38,7 +41,6 @@ import { print, printError, terminalWidth } from '../terminal/lines.ts';
 import { resultText } from '../terminal/run-text.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
 import { nodesDefault, requireUsed } from '../workloads/layout.ts';
-import { migrationKind } from '../workloads/migration.ts';
 
 interface RunFlags extends OperationFlags {
   readonly workload: string[];
@@ -52,7 +54,9 @@ interface RunFlags extends OperationFlags {
   readonly clients?: number[];
   readonly rate?: number;
   readonly duration: number;
+  readonly warmUp: number;
   readonly consistency: Consistency;
+  readonly spread?: boolean;
   readonly faults: readonly Fault[] | 'list';
   readonly seed?: number;
   readonly verify: boolean;
@@ -87,7 +91,8 @@ With --storage memory a killed node stays away: all it had is gone, its vote
 too, and a blank node must not vote. So kills must leave a majority.
 
 --sweep takes any option above it; several give every combination. Write
-faults=none,leader-kill+partition for a run with two faults, and verify=on,off.
+faults=none,leader-kill+partition for a run with two faults, and verify=on,off
+or spread=on,off for a switch.
 
 The disk is that of the temporary directory; TMPDIR names another place.
 
@@ -140,7 +145,8 @@ export function runCommand(): Command {
         count(1, 10_000_000),
       ),
     )
-    .addOption(runDurationOption('10s'));
+    .addOption(runDurationOption(timeDefaults.duration))
+    .addOption(warmUpOption());
   for (const one of operationOptions()) command.addOption(one);
   return command
     .addOption(
@@ -151,6 +157,7 @@ export function runCommand(): Command {
         'linearizable',
       ),
     )
+    .option('--spread', 'register: followers share the reads with the leader')
     .addOption(
       option(
         '--faults <list>',
@@ -212,11 +219,13 @@ function checkedSeries(flags: SettledFlags, command: Command): Series {
   if (flags.sweep !== undefined || flags.repeat > 1)
     requireFewRuns(flags.repeat * combinations.reduce((sum, options) => sum + planRuns(options).length, 0));
   const series = planSeries(combinations, flags.repeat);
-  for (const step of series) {
-    if (step.kind === 'run') requireFeasible(step.plan);
+  const { report, json } = flags;
+  for (const { plan } of series.filter((step) => step.kind === 'run')) {
+    requireFeasible(plan);
+    if (plan.historyFile !== undefined) requireWritable('--history', plan.historyFile, [report, json]);
   }
-  if (flags.report !== undefined) requireWritable('--report', flags.report);
-  if (flags.json !== undefined) requireWritable('--json', flags.json);
+  if (report !== undefined) requireWritable('--report', report, [json]);
+  if (json !== undefined) requireWritable('--json', json);
   return series;
 }
 
@@ -239,8 +248,10 @@ function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptio
     clients: flags.clients ?? [fallback],
     ratePerSecond: flags.rate,
     durationMs: flags.duration,
+    warmUpMs: flags.warmUp,
     ...operationSettings(flags),
     consistency: flags.consistency,
+    spread: flags.spread ?? false,
     faults: flags.faults,
     seed: flags.seed,
     swept,
@@ -250,32 +261,6 @@ function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptio
   };
   requireUsed(options, planRuns(options));
   return options;
-}
-
-/** Every replica keeps its share of it in the memory of this process. */
-const preloadBytesMax = 2 ** 28;
-
-/** @throws CodedError `ERR_OPTION_INVALID` */
-function requireFeasible(plan: RunPlan): void {
-  const { faults, storage, preload = 0, payloadBytes, historyFile } = plan;
-  requireSurvivable(faults, { nodes: plan.replicas ?? plan.nodes, storage });
-  if (plan.workload === migrationKind.name && storage === 'memory' && faults.some(({ isKill }) => isKill))
-    throw optionInvalid(
-      '--storage',
-      storage,
-      'disk, since a node that is killed in a migration has to come back',
-    );
-  const { shards = 1, replicas = 1, nodes } = plan;
-  if (plan.workload === migrationKind.name && shards * replicas <= nodes)
-    throw optionInvalid(
-      '--shards',
-      shards,
-      `more than ${Math.floor(nodes / replicas)}, or no copy has to move`,
-    );
-  const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
-  if (preload > preloadMax)
-    throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);
-  if (historyFile !== undefined) requireWritable('--history', historyFile);
 }
 
 function printResult(result: BenchResult, plans: readonly RunPlan[], report: string | undefined): void {

@@ -1,31 +1,20 @@
 /** The bench must not measure itself: its client costs hardly more than a loop that does nothing but call. */
 import { assert, expect, test } from 'vitest';
-import { type RunPlan, settingsOf } from '../../src/run/plan.ts';
+import { planRuns, type RunPlan, settingsOf } from '../../src/run/plan.ts';
 import { clientMicroseconds, recordingMicroseconds } from '../../src/run/recording-cost.ts';
 import { workloadNamed } from '../../src/workloads/kinds.ts';
 import { instantAnswers } from '../../src/workloads/stand-in.ts';
+import { registerOptions } from './register-options.ts';
 
 const load = { operations: 50_000, clients: 1_024 };
 
-const plan: RunPlan = {
-  algorithm: 'raft',
-  workload: 'register',
-  nodes: 3,
+const plan = planRuns({
+  ...registerOptions,
   storage: 'memory',
-  ratePerSecond: undefined,
-  durationMs: 1_000,
-  payloadBytes: 16,
-  keys: 1_000,
   reads: 0,
-  compareAndSets: 0,
-  consistency: 'linearizable',
-  timeoutMs: 5_000,
-  faults: [],
-  seed: 1,
   verify: false,
-  clients: load.clients,
-  historyFile: undefined,
-};
+  clients: [load.clients],
+})[0] as RunPlan;
 
 async function bareMicroseconds(): Promise<number> {
   const answer = instantAnswers();

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { runCommand } from '../../src/commands/run.ts';
 import { renderReport } from '../../src/report/page.ts';
-import type { RunOptions } from '../../src/run/plan.ts';
 import { planSeries } from '../../src/run/series.ts';
 import { forEachStep } from '../../src/run/series-progress.ts';
 import { combinationsOf } from '../../src/run/sweep.ts';
@@ -9,26 +8,9 @@ import { resultText } from '../../src/terminal/run-text.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { sampleResult, sampleRun } from '../sample-result.ts';
 import { rowsOf, wideLines } from '../terminal-text.ts';
+import { registerOptions } from './register-options.ts';
 
-const options: RunOptions = {
-  algorithms: ['raft'],
-  nodes: 3,
-  storage: 'disk',
-  clients: [64],
-  ratePerSecond: undefined,
-  durationMs: 10_000,
-  payloadBytes: 16,
-  keys: 1_000,
-  reads: 0.5,
-  compareAndSets: 0,
-  consistency: 'linearizable',
-  timeoutMs: 5_000,
-  faults: [],
-  seed: 1,
-  verify: true,
-  historyFile: 'h',
-  limit: false,
-};
+const options = { ...registerOptions, historyFile: 'h' };
 
 test('sweeps give every combination, read as the options themselves are', () => {
   const texts = ['payload=16,1KiB', '--verify=on,off', 'clients=1,8', 'faults=leader-kill+partition'];
@@ -41,7 +23,29 @@ test('sweeps give every combination, read as the options themselves are', () => 
   ]);
 });
 
+test('an option is swept by the name that is typed, and a limit has the warm-up of its runs', () => {
+  const swept = combinationsOf(['warm-up=0s,20s', 'spread=on,off'], runCommand());
+  expect(swept[1]).toEqual({
+    swept: { 'warm-up': '0s', spread: 'off' },
+    flags: { warmUp: 0, spread: false },
+  });
+  const combinations = swept.map(({ swept, flags }) => ({
+    ...options,
+    swept,
+    warmUpMs: flags['warmUp'] as number,
+    limit: true,
+  }));
+  expect(planSeries(combinations, 1)).toMatchObject(
+    [0, 20_000].flatMap((warmUpMs) => {
+      const run = { plan: { warmUpMs }, loadMs: warmUpMs + 10_000, limit: { options: { warmUpMs } } };
+      return [{ kind: 'limit', loadMs: 2 * (warmUpMs + 3_000) }, run, run];
+    }),
+  );
+});
+
 test.each([
+  ['--sweep warm-up=1s,2s --warm-up 3s', /not both/],
+  ['--sweep spread=off,on --workload kv', /--workload.*kv.*with --spread: register/],
   ['--sweep payload', /--sweep.*OPTION=V1,V2/],
   ['--sweep json=a,b', /--sweep.*algorithm, workload, nodes/],
   ['--sweep payload=16,7', /--payload.*from 8/],
@@ -109,6 +113,18 @@ test('the time left is right once each run has been timed, however long their ch
     told.map(({ fraction }) => fraction).sort((a, b) => a - b),
   );
   expect(told.at(-1)?.atMs).toBeLessThanOrEqual(90_000);
+});
+
+test('the time left runs down while a step says nothing', async () => {
+  const clock = new ManualClock();
+  const told: (number | undefined)[] = [];
+  void forEachStep(
+    planSeries([options], 1),
+    { clock, onProgress: (_fraction, _note, leftMs) => told.push(leftMs) },
+    (_, onProgress) => new Promise(() => onProgress(0, 'load')),
+  );
+  await clock.advanceTo(10_000);
+  expect(told.at(-1)).toBe(3_000);
 });
 
 test('table and report name rows by their swept values, and show medians, noise and the worst verdict', () => {
