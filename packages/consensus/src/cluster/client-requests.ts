@@ -62,6 +62,8 @@ interface Running {
   /** An attempt may have reached the log but will not be answered: its leader was deposed, or its node is down. */
   mayHappen: boolean;
   target: NodeId | undefined;
+  /** Where it was sent last, also after a refusal. */
+  tried: NodeId | undefined;
   retryAtMs: number;
   isKept: boolean;
   hasEnded: boolean;
@@ -127,6 +129,7 @@ export class ClientRequests {
       attempts: new Map(),
       mayHappen: false,
       target: undefined,
+      tried: undefined,
       retryAtMs: 0,
       isKept: false,
       hasEnded: false,
@@ -293,7 +296,7 @@ export class ClientRequests {
   #sendIfPossible(running: Running): void {
     const { view } = this.#options;
     const { target: wanted } = running.request;
-    const target = wanted === 'leader' ? view.leader : wanted === 'any' ? view.any() : wanted;
+    const target = wanted === 'leader' ? view.leader : wanted === 'any' ? view.any(running.tried) : wanted;
     if (target !== undefined) this.#send(running, target);
   }
 
@@ -301,8 +304,8 @@ export class ClientRequests {
   #sendAnyway(running: Running): void {
     const { view } = this.#options;
     const { target } = running.request;
-    const isOneNode = target !== 'any' && target !== 'leader';
-    this.#send(running, isOneNode ? target : target === 'any' ? view.any() : (view.leader ?? view.any()));
+    if (target === 'leader') this.#send(running, view.leader ?? view.any());
+    else this.#sendIfPossible(running);
   }
 
   #send(running: Running, target: NodeId): void {
@@ -316,6 +319,7 @@ export class ClientRequests {
     const requestId = this.#nextId;
     this.#nextId += 1;
     running.target = target;
+    running.tried = target;
     running.retryAtMs = clock.nowMs() + retryAfterMs;
     running.attempts.set(requestId, target);
     this.#byId.set(requestId, running);

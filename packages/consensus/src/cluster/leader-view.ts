@@ -116,11 +116,15 @@ export class LeaderView {
     this.#reign = Math.min(this.#reign, Math.max(0, ...reigns));
   }
 
-  /** The nodes in turn, without those that are down unless all are. */
-  any(): NodeId {
+  /**
+   * The nodes in turn, without those that are down unless all are.
+   * @param tried where the same request went last: it gets the next one, so that it comes to every node
+   */
+  any(tried?: NodeId): NodeId {
     const up = this.#nodes.filter((node) => !this.#down.has(node));
     const among = up.length === 0 ? this.#nodes : up;
-    this.#nextAny += 1;
-    return among[this.#nextAny % among.length] as NodeId;
+    const triedAt = tried === undefined ? -1 : among.indexOf(tried);
+    const at = triedAt >= 0 ? triedAt + 1 : ++this.#nextAny;
+    return among[at % among.length] as NodeId;
   }
 }

@@ -114,7 +114,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * quorum, and applied at the leader. It takes effect exactly once, however often it had to be sent.
    *
    * @param command a MessagePack value of at most 16 MiB encoded, nested at most 60 deep; `undefined` arrives as
-   * `null`. It is encoded at the end of the turn, and must not change before
+   * `null`. It is encoded when it is sent, which may be turns later, so it must not change until the call has ended
    * @throws CodedError
    * - `ERR_COMMAND_FAILED`: `apply` threw, or returned what cannot be encoded. The command counts as applied.
    * - `ERR_OUTCOME_UNKNOWN`: the command may still take effect. With `details.tookEffect` it did, but its result is
@@ -133,7 +133,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * Queries the state machine. How recent the state has to be is set by {@link Consistency}; the default is
    * `linearizable`.
    *
-   * @param query a MessagePack value of at most 16 MiB encoded, nested at most 60 deep
+   * @param query a MessagePack value of at most 16 MiB encoded, nested at most 60 deep. Like a command, it must not
+   * change until the call has ended
    * @throws CodedError
    * - `ERR_COMMAND_FAILED`: `query` threw.
    * - `ERR_NO_QUORUM`: no answer before the deadline; possibly only the node that had to answer is down.

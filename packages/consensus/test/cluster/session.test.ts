@@ -552,6 +552,26 @@ describe('a read', () => {
     expect([await first, await second]).toEqual([queries, queries]);
   });
 
+  test.each([{ spread: true }, { consistency: 'session' }] as const)(
+    'with %j that is not answered goes to each member in turn, whatever is asked meanwhile',
+    async (options) => {
+      hand.leads('a');
+      const read = hand.session.query('k', options);
+      const attempts = [hand.next()];
+      while (attempts.length < 3) {
+        for (const other of ['x', 'y']) {
+          void hand.session.query(other, options);
+          hand.answerQueries(hand.next(), [other]);
+        }
+        hand.clock.advance(620);
+        attempts.push(hand.next());
+      }
+      expect(attempts.map(({ node }) => node).sort()).toEqual(['a', 'b', 'c']);
+      for (const attempt of attempts) hand.answerQueries(attempt, ['v']);
+      expect(await read).toBe('v');
+    },
+  );
+
   test('without an answer is never unknown: it changed nothing', async () => {
     hand.leads('a');
     const outcome = outcomeOf(hand.session.query('k', { timeoutMs: 50 }));
