@@ -162,7 +162,7 @@ export class Router {
     peer.counters.framesSent++;
     peer.counters.bytesSent += frame.length;
     peer.counters.messagesSent += peer.waiting.length;
-    // All users of msgpackr in a thread share its pool, so what lies before a message may be the app's.
+    // What lies before a message in its buffer may still wait for another peer.
     for (const packed of peer.waiting)
       if (packed.byteOffset === 0 && !isInScratch(packed)) freeIfLarge(packed);
     peer.waiting = [];

@@ -5,8 +5,7 @@
  * expressions or big integers). So all nodes and versions can read the bytes, and bytes from a stranger can only become
  * plain data.
  */
-// This subpath lacks the native string reader, which is meant for trusted input only.
-import { Packr } from 'msgpackr/pack';
+import { Packr } from '#msgpackr';
 import { CodedError } from '../coded-error.ts';
 import { checkEncodable } from './encodable.ts';
 import { smallBytesMax } from './large-bytes.ts';
@@ -31,6 +30,9 @@ const freshPoolBytes = 2 ** 13;
  */
 let scratch: Buffer | undefined;
 const scratchBytes = 4 * 2 ** 20;
+
+/** A getter in the value that is being packed may encode another. */
+let isPacking = false;
 
 /**
  * Encodes plain data (see {@link checkEncodable}). The result fills a buffer of its own, which can be kept or
@@ -61,15 +63,25 @@ export function encodeBehind(headerBytes: number, limits: ValueLimits, value: un
  */
 export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits): Uint8Array {
   const length = checkEncodable(value, limits);
-  if (length > freshPoolBytes && length < scratchBytes) return packInScratch(value);
-  const packed = packr.pack(value);
-  if (packed.buffer.byteLength > poolBytesMax) beginFreshPool();
-  return packed;
+  // msgpackr gives the inner value a new buffer, and the outer one has to go on in its own.
+  if (isPacking) return packr.pack(value);
+  isPacking = true;
+  try {
+    return length > freshPoolBytes && length < scratchBytes ? packInScratch(value) : packInPool(value);
+  } finally {
+    isPacking = false;
+  }
 }
 
 /** Whether a result of {@link packBorrowed} has to be copied before anything else is packed. */
 export function isInScratch(packed: Uint8Array): boolean {
-  return packed.length > freshPoolBytes && packed.buffer === scratch?.buffer;
+  return packed.buffer === scratch?.buffer;
+}
+
+function packInPool(value: unknown): Uint8Array {
+  const packed = packr.pack(value);
+  if (packed.buffer.byteLength > poolBytesMax) beginFreshPool();
+  return packed;
 }
 
 function packInScratch(value: unknown): Uint8Array {

@@ -13,7 +13,7 @@ const markKeptBytes = 64;
 
 /**
  * State of the check under way: how many more values it allows, how deep they may be, and the length of the strings and
- * bytes so far. It never awaits or re-enters.
+ * bytes so far. A getter in the value may begin another check, which puts this state back.
  */
 let budget = 0;
 let depthMax = 0;
@@ -26,15 +26,22 @@ let length = 0;
  * @throws CodedError `ERR_VALUE_INVALID`, naming the place and what was found there
  */
 export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits): number {
+  const outerBudget = budget;
+  const outerDepthMax = depthMax;
+  const outerLength = length;
   length = 0;
   budget = limits.elementsMax;
   depthMax = limits.depthMax;
-  const offence = offenceIn(value, 0);
-  if (offence !== undefined) {
+  try {
+    const offence = offenceIn(value, 0);
+    if (offence === undefined) return length;
     const { what, path } = offence;
     throw new CodedError('ERR_VALUE_INVALID', `value${path}: ${what} cannot be encoded`, { what, path });
+  } finally {
+    budget = outerBudget;
+    depthMax = outerDepthMax;
+    length = outerLength;
   }
-  return length;
 }
 
 /**
