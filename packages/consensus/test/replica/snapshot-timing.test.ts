@@ -62,6 +62,12 @@ test('a small state is saved after half a million commands, which count from the
   expect([restored.position, restored.unsavedCommands]).toEqual([2 ** 19, 0]);
 });
 
+test('commands that come one by one make it due much earlier', async () => {
+  const { apply, savesAfter } = await keptState(100, 64 * mebibyte);
+  for (let entries = 1; entries < 2 ** 14 - 2; entries++) apply(1);
+  expect([await savesAfter(1), await savesAfter(1), await savesAfter(1)]).toEqual([false, true, false]);
+});
+
 test('not so a state that is large beside these commands, nor under a larger snapshotEveryBytes', async () => {
   const large = await keptState(mebibyte, 64 * mebibyte);
   large.keeper.want();

@@ -50,6 +50,8 @@ const earlyBytesMin = 64 * 1024;
 
 /** To apply a command again takes about as long as to read so many bytes of the log. */
 const bytesPerCommand = 128;
+/** To read and apply an entry takes about as long as so many commands in it. */
+const commandsPerEntry = 32;
 const manyCommandsMin = 2 ** 19;
 /** A snapshot for many commands adds at most this share to what the log has written for them. */
 const manyCommandsShareMax = 1 / 8;
@@ -62,6 +64,8 @@ export class SnapshotKeeper {
   /** The last entry that was no no-op. */
   #changedAt = 0 as LogIndex;
   #bytesSince = 0;
+  /** Where the last snapshot was begun, even if it failed. */
+  #begunAt = 0;
   #isWriting = false;
   #written: Promise<void> = Promise.resolve();
   #isWanted = false;
@@ -132,6 +136,7 @@ export class SnapshotKeeper {
     const pace = this.#newPace();
     this.#isWriting = true;
     this.#isWanted = false;
+    this.#begunAt = place.index;
     state.noteSaving();
     this.#count(-this.#bytesSince);
     this.#written = this.#write(place, pace).then(
@@ -194,7 +199,9 @@ export class SnapshotKeeper {
   /** Millions of small commands fit into `everyBytes`, and a start after a crash would apply all of them again. */
   #isDueByCommands(): boolean {
     const { everyBytes, snapshots, group, state } = this.#options;
-    if (state.unsavedCommands < Math.max(manyCommandsMin, everyBytes / bytesPerCommand)) return false;
+    const entries = state.appliedIndex - Math.max(this.#begunAt, this.#countsFrom?.index ?? 0);
+    const commands = Math.max(state.unsavedCommands, entries * commandsPerEntry);
+    if (commands < Math.max(manyCommandsMin, everyBytes / bytesPerCommand)) return false;
     return (snapshots.latest(group)?.sizeBytes ?? 0) <= manyCommandsShareMax * this.#bytesSince;
   }
 
