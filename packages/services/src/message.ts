@@ -31,6 +31,7 @@ export const commandKind = {
   submit: 19,
   endJob: 20,
   work: 21,
+  batch: 22,
 } as const;
 
 type Kind = typeof commandKind;
@@ -44,6 +45,8 @@ export interface Conditions {
   /** This lock is held. */
   readonly lock?: readonly [name: string, token: number];
 }
+
+export const noConditions: Conditions = {};
 
 /** What a transaction has read. */
 export interface ReadSet {
@@ -114,7 +117,7 @@ export interface LockWish {
 
 export type Command =
   | readonly [Kind['put'], key: string, value: StoredValue, conditions?: Conditions]
-  /** They get consecutive revisions, and the result is the first. */
+  /** Only in older logs. They get consecutive revisions, and the result is the first. */
   | readonly [Kind['putAll'], keys: readonly string[], values: readonly StoredValue[]]
   | readonly [Kind['delete'], key: string, conditions: Conditions]
   | readonly [Kind['commit'], reads: ReadSet, writes: readonly Write[], conditions: Conditions]
@@ -145,7 +148,9 @@ export type Command =
   | readonly [Kind['submit'], job: number, first: number, inputs: readonly StoredValue[], read: number]
   | readonly [Kind['endJob'], job: number]
   /** A worker reports on its attempts, and takes up to `count` further tasks. */
-  | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number];
+  | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number]
+  /** Commands as `command-batch.ts` writes them. Each is applied as if it came alone, and the result lists theirs. */
+  | readonly [Kind['batch'], fields: readonly unknown[]];
 
 /** Keys and names each have a history of their own. */
 export type HistoryName = 'kv' | 'names';
@@ -153,6 +158,7 @@ export type HistoryName = 'kv' | 'names';
 export type Query =
   /** With `locksThrough`, it passes over the locks of transactions that were prepared after that revision. */
   | readonly ['get', key: string, locksThrough?: number | null]
+  | readonly ['getAll', keys: readonly string[]]
   | readonly ['list', prefix: string, after: string | null, ignoresLocks?: boolean, pageDivisor?: number]
   | readonly ['size']
   | readonly ['transaction', id: TransactionId]
@@ -161,7 +167,8 @@ export type Query =
   | readonly ['validate', reads: ReadSet, conditions: Conditions]
   | readonly ['position', history: HistoryName, prefix: string]
   | readonly ['changes', history: HistoryName, prefix: string, after: number]
-  | readonly ['token', lease: number, number: number]
+  /** Waits until a request of the lease that had to queue holds a higher token. It may name other holders too. */
+  | readonly ['grants', lease: number, afterToken: number]
   | readonly ['holders', name: string, seen: string | null]
   | readonly ['sequencer', path: string, mode: string, token: number]
   | readonly ['node', path: string]
@@ -171,6 +178,12 @@ export type Query =
   | readonly ['endedJobs', jobs: readonly number[]];
 
 export type EntryRow = readonly [key: string, revision: number, value: StoredValue];
+
+/** A revision of 0: no such key. Null: it has to be asked for alone, because it is locked or the answer is full. */
+export type EntryColumns = readonly [revisions: readonly (number | null)[], values: readonly StoredValue[]];
+
+/** Requests and their tokens, in the order of these. */
+export type GrantRows = readonly [numbers: readonly number[], tokens: readonly number[]];
 
 /** Rows of one moment, at `revision`. */
 export interface Page<Row> {

@@ -4,8 +4,10 @@
  */
 import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
+import { BatchReader } from './command-batch.ts';
 import { type Failure, failureOf, type Put } from './compute/job-messages.ts';
 import { JobTable, type JobTableRow } from './compute/job-table.ts';
+import { readEntries } from './kv/read-entries.ts';
 import { Store, type StoredEntry, type StoreRow } from './kv/store.ts';
 import { checkReads, checkRevision } from './kv/validation.ts';
 import { type LeaseRow, LeaseTable } from './lease/lease-table.ts';
@@ -20,6 +22,7 @@ import {
   type HistoryLimits,
   type HistoryName,
   type Layout,
+  noConditions,
   type Query,
   type ReadSet,
   type Refusal,
@@ -28,7 +31,8 @@ import {
   type Write,
 } from './message.ts';
 import { Tree } from './names/tree.ts';
-import { Participant, type Prepared } from './transactions/participant.ts';
+import { Participant } from './transactions/participant.ts';
+import type { Prepared } from './transactions/prepared-table.ts';
 import type { ReservationRow } from './transactions/reservations.ts';
 import { History } from './watch/history.ts';
 
@@ -65,8 +69,14 @@ export class ServicesState {
   apply(command: Command, entry: WakeContext): unknown {
     this.#context.entry = entry;
     switch (command[0]) {
+      case commandKind.batch: {
+        const results: unknown[] = [];
+        for (const batch = new BatchReader(command[1]); batch.hasMore; )
+          results.push(this.apply(batch.command(), entry) ?? null);
+        return results;
+      }
       case commandKind.put: {
-        const [, key, value, conditions = {}] = command;
+        const [, key, value, conditions = noConditions] = command;
         return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
       }
       case commandKind.putAll: {
@@ -160,6 +170,8 @@ export class ServicesState {
           (entry === undefined ? null : entryRowOf(key, entry))
         );
       }
+      case 'getAll':
+        return readEntries(this.#kv, this.#participant, query[1]);
       case 'list': {
         const [, prefix, after, ignoresLocks, divisor] = query;
         return (
@@ -183,8 +195,8 @@ export class ServicesState {
         const [, history, prefix, after] = query;
         return this.#histories[history].changesAfter(after, prefix);
       }
-      case 'token':
-        return this.#locks.tokenOf(query[1], query[2]);
+      case 'grants':
+        return this.#leases.check(query[1]) ?? this.#locks.grantsAfter(query[1], query[2]);
       case 'holders':
         return this.#locks.holdersOf(query[1], query[2]);
       case 'sequencer': {
@@ -307,8 +319,8 @@ export class ServicesState {
 
   /** Undefined if a transaction could commit here and now. */
   #checkTransaction(reads: ReadSet, writes: readonly Write[]): Refusal | undefined {
-    let refused = this.#checkReads(reads) ?? this.#participant.checkWrites(writes.map(([key]) => key));
-    for (const [, , lease] of writes) refused ??= this.#leases.check(lease);
+    let refused = this.#checkReads(reads) ?? this.#participant.checkWrites(writes.map((write) => write[0]));
+    for (const write of writes) refused ??= this.#leases.check(write[2]);
     return refused;
   }
 

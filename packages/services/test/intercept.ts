@@ -1,21 +1,34 @@
 /** A client whose calls a test can hold back or lose one by one, and keys in chosen shards. */
 import type { GroupSource } from '@quorate/consensus';
 import type { Kv } from '@quorate/services';
-import type { Command, Query } from '../src/message.ts';
+import { BatchReader } from '../src/command-batch.ts';
+import { type Command, commandKind, type Query } from '../src/message.ts';
 
 type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 
-/** @param before each command and query is sent when what this returns has resolved */
+/** Those of a batch one by one. */
+export function callsIn(sent: Command | Query): (Command | Query)[] {
+  if (sent[0] === 'getAll') return sent[1].map((key) => ['get', key]);
+  if (sent[0] !== commandKind.batch) return [sent];
+  const commands: Command[] = [];
+  for (const batch = new BatchReader(sent[1]); batch.hasMore; ) commands.push(batch.command());
+  return commands;
+}
+
+/**
+ * @param before each command and query is sent when what this returns has resolved, for it and for the others in its
+ * batch. `at` is its place there
+ */
 export function intercepted(
   client: GroupSource,
-  before: (call: Command | Query, shard: number) => unknown,
+  before: (call: Command | Query, shard: number, at: number) => unknown,
 ): GroupSource {
   const groups = new Map<string, OpenedGroup>();
+  const passed = (sent: unknown, shard: number): Promise<unknown> =>
+    Promise.all(callsIn(sent as Command | Query).map((call, at) => before(call, shard, at)));
   const wrap = (group: OpenedGroup, shard: number): OpenedGroup => ({
-    propose: (command, options) =>
-      Promise.resolve(before(command as Command, shard)).then(() => group.propose(command, options)),
-    query: (query, options) =>
-      Promise.resolve(before(query as Query, shard)).then(() => group.query(query, options)),
+    propose: (command, options) => passed(command, shard).then(() => group.propose(command, options)),
+    query: (query, options) => passed(query, shard).then(() => group.query(query, options)),
     session: (name) => group.session(name),
     status: () => group.status(),
     reconfigure: (order, options) => group.reconfigure(order, options),

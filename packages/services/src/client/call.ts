@@ -1,16 +1,9 @@
 /** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
 import type { CallOptions } from '@quorate/consensus';
-import {
-  abortReasonOf,
-  atDeadline,
-  type Clock,
-  CodedError,
-  inTime,
-  onAbort,
-  type Timer,
-} from '@quorate/core';
+import { abortReasonOf, type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
+import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { whenAborted } from './abort.ts';
-import { type Link, LinkedList } from './linked-list.ts';
+import { type Expiring, SharedDeadline } from './shared-deadline.ts';
 
 /** The longest that a call of a group may take, 24 days: for steps that only a signal ends. */
 export const endlessMs = 2 ** 31;
@@ -33,7 +26,7 @@ interface Ending {
 /** All calls that end with a signal share one listener, which stays as long as the signal. */
 const callsBySignal = new WeakMap<AbortSignal, LinkedList<Call>>();
 
-export class Call implements Disposable {
+export class Call implements Disposable, Expiring {
   /** Makes the error for the deadline. A call replaces it when it knows better what it waits for. */
   lateError = noLeaderAnswered;
   readonly #clock: Clock;
@@ -53,11 +46,7 @@ export class Call implements Disposable {
     this.#clock = clock;
     this.#callersSignal = signal;
     this.#deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nowMs() + timeoutMs;
-    if (timeoutMs !== undefined) {
-      this.#timer = atDeadline(clock, timeoutMs, () =>
-        this.abort(this.#heldUpBy?.values().next().value ?? this.lateError()),
-      );
-    }
+    if (timeoutMs !== undefined) this.#timer = new SharedDeadline(clock, this.#deadlineMs, this);
     if (signal !== undefined) this.#stopListening = whenAborted(signal, () => this.abort(abortedBy(signal)));
   }
 
@@ -69,6 +58,11 @@ export class Call implements Disposable {
 
   get leftMs(): number {
     return this.#deadlineMs - this.#clock.nowMs();
+  }
+
+  /** Until when a read goes on that is not cancelled: see `read`. */
+  get readDeadlineMs(): number {
+    return this.#deadlineMs + readOutlastsMs;
   }
 
   /** The caller's options with the time that is left, for a step whose own error the caller has to get. */
@@ -92,6 +86,11 @@ export class Call implements Disposable {
     this.#aborted = { error };
     for (const reject of this.#steps.items()) reject(error);
     this.#controller?.abort(error);
+  }
+
+  /** Called at the deadline. */
+  expire(): void {
+    this.abort(this.#heldUpBy?.values().next().value ?? this.lateError());
   }
 
   throwIfAborted(): void {
@@ -130,10 +129,18 @@ export class Call implements Disposable {
   }
 
   /** Waits for work that the call can do without, until it ends, the time is over or the call is aborted. */
-  async atMost(limitMs: number, work: Promise<unknown>): Promise<void> {
-    await this.unlessAborted(() => inTime(this.#clock, Math.max(0, limitMs), work, () => undefined)).catch(
-      () => undefined,
-    );
+  atMost(limitMs: number, work: Promise<unknown>): Promise<void> {
+    return new Promise((resolve) => {
+      const expire = (): void => {
+        this.#steps.remove(step);
+        timer.cancel();
+        resolve();
+      };
+      const step = this.#steps.add(expire);
+      const timer = new SharedDeadline(this.#clock, this.#clock.nowMs() + limitMs, { expire });
+      work.then(expire, expire);
+      if (this.#aborted !== undefined) expire();
+    });
   }
 
   /** Until it is disposed of, this is the error for the deadline. For steps that wait side by side. */

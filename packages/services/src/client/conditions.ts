@@ -1,7 +1,7 @@
 /** Turns the options of a write into the conditions of its command. */
 import type { CallOptions } from '@quorate/consensus';
 import { checkName, checkWhole, invalid } from '../limits.ts';
-import type { Conditions } from '../message.ts';
+import { type Conditions, noConditions } from '../message.ts';
 
 /** A lock as a write names it: a `Lock`, or its name and token from elsewhere. */
 export interface LockToken {
@@ -23,6 +23,7 @@ interface ConditionOptions {
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function conditionsOf({ ifRevision, lease, lock }: ConditionOptions): Conditions {
+  if (ifRevision === undefined && lease === undefined && lock === undefined) return noConditions;
   const conditions: { -readonly [Name in keyof Conditions]: Conditions[Name] } = {};
   if (ifRevision !== undefined) {
     checkWhole('ifRevision', ifRevision, 0);

@@ -10,11 +10,13 @@ import {
   type StateMachineDefinition,
   timeoutMsOf,
 } from '@quorate/consensus';
-import { type Clock, CodedError, hasCode } from '@quorate/core';
+import { type Clock, hasCode } from '@quorate/core';
+import { type BatchedCommand, canBeBatched, writeCommand } from '../command-batch.ts';
 import machine, { type ServicesMachine } from '../machine.ts';
-import { type Command, isRefusal, type Query } from '../message.ts';
+import { type Command, commandKind, type EntryColumns, type EntryRow, type Query } from '../message.ts';
+import { Batcher } from './batcher.ts';
 import { Call } from './call.ts';
-import { PutBatcher } from './put-batcher.ts';
+import { accepted } from './refusals.ts';
 
 /** The name of the root group, and the key of the state machine. A shard's group has this name, a dash and its number. */
 export const servicesGroupName = 'quorate-services';
@@ -29,13 +31,16 @@ export const serviceStateMachines: Readonly<Record<string, StateMachineDefinitio
 
 type OpenedGroup = Pick<Group<ServicesMachine>, 'propose' | 'query' | 'session' | 'status' | 'reconfigure'>;
 
+const defaultTimeoutMs = timeoutMsOf({});
+
 const opened = new WeakMap<OpenedGroup, ServiceGroup>();
 
 export class ServiceGroup {
   readonly name: string;
   readonly clock: Clock;
   readonly stopped: AbortSignal;
-  readonly puts: PutBatcher;
+  readonly #commands: Batcher<BatchedCommand>;
+  readonly #reads: Batcher<string, string>;
   readonly #group: OpenedGroup;
   readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
   /** See `queryFirst`. */
@@ -59,9 +64,22 @@ export class ServiceGroup {
     this.name = name;
     this.clock = clock;
     this.stopped = stopped;
-    this.puts = new PutBatcher(clock, name !== servicesGroupName, (command, options) =>
-      this.#send(command, options),
-    );
+    this.#commands = new Batcher({
+      clock,
+      holds: name !== servicesGroupName,
+      write: writeCommand,
+      send: (fields, options) => this.#send([commandKind.batch, fields], options),
+    });
+    this.#reads = new Batcher({
+      clock,
+      holds: false,
+      write(key, keys) {
+        keys.push(key);
+        return key.length;
+      },
+      send: async (keys, options) =>
+        rowsOf(keys, await this.query(['getAll', keys], { ...options, consistency: 'lease' })),
+    });
     this.#group = group;
     this.#leaseSession = group.session();
   }
@@ -76,19 +94,20 @@ export class ServiceGroup {
 
   /** Rejects with the code of a refusal. */
   propose<Result>(command: Command, options: CallOptions): Promise<Result> {
-    this.puts.flush();
+    if (canBeBatched(command)) {
+      const { timeoutMs = defaultTimeoutMs, signal } = options;
+      return this.#commands.add(command, this.clock.nowMs() + timeoutMs, signal);
+    }
+    this.#commands.flush();
     return this.#send(command, options).then(accepted<Result>);
   }
 
   /** For a command that may be applied twice: it is sent again when its outcome was lost with the session. */
-  async proposeUntilKnown<Result>(command: Command, options: CallOptions): Promise<Result> {
-    for (;;) {
-      try {
-        return await this.propose(command, options);
-      } catch (error) {
-        if (!hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
-      }
-    }
+  proposeUntilKnown<Result>(command: Command, options: CallOptions): Promise<Result> {
+    return this.propose<Result>(command, options).catch((error: unknown) => {
+      if (!hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
+      return this.proposeUntilKnown(command, options);
+    });
   }
 
   /** For grants and renewals of leases: in a session of their own, so that they do not queue behind the app's writes. */
@@ -110,6 +129,11 @@ export class ServiceGroup {
     return this.#afterHold(this.#held, options)
       .then((rest) => this.#group.query(query, rest))
       .then(accepted<Answer>);
+  }
+
+  /** Reads a key under the leader's lease, together with others. Undefined if it has to be asked for alone. */
+  getTogether(key: string, deadlineMs: number): Promise<EntryRow | null | undefined> {
+    return this.#reads.add(key, deadlineMs);
   }
 
   /** A query that waits for its answer as long as the call lasts, in a state that has all that this client has seen. */
@@ -151,7 +175,9 @@ export function callOptionsOf({ timeoutMs, signal }: CallOptions): CallOptions {
   return { timeoutMs, signal } as CallOptions;
 }
 
-function accepted<Result>(result: unknown): Result {
-  if (isRefusal(result)) throw new CodedError(result.refused, result.message, result.details);
-  return result as Result;
+function rowsOf(keys: readonly string[], [revisions, values]: EntryColumns): (EntryRow | null | undefined)[] {
+  return revisions.map((revision, at) => {
+    if (revision === null) return undefined;
+    return revision === 0 ? null : [keys[at] as string, revision, values[at] ?? null];
+  });
 }

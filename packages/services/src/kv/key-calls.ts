@@ -2,14 +2,15 @@
 import type { CallOptions, Consistency, QueryOptions } from '@quorate/consensus';
 import type { CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
-import type { PutAlone } from '../client/put-batcher.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { leaseIn } from '../lease/held-lease.ts';
-import { type Conditions, commandKind, type EntryRow } from '../message.ts';
+import { type Command, type Conditions, commandKind, type EntryRow } from '../message.ts';
 import { isSharded } from '../shard/layout.ts';
 import type { Shards } from '../shard/shards.ts';
 import { isLocked, type Recovery } from '../transactions/recovery.ts';
 import type { StoredValue } from '../value.ts';
+
+type KeyCommand = Extract<Command, { readonly 0: (typeof commandKind)['put' | 'delete'] }>;
 
 interface Limits extends CallLimits {
   readonly timeoutMs: number;
@@ -27,7 +28,6 @@ export class KeyCalls {
   readonly #lifetime: Lifetime;
   readonly #shards: Shards;
   readonly #recovery: Recovery;
-  readonly #putAlone: PutAlone = (key, value, timeoutMs) => this.put(key, value, {}, { timeoutMs });
 
   constructor(lifetime: Lifetime, shards: Shards, recovery: Recovery) {
     this.#lifetime = lifetime;
@@ -45,27 +45,31 @@ export class KeyCalls {
     );
   }
 
-  /** A put without conditions or a signal, which can share its command with others. */
-  putPlain(key: string, value: StoredValue, timeoutMs: number): Promise<number> {
-    return this.#shards.at(this.#shards.shardOf(key)).puts.put(key, value, timeoutMs, this.#putAlone);
-  }
-
-  async put(key: string, value: StoredValue, conditions: Conditions, limits: Limits): Promise<number> {
-    const shards = this.#shards;
-    const send = (inShard: Conditions, left: Limits): Promise<number> =>
-      this.#call(key, left, (group, options) =>
-        group.propose([commandKind.put, key, value, inShard], options),
-      );
-    if (conditions.lease === undefined || !isSharded(shards.root)) return send(conditions, limits);
-    using call = this.#lifetime.call(limits);
-    const lease = await leaseIn(shards, shards.shardOf(key), conditions.lease, call);
-    return await send({ ...conditions, lease }, { ...limits, ...call.remaining() });
+  put(key: string, value: StoredValue, conditions: Conditions, limits: Limits): Promise<number> {
+    if (conditions.lease !== undefined && isSharded(this.#shards.root))
+      return this.#putWithLease(key, value, conditions, limits);
+    return this.#write([commandKind.put, key, value, conditions], limits);
   }
 
   delete(key: string, conditions: Conditions, limits: Limits): Promise<boolean> {
-    return this.#call(key, limits, (group, options) =>
-      group.propose([commandKind.delete, key, conditions], options),
-    );
+    return this.#write([commandKind.delete, key, conditions], limits);
+  }
+
+  /** The lease has another id in each shard. */
+  async #putWithLease(
+    key: string,
+    value: StoredValue,
+    conditions: Conditions,
+    limits: Limits,
+  ): Promise<number> {
+    using call = this.#lifetime.call(limits);
+    const lease = await leaseIn(this.#shards, this.#shards.shardOf(key), conditions.lease as number, call);
+    const left = { ...limits, ...call.remaining() };
+    return await this.#write([commandKind.put, key, value, { ...conditions, lease }], left);
+  }
+
+  #write<T>(command: KeyCommand, limits: Limits): Promise<T> {
+    return this.#call(command[1], limits, (group, options) => group.propose(command, options));
   }
 
   /** Few calls meet a lock, and only those pay for a `Call` with its timer. */

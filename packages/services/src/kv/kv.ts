@@ -127,10 +127,10 @@ export class Kv implements AsyncDisposable {
       const timeoutMs = this.#lifetime.admit(options, allowed.put);
       checkName('key', key);
       const stored = toStored(value);
-      const { ifRevision, lease, lock, signal } = options;
-      if (ifRevision === undefined && lease === undefined && lock === undefined && signal === undefined)
-        return this.#keys.putPlain(key, stored, timeoutMs);
-      return this.#keys.put(key, stored, this.#conditionsOf(options, key), { timeoutMs, signal });
+      return this.#keys.put(key, stored, this.#conditionsOf(options, key), {
+        timeoutMs,
+        signal: options.signal,
+      });
     } catch (error) {
       return Promise.reject(error);
     }
@@ -185,15 +185,20 @@ export class Kv implements AsyncDisposable {
    * so it should have no other effects. If it throws, nothing is written.
    * @throws CodedError `ERR_CONFLICT` when conflicts lasted until the deadline; `ERR_ASK_TIMEOUT` when `run` did
    */
-  async transact<R>(run: (t: Transaction) => R | Promise<R>, options: GuardOptions = noOptions): Promise<R> {
-    const timeoutMs = this.#lifetime.admit(options, allowed.transact);
-    checkFunction('run', run);
-    const conditions = this.#conditionsOf(options);
-    using call = this.#lifetime.call({ timeoutMs, signal: options.signal });
-    return await transact(
-      { shards: this.#shards, recovery: this.#recovery, call, random: this.#random, conditions },
-      run,
-    );
+  transact<R>(run: (t: Transaction) => R | Promise<R>, options: GuardOptions = noOptions): Promise<R> {
+    // Not async, as `put`.
+    try {
+      const timeoutMs = this.#lifetime.admit(options, allowed.transact);
+      checkFunction('run', run);
+      const conditions = this.#conditionsOf(options);
+      const call = this.#lifetime.call({ timeoutMs, signal: options.signal });
+      return transact(
+        { shards: this.#shards, recovery: this.#recovery, call, random: this.#random, conditions },
+        run,
+      );
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** The shard of a key, or of the name of a lock: `jumpHash` of its `{tag}`, or of all of it if it has none. */

@@ -92,9 +92,9 @@ export class Store {
   /** All get one revision, which is returned. */
   writeAll(writes: readonly Write[]): number {
     const revision = this.#context.nextRevision();
-    for (const [key, value, lease] of writes) {
-      if (value === undefined) this.delete(key, revision);
-      else this.put(key, value, lease, revision);
+    for (const write of writes) {
+      if (write[1] === undefined) this.delete(write[0], revision);
+      else this.put(write[0], write[1], write[2], revision);
     }
     return revision;
   }

@@ -20,7 +20,7 @@ export function checkReads(store: Store, { keys, ranges }: ReadSet): Refusal | u
     const conflict = checkRevision(store, key, revision);
     if (conflict !== undefined) return conflict;
   }
-  const [prefix] = ranges.find((range) => !isUnchanged(store, range)) ?? [];
+  const prefix = ranges.find((range) => !isUnchanged(store, range))?.[0];
   if (prefix === undefined) return undefined;
   return refusal('ERR_CONFLICT', `the keys under ${JSON.stringify(prefix)} have changed`, { prefix });
 }

@@ -5,6 +5,7 @@ import { type Call, endlessMs } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind, type LockWish } from '../message.ts';
+import { Grants } from './grants.ts';
 import { HeldLock } from './held-lock.ts';
 import type { Lock } from './lock.ts';
 
@@ -13,6 +14,7 @@ const retryAfterMs = 100;
 export class LockRequests {
   readonly keeper: LeaseKeeper;
   readonly #group: ServiceGroup;
+  readonly #grants: Grants;
   /** By name, until the cluster has confirmed them. */
   readonly #withdrawals: Map<string, Promise<void>>;
   #lastNumber = 0;
@@ -21,32 +23,40 @@ export class LockRequests {
   constructor(group: ServiceGroup, keeper: LeaseKeeper, former?: LockRequests) {
     this.#withdrawals = former === undefined ? new Map() : former.#withdrawals;
     this.#group = group;
+    this.#grants = new Grants(group, keeper.id);
     this.keeper = keeper;
   }
 
   /** Undefined only if the wish does not wait. */
   async acquire(wish: LockWish, call: Call): Promise<Lock | undefined> {
     const { keeper } = this;
-    call.endsWith(keeper.ended).throwIfAborted();
+    const { ended } = keeper;
+    call.endsWith(ended).throwIfAborted();
     // A caller that tries again must not meet its own former request: a barrier would count it twice.
     const withdrawal = this.#withdrawals.get(wish.name);
     if (withdrawal !== undefined) await call.unlessAborted(() => withdrawal);
     this.#lastNumber += 1;
     const number = this.#lastNumber;
+    const command = [commandKind.acquire, keeper.id, number, wish] as const;
+    // The release that follows a failed call undoes a lock, whichever comes first. It cannot close a barrier again.
+    const options = { signal: wish.mode === 'barrier' ? call.signal : ended, timeoutMs: endlessMs };
+    this.#grants.expect(number);
     try {
-      let token = await this.#enqueue(number, wish, call);
+      let token = await call.unlessAborted(() => this.#group.proposeUntilKnown<number>(command, options));
       if (token === 0) {
         if (!wish.waits) return undefined;
         call.lateError = () => notGranted(wish);
-        token = await this.#group.waitFor<number>(['token', keeper.id, number], call);
+        token = await call.unlessAborted(() => this.#grants.tokenOf(number));
       }
       // The process may have stood still while the grant was under way.
       if (keeper.state === 'jeopardy') await call.unlessAborted(() => keeper.changed());
-      keeper.ended.throwIfAborted();
+      ended.throwIfAborted();
       return new HeldLock({ clock: this.#group.clock, requests: this, number, wish, token });
     } catch (error) {
       this.#withdraw(wish.name, number);
       throw error;
+    } finally {
+      this.#grants.forget(number);
     }
   }
 
@@ -71,18 +81,6 @@ export class LockRequests {
       if (this.#withdrawals.get(name) === done) this.#withdrawals.delete(name);
     });
     this.#withdrawals.set(name, done);
-  }
-
-  /** @returns the token, or 0 */
-  #enqueue(number: number, wish: LockWish, call: Call): Promise<number> {
-    // The release that follows a failed call undoes a lock, whichever comes first. It cannot close a barrier again.
-    const options = {
-      signal: wish.mode === 'barrier' ? call.signal : this.keeper.ended,
-      timeoutMs: endlessMs,
-    };
-    return call.unlessAborted(() =>
-      this.#group.proposeUntilKnown<number>([commandKind.acquire, this.keeper.id, number, wish], options),
-    );
   }
 }
 

@@ -2,13 +2,21 @@
  * The locks in the replicated state: for each name its holders, its queue, and its lock-delay.
  *
  * A request is known by its lease and a number that the client chose, so a repeated acquire finds itself. The command that
- * frees a lock also grants it to the next, and notifies only that one.
+ * frees a lock also grants it to the next, and notifies only the lease of that one.
  */
-import { NotYet, SortedMap } from '@quorate/consensus';
+import { NotYet } from '@quorate/consensus';
+import { type Link, LinkedList } from '../collections/linked-list.ts';
+import { RenewedMap } from '../collections/renewed-map.ts';
 import { Deadlines } from '../lease/deadlines.ts';
-import { leaseEnded } from '../lease/lease-table.ts';
 import type { MachineContext } from '../machine-context.ts';
-import { type HolderRow, type LockSpace, type LockWish, type Refusal, refusal } from '../message.ts';
+import {
+  type GrantRows,
+  type HolderRow,
+  type LockSpace,
+  type LockWish,
+  type Refusal,
+  refusal,
+} from '../message.ts';
 import { ownCopyOf } from '../value.ts';
 import { mayJoinHolders } from './grant-rule.ts';
 import { type SavedNumbers, UsedNumbers } from './used-numbers.ts';
@@ -18,17 +26,20 @@ interface LockRequest {
   readonly number: number;
   readonly wish: LockWish;
   readonly lock: LockState;
-  /** Its key in the queue. */
-  readonly arrival: number;
+  /** Its place in the queue, or among the holders. */
+  link: Link<LockRequest> | undefined;
+  /** Its place among the grants of its lease. */
+  grantLink: Link<LockRequest> | undefined;
   /** The revision of its grant; 0 while it waits. */
   token: number;
 }
 
 interface LockState {
-  readonly key: string;
-  /** By token. No `Set`, whose first member takes the longer to find the more were deleted before it. */
-  readonly holders: SortedMap<number, LockRequest>;
-  readonly queue: SortedMap<number, LockRequest>;
+  readonly space: LockSpace;
+  readonly name: string;
+  /** In the order of their tokens. */
+  readonly holders: LinkedList<LockRequest>;
+  readonly queue: LinkedList<LockRequest>;
   /** How many of them use it as a semaphore, and with how many permits. */
   semaphoreUsers: number;
   permits: number;
@@ -37,8 +48,10 @@ interface LockState {
 }
 
 interface LeaseRequests {
-  readonly byNumber: Map<number, LockRequest>;
+  readonly byNumber: RenewedMap<number, LockRequest>;
   readonly used: UsedNumbers;
+  /** For `grantsAfter`, from its first call on, and no part of the replicated state: holders in the order of their tokens. */
+  grants?: LinkedList<LockRequest>;
 }
 
 export type LockRow =
@@ -51,14 +64,19 @@ export interface NameLockListener {
   lockChanged(path: string): void;
 }
 
+const grantsAtOnce = 10_000;
+
 export class LockTable {
   readonly #context: MachineContext;
   readonly #names: NameLockListener;
-  readonly #locks = new Map<string, LockState>();
+  readonly #locks: Readonly<Record<LockSpace, RenewedMap<string, LockState>>> = {
+    lock: new RenewedMap(),
+    barrier: new RenewedMap(),
+    names: new RenewedMap(),
+  };
   readonly #byLease = new Map<number, LeaseRequests>();
-  readonly #byToken = new Map<number, LockRequest>();
+  readonly #byToken = new RenewedMap<number, LockRequest>();
   readonly #delays = new Deadlines<string>();
-  #arrivals = 0;
 
   constructor(context: MachineContext, names: NameLockListener) {
     this.#context = context;
@@ -80,7 +98,7 @@ export class LockTable {
     // Most locks are free, and the way through the queue would end the same.
     if (isFree(lock) && wish.mode !== 'barrier') this.#grant(request);
     else {
-      lock.queue.set(request.arrival, request);
+      request.link = lock.queue.add(request);
       this.#grantNext(lock);
     }
     if (request.token === 0 && !wish.waits) this.#remove(request);
@@ -101,7 +119,7 @@ export class LockTable {
   leasesEnded(leases: readonly number[], cause: 'expired' | 'revoked'): void {
     const changed = new Set<LockState>();
     for (const lease of leases) {
-      const requests = [...this.#requestsOf(lease).byNumber.values()];
+      const requests = this.#requestsOf(lease).byNumber.values();
       // Sorted, because a replica that has restored a snapshot has them in another order.
       for (const request of requests.sort((one, other) => one.number - other.number)) {
         const { lock, token, wish } = request;
@@ -111,24 +129,27 @@ export class LockTable {
         changed.add(lock);
       }
       this.#byLease.delete(lease);
+      this.#context.entry.notify(grantsTopic(lease));
     }
     for (const lock of changed) this.#grantNext(lock);
   }
 
   endDueDelays(): void {
     for (const key of this.#delays.dueAt(this.#context.entry.leaseTimeMs)) {
-      const lock = this.#lockOf(key);
+      const lock = this.#lockOf(...partsOf(key));
       this.#delays.delete(lock.notBeforeMs, key);
       lock.notBeforeMs = 0;
       this.#grantNext(lock);
     }
   }
 
-  /** What a waiter asks. */
-  tokenOf(lease: number, number: number): number | Refusal | NotYet {
-    const request = this.#byLease.get(lease)?.byNumber.get(number);
-    if (request === undefined) return leaseEnded(lease);
-    return request.token === 0 ? new NotYet(requestTopic(request)) : request.token;
+  /** What the waiters of a lease ask. */
+  grantsAfter(lease: number, afterToken: number): GrantRows | NotYet {
+    const requests = this.#byLease.get(lease);
+    const grants = requests === undefined ? [] : grantsOf(requests).items(({ token }) => token > afterToken);
+    if (grants.length === 0) return new NotYet(grantsTopic(lease));
+    const told = grants.slice(0, grantsAtOnce);
+    return [told.map(({ number }) => number), told.map(({ token }) => token)];
   }
 
   /** What is held under this token at present. */
@@ -138,11 +159,10 @@ export class LockTable {
 
   /** The holders, and a text that stands for them; not before that differs from `seen`. */
   holdersOf(name: string, seen: string | null): readonly [string, readonly HolderRow[]] | NotYet {
-    const key = keyOf('lock', name);
-    const holders = Array.from(this.#locks.get(key)?.holders ?? [], ([, holder]) => holder);
+    const holders = this.#locks.lock.get(name)?.holders.items() ?? [];
     // A new holder has the highest token, and without a new one they can only become fewer.
     const version = `${holders.length} ${holders.at(-1)?.token}`;
-    if (version === seen) return new NotYet(holdersTopic(key));
+    if (version === seen) return new NotYet(holdersTopic(name));
     return [version, holders.map(({ token, wish }) => [token, wish.mode, wish.value])];
   }
 
@@ -150,9 +170,10 @@ export class LockTable {
   rows(): readonly LockRow[] {
     const rows: LockRow[] = [];
     for (const [lease, { used }] of this.#byLease) rows.push(['numbers', lease, used.save()]);
-    for (const { key, notBeforeMs, holders, queue } of this.#locks.values()) {
-      if (notBeforeMs !== 0) rows.push(['delay', key, notBeforeMs]);
-      for (const [, { lease, number, wish, token }] of [...holders, ...queue])
+    for (const lock of Object.values(this.#locks).flatMap((byName) => byName.values())) {
+      const { notBeforeMs, holders, queue } = lock;
+      if (notBeforeMs !== 0) rows.push(['delay', keyOf(lock), notBeforeMs]);
+      for (const { lease, number, wish, token } of [...holders.items(), ...queue.items()])
         rows.push(['request', lease, number, wish, token]);
     }
     return rows;
@@ -160,12 +181,12 @@ export class LockTable {
 
   add(row: LockRow): void {
     if (row[0] === 'numbers')
-      this.#byLease.set(row[1], { byNumber: new Map(), used: new UsedNumbers(row[2]) });
-    else if (row[0] === 'delay') this.#delay(this.#lockOf(row[1]), row[2]);
+      this.#byLease.set(row[1], { byNumber: new RenewedMap(), used: new UsedNumbers(row[2]) });
+    else if (row[0] === 'delay') this.#delay(this.#lockOf(...partsOf(row[1])), row[2]);
     else {
       const [, lease, number, wish, token] = row;
       const request = this.#newRequest(lease, number, wish);
-      if (token === 0) request.lock.queue.set(request.arrival, request);
+      if (token === 0) request.link = request.lock.queue.add(request);
       else this.#hold(request, token);
     }
   }
@@ -173,7 +194,7 @@ export class LockTable {
   #checkCount(wish: LockWish): Refusal | undefined {
     const { space, name, mode, count } = wish;
     if (mode === 'exclusive' || mode === 'shared') return undefined;
-    const lock = this.#locks.get(keyOf(space, name));
+    const lock = this.#locks[space].get(name);
     const inUse = lock && countInUse(lock, mode);
     if (inUse === undefined || inUse === count) return undefined;
     const what = mode === 'barrier' ? 'parties' : 'permits';
@@ -183,13 +204,14 @@ export class LockTable {
 
   /** It neither waits nor holds yet. */
   #newRequest(lease: number, number: number, wish: LockWish): LockRequest {
-    const lock = this.#lockOf(keyOf(wish.space, wish.name));
+    const lock = this.#lockOf(wish.space, wish.name);
     const request = {
       lease,
       number,
-      wish: { ...wish, value: ownCopyOf(wish.value) },
+      wish: wish.value instanceof Uint8Array ? { ...wish, value: ownCopyOf(wish.value) } : wish,
       lock,
-      arrival: this.#arrivals++,
+      link: undefined,
+      grantLink: undefined,
       token: 0,
     };
     if (wish.mode === 'semaphore') {
@@ -204,68 +226,67 @@ export class LockTable {
     const { holders, queue, notBeforeMs } = lock;
     if (notBeforeMs !== 0) return;
     const arrived = queue.size;
-    for (let request = queue.first()?.[1]; request !== undefined; request = queue.first()?.[1]) {
+    for (let request = queue.first; request !== undefined; request = queue.first) {
       const { wish } = request;
-      const holder = holders.first()?.[1];
       const isDue =
-        wish.mode === 'barrier' ? arrived >= wish.count : mayJoinHolders(wish, holder?.wish, holders.size);
+        wish.mode === 'barrier'
+          ? arrived >= wish.count
+          : mayJoinHolders(wish, holders.first?.wish, holders.size);
       if (!isDue) return;
+      queue.shift();
       this.#grant(request);
+      request.grantLink = this.#requestsOf(request.lease).grants?.add(request);
+      this.#context.entry.notify(grantsTopic(request.lease));
     }
-    if (holders.size === 0) this.#locks.delete(lock.key);
+    if (holders.size === 0) this.#locks[lock.space].delete(lock.name);
   }
 
   #grant(request: LockRequest): void {
     this.#hold(request, this.#context.nextRevision());
-    this.#tell(request);
+    this.#holdersChanged(request.lock);
   }
 
   #hold(request: LockRequest, token: number): void {
     request.token = token;
-    request.lock.queue.delete(request.arrival);
-    request.lock.holders.set(token, request);
+    request.link = request.lock.holders.add(request);
     this.#byToken.set(token, request);
   }
 
-  #remove(request: LockRequest): void {
-    request.lock.queue.delete(request.arrival);
-    request.lock.holders.delete(request.token);
-    if (request.wish.mode === 'semaphore') request.lock.semaphoreUsers -= 1;
-    this.#byToken.delete(request.token);
-    this.#requestsOf(request.lease).byNumber.delete(request.number);
-    this.#tell(request);
+  #remove({ lease, number, wish, lock, link, grantLink, token }: LockRequest): void {
+    const { byNumber, grants } = this.#requestsOf(lease);
+    byNumber.delete(number);
+    if (link !== undefined) (token === 0 ? lock.queue : lock.holders).remove(link);
+    if (grantLink !== undefined) grants?.remove(grantLink);
+    if (wish.mode === 'semaphore') lock.semaphoreUsers -= 1;
+    if (token === 0) return;
+    this.#byToken.delete(token);
+    this.#holdersChanged(lock);
   }
 
-  /** The request was granted, or has ended. */
-  #tell(request: LockRequest): void {
-    const { entry } = this.#context;
-    entry.notify(requestTopic(request));
-    if (request.token === 0) return;
-    if (request.wish.space === 'names') this.#names.lockChanged(request.wish.name);
-    else entry.notify(holdersTopic(request.lock.key));
+  #holdersChanged({ space, name }: LockState): void {
+    if (space === 'names') this.#names.lockChanged(name);
+    else if (space === 'lock') this.#context.entry.notify(holdersTopic(name));
   }
 
   #delay(lock: LockState, untilMs: number): void {
-    this.#delays.delete(lock.notBeforeMs, lock.key);
+    this.#delays.delete(lock.notBeforeMs, keyOf(lock));
     lock.notBeforeMs = Math.max(lock.notBeforeMs, untilMs);
-    this.#delays.add(lock.notBeforeMs, lock.key);
+    this.#delays.add(lock.notBeforeMs, keyOf(lock));
   }
 
-  #lockOf(key: string): LockState {
-    const lock = this.#locks.get(key) ?? {
-      key,
-      holders: new SortedMap(),
-      queue: new SortedMap(),
-      semaphoreUsers: 0,
-      permits: 0,
-      notBeforeMs: 0,
-    };
-    this.#locks.set(key, lock);
+  #lockOf(space: LockSpace, name: string): LockState {
+    const known = this.#locks[space].get(name);
+    if (known !== undefined) return known;
+    const [holders, queue] = [new LinkedList<LockRequest>(), new LinkedList<LockRequest>()];
+    const lock = { space, name, holders, queue, semaphoreUsers: 0, permits: 0, notBeforeMs: 0 };
+    this.#locks[space].set(name, lock);
     return lock;
   }
 
   #requestsOf(lease: number): LeaseRequests {
-    const requests = this.#byLease.get(lease) ?? { byNumber: new Map(), used: new UsedNumbers() };
+    const known = this.#byLease.get(lease);
+    if (known !== undefined) return known;
+    const requests = { byNumber: new RenewedMap<number, LockRequest>(), used: new UsedNumbers() };
     this.#byLease.set(lease, requests);
     return requests;
   }
@@ -278,18 +299,33 @@ function isFree({ holders, queue, notBeforeMs }: LockState): boolean {
 /** The permits of a semaphore or the parties of a barrier, as others have named them. */
 function countInUse(lock: LockState, mode: 'semaphore' | 'barrier'): number | undefined {
   // The holders of a barrier have passed it, and do not concern the next round.
-  if (mode === 'barrier') return lock.queue.first()?.[1].wish.count;
+  if (mode === 'barrier') return lock.queue.first?.wish.count;
   return lock.semaphoreUsers > 0 ? lock.permits : undefined;
 }
 
-function keyOf(space: LockSpace, name: string): string {
+function grantsOf(requests: LeaseRequests): LinkedList<LockRequest> {
+  if (requests.grants !== undefined) return requests.grants;
+  requests.grants = new LinkedList();
+  const holders = requests.byNumber.values().filter(({ token }) => token !== 0);
+  for (const holder of holders.sort((one, other) => one.token - other.token))
+    holder.grantLink = requests.grants.add(holder);
+  return requests.grants;
+}
+
+/** As snapshots name a lock. */
+function keyOf({ space, name }: LockState): string {
   return `${space}/${name}`;
 }
 
-function requestTopic({ lease, number }: LockRequest): string {
-  return `request/${lease}/${number}`;
+function partsOf(key: string): readonly [space: LockSpace, name: string] {
+  const slash = key.indexOf('/');
+  return [key.slice(0, slash) as LockSpace, key.slice(slash + 1)];
 }
 
-function holdersTopic(key: string): string {
-  return `holders/${key}`;
+function grantsTopic(lease: number): string {
+  return `grants/${lease}`;
+}
+
+function holdersTopic(name: string): string {
+  return `holders/${name}`;
 }

@@ -17,9 +17,12 @@ export interface ShardAccess extends Access {
   readonly shard: number;
 }
 
+/** Of one commit. */
 export class Coordinator {
   readonly #shards: Shards;
   readonly #recovery: Recovery;
+  /** The first lock that a prepare has met. */
+  #met: readonly [shard: number, lock: LockedError] | undefined;
 
   constructor(shards: Shards, recovery: Recovery) {
     this.#shards = shards;
@@ -38,13 +41,16 @@ export class Coordinator {
   ): Promise<void> {
     const shards = others.map(({ shard }) => shard);
     const id = await this.prepareAll(home, others, call);
-    const commits = await this.decide(id, conditions, call).catch((error: unknown) => {
+    let commits: boolean;
+    try {
+      [commits] = await this.decide(id, conditions, call);
+    } catch (error) {
       void this.#recovery.end(id, shards);
       const onlyReads = [home, ...others].every(({ writes }) => writes.length === 0);
       throw onlyReads && hasCode(error, 'ERR_OUTCOME_UNKNOWN')
         ? aborted('the check of its reads was not answered')
         : error;
-    });
+    }
     const finished = this.#recovery.finishAll(id, commits, shards);
     if (!commits) throw aborted(`it took more than ${overdueAfterMs} ms to commit, and was aborted`);
     // It is committed whatever happens now. The wait keeps its changes out of a watch that begins next.
@@ -53,31 +59,21 @@ export class Coordinator {
 
   /** The first phase: home, and then all others side by side. If it fails, each shard is unlocked when it has answered. */
   async prepareAll(home: ShardAccess, others: readonly ShardAccess[], call: Call): Promise<TransactionId> {
-    let met: readonly [shard: number, lock: LockedError] | undefined;
-    const ask = (access: ShardAccess, id: TransactionId, shards: readonly number[]): Promise<TransactionId> =>
-      this.prepare(access, id, shards, call).catch((error: unknown) => {
-        if (isLocked(error)) met ??= [access.shard, error];
-        throw error;
-      });
-    const recorded = ask(
-      home,
-      [home.shard, 0],
-      others.map(({ shard }) => shard),
-    );
-    const votes = others.map((other) => ({
-      shard: other.shard,
-      vote: recorded.then((id) => ask(other, id, [])),
-    }));
+    const shards = others.map(({ shard }) => shard);
+    const recorded = this.prepare(home, [home.shard, 0], shards, call);
+    let votes: readonly Promise<TransactionId>[] = [];
     try {
-      await call.unlessAborted(() => Promise.all(votes.map(({ vote }) => vote)));
-      return await recorded;
+      const id = await call.unlessAborted(() => recorded);
+      votes = others.map((other) => this.prepare(other, id, [], call));
+      await call.unlessAborted(() => Promise.all(votes));
+      return id;
     } catch (error) {
       // Only the coordinator can commit, so it need not wait for home to know the outcome.
       recorded.then((id) => this.#recovery.end(id, []), ignore);
-      for (const { shard, vote } of votes)
-        vote.then((id) => this.#recovery.finishAll(id, false, [shard]), ignore);
+      for (const [at, vote] of votes.entries())
+        vote.then((id) => this.#recovery.finishAll(id, false, [shards[at] as number]), ignore);
       // It has given up its own locks, so it may wait now.
-      if (met !== undefined) await this.#recovery.waitForLock(...met, call);
+      if (this.#met !== undefined) await this.#recovery.waitForLock(...this.#met, call);
       throw hasCode(error, 'ERR_OUTCOME_UNKNOWN') ? aborted('the vote of a shard was lost') : error;
     }
   }
@@ -95,6 +91,9 @@ export class Coordinator {
       return await this.#shards
         .at(shard)
         .propose([commandKind.prepare, id, others, reads, writes], { timeoutMs });
+    } catch (error) {
+      if (isLocked(error)) this.#met ??= [shard, error];
+      throw error;
     } finally {
       this.#recovery.sweepSoon(shard);
     }
@@ -103,15 +102,9 @@ export class Coordinator {
   /**
    * Asked once only. Another may finish a committed transaction and have its record forgotten, and a second question
    * would then be told that it was aborted.
-   * @returns whether it is committed
    */
-  async decide(id: TransactionId, conditions: Conditions, call: Call): Promise<boolean> {
-    const home = this.#shards.at(id[0]);
-    const [commits] = await home.propose<Decision>(
-      [commandKind.decide, id, true, conditions],
-      call.remaining(),
-    );
-    return commits;
+  decide(id: TransactionId, conditions: Conditions, call: Call): Promise<Decision> {
+    return this.#shards.at(id[0]).propose([commandKind.decide, id, true, conditions], call.remaining());
   }
 }
 

@@ -5,7 +5,7 @@
  * No record means aborted. That is true also for a prepare that comes late, because a transaction gets its id from its
  * record: no other shard can hear of it before the record is durable.
  */
-import { NotYet, SortedMap } from '@quorate/consensus';
+import { NotYet } from '@quorate/consensus';
 import type { Store } from '../kv/store.ts';
 import type { LeaseTable } from '../lease/lease-table.ts';
 import type { MachineContext } from '../machine-context.ts';
@@ -21,6 +21,7 @@ import {
 } from '../message.ts';
 import { ownCopyOf } from '../value.ts';
 import { type Access, KeyLocks } from './key-locks.ts';
+import { type Prepared, PreparedTable } from './prepared-table.ts';
 import { Reservations } from './reservations.ts';
 
 /** From this age on, in lease time, whoever meets a transaction ends it. */
@@ -28,27 +29,11 @@ export const overdueAfterMs = 2_000;
 
 const overdueAtOnce = 256;
 
-/** Its fields are a stored format. */
-export interface Prepared extends Access {
-  readonly id: TransactionId;
-  /** Of this shard, at the prepare. */
-  readonly revision: number;
-  /** At home: the other shards that take part. */
-  readonly others: readonly number[];
-  /** At home: it is applied and holds no locks, and the record stays until the others have finished. */
-  isCommitted: boolean;
-  /** Null once it is overdue. */
-  dueAtMs: number | null;
-}
-
 export class Participant {
   readonly #context: MachineContext;
   readonly #store: Store;
   readonly #leases: LeaseTable;
-  /** By topic, the oldest first. */
-  readonly #prepared = new Map<string, Prepared>();
-  /** By revision, which is also the order in which they become overdue. */
-  readonly #notOverdue = new SortedMap<number, Prepared>();
+  readonly #prepared = new PreparedTable();
   readonly #locks = new KeyLocks<Prepared>();
   /** Leases that have ended while keys of theirs were locked. Those keys go when they are unlocked. */
   readonly endedLeases = new Set<number>();
@@ -87,7 +72,7 @@ export class Participant {
 
   /** At home. The first decision stands. */
   decide(id: TransactionId, commits: boolean): Decision {
-    const record = this.#prepared.get(topicOf(id));
+    const record = this.#prepared.get(id);
     if (record === undefined) return [false, []];
     if (!record.isCommitted) {
       this.#end(record, commits);
@@ -99,7 +84,7 @@ export class Participant {
 
   /** In the other shards. It may come twice, or for a transaction that was never prepared here. */
   finish(id: TransactionId, commits: boolean): void {
-    const prepared = this.#prepared.get(topicOf(id));
+    const prepared = this.#prepared.get(id);
     if (prepared === undefined) return;
     this.#end(prepared, commits);
     this.forget(id);
@@ -107,8 +92,7 @@ export class Participant {
 
   /** At home, when all others have finished. */
   forget(id: TransactionId): void {
-    this.#notOverdue.delete(this.#prepared.get(topicOf(id))?.revision ?? 0);
-    this.#prepared.delete(topicOf(id));
+    this.#prepared.delete(id);
   }
 
   // --- who meets a lock: each check gives undefined if none is in the way -----------------------
@@ -132,6 +116,7 @@ export class Participant {
   }
 
   checkReads({ keys, ranges }: ReadSet): Refusal | undefined {
+    if (this.#prepared.size === 0) return undefined;
     return (
       firstRefusal(keys, ([key]) => this.checkGet(key)) ??
       firstRefusal(ranges, ([prefix, after]) => this.checkList(prefix, after))
@@ -152,31 +137,31 @@ export class Participant {
 
   /** Waits until the transaction holds no locks here, or is overdue. */
   progressOf(id: TransactionId): 'ended' | 'overdue' | NotYet {
-    const prepared = this.#prepared.get(topicOf(id));
+    const prepared = this.#prepared.get(id);
     if (prepared === undefined || prepared.isCommitted) return 'ended';
     return prepared.dueAtMs === null ? 'overdue' : new NotYet(topicOf(id));
   }
 
   unfinished(): Unfinished {
-    const overdue: TransactionId[] = [];
-    for (const { id, dueAtMs } of this.#prepared.values())
-      if (dueAtMs !== null || overdue.push(id) === overdueAtOnce) break;
+    const overdue = this.#prepared
+      .overdue()
+      .slice(0, overdueAtOnce)
+      .map(({ id }) => id);
     return { count: this.#prepared.size, overdue };
   }
 
   // --- time -------------------------------------------------------------------------------------
 
   get wakeAtMs(): number {
-    return this.#notOverdue.first()?.[1].dueAtMs ?? Number.POSITIVE_INFINITY;
+    return this.#prepared.nextDue?.dueAtMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** Time decides nothing here: it only tells those who wait to ask the home shard. */
   markOverdue(): void {
     const { entry } = this.#context;
     while (this.wakeAtMs <= entry.leaseTimeMs) {
-      const [revision, prepared] = this.#notOverdue.first() as readonly [number, Prepared];
-      this.#notOverdue.delete(revision);
-      prepared.dueAtMs = null;
+      const prepared = this.#prepared.nextDue as Prepared;
+      this.#prepared.markOverdue(prepared);
       entry.notify(topicOf(prepared.id));
     }
   }
@@ -191,7 +176,7 @@ export class Participant {
   // --- snapshots --------------------------------------------------------------------------------
 
   rows(): readonly Prepared[] {
-    return Array.from(this.#prepared.values(), (prepared) => ({ ...prepared }));
+    return this.#prepared.all().map((prepared) => ({ ...prepared }));
   }
 
   add({ reads, writes, id, revision, others, isCommitted, dueAtMs }: Prepared): void {
@@ -204,8 +189,7 @@ export class Participant {
       isCommitted,
       dueAtMs,
     };
-    this.#prepared.set(topicOf(prepared.id), prepared);
-    if (prepared.dueAtMs !== null) this.#notOverdue.set(prepared.revision, prepared);
+    this.#prepared.add(prepared);
     if (!prepared.isCommitted) this.#locks.lock(prepared);
   }
 
@@ -214,18 +198,19 @@ export class Participant {
     this.#locks.unlock(prepared);
     if (commits) {
       this.#store.writeAll(prepared.writes);
-      for (const [, , lease] of prepared.writes)
-        if (lease !== undefined && this.#leases.check(lease) !== undefined) leases.add(lease);
+      for (const { 2: lease } of prepared.writes)
+        if (lease !== undefined && this.#leases.check(lease) !== undefined) leases.push(lease);
     }
-    for (const lease of leases) this.leaseEnded(lease);
+    if (leases.length > 0) for (const lease of new Set(leases)) this.leaseEnded(lease);
     this.#context.entry.notify(topicOf(prepared.id));
   }
 
   /** Those whose keys its locks may have kept. */
-  #endedLeasesOf({ reads, writes }: Prepared): Set<number> {
-    if (this.endedLeases.size === 0 || reads.ranges.length > 0) return new Set(this.endedLeases);
+  #endedLeasesOf({ reads, writes }: Prepared): number[] {
+    if (this.endedLeases.size === 0) return [];
+    if (reads.ranges.length > 0) return [...this.endedLeases];
     const leases = [...reads.keys, ...writes].map(([key]) => this.#store.get(key)?.lease ?? 0);
-    return new Set(leases.filter((lease) => this.endedLeases.has(lease)));
+    return leases.filter((lease) => this.endedLeases.has(lease));
   }
 
   #locked(what: string, key: string, { id }: Prepared): Refusal {
@@ -235,13 +220,14 @@ export class Participant {
   }
 }
 
-function topicOf([home, number]: TransactionId): string {
-  return `transaction/${home}/${number}`;
+function topicOf(id: TransactionId): string {
+  return `transaction/${id[0]}/${id[1]}`;
 }
 
 function ownCopyOfWrite(write: Write): Write {
-  const [key, value, ...lease] = write;
-  return value instanceof Uint8Array ? [key, ownCopyOf(value), ...lease] : write;
+  if (!(write[1] instanceof Uint8Array)) return write;
+  const [key, , ...lease] = write;
+  return [key, ownCopyOf(write[1]), ...lease];
 }
 
 function firstRefusal<Item>(

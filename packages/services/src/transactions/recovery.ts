@@ -47,13 +47,20 @@ export class Recovery {
   }
 
   /** Repeats a call of a shard until it meets no lock. */
-  async pastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>): Promise<T> {
-    for (;;) {
+  pastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>): Promise<T> {
+    // Only transactions over several shards lock keys.
+    if (this.#shards.count === 1) return attempt();
+    return attempt().catch((error: unknown) => this.#againPastLocks(shard, call, attempt, error));
+  }
+
+  async #againPastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>, first: unknown): Promise<T> {
+    for (let error = first; ; ) {
+      if (!isLocked(error)) throw error;
+      await this.waitForLock(shard, error, call);
       try {
         return await attempt();
-      } catch (error) {
-        if (!isLocked(error)) throw error;
-        await this.waitForLock(shard, error, call);
+      } catch (next) {
+        error = next;
       }
     }
   }
@@ -110,8 +117,13 @@ export class Recovery {
    * @param others for a commit, all shards but home: its record may go only when none of them will ask for it
    */
   async finishAll(id: TransactionId, commits: boolean, others: readonly number[]): Promise<void> {
-    const finished = await Promise.allSettled(others.map((shard) => this.#finish(id, commits, shard)));
-    if (commits && finished.every(({ status }) => status === 'fulfilled'))
+    let isFinished = true;
+    const failed = (): void => {
+      isFinished = false;
+    };
+    for (const finishing of others.map((shard) => this.#finish(id, commits, shard).catch(failed)))
+      await finishing;
+    if (commits && isFinished)
       this.#shards
         .at(id[0])
         .propose([commandKind.forget, id], {})
@@ -128,7 +140,7 @@ export class Recovery {
 
   /** The shard is swept until it has no unfinished transaction. */
   sweepSoon(shard: number): void {
-    if (this.#closed.aborted || this.#shards.count === 1) return;
+    if (this.#toSweep.has(shard) || this.#closed.aborted || this.#shards.count === 1) return;
     if (this.#toSweep.size === 0)
       void pause(this.#shards.at(shard).clock, overdueAfterMs, this.#closed).then(() => this.#sweepAll());
     this.#toSweep.add(shard);

@@ -29,12 +29,14 @@ export class Reservations {
   }
 
   release(purpose: Purpose, names: readonly string[]): void {
+    if (this.#isEmpty) return;
     const reserved = this.#current(purpose);
-    if (reserved.size > 0) for (const name of names) reserved.delete(name);
+    for (const name of names) reserved.delete(name);
   }
 
   /** Undefined if a prepare may take these locks. */
   check({ reads, writes }: Access): Refusal | undefined {
+    if (this.#isEmpty) return undefined;
     const keys = this.#current('write');
     for (const [key] of reads.keys) if (keys.has(key)) return reservedFor('write', key);
     for (const prefix of new Set(reads.ranges.map(([listed]) => listed)))
@@ -52,6 +54,10 @@ export class Reservations {
 
   add([purpose, name, untilMs]: ReservationRow): void {
     this.#reserved[purpose].set(name, untilMs);
+  }
+
+  get #isEmpty(): boolean {
+    return this.#reserved.write.size + this.#reserved.list.size === 0;
   }
 
   #current(purpose: Purpose): Map<string, number> {

@@ -15,6 +15,7 @@ import { Attempt, type Transaction } from './transaction.ts';
 export interface TransactParts {
   readonly shards: Shards;
   readonly recovery: Recovery;
+  /** `transact` disposes of it. */
   readonly call: Call;
   readonly random: Random;
   readonly conditions: Conditions;
@@ -23,48 +24,58 @@ export interface TransactParts {
 const pauseMsMax = 500;
 
 export async function transact<R>(parts: TransactParts, run: (t: Transaction) => R | Promise<R>): Promise<R> {
-  const { shards, recovery, call, random } = parts;
-  const { clock } = shards.root;
+  const { shards, recovery, call } = parts;
   const unanswered = call.lateError;
-  for (let attempts = 1; ; attempts++) {
-    const beganMs = clock.nowMs();
-    const attempt = new Attempt(shards, recovery, call);
-    call.lateError = () =>
-      attempt.isReading
-        ? unanswered()
-        : new CodedError('ERR_ASK_TIMEOUT', 'the transaction did not end in time; nothing was written', {});
-    let outcome: PromiseSettledResult<R>;
-    try {
-      outcome = { status: 'fulfilled', value: await call.unlessAborted(() => Promise.resolve(run(attempt))) };
-    } catch (reason) {
-      outcome = { status: 'rejected', reason };
-    }
-    call.lateError = unanswered;
-    // A read has given up waiting for a lock, shortly before the deadline.
-    if (outcome.status === 'rejected' && isLocked(outcome.reason) && call.leftMs < lastAttemptMs)
-      call.abort(outcome.reason);
-    let conflict: CodedError | undefined;
-    try {
-      await finish(parts, attempt, outcome.status === 'fulfilled');
-    } catch (error) {
-      conflict = asConflict(error);
-    }
-    if (conflict === undefined) {
+  try {
+    for (let attempts = 1; ; attempts++) {
+      const leftAtStartMs = call.leftMs;
+      const attempt = new Attempt(shards, recovery, call);
+      call.lateError = () => (attempt.isReading ? unanswered() : notEnded());
+      let outcome: PromiseSettledResult<R>;
+      try {
+        outcome = {
+          status: 'fulfilled',
+          value: await call.unlessAborted(() => Promise.resolve(run(attempt))),
+        };
+      } catch (reason) {
+        outcome = { status: 'rejected', reason };
+        // A read has given up waiting for a lock, shortly before the deadline.
+        if (isLocked(reason) && call.leftMs < lastAttemptMs) call.abort(reason);
+      }
+      call.lateError = unanswered;
+      try {
+        await finish(parts, attempt, outcome.status === 'fulfilled');
+      } catch (error) {
+        await backOff(parts, asConflict(error), attempts, leftAtStartMs - call.leftMs);
+        continue;
+      }
       if (outcome.status === 'rejected') throw outcome.reason;
       return outcome.value;
     }
-    const tookMs = Math.max(1, clock.nowMs() - beganMs);
-    // A commit that meets the deadline has an unknown outcome, so the last attempt begins well before.
-    const spareMs = call.leftMs - Math.max(2 * Math.min(tookMs, pauseMsMax), lastAttemptMs);
-    const line = `the transaction had ${attempts} conflicts and no time for more; the last: ${messageOf(conflict)}`;
-    call.lateError = () => new CodedError('ERR_CONFLICT', line, { ...conflict.details, attempts });
-    if (spareMs <= 0) throw call.lateError();
-    await pause(
-      clock,
-      random.next() * Math.min(tookMs * 2 ** (attempts - 1), pauseMsMax, spareMs),
-      call.signal,
-    );
+  } finally {
+    call[Symbol.dispose]();
   }
+}
+
+/** The pause after a conflict. @throws CodedError ERR_CONFLICT if there is no time for another attempt */
+function backOff(
+  { shards, call, random }: TransactParts,
+  conflict: CodedError,
+  attempts: number,
+  attemptMs: number,
+): Promise<void> {
+  const tookMs = Math.max(1, attemptMs);
+  // A commit that meets the deadline has an unknown outcome, so the last attempt begins well before.
+  const spareMs = call.leftMs - Math.max(2 * Math.min(tookMs, pauseMsMax), lastAttemptMs);
+  const line = `the transaction had ${attempts} conflicts and no time for more; the last: ${messageOf(conflict)}`;
+  call.lateError = () => new CodedError('ERR_CONFLICT', line, { ...conflict.details, attempts });
+  if (spareMs <= 0) throw call.lateError();
+  const pauseMs = random.next() * Math.min(tookMs * 2 ** (attempts - 1), pauseMsMax, spareMs);
+  return pause(shards.root.clock, pauseMs, call.signal);
+}
+
+function notEnded(): CodedError {
+  return new CodedError('ERR_ASK_TIMEOUT', 'the transaction did not end in time; nothing was written', {});
 }
 
 /**

@@ -21,12 +21,21 @@ export interface Transaction {
   delete(key: string): void;
 }
 
+type LeaseOption = NonNullable<Parameters<Transaction['put']>[2]>;
+
 interface GrowingAccess extends ShardAccess {
   readonly reads: {
     readonly keys: (readonly [key: string, revision: number])[];
     readonly ranges: ReadRange[];
   };
   readonly writes: Write[];
+}
+
+interface KeyUse {
+  /** A key is read once, so that it cannot be seen with two revisions. */
+  read: Promise<EntryRow | null> | undefined;
+  /** Its place among the writes. */
+  writeAt: number | undefined;
 }
 
 const keysMax = 10_000;
@@ -36,12 +45,10 @@ export class Attempt implements Transaction {
   readonly #shards: Shards;
   readonly #recovery: Recovery;
   readonly #call: Call;
-  /** A key is read once, so that it cannot be seen with two revisions. */
-  readonly #asked = new Map<string, Promise<EntryRow | null>>();
+  readonly #touched = new Map<string, KeyUse>();
   readonly #readKeys: (readonly [key: string, revision: number])[] = [];
   readonly #readRanges: (readonly [shard: number, range: ReadRange])[] = [];
-  readonly #writes = new Map<string, Write>();
-  readonly #touched = new Set<string>();
+  readonly #writes: Write[] = [];
   #writtenBytes = 0;
   #unanswered = 0;
   #hasEnded = false;
@@ -56,16 +63,24 @@ export class Attempt implements Transaction {
     return this.#unanswered > 0;
   }
 
-  async get<T>(key: string): Promise<Entry<T> | undefined> {
-    this.#touch(key);
-    const write = this.#writes.get(key);
-    const row = write === undefined ? await this.#read(key) : (rowsOf(write)[0] ?? null);
-    return row === null ? undefined : entryOf(row);
+  get<T>(key: string): Promise<Entry<T> | undefined> {
+    // Not async, because a further promise for each read shows in the throughput.
+    try {
+      const use = this.#touch(key);
+      const write = this.#writeOf(use);
+      if (write !== undefined) return Promise.resolve(entryIfAny(rowsOf(write)[0] ?? null));
+      use.read ??= this.#readKey(key);
+      return use.read.then(entryIfAny<T>);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   async *list<T>(prefix: string): AsyncGenerator<Entry<T>> {
     checkName('prefix', prefix, 0);
-    const own = new Map([...this.#writes].filter(([key]) => key.startsWith(prefix)));
+    const own = new Map(
+      this.#writes.filter(([key]) => key.startsWith(prefix)).map((write) => [write[0], write]),
+    );
     let after: string | null = null;
     const pages = mergedPages(this.#shards.under(prefix), (...page) => this.#readPage(prefix, ...page));
     for await (const { rows, through } of pages) {
@@ -76,21 +91,15 @@ export class Attempt implements Transaction {
       const merged = [...rows.filter(([key]) => !own.has(key)), ...written.flatMap(rowsOf)];
       for (const row of merged.sort(byKey)) {
         // The loop over this list may have written the key meanwhile.
-        const write = this.#writes.get(row[0]);
+        const write = this.#writeOf(this.#touched.get(row[0]));
         for (const present of write === undefined ? [row] : rowsOf(write)) yield entryOf(present);
       }
       after = through;
     }
   }
 
-  put(key: string, value: unknown, options: { readonly lease?: Pick<Lease, 'id'> } = {}): void {
-    if (
-      typeof options !== 'object' ||
-      options === null ||
-      Object.keys(options).some((name) => name !== 'lease')
-    )
-      throw invalid('options', options, 'an object with lease');
-    const { lease } = conditionsOf(options);
+  put(key: string, value: unknown, options?: LeaseOption): void {
+    const lease = options === undefined ? undefined : leaseOf(options);
     this.#write(lease === undefined ? [key, toStored(value)] : [key, toStored(value), lease]);
   }
 
@@ -108,36 +117,28 @@ export class Attempt implements Transaction {
   end(keepsWrites: boolean, lock: string | undefined): readonly ShardAccess[] {
     this.#hasEnded = true;
     if (!keepsWrites && this.#readKeys.length + this.#readRanges.length === 0) return [];
-    const accessed = new Map<number, GrowingAccess>();
-    const inShard = (shard: number): GrowingAccess => {
-      const access = accessed.get(shard) ?? { shard, reads: { keys: [], ranges: [] }, writes: [] };
-      accessed.set(shard, access);
-      return access;
-    };
+    const accessed: GrowingAccess[] = [];
     const shards = this.#shards;
-    if (lock !== undefined) inShard(shards.shardOf(lock));
-    if (keepsWrites && this.#writes.size > 0) {
-      inShard(shards.shardOf([...this.#writes.keys()].reduce((first, key) => (key < first ? key : first))));
-      for (const [key, write] of this.#writes) inShard(shards.shardOf(key)).writes.push(write);
+    if (lock !== undefined) accessIn(accessed, shards.shardOf(lock));
+    if (keepsWrites && this.#writes.length > 0) {
+      accessIn(accessed, shards.shardOf(this.#writes.reduce(firstByKey)[0]));
+      for (const write of this.#writes) accessIn(accessed, shards.shardOf(write[0])).writes.push(write);
     }
-    for (const read of this.#readKeys) inShard(shards.shardOf(read[0])).reads.keys.push(read);
-    for (const [shard, range] of this.#readRanges) inShard(shard).reads.ranges.push(range);
-    return [...accessed.values()];
-  }
-
-  #read(key: string): Promise<EntryRow | null> {
-    const asked = this.#asked.get(key) ?? this.#readKey(key);
-    this.#asked.set(key, asked);
-    return asked;
+    for (const read of this.#readKeys) accessIn(accessed, shards.shardOf(read[0])).reads.keys.push(read);
+    for (const [shard, range] of this.#readRanges) accessIn(accessed, shard).reads.ranges.push(range);
+    return accessed;
   }
 
   async #readKey(key: string): Promise<EntryRow | null> {
+    const call = this.#call;
     const shard = this.#shards.shardOf(key);
     this.#unanswered += 1;
     try {
-      const row = await this.#recovery.pastLocks(shard, this.#call, () =>
-        this.#query<EntryRow | null>(shard, ['get', key]),
-      );
+      let row = await call.unlessAborted(() => this.#shards.at(shard).getTogether(key, call.readDeadlineMs));
+      if (row === undefined)
+        row = await this.#recovery.pastLocks(shard, call, () =>
+          this.#query<EntryRow | null>(shard, ['get', key]),
+        );
       this.#readKeys.push([key, row?.[1] ?? 0]);
       return row;
     } finally {
@@ -174,19 +175,27 @@ export class Attempt implements Transaction {
   }
 
   #write(write: Write): void {
-    const key = write[0];
-    this.#touch(key);
-    const bytes = this.#writtenBytes + bytesOf(write) - bytesOf(this.#writes.get(key));
+    const use = this.#touch(write[0]);
+    const bytes = this.#writtenBytes + bytesOf(write) - bytesOf(this.#writeOf(use));
     if (bytes > bytesMax) throw tooLarge(`at most ${bytesMax} bytes`);
     this.#writtenBytes = bytes;
-    this.#writes.set(key, write);
+    use.writeAt ??= this.#writes.length;
+    this.#writes[use.writeAt] = write;
   }
 
-  #touch(key: string): void {
+  #writeOf(use: KeyUse | undefined): Write | undefined {
+    return use?.writeAt === undefined ? undefined : this.#writes[use.writeAt];
+  }
+
+  #touch(key: string): KeyUse {
     this.#requireOpen();
+    const known = this.#touched.get(key);
+    if (known !== undefined) return known;
     checkName('key', key);
-    if (this.#touched.size === keysMax && !this.#touched.has(key)) throw tooLarge(`at most ${keysMax} keys`);
-    this.#touched.add(key);
+    if (this.#touched.size === keysMax) throw tooLarge(`at most ${keysMax} keys`);
+    const use = { read: undefined, writeAt: undefined };
+    this.#touched.set(key, use);
+    return use;
   }
 
   #requireOpen(): void {
@@ -197,6 +206,32 @@ export class Attempt implements Transaction {
         {},
       );
   }
+}
+
+function leaseOf(options: LeaseOption): number | undefined {
+  if (
+    typeof options !== 'object' ||
+    options === null ||
+    Object.keys(options).some((name) => name !== 'lease')
+  )
+    throw invalid('options', options, 'an object with lease');
+  return conditionsOf(options).lease;
+}
+
+/** Adds one if the shard has none yet. */
+function accessIn(accessed: GrowingAccess[], shard: number): GrowingAccess {
+  for (const access of accessed) if (access.shard === shard) return access;
+  const access = { shard, reads: { keys: [], ranges: [] }, writes: [] };
+  accessed.push(access);
+  return access;
+}
+
+function firstByKey(one: Write, other: Write): Write {
+  return other[0] < one[0] ? other : one;
+}
+
+function entryIfAny<T>(row: EntryRow | null): Entry<T> | undefined {
+  return row === null ? undefined : entryOf(row);
 }
 
 /** None for a deletion. */

@@ -1,4 +1,4 @@
-/** The state machine of the services, which also counts on each replica how often it evaluates the query of a waiter. */
+/** The state machine of the services, which also counts on each replica how often it evaluates the query of a lease's waiters. */
 import type { GroupSource, StateMachineDefinition } from '@quorate/consensus';
 import { serviceStateMachines, servicesGroupName } from '@quorate/services';
 
@@ -9,14 +9,14 @@ const counting: StateMachineDefinition = {
   create() {
     const machine = services.create();
     let evaluations = 0;
-    const waiters = new Set<string>();
+    const leases = new Set<unknown>();
     return {
       ...machine,
       query(query) {
-        if (query === 'counts') return { evaluations, waiters: waiters.size };
-        if (Array.isArray(query) && query[0] === 'token') {
+        if (query === 'counts') return { evaluations, leases: leases.size };
+        if (Array.isArray(query) && query[0] === 'grants') {
           evaluations += 1;
-          waiters.add(query.join());
+          leases.add(query[1]);
         }
         return machine.query(query);
       },
@@ -29,7 +29,7 @@ export default counting;
 interface Counts {
   readonly evaluations: number;
   /** How many different ones have asked. */
-  readonly waiters: number;
+  readonly leases: number;
 }
 
 export function openServicesGroup(source: GroupSource) {

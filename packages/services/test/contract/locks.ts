@@ -118,9 +118,16 @@ export const oneWakeUp: ContractTest = {
   async run(cluster) {
     const { client, locks } = await addUser(cluster);
     let held = await locks.acquire(name);
-    const waiters = range(200).map(() => begun(locks.acquire(name)));
+    // Each has a lease of its own, since the waiters of one lease share their query.
+    const openWithLease = async (): Promise<Locks> => {
+      const own = await Locks.open(client, { ...patient, ttlMs: 600_000 });
+      await own.tryAcquire(name, patient);
+      return own;
+    };
+    const rivals = await Promise.all(range(200).map(openWithLease));
+    const waiters = rivals.map((rival) => begun(rival.acquire(name)));
     const releaseHundred = async (): Promise<void> => {
-      while ((await countsOfLeader(client)).waiters < waiters.length) await sleep(cluster, 20);
+      while ((await countsOfLeader(client)).leases < waiters.length) await sleep(cluster, 20);
       const costs: number[] = [];
       let before = await countsOfLeader(client);
       for (const granted of waiters.splice(0, 100)) {

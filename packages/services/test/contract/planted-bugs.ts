@@ -231,7 +231,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'each attempt of an acquire has a new number',
     plant: () => [
       method(`${lockTable}#acquire`, (acquire) => (self, lease, number, wish) => {
-        const isRepeated = !self.tokenOf(lease, number).refused;
+        const isRepeated = requestsOf(self).some((row) => row[1] === lease && row[2] === number);
         return acquire.call(self, lease, isRepeated ? number + 1 : number, wish);
       }),
     ],
@@ -241,9 +241,9 @@ export const plantedBugs: readonly PlantedBug[] = [
     test: locks.oneWakeUp,
     bug: 'waiters are notified by the name of the lock',
     plant: () => [
-      method(`${lockTable}#tokenOf`, (tokenOf) => (self, lease, number) => {
-        const answer = tokenOf.call(self, lease, number);
-        return answer instanceof NotYet ? new NotYet('holders/lock/invoices') : answer;
+      method(`${lockTable}#grantsAfter`, (grantsAfter) => (self, lease, token) => {
+        const answer = grantsAfter.call(self, lease, token);
+        return answer instanceof NotYet ? new NotYet('holders/invoices') : answer;
       }),
     ],
     red: /releases cost 200, 199, 198/,
@@ -292,10 +292,11 @@ export const plantedBugs: readonly PlantedBug[] = [
           // So the client asks the leader for its token.
           return 0;
         }),
-        method(
-          `${lockTable}#tokenOf`,
-          () => (self) => counts.set(self, (counts.get(self) ?? 0) + 1).get(self),
-        ),
+        method(`${lockTable}#grantsAfter`, (grantsAfter) => (self, lease) => {
+          const answer = grantsAfter.call(self, lease, 0);
+          const counted = () => counts.set(self, (counts.get(self) ?? 0) + 1).get(self);
+          return answer instanceof NotYet ? answer : [answer[0], answer[0].map(counted)];
+        }),
       ];
     },
     red: /a token did not grow/,

@@ -79,7 +79,7 @@ export const plantedShardBugs: readonly PlantedBug[] = [
     plant: () => [
       method(`${coordinator}#decide`, (decide) => async (self, ...given) => {
         decide.call(self, ...given).catch(() => undefined);
-        return true;
+        return [true, []];
       }),
     ],
     red: /dead before step 3/,

@@ -279,7 +279,9 @@ test(
   'the puts of callers that scatter over the shards still share their commands',
   onShards(async (_, cluster) => {
     let commands = 0;
-    const kv = await Kv.open(intercepted(cluster, ([kind]) => kind === commandKind.putAll && commands++));
+    const kv = await Kv.open(
+      intercepted(cluster, ([kind], _, at) => kind === commandKind.put && at === 0 && commands++),
+    );
     await Promise.all(
       range(400).map(async () => {
         for (const value of range(10)) await kv.put(`k/${cluster.random.below(1_000)}`, value);

@@ -1,0 +1,206 @@
+/**
+ * The fields of a `batch`: several commands as one flat list, each its kind and then its own fields. Arrays and objects cost
+ * far more to check, encode and decode than the scalars in them, so only what few commands have stays nested.
+ *
+ * This is a stored format.
+ */
+import { optionInvalid } from '@quorate/core';
+import {
+  type Command,
+  type Conditions,
+  commandKind,
+  type LockWish,
+  noConditions,
+  type ReadRange,
+  type ReadSet,
+  type TransactionId,
+  type Write,
+} from './message.ts';
+import { type StoredValue, sizeOf } from './value.ts';
+
+const batchedKinds = [
+  commandKind.put,
+  commandKind.delete,
+  commandKind.commit,
+  commandKind.acquire,
+  commandKind.release,
+  commandKind.prepare,
+  commandKind.decide,
+  commandKind.finish,
+  commandKind.forget,
+] as const;
+
+export type BatchedCommand = Extract<Command, { readonly 0: (typeof batchedKinds)[number] }>;
+
+const spaces = ['lock', 'barrier', 'names'] as const;
+const modes = ['exclusive', 'shared', 'semaphore', 'barrier'] as const;
+const none: readonly never[] = [];
+
+export function canBeBatched(command: Command): command is BatchedCommand {
+  return (batchedKinds as readonly number[]).includes(command[0]);
+}
+
+/** Appends a command to the fields. @returns about how many bytes its keys and values have */
+export function writeCommand(command: BatchedCommand, fields: unknown[]): number {
+  fields.push(command[0]);
+  switch (command[0]) {
+    case commandKind.put:
+      fields.push(command[1], command[2]);
+      return command[1].length + sizeOf(command[2]) + writeConditions(command[3], fields);
+    case commandKind.delete:
+      fields.push(command[1]);
+      return command[1].length + writeConditions(command[2], fields);
+    case commandKind.commit:
+      return (
+        writeReads(command[1], fields) + writeWrites(command[2], fields) + writeConditions(command[3], fields)
+      );
+    case commandKind.acquire: {
+      const { space, name, mode, count, lockDelayMs, waits, value } = command[3];
+      fields.push(command[1], command[2], spaces.indexOf(space), name, modes.indexOf(mode));
+      fields.push(count, lockDelayMs, waits, value);
+      return name.length + sizeOf(value);
+    }
+    case commandKind.release:
+      fields.push(command[1], command[2]);
+      return 0;
+    case commandKind.prepare:
+      fields.push(command[1][0], command[1][1], command[2].length);
+      for (const shard of command[2]) fields.push(shard);
+      return writeReads(command[3], fields) + writeWrites(command[4], fields);
+    case commandKind.decide:
+      fields.push(command[1][0], command[1][1], command[2]);
+      return writeConditions(command[3], fields);
+    case commandKind.finish:
+      fields.push(command[1][0], command[1][1], command[2]);
+      return 0;
+    case commandKind.forget:
+      fields.push(command[1][0], command[1][1]);
+      return 0;
+  }
+}
+
+function writeConditions(conditions: Conditions = noConditions, fields: unknown[]): number {
+  const { ifRevision, lease, lock } = conditions;
+  fields.push(ifRevision === undefined && lease === undefined && lock === undefined ? null : conditions);
+  return lock?.[0].length ?? 0;
+}
+
+function writeReads({ keys, ranges }: ReadSet, fields: unknown[]): number {
+  let bytes = 0;
+  fields.push(keys.length);
+  for (const read of keys) {
+    fields.push(read[0], read[1]);
+    bytes += read[0].length;
+  }
+  fields.push(ranges.length === 0 ? null : ranges);
+  for (const [prefix, after, through] of ranges) bytes += prefix.length + sizeOf(after) + sizeOf(through);
+  return bytes;
+}
+
+/** Each write is its own length and its fields. */
+function writeWrites(writes: readonly Write[], fields: unknown[]): number {
+  let bytes = 0;
+  fields.push(writes.length);
+  for (const write of writes) {
+    fields.push(write.length);
+    for (const field of write) fields.push(field);
+    bytes += write[0].length + sizeOf(write[1]);
+  }
+  return bytes;
+}
+
+/** Gives the commands one by one, so that each is garbage before the next is made. */
+export class BatchReader {
+  readonly #fields: readonly unknown[];
+  #at = 0;
+
+  constructor(fields: readonly unknown[]) {
+    this.#fields = fields;
+  }
+
+  get hasMore(): boolean {
+    return this.#at < this.#fields.length;
+  }
+
+  command(): BatchedCommand {
+    const kind = this.#field<BatchedCommand[0]>();
+    switch (kind) {
+      case commandKind.put:
+        return [kind, this.#field<string>(), this.#field<StoredValue>(), this.#conditions()];
+      case commandKind.delete:
+        return [kind, this.#field<string>(), this.#conditions()];
+      case commandKind.commit:
+        return [kind, this.#reads(), this.#writes(), this.#conditions()];
+      case commandKind.acquire:
+        return [kind, this.#field<number>(), this.#field<number>(), this.#wish()];
+      case commandKind.release:
+        return [kind, this.#field<number>(), this.#field<number>()];
+      case commandKind.prepare:
+        return [kind, this.#id(), this.#shards(), this.#reads(), this.#writes()];
+      case commandKind.decide:
+        return [kind, this.#id(), this.#field<boolean>(), this.#conditions()];
+      case commandKind.finish:
+        return [kind, this.#id(), this.#field<boolean>()];
+      case commandKind.forget:
+        return [kind, this.#id()];
+      default:
+        throw optionInvalid('command', kind satisfies never, 'a command that a batch can hold');
+    }
+  }
+
+  #field<Field>(): Field {
+    return this.#fields[this.#at++] as Field;
+  }
+
+  #count(): number {
+    const count = this.#field<number>();
+    if (count <= this.#fields.length - this.#at) return count;
+    throw optionInvalid('count', count, 'at most as many as the batch has fields left');
+  }
+
+  #conditions(): Conditions {
+    return this.#field<Conditions | null>() ?? noConditions;
+  }
+
+  #id(): TransactionId {
+    return [this.#field<number>(), this.#field<number>()];
+  }
+
+  #shards(): readonly number[] {
+    const shards = new Array<number>(this.#count());
+    for (let at = 0; at < shards.length; at++) shards[at] = this.#field<number>();
+    return shards;
+  }
+
+  #reads(): ReadSet {
+    const keys = new Array<ReadSet['keys'][number]>(this.#count());
+    for (let at = 0; at < keys.length; at++) keys[at] = [this.#field<string>(), this.#field<number>()];
+    return { keys, ranges: this.#field<readonly ReadRange[] | null>() ?? none };
+  }
+
+  #writes(): readonly Write[] {
+    const writes = new Array<Write>(this.#count());
+    for (let at = 0; at < writes.length; at++) writes[at] = this.#write();
+    return writes;
+  }
+
+  #write(): Write {
+    const length = this.#field<Write['length']>();
+    const key = this.#field<string>();
+    if (length === 1) return [key];
+    const value = this.#field<StoredValue>();
+    return length === 2 ? [key, value] : [key, value, this.#field<number>()];
+  }
+
+  #wish(): LockWish {
+    return {
+      space: spaces[this.#field<0 | 1 | 2>()],
+      name: this.#field(),
+      mode: modes[this.#field<0 | 1 | 2 | 3>()],
+      count: this.#field(),
+      lockDelayMs: this.#field(),
+      waits: this.#field(),
+      value: this.#field(),
+    };
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Tells the waiting requests of one lease their tokens. One query waits for all of them, since a query that waits is a
+ * request of its own to the leader.
+ */
+import { Call } from '../client/call.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import { RenewedMap } from '../collections/renewed-map.ts';
+import type { GrantRows } from '../message.ts';
+
+interface Waiter {
+  readonly resolve: (token: number) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class Grants {
+  readonly #group: ServiceGroup;
+  readonly #lease: number;
+  /** By number: the token, or 0. A grant may be told before the answer to its acquire, and is told only once. */
+  readonly #expected = new RenewedMap<number, number>();
+  readonly #waiters = new RenewedMap<number, Waiter>();
+  #latestToken = 0;
+  /** Set while anybody waits. */
+  #asking: Call | undefined;
+
+  constructor(group: ServiceGroup, lease: number) {
+    this.#group = group;
+    this.#lease = lease;
+  }
+
+  /** To be called before the request is sent. */
+  expect(number: number): void {
+    this.#expected.set(number, 0);
+  }
+
+  /** For a request that is in the queue. */
+  tokenOf(number: number): Promise<number> {
+    const token = this.#expected.get(number) ?? 0;
+    if (token !== 0) return Promise.resolve(token);
+    return new Promise((resolve, reject) => {
+      this.#waiters.set(number, { resolve, reject });
+      if (this.#asking === undefined) void this.#ask();
+    });
+  }
+
+  /** To be called however the request ends. */
+  forget(number: number): void {
+    this.#expected.delete(number);
+    if (this.#asking === undefined) return;
+    this.#waiters.delete(number);
+    if (this.#waiters.size > 0) return;
+    this.#asking.abort(undefined);
+    this.#asking = undefined;
+  }
+
+  async #ask(): Promise<void> {
+    const call = new Call(this.#group.clock, {});
+    this.#asking = call;
+    try {
+      while (this.#asking === call && this.#waiters.size > 0)
+        this.#tell(await this.#group.waitFor<GrantRows>(['grants', this.#lease, this.#latestToken], call));
+    } catch (error) {
+      if (this.#asking === call) for (const { reject } of this.#waiters.values()) reject(error);
+    }
+    if (this.#asking === call) this.#asking = undefined;
+  }
+
+  #tell([numbers, tokens]: GrantRows): void {
+    for (const [at, number] of numbers.entries()) {
+      const token = tokens[at] as number;
+      this.#latestToken = Math.max(this.#latestToken, token);
+      if (this.#expected.get(number) === undefined) continue;
+      this.#expected.set(number, token);
+      this.#waiters.get(number)?.resolve(token);
+      this.#waiters.delete(number);
+    }
+  }
+}
