@@ -9,6 +9,8 @@ import {
   type Command,
   type Conditions,
   commandKind,
+  type Decision,
+  isRefusal,
   type LockWish,
   noConditions,
   type ReadRange,
@@ -77,6 +79,30 @@ export function writeCommand(command: BatchedCommand, fields: unknown[]): number
       fields.push(command[1][0], command[1][1]);
       return 0;
   }
+}
+
+/** The same as a `putAll`, which is shorter and has one result for all. Undefined unless all are puts without conditions. */
+export function asPutAll(
+  fields: readonly unknown[],
+): Extract<Command, { readonly 0: typeof commandKind.putAll }> | undefined {
+  const keys: string[] = [];
+  const values: StoredValue[] = [];
+  for (let at = 0; at < fields.length; at += 4) {
+    if (fields[at] !== commandKind.put || fields[at + 3] !== null) return undefined;
+    keys.push(fields[at + 1] as string);
+    values.push(fields[at + 2] as StoredValue);
+  }
+  return [commandKind.putAll, keys, values];
+}
+
+/**
+ * What the result of a batch says of a command: that command's own result, as a scalar where the caller knows the rest. Of a
+ * `prepare` it is the number of the transaction, and of a `decide` that asks to commit, whether it is committed.
+ */
+export function resultInBatch(command: BatchedCommand, result: unknown): unknown {
+  if (typeof result !== 'object' || isRefusal(result)) return result ?? null;
+  if (command[0] === commandKind.prepare) return (result as TransactionId)[1];
+  return command[0] === commandKind.decide && command[2] ? (result as Decision)[0] : result;
 }
 
 function writeConditions(conditions: Conditions = noConditions, fields: unknown[]): number {

@@ -117,7 +117,7 @@ export interface LockWish {
 
 export type Command =
   | readonly [Kind['put'], key: string, value: StoredValue, conditions?: Conditions]
-  /** Only in older logs. They get consecutive revisions, and the result is the first. */
+  /** They get consecutive revisions, and the result is the first. */
   | readonly [Kind['putAll'], keys: readonly string[], values: readonly StoredValue[]]
   | readonly [Kind['delete'], key: string, conditions: Conditions]
   | readonly [Kind['commit'], reads: ReadSet, writes: readonly Write[], conditions: Conditions]
@@ -149,7 +149,7 @@ export type Command =
   | readonly [Kind['endJob'], job: number]
   /** A worker reports on its attempts, and takes up to `count` further tasks. */
   | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number]
-  /** Commands as `command-batch.ts` writes them. Each is applied as if it came alone, and the result lists theirs. */
+  /** Commands as `command-batch.ts` writes them. Each is applied as if it came alone, and has a place in the result. */
   | readonly [Kind['batch'], fields: readonly unknown[]];
 
 /** Keys and names each have a history of their own. */

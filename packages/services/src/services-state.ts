@@ -4,7 +4,7 @@
  */
 import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
-import { BatchReader } from './command-batch.ts';
+import { BatchReader, resultInBatch } from './command-batch.ts';
 import { type Failure, failureOf, type Put } from './compute/job-messages.ts';
 import { JobTable, type JobTableRow } from './compute/job-table.ts';
 import { readEntries } from './kv/read-entries.ts';
@@ -66,17 +66,20 @@ export class ServicesState {
     return this.#context.revision;
   }
 
+  /** Frequent commands are taken apart by index, because an array pattern runs an iterator. */
   apply(command: Command, entry: WakeContext): unknown {
     this.#context.entry = entry;
     switch (command[0]) {
       case commandKind.batch: {
         const results: unknown[] = [];
-        for (const batch = new BatchReader(command[1]); batch.hasMore; )
-          results.push(this.apply(batch.command(), entry) ?? null);
+        for (const batch = new BatchReader(command[1]); batch.hasMore; ) {
+          const next = batch.command();
+          results.push(resultInBatch(next, this.apply(next, entry)));
+        }
         return results;
       }
       case commandKind.put: {
-        const [, key, value, conditions = noConditions] = command;
+        const { 1: key, 2: value, 3: conditions = noConditions } = command;
         return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
       }
       case commandKind.putAll: {
@@ -91,19 +94,19 @@ export class ServicesState {
         return this.#checkWrite(key, conditions) ?? this.#kv.delete(key);
       }
       case commandKind.commit: {
-        const [, reads, writes, conditions] = command;
+        const { 1: reads, 2: writes, 3: conditions } = command;
         return (
           this.#checkHeld(conditions) ?? this.#checkTransaction(reads, writes) ?? this.#kv.writeAll(writes)
         );
       }
       case commandKind.prepare: {
-        const [, id, others, reads, writes] = command;
+        const { 1: id, 2: others, 3: reads, 4: writes } = command;
         return (
           this.#checkTransaction(reads, writes) ?? this.#participant.prepare(id, others, { reads, writes })
         );
       }
       case commandKind.decide: {
-        const [, id, commits, conditions] = command;
+        const { 1: id, 2: commits, 3: conditions } = command;
         return this.#checkHeld(conditions) ?? this.#participant.decide(id, commits);
       }
       case commandKind.finish:
@@ -127,11 +130,11 @@ export class ServicesState {
       case commandKind.revoke:
         return this.#endLeases([command[1]], 'revoked');
       case commandKind.acquire: {
-        const [, lease, number, wish] = command;
+        const { 1: lease, 2: number, 3: wish } = command;
         return this.#leases.check(lease) ?? this.#locks.acquire(lease, number, wish);
       }
       case commandKind.release: {
-        const [, lease, number] = command;
+        const { 1: lease, 2: number } = command;
         return this.#leases.check(lease) ?? this.#locks.release(lease, number);
       }
       case commandKind.writeNode: {

@@ -9,6 +9,8 @@ type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 /** Those of a batch one by one. */
 export function callsIn(sent: Command | Query): (Command | Query)[] {
   if (sent[0] === 'getAll') return sent[1].map((key) => ['get', key]);
+  if (sent[0] === commandKind.putAll)
+    return sent[1].map((key, at) => [commandKind.put, key, sent[2][at] ?? null]);
   if (sent[0] !== commandKind.batch) return [sent];
   const commands: Command[] = [];
   for (const batch = new BatchReader(sent[1]); batch.hasMore; ) commands.push(batch.command());

@@ -1,6 +1,7 @@
 /**
  * Measures keys, transactions and locks beside a bare state machine, with 1,024 callers in bare loops:
- * `npm run build && npx tsx packages/services/test/measure-calls.ts [raft | multi-paxos] [rounds] [part of a row's name]`.
+ * `npm run build && npx tsx packages/services/test/measure-calls.ts [raft | multi-paxos] [rounds] [pattern]`, where the
+ * pattern is a regular expression that chooses rows by their name.
  * Each caller has keys of its own, so no transaction conflicts. With two callers for each lock, every acquire waits.
  */
 import assert from 'node:assert/strict';
@@ -11,12 +12,18 @@ import { mock } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type Group } from '@quorate/consensus';
 import { Kv, Locks, servicesGroupName } from '@quorate/services';
+import type { Command, Query } from '../src/message.ts';
+import { callsIn } from './intercept.ts';
 import { median } from './median.ts';
 
 const [algorithm = 'raft', roundsText = '5', only = ''] = process.argv.slice(2);
 const rounds = Number(roundsText);
 assert(algorithm === 'raft' || algorithm === 'multi-paxos', 'the first argument is raft or multi-paxos');
 assert(Number.isInteger(rounds) && rounds > 0, 'the second argument is a number of rounds');
+assert(
+  import.meta.resolve('@quorate/services').endsWith('/dist/index.js'),
+  'it has to measure the built code',
+);
 const callers = 1_024;
 const warmUpMs = 2_000;
 const roundMs = 700;
@@ -60,8 +67,14 @@ async function countSteps({ groups, callOf }: Work): Promise<{ commands: number;
   const reads = groups.map((group) => mock.method(group, 'query').mock);
   const call = callOf(0);
   for (let at = 0; at < countedCalls; at++) await call();
-  const perCall = (spies: readonly { callCount(): number }[]): number =>
-    Math.round(spies.reduce((sum, spy) => sum + spy.callCount(), 0) / countedCalls);
+  const perCall = (
+    spies: readonly { readonly calls: readonly { readonly arguments: readonly unknown[] }[] }[],
+  ): number => {
+    const sent = spies.flatMap(({ calls }) =>
+      calls.flatMap((one) => callsIn(one.arguments[0] as Command | Query)),
+    );
+    return Math.round(sent.length / countedCalls);
+  };
   const steps = { commands: perCall(commands), reads: perCall(reads) };
   mock.reset();
   return steps;
@@ -149,7 +162,7 @@ try {
   ];
   await report([
     { name: 'bare state machine', groups: [cluster], callOf: () => () => cluster.propose(value) },
-    ...works.filter(({ name }) => name.includes(only)),
+    ...works.filter(({ name }) => new RegExp(only).test(name)),
   ]);
 } finally {
   await rm(directory, { recursive: true });

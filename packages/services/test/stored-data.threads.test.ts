@@ -61,3 +61,23 @@ test.concurrent.for(['raft', 'multi-paxos'])(
     expect(new Set((await kv.shards()).flatMap(({ members }) => members))).toEqual(new Set('abc'));
   },
 );
+
+test.concurrent.for(['raft', 'multi-paxos'])(
+  'batches of commands under %s',
+  async (algorithm, { expect, onTestFinished }) => {
+    await using cluster = await startOnCopy('batches', algorithm, onTestFinished);
+    await using kv = await Kv.open(cluster, { timeoutMs: 30_000 });
+    await using locks = await Locks.open(cluster);
+    const entries: string[] = [];
+    for await (const { key, value } of kv.list('')) entries.push(`${key} ${JSON.stringify(value)}`);
+    expect(entries).toEqual([
+      'both/0 "ab"',
+      'both/2 "ab"',
+      '{one}/guarded 2',
+      '{one}/listed 2',
+      '{one}/new {"n":1}',
+    ]);
+    expect((await locks.holders('{one}').next()).value).toMatchObject([{ mode: 'shared', value: 'holder' }]);
+    expect(await locks.tryAcquire('released')).toBeDefined();
+  },
+);

@@ -7,8 +7,9 @@
  */
 import { type CallOptions, defaultSessionLimitsOfClient } from '@quorate/consensus';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
+import { isRefusal } from '../message.ts';
 import { endlessMs } from './call.ts';
-import { accepted } from './refusals.ts';
+import { errorOf, type Receiver } from './outcome.ts';
 
 const callsMax = 1_024;
 const bytesMax = 64 * 1024;
@@ -19,28 +20,29 @@ const holdsFromCalls = 8;
 const holdMsMax = 50;
 const { outstandingMax } = defaultSessionLimitsOfClient;
 
+export type BatchOptions = CallOptions & { readonly timeoutMs: number };
+
 export interface BatcherParts<Item, Field> {
   readonly clock: Clock;
-  /** Whether a batch also waits until the last is answered: for shards, over which the callers scatter. */
-  readonly holds: boolean;
+  /** Whether a call may also wait until the last batch is answered, so that its own grows. */
+  readonly mayWait: (item: Item) => boolean;
   /** Appends the fields of a call. @returns about how many bytes they have */
   readonly write: (item: Item, fields: Field[]) => number;
   /** @returns a result or a refusal for each call */
-  readonly send: (fields: readonly Field[], options: CallOptions) => Promise<readonly unknown[]>;
+  readonly send: (fields: readonly Field[], options: BatchOptions) => Promise<readonly unknown[]>;
 }
 
 interface Batch<Field> {
   readonly signal: AbortSignal | undefined;
-  readonly slackMs: number;
+  /** The part of its time that it can spare for the sake of being shared. */
+  readonly spareMs: number;
   readonly fields: Field[];
-  readonly results: Promise<readonly unknown[]>;
-  readonly sent: (results: Promise<readonly unknown[]>) => void;
-  /** Gives each call its result: reactions to a promise run in the order in which they were added. */
-  readonly nextResult: (results: readonly unknown[]) => unknown;
+  readonly receivers: Receiver<unknown>[];
   earliestMs: number;
   latestMs: number;
-  calls: number;
   bytes: number;
+  /** It is sent at the end of this turn. */
+  isDue: boolean;
 }
 
 export class Batcher<Item, Field = unknown> {
@@ -57,78 +59,93 @@ export class Batcher<Item, Field = unknown> {
     this.#parts = parts;
   }
 
-  /** Rejects with the code of a refusal, or with ERR_OVERLOADED. */
-  add<Result>(item: Item, deadlineMs: number, signal?: AbortSignal): Promise<Result> {
+  /** The receiver gets a refusal as an error, and ERR_OVERLOADED. */
+  add(item: Item, receiver: Receiver<unknown>, deadlineMs: number, signal?: AbortSignal): void {
     if (this.#outstanding >= outstandingMax) {
       const line = `${outstandingMax} calls are outstanding`;
-      return Promise.reject(new CodedError('ERR_OVERLOADED', line, { outstandingMax }));
+      return receiver.reject(new CodedError('ERR_OVERLOADED', line, { outstandingMax }));
     }
     const open = this.#open;
     let batch = open !== undefined && fits(open, deadlineMs, signal) ? open : this.#begin(deadlineMs, signal);
     const from = batch.fields.length;
     const bytes = this.#parts.write(item, batch.fields);
     // A large call goes alone, so that no other is refused for its size.
-    if (bytes >= bytesMax && batch.calls > 0) {
+    if (bytes >= bytesMax && batch.receivers.length > 0) {
       batch.fields.length = from;
       batch = this.#begin(deadlineMs, signal);
       this.#parts.write(item, batch.fields);
     }
     this.#outstanding += 1;
-    batch.calls += 1;
+    batch.receivers.push(receiver);
     batch.bytes += bytes;
     batch.earliestMs = Math.min(batch.earliestMs, deadlineMs);
     batch.latestMs = Math.max(batch.latestMs, deadlineMs);
-    if (batch.calls === callsMax || batch.bytes >= bytesMax) this.flush();
-    return batch.results.then(batch.nextResult) as Promise<Result>;
+    if (batch.receivers.length === callsMax || batch.bytes >= bytesMax) this.flush();
+    else if (!batch.isDue) this.#schedule(batch, item);
   }
 
   /** To be called before a command that goes alone, so that commands are sent in the order of their calls. */
   flush(): void {
     if (this.#open === undefined) return;
     const { clock, send } = this.#parts;
-    const { fields, calls, latestMs, signal, sent } = this.#open;
+    const { fields, receivers, latestMs, signal } = this.#open;
     this.#open = undefined;
     this.#hold?.cancel();
     this.#hold = undefined;
     const timeoutMs = Math.min(Math.max(1, latestMs - clock.nowMs()), endlessMs);
-    sent(
-      send(fields, signal === undefined ? { timeoutMs } : { timeoutMs, signal }).finally(() => {
-        this.#outstanding -= calls;
-        // After the callers of this turn's answers have called again.
-        if (this.#hold !== undefined) clock.defer(this.#flushOpen);
-      }),
+    send(fields, signal === undefined ? { timeoutMs } : { timeoutMs, signal }).then(
+      (results) => this.#settle(receivers, (receiver, at) => tell(receiver, results[at])),
+      (error: unknown) => this.#settle(receivers, (receiver) => receiver.reject(error)),
     );
+  }
+
+  #settle(
+    receivers: readonly Receiver<unknown>[],
+    settle: (receiver: Receiver<unknown>, at: number) => void,
+  ): void {
+    this.#outstanding -= receivers.length;
+    receivers.forEach(settle);
+    // After the callers of this turn's answers have called again.
+    if (this.#hold !== undefined) this.#parts.clock.defer(this.#flushOpen);
+  }
+
+  #schedule(batch: Batch<Field>, item: Item): void {
+    const { clock, mayWait } = this.#parts;
+    const underWay = this.#outstanding - batch.receivers.length;
+    // Nothing listens to the signal before the batch is sent.
+    if (underWay >= holdsFromCalls && batch.signal === undefined && mayWait(item))
+      this.#hold ??= clock.after(Math.min(holdMsMax, batch.spareMs), this.#flushOpen);
+    else {
+      batch.isDue = true;
+      void Promise.resolve().then(this.#flushOpen);
+    }
   }
 
   #begin(deadlineMs: number, signal: AbortSignal | undefined): Batch<Field> {
     this.flush();
-    const { clock, holds } = this.#parts;
-    const spareMs = Math.max(0, deadlineMs - clock.nowMs()) / 20;
-    if (holds && this.#outstanding >= holdsFromCalls)
-      this.#hold = clock.after(Math.min(holdMsMax, spareMs), this.#flushOpen);
-    else void Promise.resolve().then(this.#flushOpen);
-    let sent: Batch<Field>['sent'] = () => undefined;
-    const results = new Promise<readonly unknown[]>((resolve) => {
-      sent = resolve;
-    });
-    let answered = 0;
+    const spareMs = Math.max(0, deadlineMs - this.#parts.clock.nowMs()) / 20;
     this.#open = {
       signal,
-      slackMs: Math.min(slackMsMax, spareMs),
+      spareMs,
       fields: [],
-      results,
-      sent,
-      nextResult: (all) => accepted(all[answered++]),
+      receivers: [],
       earliestMs: deadlineMs,
       latestMs: deadlineMs,
-      calls: 0,
       bytes: 0,
+      isDue: false,
     };
     return this.#open;
   }
 }
 
+function tell(receiver: Receiver<unknown>, result: unknown): void {
+  if (isRefusal(result)) receiver.reject(errorOf(result));
+  else receiver.resolve(result);
+}
+
 function fits(batch: Batch<unknown>, deadlineMs: number, signal: AbortSignal | undefined): boolean {
+  if (batch.signal !== signal) return false;
+  if (batch.latestMs === deadlineMs) return true;
   const spanMs = Math.max(batch.latestMs, deadlineMs) - Math.min(batch.earliestMs, deadlineMs);
-  return batch.signal === signal && spanMs <= batch.slackMs;
+  return spanMs <= Math.min(slackMsMax, batch.spareMs);
 }

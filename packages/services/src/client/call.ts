@@ -3,6 +3,7 @@ import type { CallOptions } from '@quorate/consensus';
 import { abortReasonOf, type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { whenAborted } from './abort.ts';
+import { Outcome, type Receiver } from './outcome.ts';
 import { type Expiring, SharedDeadline } from './shared-deadline.ts';
 
 /** The longest that a call of a group may take, 24 days: for steps that only a signal ends. */
@@ -26,17 +27,40 @@ interface Ending {
 /** All calls that end with a signal share one listener, which stays as long as the signal. */
 const callsBySignal = new WeakMap<AbortSignal, LinkedList<Call>>();
 
+type Abortable = Pick<Receiver<unknown>, 'reject'>;
+
+/** What a call waits for. Whoever has it settles it, unless the call is aborted first. */
+export class Step<T> extends Outcome<T> {
+  readonly #steps: LinkedList<Abortable>;
+  readonly #link: Link<Abortable>;
+
+  constructor(steps: LinkedList<Abortable>) {
+    super();
+    this.#steps = steps;
+    this.#link = steps.add(this);
+  }
+
+  override resolve(value: T): void {
+    if (this.#steps.remove(this.#link)) super.resolve(value);
+  }
+
+  override reject(error: unknown): void {
+    if (this.#steps.remove(this.#link)) super.reject(error);
+  }
+}
+
 export class Call implements Disposable, Expiring {
   /** Makes the error for the deadline. A call replaces it when it knows better what it waits for. */
   lateError = noLeaderAnswered;
+  /** Infinite for a call without one. */
+  readonly deadlineMs: number;
+  readonly callersSignal: AbortSignal | undefined;
   readonly #clock: Clock;
-  readonly #deadlineMs: number;
-  readonly #callersSignal: AbortSignal | undefined;
   /** Made when a step needs it, because a signal costs more than a command. */
   #controller: AbortController | undefined;
   #aborted: { readonly error: unknown } | undefined;
-  /** Rejects the steps that are under way. */
-  readonly #steps = new LinkedList<(error: unknown) => void>();
+  /** Those that are under way. */
+  readonly #steps = new LinkedList<Abortable>();
   #heldUpBy: Set<CodedError> | undefined;
   readonly #timer: Timer | undefined;
   readonly #stopListening: (() => void) | undefined;
@@ -44,9 +68,9 @@ export class Call implements Disposable, Expiring {
 
   constructor(clock: Clock, { timeoutMs, signal }: CallLimits) {
     this.#clock = clock;
-    this.#callersSignal = signal;
-    this.#deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nowMs() + timeoutMs;
-    if (timeoutMs !== undefined) this.#timer = new SharedDeadline(clock, this.#deadlineMs, this);
+    this.callersSignal = signal;
+    this.deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nowMs() + timeoutMs;
+    if (timeoutMs !== undefined) this.#timer = new SharedDeadline(clock, this.deadlineMs, this);
     if (signal !== undefined) this.#stopListening = whenAborted(signal, () => this.abort(abortedBy(signal)));
   }
 
@@ -57,18 +81,18 @@ export class Call implements Disposable, Expiring {
   }
 
   get leftMs(): number {
-    return this.#deadlineMs - this.#clock.nowMs();
+    return this.deadlineMs - this.#clock.nowMs();
   }
 
   /** Until when a read goes on that is not cancelled: see `read`. */
   get readDeadlineMs(): number {
-    return this.#deadlineMs + readOutlastsMs;
+    return this.deadlineMs + readOutlastsMs;
   }
 
   /** The caller's options with the time that is left, for a step whose own error the caller has to get. */
   remaining(): CallOptions {
     const timeoutMs = Math.min(Math.max(1, this.leftMs), endlessMs);
-    return this.#callersSignal === undefined ? { timeoutMs } : { timeoutMs, signal: this.#callersSignal };
+    return this.callersSignal === undefined ? { timeoutMs } : { timeoutMs, signal: this.callersSignal };
   }
 
   /** The call also ends with this signal, and with its reason as the error. Not for a signal of the app. */
@@ -84,7 +108,7 @@ export class Call implements Disposable, Expiring {
   abort(error: unknown): void {
     if (this.#aborted !== undefined) return;
     this.#aborted = { error };
-    for (const reject of this.#steps.items()) reject(error);
+    for (const step of this.#steps.items()) step.reject(error);
     this.#controller?.abort(error);
   }
 
@@ -112,20 +136,26 @@ export class Call implements Disposable, Expiring {
 
   /** Runs a step that goes on by itself when the call is aborted. */
   unlessAborted<T>(run: () => Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
+    try {
       this.throwIfAborted();
-      const step = this.#steps.add(reject);
-      run().then(
-        (value) => {
-          this.#steps.remove(step);
-          resolve(value);
-        },
-        (error: unknown) => {
-          this.#steps.remove(step);
-          reject(error);
-        },
+      const running = run();
+      const step = new Step<T>(this.#steps);
+      running.then(
+        (value) => step.resolve(value),
+        (error: unknown) => step.reject(error),
       );
-    });
+      // `run` may have aborted the call.
+      if (this.#aborted !== undefined) step.reject(this.#aborted.error);
+      return step.promise;
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** As `unlessAborted`, for work that takes a receiver. @throws the error of a call that is aborted */
+  beginStep<T>(): Step<T> {
+    this.throwIfAborted();
+    return new Step(this.#steps);
   }
 
   /** Waits for work that the call can do without, until it ends, the time is over or the call is aborted. */
@@ -136,7 +166,7 @@ export class Call implements Disposable, Expiring {
         timer.cancel();
         resolve();
       };
-      const step = this.#steps.add(expire);
+      const step = this.#steps.add({ reject: expire });
       const timer = new SharedDeadline(this.#clock, this.#clock.nowMs() + limitMs, { expire });
       work.then(expire, expire);
       if (this.#aborted !== undefined) expire();

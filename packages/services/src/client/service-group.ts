@@ -11,12 +11,19 @@ import {
   timeoutMsOf,
 } from '@quorate/consensus';
 import { type Clock, hasCode } from '@quorate/core';
-import { type BatchedCommand, canBeBatched, writeCommand } from '../command-batch.ts';
+import { asPutAll, type BatchedCommand, canBeBatched, writeCommand } from '../command-batch.ts';
 import machine, { type ServicesMachine } from '../machine.ts';
-import { type Command, commandKind, type EntryColumns, type EntryRow, type Query } from '../message.ts';
-import { Batcher } from './batcher.ts';
+import {
+  type Command,
+  commandKind,
+  type EntryColumns,
+  type EntryRow,
+  type Query,
+  type Refusal,
+} from '../message.ts';
+import { Batcher, type BatchOptions } from './batcher.ts';
 import { Call } from './call.ts';
-import { accepted } from './refusals.ts';
+import { accepted, Outcome, type Receiver } from './outcome.ts';
 
 /** The name of the root group, and the key of the state machine. A shard's group has this name, a dash and its number. */
 export const servicesGroupName = 'quorate-services';
@@ -66,13 +73,14 @@ export class ServiceGroup {
     this.stopped = stopped;
     this.#commands = new Batcher({
       clock,
-      holds: name !== servicesGroupName,
+      // Callers that put scatter over the shards. The steps of a lock or a transaction would each pay for the wait.
+      mayWait: (command) => name !== servicesGroupName && command[0] === commandKind.put,
       write: writeCommand,
-      send: (fields, options) => this.#send([commandKind.batch, fields], options),
+      send: (fields, options) => this.#sendBatch(fields, options),
     });
     this.#reads = new Batcher({
       clock,
-      holds: false,
+      mayWait: () => false,
       write(key, keys) {
         keys.push(key);
         return key.length;
@@ -95,19 +103,48 @@ export class ServiceGroup {
   /** Rejects with the code of a refusal. */
   propose<Result>(command: Command, options: CallOptions): Promise<Result> {
     if (canBeBatched(command)) {
-      const { timeoutMs = defaultTimeoutMs, signal } = options;
-      return this.#commands.add(command, this.clock.nowMs() + timeoutMs, signal);
+      const outcome = new Outcome<Result>();
+      this.submit(
+        command,
+        outcome,
+        this.clock.nowMs() + (options.timeoutMs ?? defaultTimeoutMs),
+        options.signal,
+      );
+      return outcome.promise;
     }
     this.#commands.flush();
     return this.#send(command, options).then(accepted<Result>);
   }
 
+  /**
+   * As `propose`, under the deadline of the call and the caller's signal. It is no step of the call: only the session knows
+   * whether a command that it gives up may still take effect, so its error has to reach the caller.
+   */
+  proposeIn<Result>(call: Call, command: BatchedCommand): Promise<Result> {
+    const outcome = new Outcome<Result>();
+    this.submit(command, outcome, call.deadlineMs, call.callersSignal);
+    return outcome.promise;
+  }
+
+  /** As `propose`, without a promise. */
+  submit<Result>(
+    command: BatchedCommand,
+    receiver: Receiver<Result>,
+    deadlineMs = this.clock.nowMs() + defaultTimeoutMs,
+    signal?: AbortSignal,
+  ): void {
+    this.#commands.add(command, receiver, deadlineMs, signal);
+  }
+
   /** For a command that may be applied twice: it is sent again when its outcome was lost with the session. */
-  proposeUntilKnown<Result>(command: Command, options: CallOptions): Promise<Result> {
-    return this.propose<Result>(command, options).catch((error: unknown) => {
-      if (!hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
-      return this.proposeUntilKnown(command, options);
-    });
+  async proposeUntilKnown<Result>(command: Command, options: CallOptions): Promise<Result> {
+    for (;;) {
+      try {
+        return await this.propose(command, options);
+      } catch (error) {
+        if (!hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
+      }
+    }
   }
 
   /** For grants and renewals of leases: in a session of their own, so that they do not queue behind the app's writes. */
@@ -132,8 +169,8 @@ export class ServiceGroup {
   }
 
   /** Reads a key under the leader's lease, together with others. Undefined if it has to be asked for alone. */
-  getTogether(key: string, deadlineMs: number): Promise<EntryRow | null | undefined> {
-    return this.#reads.add(key, deadlineMs);
+  getTogether(key: string, receiver: Receiver<EntryRow | null | undefined>, deadlineMs: number): void {
+    this.#reads.add(key, receiver, deadlineMs);
   }
 
   /** A query that waits for its answer as long as the call lasts, in a state that has all that this client has seen. */
@@ -153,6 +190,17 @@ export class ServiceGroup {
     });
     this.#held = held;
     return answer;
+  }
+
+  async #sendBatch(fields: readonly unknown[], options: BatchOptions): Promise<readonly unknown[]> {
+    const putAll = asPutAll(fields);
+    if (putAll === undefined) return this.#send([commandKind.batch, fields], options);
+    const deadlineMs = this.clock.nowMs() + options.timeoutMs;
+    const first = await this.#send<number | Refusal>(putAll, options);
+    if (typeof first === 'number') return putAll[1].map((_, at) => first + at);
+    // A transaction has locked one of the keys, so nothing was written. In a batch each put has a result of its own.
+    const timeoutMs = Math.max(1, deadlineMs - this.clock.nowMs());
+    return this.#send([commandKind.batch, fields], { ...options, timeoutMs });
   }
 
   #send<Result>(command: Command, options: CallOptions): Promise<Result> {

@@ -10,6 +10,6 @@ export interface Entry<T = unknown> {
   readonly revision: number;
 }
 
-export function entryOf<T>([key, revision, value]: EntryRow): Entry<T> {
+export function entryOf<T>({ 0: key, 1: revision, 2: value }: EntryRow): Entry<T> {
   return { key, value: fromStored(value), revision };
 }

@@ -69,6 +69,12 @@ export class KeyCalls {
   }
 
   #write<T>(command: KeyCommand, limits: Limits): Promise<T> {
+    return this.#shards.count === 1
+      ? this.#shards.at(0).propose(command, limits as CallOptions)
+      : this.#writePastLocks(command, limits);
+  }
+
+  #writePastLocks<T>(command: KeyCommand, limits: Limits): Promise<T> {
     return this.#call(command[1], limits, (group, options) => group.propose(command, options));
   }
 

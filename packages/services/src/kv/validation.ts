@@ -16,7 +16,7 @@ export function checkRevision(store: Store, key: string, expected: number | unde
 }
 
 export function checkReads(store: Store, { keys, ranges }: ReadSet): Refusal | undefined {
-  for (const [key, revision] of keys) {
+  for (const { 0: key, 1: revision } of keys) {
     const conflict = checkRevision(store, key, revision);
     if (conflict !== undefined) return conflict;
   }

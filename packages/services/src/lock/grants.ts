@@ -3,21 +3,17 @@
  * request of its own to the leader.
  */
 import { Call } from '../client/call.ts';
+import type { Receiver } from '../client/outcome.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
 import type { GrantRows } from '../message.ts';
-
-interface Waiter {
-  readonly resolve: (token: number) => void;
-  readonly reject: (error: unknown) => void;
-}
 
 export class Grants {
   readonly #group: ServiceGroup;
   readonly #lease: number;
   /** By number: the token, or 0. A grant may be told before the answer to its acquire, and is told only once. */
   readonly #expected = new RenewedMap<number, number>();
-  readonly #waiters = new RenewedMap<number, Waiter>();
+  readonly #waiters = new RenewedMap<number, Receiver<number>>();
   #latestToken = 0;
   /** Set while anybody waits. */
   #asking: Call | undefined;
@@ -32,14 +28,13 @@ export class Grants {
     this.#expected.set(number, 0);
   }
 
-  /** For a request that is in the queue. */
-  tokenOf(number: number): Promise<number> {
-    const token = this.#expected.get(number) ?? 0;
-    if (token !== 0) return Promise.resolve(token);
-    return new Promise((resolve, reject) => {
-      this.#waiters.set(number, { resolve, reject });
-      if (this.#asking === undefined) void this.#ask();
-    });
+  /** For a request that is in the queue. One that was forgotten meanwhile is told nothing. */
+  wait(number: number, receiver: Receiver<number>): void {
+    const token = this.#expected.get(number);
+    if (token === undefined) return;
+    if (token !== 0) return receiver.resolve(token);
+    this.#waiters.set(number, receiver);
+    if (this.#asking === undefined) void this.#ask();
   }
 
   /** To be called however the request ends. */
@@ -59,7 +54,7 @@ export class Grants {
       while (this.#asking === call && this.#waiters.size > 0)
         this.#tell(await this.#group.waitFor<GrantRows>(['grants', this.#lease, this.#latestToken], call));
     } catch (error) {
-      if (this.#asking === call) for (const { reject } of this.#waiters.values()) reject(error);
+      if (this.#asking === call) for (const waiter of this.#waiters.values()) waiter.reject(error);
     }
     if (this.#asking === call) this.#asking = undefined;
   }

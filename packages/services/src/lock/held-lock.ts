@@ -2,17 +2,20 @@
 import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Call } from '../client/call.ts';
+import type { Receiver } from '../client/outcome.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import type { LockWish } from '../message.ts';
 import type { Lock } from './lock.ts';
 
 export interface Grant {
   readonly clock: Clock;
-  readonly requests: { readonly keeper: LeaseKeeper; release(number: number): Promise<void> };
+  readonly requests: { readonly keeper: LeaseKeeper; release(number: number, done: () => void): void };
   readonly number: number;
   readonly wish: LockWish;
   readonly token: number;
 }
+
+const noOptions = {};
 
 export class HeldLock implements Lock {
   readonly name: string;
@@ -22,7 +25,9 @@ export class HeldLock implements Lock {
   #loss: AbortController | undefined;
   #stopListening: (() => void) | undefined;
   #timer: Timer | undefined;
-  #released: Promise<void> | undefined;
+  #state: 'held' | 'releasing' | 'released' = 'held';
+  /** The calls of `release` that wait for its answer. */
+  #releases: readonly Receiver<void>[] = [];
 
   constructor(grant: Grant) {
     this.#grant = grant;
@@ -37,15 +42,27 @@ export class HeldLock implements Lock {
     return this.#loss.signal;
   }
 
-  async release(options: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = noOptions): Promise<void> {
     const { clock, requests, number } = this.#grant;
-    using call = new Call(clock, { timeoutMs: timeoutMsOf(options), signal: options.signal });
-    call.throwIfAborted();
-    call.lateError = releaseUnanswered;
-    const released = this.#released ?? requests.release(number);
-    this.#released = released;
-    this.#review();
-    await call.unlessAborted(() => released);
+    const call = new Call(clock, { timeoutMs: timeoutMsOf(options), signal: options.signal });
+    try {
+      call.throwIfAborted();
+      if (this.#state === 'released') return;
+      call.lateError = releaseUnanswered;
+      const step = call.beginStep<void>();
+      this.#releases = this.#releases.concat(step);
+      if (this.#state === 'held') {
+        this.#state = 'releasing';
+        requests.release(number, () => {
+          this.#state = 'released';
+          for (const release of this.#releases) release.resolve();
+        });
+        this.#review();
+      }
+      await step.promise;
+    } finally {
+      call[Symbol.dispose]();
+    }
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -58,7 +75,7 @@ export class HeldLock implements Lock {
     const { clock, requests, wish } = this.#grant;
     const { state, ended } = requests.keeper;
     this.#timer?.cancel();
-    if (this.#released !== undefined) return this.#lose(this.#error('was released'));
+    if (this.#state !== 'held') return this.#lose(this.#error('was released'));
     if (ended.aborted) return this.#lose(ended.reason);
     if (state === 'safe') return;
     const leftMs = requests.keeper.certainForMs(wish.lockDelayMs);

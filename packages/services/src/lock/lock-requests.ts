@@ -1,7 +1,8 @@
 /** The lock requests of one lease on the client's side. However an acquire fails, it leaves nothing in the queue. */
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '../client/abort.ts';
-import { type Call, endlessMs } from '../client/call.ts';
+import type { Call } from '../client/call.ts';
+import type { Receiver } from '../client/outcome.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind, type LockWish } from '../message.ts';
@@ -10,6 +11,7 @@ import { HeldLock } from './held-lock.ts';
 import type { Lock } from './lock.ts';
 
 const retryAfterMs = 100;
+const never = Number.POSITIVE_INFINITY;
 
 export class LockRequests {
   readonly keeper: LeaseKeeper;
@@ -27,60 +29,77 @@ export class LockRequests {
     this.keeper = keeper;
   }
 
-  /** Undefined only if the wish does not wait. */
-  async acquire(wish: LockWish, call: Call): Promise<Lock | undefined> {
+  /** Undefined only if the wish does not wait. @param endsCall whether to dispose of the call, which saves its maker a promise */
+  async acquire(wish: LockWish, call: Call, endsCall = false): Promise<Lock | undefined> {
     const { keeper } = this;
     const { ended } = keeper;
-    call.endsWith(ended).throwIfAborted();
-    // A caller that tries again must not meet its own former request: a barrier would count it twice.
-    const withdrawal = this.#withdrawals.get(wish.name);
-    if (withdrawal !== undefined) await call.unlessAborted(() => withdrawal);
-    this.#lastNumber += 1;
-    const number = this.#lastNumber;
-    const command = [commandKind.acquire, keeper.id, number, wish] as const;
-    // The release that follows a failed call undoes a lock, whichever comes first. It cannot close a barrier again.
-    const options = { signal: wish.mode === 'barrier' ? call.signal : ended, timeoutMs: endlessMs };
-    this.#grants.expect(number);
+    let number: number | undefined;
     try {
-      let token = await call.unlessAborted(() => this.#group.proposeUntilKnown<number>(command, options));
-      if (token === 0) {
-        if (!wish.waits) return undefined;
-        call.lateError = () => notGranted(wish);
-        token = await call.unlessAborted(() => this.#grants.tokenOf(number));
-      }
+      call.endsWith(ended).throwIfAborted();
+      // A caller that tries again must not meet its own former request: a barrier would count it twice.
+      const withdrawal = this.#withdrawals.get(wish.name);
+      if (withdrawal !== undefined) await call.unlessAborted(() => withdrawal);
+      const granted = call.beginStep<number>();
+      number = ++this.#lastNumber;
+      this.#grants.expect(number);
+      // The release that follows a failed call undoes a lock, whichever comes first. It cannot close a barrier again.
+      this.#enqueue(number, wish, call, granted, wish.mode === 'barrier' ? call.signal : ended);
+      const token = await granted.promise;
+      if (token === 0) return undefined;
       // The process may have stood still while the grant was under way.
       if (keeper.state === 'jeopardy') await call.unlessAborted(() => keeper.changed());
       ended.throwIfAborted();
       return new HeldLock({ clock: this.#group.clock, requests: this, number, wish, token });
     } catch (error) {
-      this.#withdraw(wish.name, number);
+      if (number !== undefined) this.#withdraw(wish.name, number);
       throw error;
     } finally {
-      this.#grants.forget(number);
+      if (number !== undefined) this.#grants.forget(number);
+      if (endsCall) call[Symbol.dispose]();
     }
   }
 
-  /** Tries until it is done, or the cluster has ended the lease, which does the same. Never rejects. */
-  async release(number: number): Promise<void> {
-    const { id, gone, revoking } = this.keeper;
+  /** Tries until it is done, or the cluster has ended the lease, which does the same. */
+  release(number: number, done: () => void): void {
+    const { revoking } = this.keeper;
     // One command then ends all requests.
-    if (revoking !== undefined) await revoking;
-    while (!gone.aborted) {
-      try {
-        await this.#group.propose([commandKind.release, id, number], { signal: gone });
-        return;
-      } catch (error) {
-        if (hasCode(error, 'ERR_LEASE_EXPIRED')) return this.keeper.noteGone(error);
-        await pause(this.#group.clock, retryAfterMs, gone);
-      }
-    }
+    if (revoking === undefined) this.#sendRelease(number, done);
+    else void revoking.then(() => this.#sendRelease(number, done));
+  }
+
+  #sendRelease(number: number, done: () => void): void {
+    const { id, gone } = this.keeper;
+    if (gone.aborted) return done();
+    const reject = (error: unknown): void => {
+      if (hasCode(error, 'ERR_LEASE_EXPIRED')) this.keeper.noteGone(error);
+      void pause(this.#group.clock, retryAfterMs, gone).then(() => this.#sendRelease(number, done));
+    };
+    this.#group.submit([commandKind.release, id, number], { resolve: done, reject }, never, gone);
   }
 
   #withdraw(name: string, number: number): void {
-    const done = Promise.all([this.#withdrawals.get(name), this.release(number)]).then(() => {
+    const released = new Promise<void>((resolve) => this.release(number, resolve));
+    const done = Promise.all([this.#withdrawals.get(name), released]).then(() => {
       if (this.#withdrawals.get(name) === done) this.#withdrawals.delete(name);
     });
     this.#withdrawals.set(name, done);
+  }
+
+  /** @param granted gets the token; 0 if the wish does not wait for one */
+  #enqueue(number: number, wish: LockWish, call: Call, granted: Receiver<number>, signal: AbortSignal): void {
+    const receiver: Receiver<number> = {
+      resolve: (token) => {
+        if (token !== 0 || !wish.waits) return granted.resolve(token);
+        call.lateError = () => notGranted(wish);
+        this.#grants.wait(number, granted);
+      },
+      reject: (error) => {
+        // A repeated acquire finds itself.
+        if (hasCode(error, 'ERR_OUTCOME_UNKNOWN')) this.#enqueue(number, wish, call, granted, signal);
+        else granted.reject(error);
+      },
+    };
+    this.#group.submit([commandKind.acquire, this.keeper.id, number, wish], receiver, never, signal);
   }
 }
 

@@ -41,6 +41,8 @@ const allowed = {
   semaphore: optionNames('lockDelayMs', 'value'),
 };
 
+const noOptions = {};
+
 /**
  * Locks with fencing tokens, granted in the order in which the requests reach the leader. They are not re-entrant. All locks of
  * this object share one lease in each shard; after that was lost, the next request takes a new one.
@@ -74,9 +76,14 @@ export class Locks implements AsyncDisposable {
    * - `ERR_LEASE_EXPIRED`: the lease was lost while it waited.
    * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OVERLOADED`, `ERR_OPTION_INVALID`.
    */
-  async acquire(name: string, options: AcquireOptions = {}): Promise<Lock> {
-    this.#lifetime.admit(options, allowed.acquire);
-    return (await this.#request(wishOf('lock', name, options), options)) as Lock;
+  acquire(name: string, options: AcquireOptions = noOptions): Promise<Lock> {
+    // Not async, because a further promise for each request shows in the throughput.
+    try {
+      this.#lifetime.admit(options, allowed.acquire);
+      return this.#request(wishOf('lock', name, options), options) as Promise<Lock>;
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** Undefined where {@link acquire} would have to wait. */
@@ -158,14 +165,24 @@ export class Locks implements AsyncDisposable {
     return this.close().catch(() => undefined);
   }
 
-  async #request(wish: LockWish, limits: CallLimits): Promise<Lock | undefined> {
-    using call = this.#lifetime.call(limits);
+  #request(wish: LockWish, limits: CallLimits): Promise<Lock | undefined> {
+    const call = this.#lifetime.call(limits);
+    const shards = this.#shards;
+    const requests = shards && this.#safeRequests(shards.at(shards.shardOf(wish.name)));
+    return requests?.acquire(wish, call, true) ?? this.#requestWithNewLease(wish, call);
+  }
+
+  async #requestWithNewLease(wish: LockWish, given: Call): Promise<Lock | undefined> {
+    using call = given;
     const shards = this.#shards ?? (await this.#openShards(call));
     const group = shards.at(shards.shardOf(wish.name));
-    const present = this.#requests.get(group);
-    const requests =
-      present?.keeper.state === 'safe' ? present : await call.unlessAborted(() => this.#newLease(group));
+    const requests = this.#safeRequests(group) ?? (await call.unlessAborted(() => this.#newLease(group)));
     return await requests.acquire(wish, call);
+  }
+
+  #safeRequests(group: ServiceGroup): LockRequests | undefined {
+    const present = this.#requests.get(group);
+    return present?.keeper.state === 'safe' ? present : undefined;
   }
 
   /** Undefined also while earlier requests wait for them, so that no later one overtakes those. */

@@ -5,8 +5,9 @@
  * A prepare is refused where it meets a lock, and never waits for it. So there is no deadlock.
  */
 import { CodedError, hasCode } from '@quorate/core';
-import { type Call, endlessMs } from '../client/call.ts';
-import { type Conditions, commandKind, type Decision, type TransactionId } from '../message.ts';
+import type { Call } from '../client/call.ts';
+import type { Receiver } from '../client/outcome.ts';
+import { type Conditions, commandKind, type TransactionId } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Access } from './key-locks.ts';
 import { overdueAfterMs } from './participant.ts';
@@ -21,6 +22,9 @@ export interface ShardAccess extends Access {
 export class Coordinator {
   readonly #shards: Shards;
   readonly #recovery: Recovery;
+  /** The shards that have prepared, each with the id. */
+  readonly #prepared: (readonly [shard: number, id: TransactionId])[] = [];
+  #hasGivenUp = false;
   /** The first lock that a prepare has met. */
   #met: readonly [shard: number, lock: LockedError] | undefined;
 
@@ -43,7 +47,7 @@ export class Coordinator {
     const id = await this.prepareAll(home, others, call);
     let commits: boolean;
     try {
-      [commits] = await this.decide(id, conditions, call);
+      commits = await this.decide(id, conditions, call);
     } catch (error) {
       void this.#recovery.end(id, shards);
       const onlyReads = [home, ...others].every(({ writes }) => writes.length === 0);
@@ -59,58 +63,72 @@ export class Coordinator {
 
   /** The first phase: home, and then all others side by side. If it fails, each shard is unlocked when it has answered. */
   async prepareAll(home: ShardAccess, others: readonly ShardAccess[], call: Call): Promise<TransactionId> {
-    const shards = others.map(({ shard }) => shard);
-    const recorded = this.prepare(home, [home.shard, 0], shards, call);
-    let votes: readonly Promise<TransactionId>[] = [];
     try {
-      const id = await call.unlessAborted(() => recorded);
-      votes = others.map((other) => this.prepare(other, id, [], call));
-      await call.unlessAborted(() => Promise.all(votes));
-      return id;
+      const id = await this.prepare(
+        [home],
+        [home.shard, 0],
+        others.map(({ shard }) => shard),
+        call,
+      );
+      return await this.prepare(others, id, [], call);
     } catch (error) {
-      // Only the coordinator can commit, so it need not wait for home to know the outcome.
-      recorded.then((id) => this.#recovery.end(id, []), ignore);
-      for (const [at, vote] of votes.entries())
-        vote.then((id) => this.#recovery.finishAll(id, false, [shards[at] as number]), ignore);
+      this.#hasGivenUp = true;
+      for (const [shard, id] of this.#prepared) this.#unlock(shard, id);
       // It has given up its own locks, so it may wait now.
       if (this.#met !== undefined) await this.#recovery.waitForLock(...this.#met, call);
       throw hasCode(error, 'ERR_OUTCOME_UNKNOWN') ? aborted('the vote of a shard was lost') : error;
     }
   }
 
-  /** It outlasts the call, so that the coordinator learns which locks it has to release. */
-  async prepare(
-    { shard, reads, writes }: ShardAccess,
-    id: TransactionId,
+  /**
+   * Resolves when all these shards have prepared. The commands outlast the call, so that the coordinator learns which locks
+   * it has to release. A shard that has refused holds nothing, and one that has not answered is swept.
+   */
+  prepare(
+    accessed: readonly ShardAccess[],
+    given: TransactionId,
     others: readonly number[],
     call: Call,
   ): Promise<TransactionId> {
-    call.throwIfAborted();
-    const timeoutMs = Math.min(Math.max(0, call.leftMs) + overdueAfterMs, endlessMs);
-    try {
-      return await this.#shards
-        .at(shard)
-        .propose([commandKind.prepare, id, others, reads, writes], { timeoutMs });
-    } catch (error) {
-      if (isLocked(error)) this.#met ??= [shard, error];
-      throw error;
-    } finally {
-      this.#recovery.sweepSoon(shard);
+    const step = call.beginStep<TransactionId>();
+    let missing = accessed.length;
+    for (const { shard, reads, writes } of accessed) {
+      const vote: Receiver<number> = {
+        resolve: (number) => {
+          const id = [given[0], number] as const;
+          this.#recovery.sweepSoon(shard);
+          if (this.#hasGivenUp) this.#unlock(shard, id);
+          else this.#prepared.push([shard, id]);
+          if (--missing === 0) step.resolve(id);
+        },
+        reject: (error) => {
+          this.#recovery.sweepSoon(shard);
+          if (isLocked(error)) this.#met ??= [shard, error];
+          step.reject(error);
+        },
+      };
+      const command = [commandKind.prepare, given, others, reads, writes] as const;
+      this.#shards.at(shard).submit(command, vote, call.deadlineMs + overdueAfterMs);
     }
+    return step.promise;
   }
 
   /**
    * Asked once only. Another may finish a committed transaction and have its record forgotten, and a second question
    * would then be told that it was aborted.
+   * @returns whether it is committed
    */
-  decide(id: TransactionId, conditions: Conditions, call: Call): Promise<Decision> {
-    return this.#shards.at(id[0]).propose([commandKind.decide, id, true, conditions], call.remaining());
+  decide(id: TransactionId, conditions: Conditions, call: Call): Promise<boolean> {
+    return this.#shards.at(id[0]).proposeIn(call, [commandKind.decide, id, true, conditions]);
+  }
+
+  /** Only the coordinator can commit, so it need not wait for home to know the outcome. */
+  #unlock(shard: number, id: TransactionId): void {
+    if (shard === id[0]) void this.#recovery.end(id, []);
+    else void this.#recovery.finishAll(id, false, [shard]);
   }
 }
 
 function aborted(why: string): CodedError {
   return new CodedError('ERR_CONFLICT', why, {});
 }
-
-/** A shard that has refused holds nothing, and one that has not answered is swept. */
-function ignore(): void {}

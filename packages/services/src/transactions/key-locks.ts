@@ -22,21 +22,21 @@ export class KeyLocks<Holder extends Access> {
   #listedLengths: readonly number[] | undefined;
 
   lock(holder: Holder): void {
-    for (const [key] of holder.writes) {
+    for (const { 0: key } of holder.writes) {
       this.#written.set(key, holder);
       this.#sortedForChange()?.set(key, holder);
     }
-    for (const [key] of holder.reads.keys) share(this.#read, key, holder);
+    for (const { 0: key } of holder.reads.keys) share(this.#read, key, holder);
     for (const [prefix] of holder.reads.ranges) share(this.#listed, prefix, holder);
     if (holder.reads.ranges.length > 0) this.#listedLengths = undefined;
   }
 
   unlock(holder: Holder): void {
-    for (const [key] of holder.writes) {
+    for (const { 0: key } of holder.writes) {
       this.#written.delete(key);
       this.#sortedForChange()?.delete(key);
     }
-    for (const [key] of holder.reads.keys) unshare(this.#read, key, holder);
+    for (const { 0: key } of holder.reads.keys) unshare(this.#read, key, holder);
     for (const [prefix] of holder.reads.ranges) unshare(this.#listed, prefix, holder);
     if (holder.reads.ranges.length > 0) this.#listedLengths = undefined;
   }

@@ -125,7 +125,8 @@ export class Participant {
 
   /** For commands only: a key that others have locked shared is reserved for the next attempt. */
   checkWrites(keys: readonly string[]): Refusal | undefined {
-    for (const key of this.#prepared.size === 0 ? [] : keys) {
+    for (let at = 0; at < keys.length && this.#prepared.size > 0; at++) {
+      const key = keys[at] as string;
       const holder = this.#locks.holderOf(key);
       if (holder === undefined) continue;
       if (holder !== this.#locks.writerOf(key)) this.reservations.reserve('write', key);

@@ -8,6 +8,7 @@
 import { type CodedError, hasCode } from '@quorate/core';
 import { pause } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
+import { Outcome, type Receiver } from '../client/outcome.ts';
 import {
   commandKind,
   type Decision,
@@ -116,18 +117,28 @@ export class Recovery {
    * The second phase. It never rejects: what it cannot finish stays for the next who meets it.
    * @param others for a commit, all shards but home: its record may go only when none of them will ask for it
    */
-  async finishAll(id: TransactionId, commits: boolean, others: readonly number[]): Promise<void> {
-    let isFinished = true;
-    const failed = (): void => {
-      isFinished = false;
+  finishAll(id: TransactionId, commits: boolean, others: readonly number[]): Promise<void> {
+    const answered = new Outcome<void>();
+    let missing = others.length;
+    let mayForget = commits;
+    const endIfAnswered = (): void => {
+      if (missing > 0) return;
+      if (mayForget) this.#forget(id);
+      answered.resolve();
     };
-    for (const finishing of others.map((shard) => this.#finish(id, commits, shard).catch(failed)))
-      await finishing;
-    if (commits && isFinished)
-      this.#shards
-        .at(id[0])
-        .propose([commandKind.forget, id], {})
-        .catch(() => this.sweepSoon(id[0]));
+    const receiver: Receiver<void> = {
+      resolve() {
+        missing -= 1;
+        endIfAnswered();
+      },
+      reject() {
+        mayForget = false;
+        receiver.resolve();
+      },
+    };
+    endIfAnswered();
+    for (const shard of others) this.#shards.at(shard).submit([commandKind.finish, id, commits], receiver);
+    return answered.promise;
   }
 
   /** Sweeps these shards until it is disposed of. */
@@ -182,7 +193,16 @@ export class Recovery {
     return true;
   }
 
+  #forget(id: TransactionId): void {
+    const [home] = id;
+    this.#shards
+      .at(home)
+      .submit([commandKind.forget, id], { resolve: ignore, reject: () => this.sweepSoon(home) });
+  }
+
   #finish(id: TransactionId, commits: boolean, shard: number): Promise<unknown> {
     return this.#shards.at(shard).propose([commandKind.finish, id, commits], {});
   }
 }
+
+function ignore(): void {}

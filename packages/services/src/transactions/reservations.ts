@@ -29,14 +29,14 @@ export class Reservations {
   }
 
   release(purpose: Purpose, names: readonly string[]): void {
-    if (this.#isEmpty) return;
+    if (this.#isEmpty()) return;
     const reserved = this.#current(purpose);
     for (const name of names) reserved.delete(name);
   }
 
   /** Undefined if a prepare may take these locks. */
   check({ reads, writes }: Access): Refusal | undefined {
-    if (this.#isEmpty) return undefined;
+    if (this.#isEmpty()) return undefined;
     const keys = this.#current('write');
     for (const [key] of reads.keys) if (keys.has(key)) return reservedFor('write', key);
     for (const prefix of new Set(reads.ranges.map(([listed]) => listed)))
@@ -56,7 +56,7 @@ export class Reservations {
     this.#reserved[purpose].set(name, untilMs);
   }
 
-  get #isEmpty(): boolean {
+  #isEmpty(): boolean {
     return this.#reserved.write.size + this.#reserved.list.size === 0;
   }
 

@@ -98,12 +98,8 @@ function commit(
   const home = accessed[0] as ShardAccess;
   if (accessed.length > 1)
     return new Coordinator(shards, recovery).commit(home, accessed.slice(1), conditions, call);
-  // Only the session knows whether a command that it gives up may still take effect, so its error is passed on.
-  return recovery.pastLocks(home.shard, call, () =>
-    shards
-      .at(home.shard)
-      .propose([commandKind.commit, home.reads, home.writes, conditions], call.remaining()),
-  );
+  const command = [commandKind.commit, home.reads, home.writes, conditions] as const;
+  return recovery.pastLocks(home.shard, call, () => shards.at(home.shard).proposeIn(call, command));
 }
 
 /**

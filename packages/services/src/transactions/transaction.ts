@@ -2,6 +2,7 @@
 import { CodedError } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
+import type { Receiver } from '../client/outcome.ts';
 import { type Entry, entryOf } from '../kv/entry.ts';
 import type { Lease } from '../lease/lease.ts';
 import { checkName, invalid } from '../limits.ts';
@@ -117,8 +118,12 @@ export class Attempt implements Transaction {
   end(keepsWrites: boolean, lock: string | undefined): readonly ShardAccess[] {
     this.#hasEnded = true;
     if (!keepsWrites && this.#readKeys.length + this.#readRanges.length === 0) return [];
-    const accessed: GrowingAccess[] = [];
     const shards = this.#shards;
+    if (shards.count === 1 && keepsWrites && this.#writes.length > 0) {
+      const reads = { keys: this.#readKeys, ranges: this.#readRanges.map(([, range]) => range) };
+      return [{ shard: 0, reads, writes: this.#writes }];
+    }
+    const accessed: GrowingAccess[] = [];
     if (lock !== undefined) accessIn(accessed, shards.shardOf(lock));
     if (keepsWrites && this.#writes.length > 0) {
       accessIn(accessed, shards.shardOf(this.#writes.reduce(firstByKey)[0]));
@@ -129,21 +134,30 @@ export class Attempt implements Transaction {
     return accessed;
   }
 
-  async #readKey(key: string): Promise<EntryRow | null> {
+  #readKey(key: string): Promise<EntryRow | null> {
     const call = this.#call;
     const shard = this.#shards.shardOf(key);
+    const step = call.beginStep<EntryRow | null>();
+    const receiver: Receiver<EntryRow | null | undefined> = {
+      resolve: (row) => {
+        if (row === undefined)
+          return void this.#readAlone(shard, key).then(receiver.resolve, receiver.reject);
+        this.#unanswered -= 1;
+        if (!this.#hasEnded) this.#readKeys.push([key, row?.[1] ?? 0]);
+        step.resolve(row);
+      },
+      reject: (error) => {
+        this.#unanswered -= 1;
+        step.reject(error);
+      },
+    };
     this.#unanswered += 1;
-    try {
-      let row = await call.unlessAborted(() => this.#shards.at(shard).getTogether(key, call.readDeadlineMs));
-      if (row === undefined)
-        row = await this.#recovery.pastLocks(shard, call, () =>
-          this.#query<EntryRow | null>(shard, ['get', key]),
-        );
-      this.#readKeys.push([key, row?.[1] ?? 0]);
-      return row;
-    } finally {
-      this.#unanswered -= 1;
-    }
+    this.#shards.at(shard).getTogether(key, receiver, call.readDeadlineMs);
+    return step.promise;
+  }
+
+  #readAlone(shard: number, key: string): Promise<EntryRow | null> {
+    return this.#recovery.pastLocks(shard, this.#call, () => this.#query(shard, ['get', key]));
   }
 
   async #readPage(

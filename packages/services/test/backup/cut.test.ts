@@ -12,7 +12,7 @@ import { SnapshotChunks } from '../../../consensus/src/replica/snapshots/state-b
 import { Kv, serviceStateMachines, servicesGroupName } from '../../src/index.ts';
 import type { StoreRow } from '../../src/kv/store.ts';
 import { commandKind } from '../../src/message.ts';
-import type { Prepared } from '../../src/transactions/participant.ts';
+import type { Prepared } from '../../src/transactions/prepared-table.ts';
 import { fromStored } from '../../src/value.ts';
 import { codeOf } from '../calm-cluster.ts';
 import { keepTransferring, openAccounts, total } from './bank.ts';

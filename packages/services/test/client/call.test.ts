@@ -1,5 +1,5 @@
 import { getEventListeners } from 'node:events';
-import { systemClock } from '@quorate/core';
+import { type Clock, systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { Call } from '../../src/client/call.ts';
 
@@ -49,4 +49,26 @@ test('an abort rejects the steps that are under way, whichever have ended before
     const outcomes = await Promise.all(steps.map((step) => step.catch((error: unknown) => error)));
     expect(outcomes).toEqual(places.map((at) => (ended.includes(at) ? at : reason)));
   }
+});
+
+test('calls with one deadline share a timer, which ends with the last of them', () => {
+  const timers = new Set<() => void>();
+  const clock: Clock = {
+    ...systemClock,
+    nowMs: () => 0.5,
+    after(_, run) {
+      timers.add(run);
+      return { cancel: () => void timers.delete(run) };
+    },
+  };
+  const begin = (): Call[] => places.map(() => new Call(clock, { timeoutMs: 100 }));
+  for (const call of begin()) {
+    expect(timers.size).toBe(1);
+    call[Symbol.dispose]();
+  }
+  expect(timers.size).toBe(0);
+  const calls = begin();
+  calls[1]?.[Symbol.dispose]();
+  for (const run of timers) if (timers.delete(run)) run();
+  expect(calls.map(({ signal }) => signal.aborted)).toEqual([true, false, true, true]);
 });

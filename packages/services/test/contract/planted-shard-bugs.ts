@@ -79,7 +79,7 @@ export const plantedShardBugs: readonly PlantedBug[] = [
     plant: () => [
       method(`${coordinator}#decide`, (decide) => async (self, ...given) => {
         decide.call(self, ...given).catch(() => undefined);
-        return [true, []];
+        return true;
       }),
     ],
     red: /dead before step 3/,
@@ -114,17 +114,12 @@ export const plantedShardBugs: readonly PlantedBug[] = [
       return [
         method(`${coordinator}#prepareAll`, () => async (self, home, others: ShardAccess[], call) => {
           const id = [home.shard, ++number];
-          await Promise.all(
-            [home, ...others].map((one) =>
-              self.prepare(
-                one,
-                id,
-                others.map(({ shard }) => shard),
-                call,
-              ),
-            ),
+          return self.prepare(
+            [home, ...others],
+            id,
+            others.map(({ shard }) => shard),
+            call,
           );
-          return id;
         }),
       ];
     },

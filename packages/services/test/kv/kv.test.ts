@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { Kv, servicesGroupName, type Transaction } from '../../src/index.ts';
 import { codeOf, onCalmCluster, take } from '../calm-cluster.ts';
+import { intercepted } from '../intercept.ts';
 
 const keysOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `k/${10_000 + at}`);
 
@@ -230,5 +231,59 @@ test(
     expect(await codeOf(hurried)).toBe('ERR_OUTCOME_UNKNOWN');
     await cluster.faults.heal();
     expect(await codeOf(patient)).toBeUndefined();
+  }),
+);
+
+test(
+  'calls that share a command each have their own result, in their order',
+  onCalmCluster(async ({ cluster }) => {
+    let sent = 0;
+    const kv = await Kv.open(intercepted(cluster, (_, __, at) => at === 0 && sent++));
+    const revision = await kv.put('a', 0);
+    sent = 0;
+    const results = await Promise.all([
+      kv.put('a', 1, { ifRevision: revision }),
+      codeOf(kv.put('a', 2, { ifRevision: revision })),
+      kv.delete('a'),
+      kv.delete('a'),
+      kv.put('a', 3),
+    ]);
+    expect(results).toEqual([revision + 1, 'ERR_CONFLICT', true, false, revision + 3]);
+    await Promise.all(keysOf(100).map((key) => kv.transact(async (t) => t.put(key, await t.get('a')))));
+    // One command for the first calls, and a query and a command for the transactions.
+    expect(sent).toBe(3);
+  }),
+);
+
+test(
+  'the signal of a call ends none of its neighbours',
+  onCalmCluster(async ({ kv }) => {
+    const ending = new AbortController();
+    const puts = [kv.put('a', 1), kv.put('b', 1, { signal: ending.signal }), kv.put('c', 1)];
+    ending.abort();
+    expect(await Promise.all(puts.map(codeOf))).toEqual([undefined, 'ERR_ABORTED', undefined]);
+    expect(await take(kv.list(''))).toMatchObject([{ key: 'a' }, { key: 'c' }]);
+  }),
+);
+
+test(
+  'a transaction that is too large for a command fails alone',
+  onCalmCluster(async ({ kv }) => {
+    // Its keys and values alone are just allowed.
+    const value = 'x'.repeat(2 ** 20 - 'k/10000'.length);
+    const calls = [1, 16, 1].map((count) =>
+      kv.transact((t) => keysOf(count).map((key) => t.put(key, count === 1 ? 1 : value))),
+    );
+    expect(await Promise.all(calls.map(codeOf))).toEqual([undefined, 'ERR_OPTION_INVALID', undefined]);
+  }),
+);
+
+test(
+  'a transaction reads more at once than one answer holds',
+  onCalmCluster(async ({ kv }) => {
+    const keys = keysOf(3);
+    for (const key of keys) await kv.put(key, key.repeat(100_000));
+    const read = await kv.transact((t) => Promise.all([...keys, 'none'].map((key) => t.get<string>(key))));
+    expect(read.map((entry) => entry?.value.slice(-7))).toEqual([...keys, undefined]);
   }),
 );

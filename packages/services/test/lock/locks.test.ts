@@ -1,6 +1,8 @@
 /** What each call of `Locks` does. */
 import { expect, test } from 'vitest';
+import { Locks, servicesGroupName } from '../../src/index.ts';
 import { codeOf, onCalmCluster } from '../calm-cluster.ts';
+import { Hold } from '../intercept.ts';
 
 test(
   'a lock that is held and a cluster that is away are two errors, and neither leaves a waiter',
@@ -140,5 +142,47 @@ test(
     for (const call of [() => lock.release({ signal }), () => lease.revoke({ signal })])
       expect(await codeOf(call())).toBe('ERR_ABORTED');
     expect([lock.signal.aborted, lease.signal.aborted]).toEqual([false, false]);
+  }),
+);
+
+test(
+  'the waiters of one object each get their own lock, while others of them give up',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const other = await Locks.open(cluster.addClient('other'));
+    const names = [...'abcd'];
+    const held = await Promise.all(names.map((name) => other.acquire(name)));
+    expect(await codeOf(locks.acquire('a', { timeoutMs: 50 }))).toBe('ERR_LOCK_HELD');
+    const granted: string[] = [];
+    const waiters = names.map((name) =>
+      codeOf(
+        locks.acquire(name, name === 'b' ? { timeoutMs: 50 } : {}).then((lock) => granted.push(lock.name)),
+      ),
+    );
+    expect(await waiters[1]).toBe('ERR_LOCK_HELD');
+    for (const at of [3, 1, 0, 2]) await held[at]?.release();
+    await Promise.all(waiters);
+    expect(granted).toEqual([...'dac']);
+  }),
+);
+
+test(
+  'a grant that is told before the answer to its acquire is not lost',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const [first, second] = [await locks.acquire('a'), await locks.acquire('b')];
+    const client = cluster.addClient('other');
+    const other = await Locks.open(client);
+    const asking = other.acquire('a');
+    await cluster.sleep(100);
+    const group = await client.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
+    const propose = group.propose.bind(group);
+    const late = new Hold();
+    group.propose = (command, options) => propose(command, options).finally(() => late.pass());
+    const overtaken = other.acquire('b', { timeoutMs: 1_000 });
+    await late.reached;
+    await second.release();
+    await first.release();
+    const { token } = await asking;
+    late.release();
+    expect((await overtaken).token).toBe(token - 1);
   }),
 );

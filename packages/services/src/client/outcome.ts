@@ -1,0 +1,43 @@
+/** How a call learns its outcome. On the paths that every call takes, a promise for each layer costs more than the work. */
+import { CodedError } from '@quorate/core';
+import { isRefusal, type Refusal } from '../message.ts';
+
+/** Is told once how something has ended. Its methods do not throw. */
+export interface Receiver<T> {
+  resolve(value: T): void;
+  reject(error: unknown): void;
+}
+
+/** The functions that settle the newest promise. A shared function takes them out, which saves a closure for each. */
+let resolveLast: (value: never) => void;
+let rejectLast: (error: unknown) => void;
+
+function takeSettling(resolve: (value: never) => void, reject: (error: unknown) => void): void {
+  resolveLast = resolve;
+  rejectLast = reject;
+}
+
+/** A promise, and the receiver that settles it. */
+export class Outcome<T> implements Receiver<T> {
+  readonly promise = new Promise<T>(takeSettling);
+  readonly #resolve = resolveLast as (value: T) => void;
+  readonly #reject = rejectLast;
+
+  resolve(value: T): void {
+    this.#resolve(value);
+  }
+
+  reject(error: unknown): void {
+    this.#reject(error);
+  }
+}
+
+export function errorOf({ refused, message, details }: Refusal): CodedError {
+  return new CodedError(refused, message, details);
+}
+
+/** @throws CodedError with the code of a refusal */
+export function accepted<Result>(result: unknown): Result {
+  if (isRefusal(result)) throw errorOf(result);
+  return result as Result;
+}
