@@ -47,7 +47,9 @@ test('commands come out of a batch as they went in, by way of the same bytes as 
   expect(new Set(commands.map(([kind]) => kind)).size).toBe(9);
   const batch = batchOf(commands);
   expect(callsIn(batch)).toEqual(commands);
-  expect(createHash('sha256').update(encodeValue(batch)).digest('hex')).toMatchInlineSnapshot(`"7f26eab16251dcb1fbde338700dc87660a9688aa5da3917107c0dcc18a7cf719"`);
+  expect(createHash('sha256').update(encodeValue(batch)).digest('hex')).toMatchInlineSnapshot(
+    `"7f26eab16251dcb1fbde338700dc87660a9688aa5da3917107c0dcc18a7cf719"`,
+  );
 });
 
 test('each command of a batch has its result', () => {

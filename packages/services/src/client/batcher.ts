@@ -5,7 +5,7 @@
  * Calls stay in their order. They share a batch only if they have one signal and nearly one deadline, so whatever the
  * session says of the batch is true of each.
  */
-import { type CallOptions, defaultSessionLimitsOfClient } from '@quorate/consensus';
+import type { CallOptions } from '@quorate/consensus';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { isRefusal } from '../message.ts';
 import { endlessMs } from './call.ts';
@@ -18,12 +18,12 @@ const slackMsMax = 10;
 /** With fewer calls under way, waiting would cost more than a larger batch saves. */
 const holdsFromCalls = 8;
 const holdMsMax = 50;
-const { outstandingMax } = defaultSessionLimitsOfClient;
 
 export type BatchOptions = CallOptions & { readonly timeoutMs: number };
 
 export interface BatcherParts<Item, Field> {
   readonly clock: Clock;
+  readonly outstandingMax: number;
   /** Whether a call may also wait until the last batch is answered, so that its own grows. */
   readonly mayWait: (item: Item) => boolean;
   /** Appends the fields of a call. @returns about how many bytes they have */
@@ -61,6 +61,7 @@ export class Batcher<Item, Field = unknown> {
 
   /** The receiver gets a refusal as an error, and ERR_OVERLOADED. */
   add(item: Item, receiver: Receiver<unknown>, deadlineMs: number, signal?: AbortSignal): void {
+    const { outstandingMax } = this.#parts;
     if (this.#outstanding >= outstandingMax) {
       const line = `${outstandingMax} calls are outstanding`;
       return receiver.reject(new CodedError('ERR_OVERLOADED', line, { outstandingMax }));

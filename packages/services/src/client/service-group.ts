@@ -2,6 +2,7 @@
 import {
   type CallOptions,
   type ClusterStatus,
+  defaultSessionLimitsOfClient,
   type Group,
   type GroupSource,
   type OpenGroupOptions,
@@ -73,6 +74,7 @@ export class ServiceGroup {
     this.stopped = stopped;
     this.#commands = new Batcher({
       clock,
+      outstandingMax: defaultSessionLimitsOfClient.outstandingMax,
       // Callers that put scatter over the shards. The steps of a lock or a transaction would each pay for the wait.
       mayWait: (command) => name !== servicesGroupName && command[0] === commandKind.put,
       write: writeCommand,
@@ -80,6 +82,7 @@ export class ServiceGroup {
     });
     this.#reads = new Batcher({
       clock,
+      outstandingMax: Number.POSITIVE_INFINITY,
       mayWait: () => false,
       write(key, keys) {
         keys.push(key);

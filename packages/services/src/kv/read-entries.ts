@@ -4,7 +4,7 @@ import type { Participant } from '../transactions/participant.ts';
 import { type StoredValue, sizeOf } from '../value.ts';
 import type { Store } from './store.ts';
 
-const answerBytesMax = 2 ** 20;
+const answerBytesMax = 4 * 2 ** 20;
 
 export function readEntries(store: Store, participant: Participant, keys: readonly string[]): EntryColumns {
   const revisions: (number | null)[] = [];

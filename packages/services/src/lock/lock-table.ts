@@ -5,7 +5,7 @@
  * frees a lock also grants it to the next, and notifies only the lease of that one.
  */
 import { NotYet } from '@quorate/consensus';
-import { type Link, LinkedList } from '../collections/linked-list.ts';
+import { LinkedList } from '../collections/linked-list.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
 import { Deadlines } from '../lease/deadlines.ts';
 import type { MachineContext } from '../machine-context.ts';
@@ -19,40 +19,17 @@ import {
 } from '../message.ts';
 import { ownCopyOf } from '../value.ts';
 import { mayJoinHolders } from './grant-rule.ts';
+import {
+  countInUse,
+  grantsOf,
+  isFree,
+  keyOf,
+  type LeaseRequests,
+  type LockRequest,
+  type LockState,
+  partsOf,
+} from './lock-state.ts';
 import { type SavedNumbers, UsedNumbers } from './used-numbers.ts';
-
-interface LockRequest {
-  readonly lease: number;
-  readonly number: number;
-  readonly wish: LockWish;
-  readonly lock: LockState;
-  /** Its place in the queue, or among the holders. */
-  link: Link<LockRequest> | undefined;
-  /** Its place among the grants of its lease. */
-  grantLink: Link<LockRequest> | undefined;
-  /** The revision of its grant; 0 while it waits. */
-  token: number;
-}
-
-interface LockState {
-  readonly space: LockSpace;
-  readonly name: string;
-  /** In the order of their tokens. */
-  readonly holders: LinkedList<LockRequest>;
-  readonly queue: LinkedList<LockRequest>;
-  /** How many of them use it as a semaphore, and with how many permits. */
-  semaphoreUsers: number;
-  permits: number;
-  /** Nothing is granted before this lease time; 0 if no lock-delay runs. */
-  notBeforeMs: number;
-}
-
-interface LeaseRequests {
-  readonly byNumber: RenewedMap<number, LockRequest>;
-  readonly used: UsedNumbers;
-  /** For `grantsAfter`, from its first call on, and no part of the replicated state: holders in the order of their tokens. */
-  grants?: LinkedList<LockRequest>;
-}
 
 export type LockRow =
   | readonly ['numbers', lease: number, used: SavedNumbers]
@@ -290,36 +267,6 @@ export class LockTable {
     this.#byLease.set(lease, requests);
     return requests;
   }
-}
-
-function isFree({ holders, queue, notBeforeMs }: LockState): boolean {
-  return holders.size === 0 && queue.size === 0 && notBeforeMs === 0;
-}
-
-/** The permits of a semaphore or the parties of a barrier, as others have named them. */
-function countInUse(lock: LockState, mode: 'semaphore' | 'barrier'): number | undefined {
-  // The holders of a barrier have passed it, and do not concern the next round.
-  if (mode === 'barrier') return lock.queue.first?.wish.count;
-  return lock.semaphoreUsers > 0 ? lock.permits : undefined;
-}
-
-function grantsOf(requests: LeaseRequests): LinkedList<LockRequest> {
-  if (requests.grants !== undefined) return requests.grants;
-  requests.grants = new LinkedList();
-  const holders = requests.byNumber.values().filter(({ token }) => token !== 0);
-  for (const holder of holders.sort((one, other) => one.token - other.token))
-    holder.grantLink = requests.grants.add(holder);
-  return requests.grants;
-}
-
-/** As snapshots name a lock. */
-function keyOf({ space, name }: LockState): string {
-  return `${space}/${name}`;
-}
-
-function partsOf(key: string): readonly [space: LockSpace, name: string] {
-  const slash = key.indexOf('/');
-  return [key.slice(0, slash) as LockSpace, key.slice(slash + 1)];
 }
 
 function grantsTopic(lease: number): string {

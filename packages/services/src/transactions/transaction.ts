@@ -39,6 +39,14 @@ interface KeyUse {
   writeAt: number | undefined;
 }
 
+interface Notes {
+  readonly touched: Map<string, KeyUse>;
+  readonly readKeys: (readonly [key: string, revision: number])[];
+  readonly readRanges: (readonly [shard: number, range: ReadRange])[];
+  readonly writes: Write[];
+  writtenBytes: number;
+}
+
 const keysMax = 10_000;
 const bytesMax = 16 * 2 ** 20;
 
@@ -46,13 +54,15 @@ export class Attempt implements Transaction {
   readonly #shards: Shards;
   readonly #recovery: Recovery;
   readonly #call: Call;
-  readonly #touched = new Map<string, KeyUse>();
-  readonly #readKeys: (readonly [key: string, revision: number])[] = [];
-  readonly #readRanges: (readonly [shard: number, range: ReadRange])[] = [];
-  readonly #writes: Write[] = [];
-  #writtenBytes = 0;
+  /** Dropped at its end: kept until the commit is answered, the notes of many transactions would reach the old generation. */
+  #notes: Notes | undefined = {
+    touched: new Map(),
+    readKeys: [],
+    readRanges: [],
+    writes: [],
+    writtenBytes: 0,
+  };
   #unanswered = 0;
-  #hasEnded = false;
 
   constructor(shards: Shards, recovery: Recovery, call: Call) {
     this.#shards = shards;
@@ -80,7 +90,9 @@ export class Attempt implements Transaction {
   async *list<T>(prefix: string): AsyncGenerator<Entry<T>> {
     checkName('prefix', prefix, 0);
     const own = new Map(
-      this.#writes.filter(([key]) => key.startsWith(prefix)).map((write) => [write[0], write]),
+      this.#openNotes()
+        .writes.filter(([key]) => key.startsWith(prefix))
+        .map((write) => [write[0], write]),
     );
     let after: string | null = null;
     const pages = mergedPages(this.#shards.under(prefix), (...page) => this.#readPage(prefix, ...page));
@@ -92,7 +104,7 @@ export class Attempt implements Transaction {
       const merged = [...rows.filter(([key]) => !own.has(key)), ...written.flatMap(rowsOf)];
       for (const row of merged.sort(byKey)) {
         // The loop over this list may have written the key meanwhile.
-        const write = this.#writeOf(this.#touched.get(row[0]));
+        const write = this.#writeOf(this.#notes?.touched.get(row[0]));
         for (const present of write === undefined ? [row] : rowsOf(write)) yield entryOf(present);
       }
       after = through;
@@ -116,21 +128,22 @@ export class Attempt implements Transaction {
    * meet at home, before they hold anything, in whatever order they write
    */
   end(keepsWrites: boolean, lock: string | undefined): readonly ShardAccess[] {
-    this.#hasEnded = true;
-    if (!keepsWrites && this.#readKeys.length + this.#readRanges.length === 0) return [];
+    const { readKeys, readRanges, writes } = this.#openNotes();
+    this.#notes = undefined;
+    if (!keepsWrites && readKeys.length + readRanges.length === 0) return [];
     const shards = this.#shards;
-    if (shards.count === 1 && keepsWrites && this.#writes.length > 0) {
-      const reads = { keys: this.#readKeys, ranges: this.#readRanges.map(([, range]) => range) };
-      return [{ shard: 0, reads, writes: this.#writes }];
+    if (shards.count === 1 && keepsWrites && writes.length > 0) {
+      const reads = { keys: readKeys, ranges: readRanges.map(([, range]) => range) };
+      return [{ shard: 0, reads, writes }];
     }
     const accessed: GrowingAccess[] = [];
     if (lock !== undefined) accessIn(accessed, shards.shardOf(lock));
-    if (keepsWrites && this.#writes.length > 0) {
-      accessIn(accessed, shards.shardOf(this.#writes.reduce(firstByKey)[0]));
-      for (const write of this.#writes) accessIn(accessed, shards.shardOf(write[0])).writes.push(write);
+    if (keepsWrites && writes.length > 0) {
+      accessIn(accessed, shards.shardOf(writes.reduce(firstByKey)[0]));
+      for (const write of writes) accessIn(accessed, shards.shardOf(write[0])).writes.push(write);
     }
-    for (const read of this.#readKeys) accessIn(accessed, shards.shardOf(read[0])).reads.keys.push(read);
-    for (const [shard, range] of this.#readRanges) accessIn(accessed, shard).reads.ranges.push(range);
+    for (const read of readKeys) accessIn(accessed, shards.shardOf(read[0])).reads.keys.push(read);
+    for (const [shard, range] of readRanges) accessIn(accessed, shard).reads.ranges.push(range);
     return accessed;
   }
 
@@ -143,7 +156,7 @@ export class Attempt implements Transaction {
         if (row === undefined)
           return void this.#readAlone(shard, key).then(receiver.resolve, receiver.reject);
         this.#unanswered -= 1;
-        if (!this.#hasEnded) this.#readKeys.push([key, row?.[1] ?? 0]);
+        this.#notes?.readKeys.push([key, row?.[1] ?? 0]);
         step.resolve(row);
       },
       reject: (error) => {
@@ -166,7 +179,7 @@ export class Attempt implements Transaction {
     after: string | null,
     divisor: number,
   ): Promise<Page<EntryRow>> {
-    this.#requireOpen();
+    this.#openNotes();
     this.#unanswered += 1;
     try {
       const page = await this.#recovery.pagePastLocks(shard, prefix, this.#call, () =>
@@ -174,7 +187,7 @@ export class Attempt implements Transaction {
       );
       const { rows, hasMore, revision } = page;
       const through = hasMore ? (rows.at(-1) as EntryRow)[0] : null;
-      this.#readRanges.push([shard, [prefix, after, through, rows.length, revision]]);
+      this.#notes?.readRanges.push([shard, [prefix, after, through, rows.length, revision]]);
       return page;
     } finally {
       this.#unanswered -= 1;
@@ -190,35 +203,37 @@ export class Attempt implements Transaction {
 
   #write(write: Write): void {
     const use = this.#touch(write[0]);
-    const bytes = this.#writtenBytes + bytesOf(write) - bytesOf(this.#writeOf(use));
+    const notes = this.#openNotes();
+    const bytes = notes.writtenBytes + bytesOf(write) - bytesOf(this.#writeOf(use));
     if (bytes > bytesMax) throw tooLarge(`at most ${bytesMax} bytes`);
-    this.#writtenBytes = bytes;
-    use.writeAt ??= this.#writes.length;
-    this.#writes[use.writeAt] = write;
+    notes.writtenBytes = bytes;
+    use.writeAt ??= notes.writes.length;
+    notes.writes[use.writeAt] = write;
   }
 
   #writeOf(use: KeyUse | undefined): Write | undefined {
-    return use?.writeAt === undefined ? undefined : this.#writes[use.writeAt];
+    return use?.writeAt === undefined ? undefined : this.#notes?.writes[use.writeAt];
   }
 
   #touch(key: string): KeyUse {
-    this.#requireOpen();
-    const known = this.#touched.get(key);
+    const { touched } = this.#openNotes();
+    const known = touched.get(key);
     if (known !== undefined) return known;
     checkName('key', key);
-    if (this.#touched.size === keysMax) throw tooLarge(`at most ${keysMax} keys`);
+    if (touched.size === keysMax) throw tooLarge(`at most ${keysMax} keys`);
     const use = { read: undefined, writeAt: undefined };
-    this.#touched.set(key, use);
+    touched.set(key, use);
     return use;
   }
 
-  #requireOpen(): void {
-    if (this.#hasEnded)
-      throw new CodedError(
-        'ERR_STOPPED',
-        'the transaction has ended: its function has to await all that uses it',
-        {},
-      );
+  /** @throws CodedError ERR_STOPPED after its end */
+  #openNotes(): Notes {
+    if (this.#notes !== undefined) return this.#notes;
+    throw new CodedError(
+      'ERR_STOPPED',
+      'the transaction has ended: its function has to await all that uses it',
+      {},
+    );
   }
 }
 

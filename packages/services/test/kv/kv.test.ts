@@ -281,7 +281,7 @@ test(
 test(
   'a transaction reads more at once than one answer holds',
   onCalmCluster(async ({ kv }) => {
-    const keys = keysOf(3);
+    const keys = keysOf(8);
     for (const key of keys) await kv.put(key, key.repeat(100_000));
     const read = await kv.transact((t) => Promise.all([...keys, 'none'].map((key) => t.get<string>(key))));
     expect(read.map((entry) => entry?.value.slice(-7))).toEqual([...keys, undefined]);

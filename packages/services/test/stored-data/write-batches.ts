@@ -4,7 +4,7 @@
  */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv, Locks } from '@quorate/services';
 
@@ -38,7 +38,7 @@ for (const algorithm of ['raft', 'multi-paxos'] as const) {
   // So that the last `forget` is in the logs, and a mark of the hash behind it.
   for (const key of [...both, ...both]) await kv.delete(key, { ifRevision: 0 }).catch(() => false);
   // Before the stop, which saves snapshots.
-  const filter = (path: string): boolean => !path.endsWith('.sock');
+  const filter = (path: string): boolean => !basename(path).startsWith('lock.');
   cpSync(storage.directory, join(import.meta.dirname, 'batches', algorithm), { recursive: true, filter });
   await cluster.stop();
   rmSync(storage.directory, { recursive: true });

@@ -1,0 +1,68 @@
+/** What the lock table keeps of a lock, of a request, and of the requests of a lease. */
+import { type Link, LinkedList } from '../collections/linked-list.ts';
+import type { RenewedMap } from '../collections/renewed-map.ts';
+import type { LockSpace, LockWish } from '../message.ts';
+import type { UsedNumbers } from './used-numbers.ts';
+
+export interface LockRequest {
+  readonly lease: number;
+  readonly number: number;
+  readonly wish: LockWish;
+  readonly lock: LockState;
+  /** Its place in the queue, or among the holders. */
+  link: Link<LockRequest> | undefined;
+  /** Its place among the grants of its lease. */
+  grantLink: Link<LockRequest> | undefined;
+  /** The revision of its grant; 0 while it waits. */
+  token: number;
+}
+
+export interface LockState {
+  readonly space: LockSpace;
+  readonly name: string;
+  /** In the order of their tokens. */
+  readonly holders: LinkedList<LockRequest>;
+  readonly queue: LinkedList<LockRequest>;
+  /** How many of them use it as a semaphore, and with how many permits. */
+  semaphoreUsers: number;
+  permits: number;
+  /** Nothing is granted before this lease time; 0 if no lock-delay runs. */
+  notBeforeMs: number;
+}
+
+export interface LeaseRequests {
+  readonly byNumber: RenewedMap<number, LockRequest>;
+  readonly used: UsedNumbers;
+  /** For `grantsAfter`, from its first call on, and no part of the replicated state: holders in the order of their tokens. */
+  grants?: LinkedList<LockRequest>;
+}
+
+export function isFree({ holders, queue, notBeforeMs }: LockState): boolean {
+  return holders.size === 0 && queue.size === 0 && notBeforeMs === 0;
+}
+
+/** The permits of a semaphore or the parties of a barrier, as others have named them. */
+export function countInUse(lock: LockState, mode: 'semaphore' | 'barrier'): number | undefined {
+  // The holders of a barrier have passed it, and do not concern the next round.
+  if (mode === 'barrier') return lock.queue.first?.wish.count;
+  return lock.semaphoreUsers > 0 ? lock.permits : undefined;
+}
+
+export function grantsOf(requests: LeaseRequests): LinkedList<LockRequest> {
+  if (requests.grants !== undefined) return requests.grants;
+  requests.grants = new LinkedList();
+  const holders = requests.byNumber.values().filter(({ token }) => token !== 0);
+  for (const holder of holders.sort((one, other) => one.token - other.token))
+    holder.grantLink = requests.grants.add(holder);
+  return requests.grants;
+}
+
+/** As snapshots name a lock. */
+export function keyOf({ space, name }: LockState): string {
+  return `${space}/${name}`;
+}
+
+export function partsOf(key: string): readonly [space: LockSpace, name: string] {
+  const slash = key.indexOf('/');
+  return [key.slice(0, slash) as LockSpace, key.slice(slash + 1)];
+}
