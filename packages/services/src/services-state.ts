@@ -4,8 +4,10 @@
  */
 import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
+import { BatchReader, resultInBatch } from './command-batch.ts';
 import { type Failure, failureOf, type Put } from './compute/job-messages.ts';
 import { JobTable, type JobTableRow } from './compute/job-table.ts';
+import { readEntries } from './kv/read-entries.ts';
 import { Store, type StoredEntry, type StoreRow } from './kv/store.ts';
 import { checkReads, checkRevision } from './kv/validation.ts';
 import { type LeaseRow, LeaseTable } from './lease/lease-table.ts';
@@ -20,6 +22,7 @@ import {
   type HistoryLimits,
   type HistoryName,
   type Layout,
+  noConditions,
   type Query,
   type ReadSet,
   type Refusal,
@@ -28,7 +31,8 @@ import {
   type Write,
 } from './message.ts';
 import { Tree } from './names/tree.ts';
-import { Participant, type Prepared } from './transactions/participant.ts';
+import { Participant } from './transactions/participant.ts';
+import type { Prepared } from './transactions/prepared-table.ts';
 import type { ReservationRow } from './transactions/reservations.ts';
 import { History } from './watch/history.ts';
 
@@ -62,11 +66,20 @@ export class ServicesState {
     return this.#context.revision;
   }
 
+  /** Frequent commands are taken apart by index, because an array pattern runs an iterator. */
   apply(command: Command, entry: WakeContext): unknown {
     this.#context.entry = entry;
     switch (command[0]) {
+      case commandKind.batch: {
+        const results: unknown[] = [];
+        for (const batch = new BatchReader(command[1]); batch.hasMore; ) {
+          const next = batch.command();
+          results.push(resultInBatch(next, this.apply(next, entry)));
+        }
+        return results;
+      }
       case commandKind.put: {
-        const [, key, value, conditions = {}] = command;
+        const { 1: key, 2: value, 3: conditions = noConditions } = command;
         return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
       }
       case commandKind.putAll: {
@@ -81,19 +94,19 @@ export class ServicesState {
         return this.#checkWrite(key, conditions) ?? this.#kv.delete(key);
       }
       case commandKind.commit: {
-        const [, reads, writes, conditions] = command;
+        const { 1: reads, 2: writes, 3: conditions } = command;
         return (
           this.#checkHeld(conditions) ?? this.#checkTransaction(reads, writes) ?? this.#kv.writeAll(writes)
         );
       }
       case commandKind.prepare: {
-        const [, id, others, reads, writes] = command;
+        const { 1: id, 2: others, 3: reads, 4: writes } = command;
         return (
           this.#checkTransaction(reads, writes) ?? this.#participant.prepare(id, others, { reads, writes })
         );
       }
       case commandKind.decide: {
-        const [, id, commits, conditions] = command;
+        const { 1: id, 2: commits, 3: conditions } = command;
         return this.#checkHeld(conditions) ?? this.#participant.decide(id, commits);
       }
       case commandKind.finish:
@@ -117,11 +130,11 @@ export class ServicesState {
       case commandKind.revoke:
         return this.#endLeases([command[1]], 'revoked');
       case commandKind.acquire: {
-        const [, lease, number, wish] = command;
+        const { 1: lease, 2: number, 3: wish } = command;
         return this.#leases.check(lease) ?? this.#locks.acquire(lease, number, wish);
       }
       case commandKind.release: {
-        const [, lease, number] = command;
+        const { 1: lease, 2: number } = command;
         return this.#leases.check(lease) ?? this.#locks.release(lease, number);
       }
       case commandKind.writeNode: {
@@ -160,6 +173,8 @@ export class ServicesState {
           (entry === undefined ? null : entryRowOf(key, entry))
         );
       }
+      case 'getAll':
+        return readEntries(this.#kv, this.#participant, query[1]);
       case 'list': {
         const [, prefix, after, ignoresLocks, divisor] = query;
         return (
@@ -183,8 +198,8 @@ export class ServicesState {
         const [, history, prefix, after] = query;
         return this.#histories[history].changesAfter(after, prefix);
       }
-      case 'token':
-        return this.#locks.tokenOf(query[1], query[2]);
+      case 'grants':
+        return this.#leases.check(query[1]) ?? this.#locks.grantsAfter(query[1], query[2]);
       case 'holders':
         return this.#locks.holdersOf(query[1], query[2]);
       case 'sequencer': {
@@ -307,8 +322,8 @@ export class ServicesState {
 
   /** Undefined if a transaction could commit here and now. */
   #checkTransaction(reads: ReadSet, writes: readonly Write[]): Refusal | undefined {
-    let refused = this.#checkReads(reads) ?? this.#participant.checkWrites(writes.map(([key]) => key));
-    for (const [, , lease] of writes) refused ??= this.#leases.check(lease);
+    let refused = this.#checkReads(reads) ?? this.#participant.checkWrites(writes.map((write) => write[0]));
+    for (const write of writes) refused ??= this.#leases.check(write[2]);
     return refused;
   }
 

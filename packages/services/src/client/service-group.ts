@@ -2,6 +2,7 @@
 import {
   type CallOptions,
   type ClusterStatus,
+  defaultSessionLimitsOfClient,
   type Group,
   type GroupSource,
   type OpenGroupOptions,
@@ -10,11 +11,20 @@ import {
   type StateMachineDefinition,
   timeoutMsOf,
 } from '@quorate/consensus';
-import { type Clock, CodedError, hasCode } from '@quorate/core';
+import { type Clock, hasCode } from '@quorate/core';
+import { asPutAll, type BatchedCommand, canBeBatched, writeCommand } from '../command-batch.ts';
 import machine, { type ServicesMachine } from '../machine.ts';
-import { type Command, isRefusal, type Query } from '../message.ts';
+import {
+  type Command,
+  commandKind,
+  type EntryColumns,
+  type EntryRow,
+  type Query,
+  type Refusal,
+} from '../message.ts';
+import { Batcher, type BatchOptions } from './batcher.ts';
 import { Call } from './call.ts';
-import { PutBatcher } from './put-batcher.ts';
+import { accepted, Outcome, type Receiver } from './outcome.ts';
 
 /** The name of the root group, and the key of the state machine. A shard's group has this name, a dash and its number. */
 export const servicesGroupName = 'quorate-services';
@@ -29,13 +39,16 @@ export const serviceStateMachines: Readonly<Record<string, StateMachineDefinitio
 
 type OpenedGroup = Pick<Group<ServicesMachine>, 'propose' | 'query' | 'session' | 'status' | 'reconfigure'>;
 
+const defaultTimeoutMs = timeoutMsOf({});
+
 const opened = new WeakMap<OpenedGroup, ServiceGroup>();
 
 export class ServiceGroup {
   readonly name: string;
   readonly clock: Clock;
   readonly stopped: AbortSignal;
-  readonly puts: PutBatcher;
+  readonly #commands: Batcher<BatchedCommand>;
+  readonly #reads: Batcher<string, string>;
   readonly #group: OpenedGroup;
   readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
   /** See `queryFirst`. */
@@ -59,9 +72,25 @@ export class ServiceGroup {
     this.name = name;
     this.clock = clock;
     this.stopped = stopped;
-    this.puts = new PutBatcher(clock, name !== servicesGroupName, (command, options) =>
-      this.#send(command, options),
-    );
+    this.#commands = new Batcher({
+      clock,
+      outstandingMax: defaultSessionLimitsOfClient.outstandingMax,
+      // Callers that put scatter over the shards. The steps of a lock or a transaction would each pay for the wait.
+      mayWait: (command) => name !== servicesGroupName && command[0] === commandKind.put,
+      write: writeCommand,
+      send: (fields, options) => this.#sendBatch(fields, options),
+    });
+    this.#reads = new Batcher({
+      clock,
+      outstandingMax: Number.POSITIVE_INFINITY,
+      mayWait: () => false,
+      write(key, keys) {
+        keys.push(key);
+        return key.length;
+      },
+      send: async (keys, options) =>
+        rowsOf(keys, await this.query(['getAll', keys], { ...options, consistency: 'lease' })),
+    });
     this.#group = group;
     this.#leaseSession = group.session();
   }
@@ -76,8 +105,38 @@ export class ServiceGroup {
 
   /** Rejects with the code of a refusal. */
   propose<Result>(command: Command, options: CallOptions): Promise<Result> {
-    this.puts.flush();
+    if (canBeBatched(command)) {
+      const outcome = new Outcome<Result>();
+      this.submit(
+        command,
+        outcome,
+        this.clock.nowMs() + (options.timeoutMs ?? defaultTimeoutMs),
+        options.signal,
+      );
+      return outcome.promise;
+    }
+    this.#commands.flush();
     return this.#send(command, options).then(accepted<Result>);
+  }
+
+  /**
+   * As `propose`, under the deadline of the call and the caller's signal. It is no step of the call: only the session knows
+   * whether a command that it gives up may still take effect, so its error has to reach the caller.
+   */
+  proposeIn<Result>(call: Call, command: BatchedCommand): Promise<Result> {
+    const outcome = new Outcome<Result>();
+    this.submit(command, outcome, call.deadlineMs, call.callersSignal);
+    return outcome.promise;
+  }
+
+  /** As `propose`, without a promise. */
+  submit<Result>(
+    command: BatchedCommand,
+    receiver: Receiver<Result>,
+    deadlineMs = this.clock.nowMs() + defaultTimeoutMs,
+    signal?: AbortSignal,
+  ): void {
+    this.#commands.add(command, receiver, deadlineMs, signal);
   }
 
   /** For a command that may be applied twice: it is sent again when its outcome was lost with the session. */
@@ -112,6 +171,11 @@ export class ServiceGroup {
       .then(accepted<Answer>);
   }
 
+  /** Reads a key under the leader's lease, together with others. Undefined if it has to be asked for alone. */
+  getTogether(key: string, receiver: Receiver<EntryRow | null | undefined>, deadlineMs: number): void {
+    this.#reads.add(key, receiver, deadlineMs);
+  }
+
   /** A query that waits for its answer as long as the call lasts, in a state that has all that this client has seen. */
   waitFor<Answer>(query: Query, call: Call): Promise<Answer> {
     const { signal } = call;
@@ -129,6 +193,17 @@ export class ServiceGroup {
     });
     this.#held = held;
     return answer;
+  }
+
+  async #sendBatch(fields: readonly unknown[], options: BatchOptions): Promise<readonly unknown[]> {
+    const putAll = asPutAll(fields);
+    if (putAll === undefined) return this.#send([commandKind.batch, fields], options);
+    const deadlineMs = this.clock.nowMs() + options.timeoutMs;
+    const first = await this.#send<number | Refusal>(putAll, options);
+    if (typeof first === 'number') return putAll[1].map((_, at) => first + at);
+    // A transaction has locked one of the keys, so nothing was written. In a batch each put has a result of its own.
+    const timeoutMs = Math.max(1, deadlineMs - this.clock.nowMs());
+    return this.#send([commandKind.batch, fields], { ...options, timeoutMs });
   }
 
   #send<Result>(command: Command, options: CallOptions): Promise<Result> {
@@ -151,7 +226,9 @@ export function callOptionsOf({ timeoutMs, signal }: CallOptions): CallOptions {
   return { timeoutMs, signal } as CallOptions;
 }
 
-function accepted<Result>(result: unknown): Result {
-  if (isRefusal(result)) throw new CodedError(result.refused, result.message, result.details);
-  return result as Result;
+function rowsOf(keys: readonly string[], [revisions, values]: EntryColumns): (EntryRow | null | undefined)[] {
+  return revisions.map((revision, at) => {
+    if (revision === null) return undefined;
+    return revision === 0 ? null : [keys[at] as string, revision, values[at] ?? null];
+  });
 }

@@ -16,11 +16,11 @@ export function checkRevision(store: Store, key: string, expected: number | unde
 }
 
 export function checkReads(store: Store, { keys, ranges }: ReadSet): Refusal | undefined {
-  for (const [key, revision] of keys) {
+  for (const { 0: key, 1: revision } of keys) {
     const conflict = checkRevision(store, key, revision);
     if (conflict !== undefined) return conflict;
   }
-  const [prefix] = ranges.find((range) => !isUnchanged(store, range)) ?? [];
+  const prefix = ranges.find((range) => !isUnchanged(store, range))?.[0];
   if (prefix === undefined) return undefined;
   return refusal('ERR_CONFLICT', `the keys under ${JSON.stringify(prefix)} have changed`, { prefix });
 }

@@ -5,8 +5,9 @@
  * A prepare is refused where it meets a lock, and never waits for it. So there is no deadlock.
  */
 import { CodedError, hasCode } from '@quorate/core';
-import { type Call, endlessMs } from '../client/call.ts';
-import { type Conditions, commandKind, type Decision, type TransactionId } from '../message.ts';
+import type { Call } from '../client/call.ts';
+import type { Receiver } from '../client/outcome.ts';
+import { type Conditions, commandKind, type TransactionId } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Access } from './key-locks.ts';
 import { overdueAfterMs } from './participant.ts';
@@ -17,9 +18,15 @@ export interface ShardAccess extends Access {
   readonly shard: number;
 }
 
+/** Of one commit. */
 export class Coordinator {
   readonly #shards: Shards;
   readonly #recovery: Recovery;
+  /** The shards that have prepared, each with the id. */
+  readonly #prepared: (readonly [shard: number, id: TransactionId])[] = [];
+  #hasGivenUp = false;
+  /** The first lock that a prepare has met. */
+  #met: readonly [shard: number, lock: LockedError] | undefined;
 
   constructor(shards: Shards, recovery: Recovery) {
     this.#shards = shards;
@@ -38,13 +45,16 @@ export class Coordinator {
   ): Promise<void> {
     const shards = others.map(({ shard }) => shard);
     const id = await this.prepareAll(home, others, call);
-    const commits = await this.decide(id, conditions, call).catch((error: unknown) => {
+    let commits: boolean;
+    try {
+      commits = await this.decide(id, conditions, call);
+    } catch (error) {
       void this.#recovery.end(id, shards);
       const onlyReads = [home, ...others].every(({ writes }) => writes.length === 0);
       throw onlyReads && hasCode(error, 'ERR_OUTCOME_UNKNOWN')
         ? aborted('the check of its reads was not answered')
         : error;
-    });
+    }
     const finished = this.#recovery.finishAll(id, commits, shards);
     if (!commits) throw aborted(`it took more than ${overdueAfterMs} ms to commit, and was aborted`);
     // It is committed whatever happens now. The wait keeps its changes out of a watch that begins next.
@@ -53,51 +63,54 @@ export class Coordinator {
 
   /** The first phase: home, and then all others side by side. If it fails, each shard is unlocked when it has answered. */
   async prepareAll(home: ShardAccess, others: readonly ShardAccess[], call: Call): Promise<TransactionId> {
-    let met: readonly [shard: number, lock: LockedError] | undefined;
-    const ask = (access: ShardAccess, id: TransactionId, shards: readonly number[]): Promise<TransactionId> =>
-      this.prepare(access, id, shards, call).catch((error: unknown) => {
-        if (isLocked(error)) met ??= [access.shard, error];
-        throw error;
-      });
-    const recorded = ask(
-      home,
-      [home.shard, 0],
-      others.map(({ shard }) => shard),
-    );
-    const votes = others.map((other) => ({
-      shard: other.shard,
-      vote: recorded.then((id) => ask(other, id, [])),
-    }));
     try {
-      await call.unlessAborted(() => Promise.all(votes.map(({ vote }) => vote)));
-      return await recorded;
+      const id = await this.prepare(
+        [home],
+        [home.shard, 0],
+        others.map(({ shard }) => shard),
+        call,
+      );
+      return await this.prepare(others, id, [], call);
     } catch (error) {
-      // Only the coordinator can commit, so it need not wait for home to know the outcome.
-      recorded.then((id) => this.#recovery.end(id, []), ignore);
-      for (const { shard, vote } of votes)
-        vote.then((id) => this.#recovery.finishAll(id, false, [shard]), ignore);
+      this.#hasGivenUp = true;
+      for (const [shard, id] of this.#prepared) this.#unlock(shard, id);
       // It has given up its own locks, so it may wait now.
-      if (met !== undefined) await this.#recovery.waitForLock(...met, call);
+      if (this.#met !== undefined) await this.#recovery.waitForLock(...this.#met, call);
       throw hasCode(error, 'ERR_OUTCOME_UNKNOWN') ? aborted('the vote of a shard was lost') : error;
     }
   }
 
-  /** It outlasts the call, so that the coordinator learns which locks it has to release. */
-  async prepare(
-    { shard, reads, writes }: ShardAccess,
-    id: TransactionId,
+  /**
+   * Resolves when all these shards have prepared. The commands outlast the call, so that the coordinator learns which locks
+   * it has to release. A shard that has refused holds nothing, and one that has not answered is swept.
+   */
+  prepare(
+    accessed: readonly ShardAccess[],
+    given: TransactionId,
     others: readonly number[],
     call: Call,
   ): Promise<TransactionId> {
-    call.throwIfAborted();
-    const timeoutMs = Math.min(Math.max(0, call.leftMs) + overdueAfterMs, endlessMs);
-    try {
-      return await this.#shards
-        .at(shard)
-        .propose([commandKind.prepare, id, others, reads, writes], { timeoutMs });
-    } finally {
-      this.#recovery.sweepSoon(shard);
+    const step = call.beginStep<TransactionId>();
+    let missing = accessed.length;
+    for (const { shard, reads, writes } of accessed) {
+      const vote: Receiver<number> = {
+        resolve: (number) => {
+          const id = [given[0], number] as const;
+          this.#recovery.sweepSoon(shard);
+          if (this.#hasGivenUp) this.#unlock(shard, id);
+          else this.#prepared.push([shard, id]);
+          if (--missing === 0) step.resolve(id);
+        },
+        reject: (error) => {
+          this.#recovery.sweepSoon(shard);
+          if (isLocked(error)) this.#met ??= [shard, error];
+          step.reject(error);
+        },
+      };
+      const command = [commandKind.prepare, given, others, reads, writes] as const;
+      this.#shards.at(shard).submit(command, vote, call.deadlineMs + overdueAfterMs);
     }
+    return step.promise;
   }
 
   /**
@@ -105,19 +118,17 @@ export class Coordinator {
    * would then be told that it was aborted.
    * @returns whether it is committed
    */
-  async decide(id: TransactionId, conditions: Conditions, call: Call): Promise<boolean> {
-    const home = this.#shards.at(id[0]);
-    const [commits] = await home.propose<Decision>(
-      [commandKind.decide, id, true, conditions],
-      call.remaining(),
-    );
-    return commits;
+  decide(id: TransactionId, conditions: Conditions, call: Call): Promise<boolean> {
+    return this.#shards.at(id[0]).proposeIn(call, [commandKind.decide, id, true, conditions]);
+  }
+
+  /** Only the coordinator can commit, so it need not wait for home to know the outcome. */
+  #unlock(shard: number, id: TransactionId): void {
+    if (shard === id[0]) void this.#recovery.end(id, []);
+    else void this.#recovery.finishAll(id, false, [shard]);
   }
 }
 
 function aborted(why: string): CodedError {
   return new CodedError('ERR_CONFLICT', why, {});
 }
-
-/** A shard that has refused holds nothing, and one that has not answered is swept. */
-function ignore(): void {}

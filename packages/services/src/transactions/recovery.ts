@@ -8,6 +8,7 @@
 import { type CodedError, hasCode } from '@quorate/core';
 import { pause } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
+import { Outcome, type Receiver } from '../client/outcome.ts';
 import {
   commandKind,
   type Decision,
@@ -47,13 +48,20 @@ export class Recovery {
   }
 
   /** Repeats a call of a shard until it meets no lock. */
-  async pastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>): Promise<T> {
-    for (;;) {
+  pastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>): Promise<T> {
+    // Only transactions over several shards lock keys.
+    if (this.#shards.count === 1) return attempt();
+    return attempt().catch((error: unknown) => this.#againPastLocks(shard, call, attempt, error));
+  }
+
+  async #againPastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>, first: unknown): Promise<T> {
+    for (let error = first; ; ) {
+      if (!isLocked(error)) throw error;
+      await this.waitForLock(shard, error, call);
       try {
         return await attempt();
-      } catch (error) {
-        if (!isLocked(error)) throw error;
-        await this.waitForLock(shard, error, call);
+      } catch (next) {
+        error = next;
       }
     }
   }
@@ -109,13 +117,28 @@ export class Recovery {
    * The second phase. It never rejects: what it cannot finish stays for the next who meets it.
    * @param others for a commit, all shards but home: its record may go only when none of them will ask for it
    */
-  async finishAll(id: TransactionId, commits: boolean, others: readonly number[]): Promise<void> {
-    const finished = await Promise.allSettled(others.map((shard) => this.#finish(id, commits, shard)));
-    if (commits && finished.every(({ status }) => status === 'fulfilled'))
-      this.#shards
-        .at(id[0])
-        .propose([commandKind.forget, id], {})
-        .catch(() => this.sweepSoon(id[0]));
+  finishAll(id: TransactionId, commits: boolean, others: readonly number[]): Promise<void> {
+    const answered = new Outcome<void>();
+    let missing = others.length;
+    let mayForget = commits;
+    const endIfAnswered = (): void => {
+      if (missing > 0) return;
+      if (mayForget) this.#forget(id);
+      answered.resolve();
+    };
+    const receiver: Receiver<void> = {
+      resolve() {
+        missing -= 1;
+        endIfAnswered();
+      },
+      reject() {
+        mayForget = false;
+        receiver.resolve();
+      },
+    };
+    endIfAnswered();
+    for (const shard of others) this.#shards.at(shard).submit([commandKind.finish, id, commits], receiver);
+    return answered.promise;
   }
 
   /** Sweeps these shards until it is disposed of. */
@@ -128,7 +151,7 @@ export class Recovery {
 
   /** The shard is swept until it has no unfinished transaction. */
   sweepSoon(shard: number): void {
-    if (this.#closed.aborted || this.#shards.count === 1) return;
+    if (this.#toSweep.has(shard) || this.#closed.aborted || this.#shards.count === 1) return;
     if (this.#toSweep.size === 0)
       void pause(this.#shards.at(shard).clock, overdueAfterMs, this.#closed).then(() => this.#sweepAll());
     this.#toSweep.add(shard);
@@ -170,7 +193,16 @@ export class Recovery {
     return true;
   }
 
+  #forget(id: TransactionId): void {
+    const [home] = id;
+    this.#shards
+      .at(home)
+      .submit([commandKind.forget, id], { resolve: ignore, reject: () => this.sweepSoon(home) });
+  }
+
   #finish(id: TransactionId, commits: boolean, shard: number): Promise<unknown> {
     return this.#shards.at(shard).propose([commandKind.finish, id, commits], {});
   }
 }
+
+function ignore(): void {}
