@@ -40,10 +40,9 @@ export class Grants {
   /** To be called however the request ends. */
   forget(number: number): void {
     this.#expected.delete(number);
-    if (this.#asking === undefined) return;
     this.#waiters.delete(number);
     if (this.#waiters.size > 0) return;
-    this.#asking.abort(undefined);
+    this.#asking?.abort(undefined);
     this.#asking = undefined;
   }
 

@@ -1,8 +1,9 @@
 /** What each call of `Locks` does. */
+import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { Locks, servicesGroupName } from '../../src/index.ts';
 import { codeOf, onCalmCluster } from '../calm-cluster.ts';
-import { Hold } from '../intercept.ts';
+import { Hold, intercepted } from '../intercept.ts';
 
 test(
   'a lock that is held and a cluster that is away are two errors, and neither leaves a waiter',
@@ -184,5 +185,25 @@ test(
     const { token } = await asking;
     late.release();
     expect((await overtaken).token).toBe(token - 1);
+  }),
+);
+
+test(
+  'waiters whose query has failed leave no query behind after the next grant',
+  onCalmCluster(async ({ cluster, locks }) => {
+    const held = await locks.acquire('a');
+    let asked = 0;
+    const other = await Locks.open(
+      intercepted(cluster.addClient('other'), ([kind]) => {
+        if (kind === 'grants' && ++asked === 1) throw new CodedError('ERR_DISK_FAILED', 'no quorum', {});
+      }),
+    );
+    expect(await codeOf(other.acquire('a'))).toBe('ERR_DISK_FAILED');
+    const waiter = other.acquire('a');
+    await cluster.sleep(100);
+    await held.release();
+    await waiter;
+    await cluster.sleep(100);
+    expect(asked).toBe(2);
   }),
 );
