@@ -1,6 +1,7 @@
 /**
  * Measures a start after many commands of 16 bytes, on three nodes with default options, after `kill -9` and after an
- * orderly stop: `npm run build && node packages/consensus/test/measure/measure-start.mjs [commands] [starts]`.
+ * orderly stop: `npm run build && node packages/consensus/test/measure/measure-start.mjs [commands] [starts] [alone]`.
+ * With `alone` each caller has a session of its own, so that each command is an entry.
  *
  * Each start is a process of its own, timed from its beginning to the answer of a linearizable read. This is plain
  * JavaScript, because a loader would add its time and memory to every thread.
@@ -17,7 +18,7 @@ import { percentile } from './percentile.mjs';
 const outstanding = 1_024;
 
 /** In the child: starts, adds commands, and reports. It then waits to be killed, unless it is to stop. */
-async function serve({ directory, commands, stops }) {
+async function serve({ directory, commands, stops, isAlone }) {
   const stateMachine = new URL('./tally-machine.mjs', import.meta.url);
   const cluster = await Cluster.start({ stateMachine, storage: { directory } });
   const count = await cluster.query(null);
@@ -26,7 +27,8 @@ async function serve({ directory, commands, stops }) {
   const command = new Uint8Array(16);
   let left = commands;
   const propose = async () => {
-    while (left-- > 0) await cluster.propose(command);
+    const caller = isAlone ? cluster.session() : cluster;
+    while (left-- > 0) await caller.propose(command);
   };
   await Promise.all(Array.from({ length: outstanding }, propose));
   if (stops) await cluster.stop();
@@ -59,7 +61,7 @@ async function printStarts(what, { starts, count, ...order }) {
   );
 }
 
-async function measure(commands, starts) {
+async function measure(commands, starts, isAlone) {
   for (const count of [commands, starts]) {
     assert(Number.isInteger(count) && count > 0, 'the arguments are the numbers of commands and of starts');
   }
@@ -68,7 +70,7 @@ async function measure(commands, starts) {
     console.log('| start | first answer, s | CPU, s | peak resident, MB |\n|---|---|---|---|');
     await runChild({ directory, commands: 0, stops: true });
     await printStarts('without commands', { directory, starts, count: 0, stops: true });
-    await runChild({ directory, commands, stops: false });
+    await runChild({ directory, commands, stops: false, isAlone });
     await printStarts('after kill -9', { directory, starts, count: commands, stops: false });
     await runChild({ directory, commands: 0, stops: true });
     await printStarts('after an orderly stop', { directory, starts, count: commands, stops: true });
@@ -77,5 +79,6 @@ async function measure(commands, starts) {
   }
 }
 
-if (process.send === undefined) await measure(Number(process.argv[2] ?? 1e7), Number(process.argv[3] ?? 3));
+const [commands = 1e7, starts = 3, way] = process.argv.slice(2);
+if (process.send === undefined) await measure(Number(commands), Number(starts), way === 'alone');
 else process.on('message', serve);

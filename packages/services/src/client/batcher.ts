@@ -2,7 +2,7 @@
  * Sends the calls that are made together as one command or query, which costs the client and each replica more than most
  * calls do. Many callers that were answered together call again together.
  *
- * Calls stay in their order. They share a batch only if they have one signal and nearly one deadline, so whatever the
+ * Calls go in their order. They share a batch only if they have one signal and nearly one deadline, so whatever the
  * session says of the batch is true of each.
  */
 import type { CallOptions } from '@quorate/consensus';
