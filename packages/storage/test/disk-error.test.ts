@@ -34,7 +34,7 @@ test.each([
 });
 
 test('a file system that cannot sync a directory is said to be the trouble', async () => {
-  const calls: SystemCalls = { ...poolCalls, syncDirectory: () => Promise.reject(systemError('EINVAL')) };
+  const calls: SystemCalls = { ...poolCalls, sync: () => Promise.reject(systemError('EINVAL')) };
   const error = await nodeFileSystem(calls)
     .syncDirectory(tmpdir())
     .catch((reason: unknown) => reason);
