@@ -8,15 +8,13 @@
  * start.
  */
 import fs from 'node:fs';
-import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { totalBytes } from './disk-operation.ts';
 import type { DiskCallError, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
 import { GradualRemoval } from './gradual-removal.ts';
 import { SharedWrite } from './shared-write.ts';
 
-if (parentPort === null) throw new Error('the disk thread is a worker');
-const port = parentPort;
-const { doorbell, writeMemory } = workerData as DiskThreadData;
+const { port, doorbell, writeMemory } = workerData as DiskThreadData;
 const sharedWrite = new SharedWrite(writeMemory);
 const removal = new GradualRemoval();
 

@@ -2,6 +2,7 @@
  * The messages between a node's thread and its disk thread. Each call gets one reply, in the order of the calls. They
  * are arrays and plain values, because a port carries those for a third of the cost of objects.
  */
+import type { MessagePort } from 'node:worker_threads';
 import type { SystemCalls } from './system-calls.ts';
 
 /** A call by its name, with arguments that structured clone can copy. */
@@ -20,6 +21,8 @@ export type DiskReply = DiskResult | DiskCallError;
 
 /** What the disk thread is started with. */
 export interface DiskThreadData {
+  /** Not `parentPort`: other code may post there, and each later reply would then be taken for that of the next call. */
+  readonly port: MessagePort;
   /** It sleeps on this number, which counts the calls. */
   readonly doorbell: Int32Array<SharedArrayBuffer>;
   /** Of a `SharedWrite`. A call that stands there has no request. */

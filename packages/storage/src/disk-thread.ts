@@ -4,6 +4,7 @@
  * Node's own file calls share four threads in the whole process. Four calls that hang on one bad disk would block every
  * other node, and everything else that needs those threads.
  */
+import { MessageChannel } from 'node:worker_threads';
 import { startThread, threadFailureOf } from '@quorate/core';
 import type { DiskCallError, DiskReply, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
 import type { FileSystem } from './file-system.ts';
@@ -38,9 +39,11 @@ const readBytesMax = 1024 * 1024;
 export function startDiskThread(): DiskThread {
   const doorbell = new Int32Array(new SharedArrayBuffer(4));
   const sharedWrite = new SharedWrite();
-  const workerData: DiskThreadData = { doorbell, writeMemory: sharedWrite.memory };
+  const { port1: port, port2 } = new MessageChannel();
+  const workerData: DiskThreadData = { port: port2, doorbell, writeMemory: sharedWrite.memory };
   const worker = startThread(new URL('./disk-thread-entry.js', import.meta.url), {
     workerData,
+    transferList: [port2],
     name: 'quorate-disk',
     // It runs plain JavaScript, so it needs no loader.
     execArgv: [],
@@ -49,12 +52,13 @@ export function startDiskThread(): DiskThread {
   const waiting: Waiting[] = [];
   let isOver = false;
   worker.unref();
-  worker.on('message', (reply: DiskReply) => {
+  port.on('message', (reply: DiskReply) => {
     const call = waiting.shift();
     if (waiting.length === 0) worker.unref();
     if (isError(reply)) call?.reject(Object.assign(new Error(reply.message), { code: reply.code }));
     else call?.resolve(reply as never);
   });
+  port.unref();
   const end = (): void => {
     isOver = true;
     for (const { reject } of waiting.splice(0)) reject(gone(diedOf));
@@ -79,7 +83,7 @@ export function startDiskThread(): DiskThread {
   const ask: Ask = (...request) => {
     if (isOver) return Promise.reject(gone(diedOf));
     return new Promise((resolve, reject) => {
-      worker.postMessage(request);
+      port.postMessage(request);
       ring(resolve, reject);
     });
   };

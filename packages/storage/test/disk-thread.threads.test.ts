@@ -14,7 +14,7 @@ import {
   WriteAheadLog,
   writeDurably,
 } from '@quorate/storage';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 
 let directory: string;
 let threads: DiskThread[];
@@ -151,6 +151,15 @@ describe('a file system on a disk thread', () => {
       });
       await file.close();
     }
+  });
+
+  test('takes no message of other code in its thread for a reply', async () => {
+    // Preloaded modules run in every thread, and `node --watch` of later versions posts such messages too.
+    const preload = join(directory, 'preload.cjs');
+    await writeFile(preload, "require('node:worker_threads').parentPort.postMessage(['preloaded']);");
+    vi.stubEnv('NODE_OPTIONS', `--require ${JSON.stringify(preload)}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await start().fileSystem.list(directory)).toEqual(['preload.cjs']);
   });
 
   test('a log that gets one append at a time does not wait for the next turn, and one that gets more does', async () => {
