@@ -5,7 +5,7 @@
  */
 import type { ServiceContext } from '@quorate/consensus';
 import { CodedError, hasCode } from '@quorate/core';
-import { parentOf } from '../names/path.ts';
+import { BlockFolders } from './block-folders.ts';
 import { Turns } from './turns.ts';
 
 type FileSystem = ServiceContext['fileSystem'];
@@ -48,7 +48,8 @@ export class BlockDisk {
   constructor(fileSystem: FileSystem, directory: string) {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
-    this.#lanes = Array.from({ length: laneCount }, () => new Lane(fileSystem, directory));
+    const folders = new BlockFolders(fileSystem, directory);
+    this.#lanes = Array.from({ length: laneCount }, () => new Lane(fileSystem, directory, folders));
   }
 
   /** Sorted. */
@@ -94,16 +95,16 @@ export class Lane {
   readonly turns = new Turns(1);
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
+  readonly #folders: BlockFolders;
   /** Folders that certainly survive a power failure, with all names in them. */
   readonly #synced = new Set<string>();
-  /** Whether every folder of this lane that exists survives a power failure, with those above it. */
-  #areFoldersDurable = false;
   /** Shared memory reaches the disk thread without a copy, which that thread would collect late. */
   #shared = new Uint8Array(new SharedArrayBuffer(0));
 
-  constructor(fileSystem: FileSystem, directory: string) {
+  constructor(fileSystem: FileSystem, directory: string, folders: BlockFolders) {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
+    this.#folders = folders;
   }
 
   /** A copy that nobody else can change, valid until the turn ends. */
@@ -118,14 +119,13 @@ export class Lane {
   async write(name: string, staged: Uint8Array): Promise<void> {
     const folder = `${this.#directory}/${folderOf(name)}`;
     const unfinished = `${folder}/${unfinishedName}`;
-    if (!this.#synced.delete(folder)) await this.#makeDurable(folder);
+    if (!this.#synced.delete(folder)) await this.#folders.makeDurable(folder);
     const file = await this.#fileSystem.open(unfinished, 'create').catch(async (error: unknown) => {
       if (hasErrno(error, 'EEXIST')) await this.#fileSystem.remove(unfinished);
       else if (hasErrno(error, 'ENOENT')) {
         // Somebody has removed the folder, and perhaps all above it.
         this.#synced.clear();
-        this.#areFoldersDurable = false;
-        await this.#makeDurable(folder);
+        await this.#folders.makeDurable(folder, { wasRemoved: true });
       } else throw error;
       return this.#fileSystem.open(unfinished, 'create');
     });
@@ -149,7 +149,7 @@ export class Lane {
     const folder = `${this.#directory}/${folderOf(name)}`;
     if (this.#synced.has(folder)) return;
     await this.#fileSystem.remove(`${folder}/${unfinishedName}`);
-    await this.#makeDurable(folder);
+    await this.#folders.makeDurable(folder);
     await this.#fileSystem.syncDirectory(folder);
     this.#synced.add(folder);
   }
@@ -184,19 +184,6 @@ export class Lane {
     if (names.includes(unfinishedName))
       await this.#fileSystem.remove(`${path}/${unfinishedName}`).catch(() => undefined);
     return names.filter((name) => isBlockName(name) && folderOf(name) === folder);
-  }
-
-  /**
-   * `makeDirectory` does not sync a folder that exists, which an earlier life, the other lane or a call that failed may
-   * have made.
-   */
-  async #makeDurable(folder: string): Promise<void> {
-    const services = parentOf(this.#directory);
-    const unsynced = this.#areFoldersDurable ? [] : [this.#directory, services, parentOf(services)];
-    this.#areFoldersDurable = false;
-    await this.#fileSystem.makeDirectory(folder);
-    for (const parent of unsynced) await this.#fileSystem.syncDirectory(parent);
-    this.#areFoldersDurable = true;
   }
 
   #room(sizeBytes: number): Uint8Array {
