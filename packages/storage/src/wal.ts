@@ -113,6 +113,8 @@ const spareBatchesMax = 2;
 const idleMsMin = 500;
 /** On a slow disk it waits for this many commit durations, because a new commit has to wait for the record. */
 const idlePerCommit = 10;
+/** Node runs no timer while a port has messages, so a disk that answers quickly could hold up the event loop. */
+const atOnceInRowMax = 16;
 const resolved = Promise.resolve();
 
 /** The log of a node, for all its groups. The caller has to hold the lock of the directory. */
@@ -140,6 +142,8 @@ export class WriteAheadLog {
   #isWoken = false;
   /** Whether the last commit had a single append, and none came meanwhile. */
   #isAlone = false;
+  /** Commits that have begun at once since one has waited for the next turn. */
+  #atOnceInRow = 0;
   #onIdle: (() => void) | undefined;
   #commitMs = 0;
   #inFlightSinceMs = 0;
@@ -372,7 +376,9 @@ export class WriteAheadLog {
   #wake(): void {
     if (this.#isWoken || this.#inFlight !== undefined) return;
     this.#isWoken = true;
-    if (this.#isAlone) void resolved.then(this.#begin);
+    const isAtOnce = this.#isAlone && this.#atOnceInRow < atOnceInRowMax;
+    this.#atOnceInRow = isAtOnce ? this.#atOnceInRow + 1 : 0;
+    if (isAtOnce) void resolved.then(this.#begin);
     else this.#clock.defer(this.#begin);
   }
 

@@ -12,6 +12,7 @@ import {
   MemoryFileSystem,
   tracingFileSystem,
   WriteAheadLog,
+  writeDurably,
 } from '../src/index.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock, quiet } from './log-twin.ts';
 
@@ -153,6 +154,28 @@ describe('group commit', () => {
     setImmediate(other);
     await append(log, small(2));
     expect(other).toHaveBeenCalled();
+    await log.close();
+  });
+
+  test('so they do if the thread of a disk has always answered before the turn ends', async () => {
+    const memory = new MemoryFileSystem().mount();
+    const open: typeof memory.open = async (path, mode) => {
+      const file = await memory.open(path, mode);
+      return { ...file, writeDurably: (buffers, position) => writeDurably(file, buffers, position) };
+    };
+    const log = await WriteAheadLog.open({
+      fileSystem: { ...memory, open },
+      directory: '/log',
+      clock: { defer: systemClock.defer },
+      onFailure: () => expect.unreachable(),
+    });
+    for (let index = 1; index <= 60; ) {
+      const other = vi.fn();
+      await append(log, small(index++));
+      setImmediate(other);
+      for (let count = 0; count < 19; count++) await append(log, small(index++));
+      expect(other).toHaveBeenCalled();
+    }
     await log.close();
   });
 
