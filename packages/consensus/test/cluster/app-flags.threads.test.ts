@@ -110,7 +110,8 @@ describe('a process with --permission, whose app catches the error and ends by i
         ...readdirSync(core, { recursive: true, encoding: 'utf8' })
           .map((name) => join(core, name))
           .filter((path) => path.endsWith('.js') && path !== entry),
-        ...['package.json', 'node_modules/*', 'packages/core/package.json'].map((name) => join(root, name)),
+        ...['package.json', 'msgpackr-copy.cjs'].map((name) => join(core, '..', name)),
+        ...['package.json', 'node_modules/*'].map((name) => join(root, name)),
         ...['packages/storage/*', 'packages/consensus/*'].map((name) => join(root, name)),
       ];
       const { code, said } = await refused([
