@@ -11,6 +11,7 @@ export type {
   RestoreProgress,
 } from './cluster/backup/options.ts';
 export type { RestoreSummary } from './cluster/backup/restore.ts';
+export type { ChangeOptions, ChangeProgress } from './cluster/change-options.ts';
 export { Client, type ClientOptions } from './cluster/client.ts';
 export { Cluster } from './cluster/cluster.ts';
 export { openClusterDirectory } from './cluster/cluster-directory.ts';
@@ -19,13 +20,15 @@ export type { ClusterHealth } from './cluster/cluster-health.ts';
 export type { ClusterLogger } from './cluster/cluster-log.ts';
 export type { ClusterMetrics } from './cluster/cluster-monitor.ts';
 export { ClusterRecord } from './cluster/cluster-record.ts';
-export { type ClusterStatus, type NodeStatus, statusOf } from './cluster/cluster-status.ts';
+export { type ClusterStatus, type NodeStatus, statusOf, votersOf } from './cluster/cluster-status.ts';
+export { type ControlledService, Controller, registerService } from './cluster/controller.ts';
 export { type DiskTraceLine, traceNowMs } from './cluster/disk-trace.ts';
 export { EpochControl } from './cluster/epoch-control.ts';
 export type { EpochOrder } from './cluster/epoch-order.ts';
 export type { ClusterFaults, LinkFault } from './cluster/faults.ts';
 export type { Group } from './cluster/group.ts';
 export type { GroupSource } from './cluster/group-source.ts';
+export type { HandOver, HandOverStep } from './cluster/hand-over.ts';
 export { inspectDirectory } from './cluster/inspection/inspect-directory.ts';
 export type { DirectoryReport } from './cluster/inspection/report.ts';
 export { registerStateMachine } from './cluster/machine-modules.ts';

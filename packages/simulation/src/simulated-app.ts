@@ -8,6 +8,7 @@ import {
   EpochControl,
   type FirstEpoch,
   type GroupMachines,
+  type HandOverStep,
   NamedGroups,
   NodeLifecycle,
   nodeArgument,
@@ -33,6 +34,8 @@ export interface SimulatedAppOptions {
   readonly tuning: ReplicaTuning;
   /** Needed if clients open named groups. */
   readonly machines?: GroupMachines;
+  /** The hand-over steps of the services, by name. */
+  readonly handOvers?: (signal: AbortSignal) => Promise<ReadonlyMap<string, HandOverStep>>;
 }
 
 /** Clients whose names begin with this run at the rate of the app's own clock. */
@@ -132,7 +135,7 @@ class AppProcess {
   #tellEnd: (error: CodedError) => void = () => undefined;
 
   constructor(options: SimulatedAppOptions, parts: ProcessParts) {
-    const { cluster, time, trace, tuning, random, machines } = options;
+    const { cluster, time, trace, tuning, random, machines, handOvers } = options;
     const { fileSystem, record } = parts;
     this.#options = options;
     this.#parts = parts;
@@ -158,6 +161,7 @@ class AppProcess {
     this.orders = new EpochControl({
       client,
       named: machines && new NamedGroups({ client, machines, clock: this.#clock }),
+      handOvers: handOvers && ((operation) => operation.wait(() => handOvers(operation.signal))),
       record,
       lifecycle: this.lifecycle,
       clock: this.#clock,

@@ -1,8 +1,8 @@
 /**
  * Admin operations: changes of the members or the algorithm that the app asks for, and how one of them ends.
  *
- * They run one after the other, so each first waits for its turn. An operation is given up at its deadline, when its
- * signal is aborted, or when the cluster stops. The error then tells the caller whether the change can still take
+ * They run one after the other, so each first waits for its turn. An operation is given up at its deadline, when it
+ * has stalled, when its signal is aborted, or when the cluster stops. The error then tells the caller whether the change can still take
  * effect, which depends on how far the operation got. After it was given up, it only undoes what it had prepared.
  */
 import { setMaxListeners } from 'node:events';
@@ -16,6 +16,12 @@ import {
   onAbort,
   type Timer,
 } from '@quorate/core';
+import {
+  type ChangeOptions,
+  type ChangeProgress,
+  type ChangeTerms,
+  checkChangeOptions,
+} from './change-options.ts';
 import { limitedTo } from './each-of.ts';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf } from './waiting-call.ts';
 
@@ -68,8 +74,12 @@ function isBefore(progress: Progress): progress is ProgressBefore {
 }
 
 export class AdminOperation {
-  readonly deadlineMs: number;
-  readonly #clock: Clock;
+  readonly clock: Clock;
+  /** Called when the operation has made progress. */
+  onAdvance: () => void = () => undefined;
+  readonly #limitMs: number;
+  readonly #terms: ChangeTerms | undefined;
+  #advancedAtMs: number;
   readonly #signal: AbortSignal | undefined;
   readonly #givenUp: Promise<never>;
   readonly #ending = new AbortController();
@@ -85,19 +95,29 @@ export class AdminOperation {
   #stopWatching: () => void = () => undefined;
 
   /** @throws CodedError ERR_OPTION_INVALID for a wrong `timeoutMs` */
-  constructor(options: CallOptions, clock: Clock) {
+  constructor(options: CallOptions, clock: Clock, terms?: ChangeTerms) {
     const timeoutMs = timeoutMsOf(options);
-    this.#clock = clock;
+    this.clock = clock;
+    this.#terms = terms;
     this.#signal = options.signal;
     // The calls to many groups listen at the same time.
     setMaxListeners(0, this.#ending.signal);
-    this.deadlineMs = clock.nowMs() + timeoutMs;
+    this.#advancedAtMs = clock.nowMs();
+    this.#limitMs = this.#advancedAtMs + timeoutMs;
     this.#givenUp = new Promise((_, reject) => {
       this.#reject = reject;
     });
     // Avoids an unhandled rejection when no step is waiting.
     this.#givenUp.catch(() => undefined);
-    const timer = atDeadline(clock, timeoutMs, () => this.giveUp('deadline'));
+    let timer: Timer;
+    const watchDeadline = (delayMs: number): void => {
+      const { deadlineMs } = this;
+      timer = atDeadline(clock, delayMs, () => {
+        if (this.deadlineMs > deadlineMs) watchDeadline(this.deadlineMs - clock.nowMs());
+        else this.giveUp('deadline');
+      });
+    };
+    watchDeadline(Math.min(timeoutMs, terms?.stallTimeoutMs ?? timeoutMs));
     const { signal } = options;
     const unwatch = signal === undefined ? undefined : onAbort(signal, () => this.giveUp('signal'));
     this.#stopWatching = () => {
@@ -116,6 +136,32 @@ export class AdminOperation {
     });
   }
 
+  /** When the operation is given up, unless it makes progress before. */
+  get deadlineMs(): number {
+    return Math.min(
+      this.#limitMs,
+      this.#advancedAtMs + (this.#terms?.stallTimeoutMs ?? Number.POSITIVE_INFINITY),
+    );
+  }
+
+  /** Whether the caller accepts that data is lost. */
+  get isForced(): boolean {
+    return this.#terms?.force === true;
+  }
+
+  /** The operation has made progress, so it has not stalled. */
+  advanced(progress?: ChangeProgress): void {
+    if (this.#error !== undefined) return;
+    this.#advancedAtMs = this.clock.nowMs();
+    this.onAdvance();
+    if (progress !== undefined) this.#terms?.onProgress(progress);
+  }
+
+  /** An operation that waits for its turn has not stalled while an earlier one makes progress. */
+  otherAdvanced(): void {
+    if (this.#progress === 'waiting') this.#advancedAtMs = this.clock.nowMs();
+  }
+
   /** Aborted when the operation is given up. */
   get signal(): AbortSignal {
     return this.#ending.signal;
@@ -128,6 +174,7 @@ export class AdminOperation {
   begin(): void {
     this.check();
     this.#progress = 'preparing';
+    this.advanced();
   }
 
   /** From here on the member has lost its data. */
@@ -172,7 +219,7 @@ export class AdminOperation {
     await this.wait(
       () =>
         new Promise<void>((resolve) => {
-          timer = this.#clock.after(durationMs, resolve);
+          timer = this.clock.after(durationMs, resolve);
         }),
     ).finally(() => timer?.cancel());
   }
@@ -206,7 +253,7 @@ export class AdminOperation {
 
   /** Options for a call that is part of the operation: the remaining time, and the caller's signal. */
   callOptions(): CallOptions {
-    const timeoutMs = Math.max(1, this.deadlineMs - this.#clock.nowMs());
+    const timeoutMs = Math.max(1, this.deadlineMs - this.clock.nowMs());
     return { timeoutMs, ...(this.#signal === undefined ? {} : { signal: this.#signal }) };
   }
 
@@ -216,11 +263,17 @@ export class AdminOperation {
     const isUnasked = isBefore(this.#progress);
     const late = by === 'deadline' && isUnasked ? this.#lateness() : undefined;
     const cause = by === 'signal' ? abortReasonOf(this.#signal) : stopError;
-    this.#error = late ?? givenUpError(by, this.#progress, cause);
+    const error = late ?? givenUpError(by, this.#progress, cause);
+    this.#error = by === 'deadline' && this.deadlineMs < this.#limitMs ? this.#stalled(error) : error;
     this.#reject(this.#error);
     this.#ending.abort();
     // Once a leader was asked, the step that waits for its answer knows the outcome better.
     if (isUnasked) this.#tell(this.#error);
+  }
+
+  #stalled({ code, message, details }: CodedError): CodedError {
+    const line = `no progress for ${this.#terms?.stallTimeoutMs} ms (stallTimeoutMs): ${message}`;
+    return new CodedError(code, line, details);
   }
 
   /** The error that the first step with a `late` gives for the deadline. */
@@ -252,8 +305,8 @@ export class AdminOperations {
   /**
    * Runs `task` when all earlier operations have ended. @throws CodedError see {@link givenUpError}; what `task` throws
    */
-  inTurn<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
-    return this.atOnce(options, (operation) => {
+  inTurn<T>(options: ChangeOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
+    return this.change(options, (operation) => {
       const done = runAfter(this.#allEnded(), operation, () => task(operation));
       this.#last = done.catch(() => undefined);
       return done;
@@ -262,7 +315,20 @@ export class AdminOperations {
 
   /** As {@link inTurn}, without waiting: `task` has to {@link shareTurn} for a step that changes the cluster. */
   async atOnce<T>(options: CallOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
-    const operation = new AdminOperation(options, this.#clock);
+    return this.#run(new AdminOperation(options, this.#clock), task);
+  }
+
+  /** As {@link atOnce}, for a change of epoch: by default it has no deadline, and fails when it stalls. */
+  async change<T>(options: ChangeOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
+    const { limits, terms } = checkChangeOptions(options);
+    const operation = new AdminOperation(limits, this.#clock, terms);
+    operation.onAdvance = () => {
+      for (const other of this.#open) other.otherAdvanced();
+    };
+    return this.#run(operation, task);
+  }
+
+  #run<T>(operation: AdminOperation, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
     if (this.#isStopped) operation.giveUp('stop', this.#stopError);
     this.#open.add(operation);
     return operation.outcome(task(operation).finally(() => this.#open.delete(operation)));

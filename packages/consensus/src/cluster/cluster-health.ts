@@ -4,7 +4,7 @@ import type { NodeRoles } from './node-report.ts';
 
 /** The answer of `Cluster.health`. */
 export interface ClusterHealth {
-  /** `unavailable`: some group cannot commit for this app. `degraded`: all can, but a node does not take its full part. */
+  /** `unavailable`: some group cannot commit for this app. `degraded`: all can, but a node does not take its full part, or data lacks copies. */
   readonly status: 'ok' | 'degraded' | 'unavailable';
   /** What is wrong, in sentences for people; empty if the status is `ok`. */
   readonly problems: readonly string[];
@@ -24,6 +24,8 @@ export interface HealthFindings {
   readonly nameOf: (group: number) => string | undefined;
   /** Of the group's state machine, as the app has it; undefined if it has none. */
   readonly versionOf: (group: number) => number | undefined;
+  /** What the services have found, such as blocks that lack copies. */
+  readonly serviceProblems: readonly string[];
   /** A write that takes longer counts as hung. */
   readonly hungAfterMs: number;
 }
@@ -49,6 +51,7 @@ export function judgeHealth(findings: HealthFindings): ClusterHealth {
     if (failure) problems.push(`node ${node} has failed${where} (${failure.code}: ${failure.message})`);
     if (learning.length > 0) problems.push(`node ${node} has no vote in ${listed(learning, findings)}`);
   }
+  problems.push(...findings.serviceProblems);
   const served = servedBy(working);
   if (!findings.isConfirmed) served.delete(0);
   const unserved = [...groups].filter((group) => !served.has(group));

@@ -45,6 +45,7 @@ export interface ClusterMonitorParts {
   readonly nameOf: (group: number) => string | undefined;
   /** Of the group's state machine, as the app has it. */
   readonly versionOf: (group: number) => number | undefined;
+  readonly serviceProblems: (timeoutMs: number) => Promise<readonly string[]>;
   /** The longest one. */
   readonly electionTimeoutMs: number;
   readonly stopped: AbortSignal;
@@ -112,18 +113,20 @@ export class ClusterMonitor {
   async #look(timeoutMs: number): Promise<ClusterHealth> {
     const { clients, nameOf, versionOf, electionTimeoutMs } = this.#parts;
     const first = clients.of(0);
-    const [nodes, isConfirmed, members] = await Promise.all([
+    const [nodes, isConfirmed, members, serviceProblems] = await Promise.all([
       this.#askNodes('report-roles', timeoutMs),
       first.barrier({ timeoutMs }).then(
         () => true,
         () => false,
       ),
       first.listMembers({ timeoutMs }).catch(() => []),
+      this.#parts.serviceProblems(timeoutMs),
     ]);
     return judgeHealth({
       nodes,
       isConfirmed,
       members,
+      serviceProblems,
       usedGroups: clients.groups(),
       failureOf: (node) => clients.failureOf(node as NodeId),
       nameOf,

@@ -63,6 +63,22 @@ export function statusOf(
   return { algorithm, members, leader: client.leader, epoch, nodes };
 }
 
+/**
+ * The members that have not reported that they lack a vote. Exported for simulators.
+ * @param recorded the members in the directory, used until a replica has reported its epoch
+ */
+export function votersOf(
+  client: Pick<Client, 'epoch' | 'statuses'>,
+  recorded: readonly NodeId[],
+): readonly NodeId[] {
+  const { epoch, statuses } = client;
+  if (epoch === undefined) return recorded;
+  return epoch.members.filter((node) => {
+    const status = statuses.get(node);
+    return status?.role !== 'learner' || status.epoch !== epoch.epoch;
+  });
+}
+
 function nodeStatus(node: NodeId, status: ReplicaStatus | undefined, lifecycle: NodeThreads): NodeStatus {
   const failure = lifecycle.failureOf(node);
   return {

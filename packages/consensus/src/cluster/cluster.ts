@@ -27,6 +27,7 @@ import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
 import type { BackupOptions, RestoreOptions } from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
+import type { ChangeOptions } from './change-options.ts';
 import type { Client } from './client.ts';
 import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
 import { type ClusterEvents, statusEvents, tellListeners, warningsOnly } from './cluster-events.ts';
@@ -35,7 +36,8 @@ import { lockStorage, releaseAfter } from './cluster-lock.ts';
 import { logEvent } from './cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './cluster-monitor.ts';
 import { ClusterRecord } from './cluster-record.ts';
-import { type ClusterStatus, statusOf } from './cluster-status.ts';
+import { type ClusterStatus, statusOf, votersOf } from './cluster-status.ts';
+import { Controller } from './controller.ts';
 import { EpochControl } from './epoch-control.ts';
 import type { EpochOrder } from './epoch-order.ts';
 import { ClusterFaults } from './faults.ts';
@@ -88,6 +90,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly #modules: MachineModules;
   readonly #named: NamedGroups;
   readonly #services: ServiceSpawner;
+  readonly #controller: Controller;
   readonly #saving: SavingControl;
   readonly #stopped = new AbortController();
   readonly #record: ClusterRecord;
@@ -131,15 +134,24 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       stopped: this.stopped,
     };
     this.#modules = new MachineModules({ ...asking, modules: parts.options.stateMachines });
-    this.#services = new ServiceSpawner(asking);
+    this.#services = new ServiceSpawner({
+      ...asking,
+      voters: () => votersOf(this.#clients.of(0), this.#record.identity.members),
+    });
     const isServing = (node: NodeId): boolean => this.#lifecycle.isServing(node);
     this.#saving = new SavingControl({ ...asking, isServing, options: parts.options });
     this.#named = new NamedGroups({
       client: (group) => this.#clients.of(group),
       machines: this.#modules,
       clock: systemClock,
+      onChange: () => this.#controller.update(),
     });
+    this.#controller = new Controller(this, this.#named);
     this.#epochs = new EpochControl({
+      handOvers: async (operation) => {
+        await operation.wait(() => this.#named.refresh(operation.untilGivenUp()));
+        return new Map([...this.#services.handOvers, ...this.#controller.handOvers()]);
+      },
       named: this.#named,
       client: (group) => this.#clients.of(group),
       record: this.#record,
@@ -163,6 +175,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       clients: this.#clients,
       lifecycle: this.#lifecycle,
       nameOf: (group) => this.#named.nameOf(group),
+      serviceProblems: (timeoutMs) => this.#controller.problems(timeoutMs),
       versionOf: (group) => (group < parts.identity.groups ? this.#version : this.#clients.versionOf(group)),
       electionTimeoutMs: tuning.electionTimeoutMs[1],
     });
@@ -253,6 +266,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       early = undefined;
       for (const message of [...warnings, ...failures, ...said])
         systemClock.defer(() => started.#emit('warning', { message }));
+      started.#controller.watchRegistrations();
       const named = started.#watchNamedGroups();
       for (const node of identity.joining) void started.#warnOfNonVoting(node, named);
       return started;
@@ -439,8 +453,9 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * Placed groups take the new algorithm, and stay where they are unless one of their members leaves. They change first;
    * if some cannot, the error has their names in `details.names`, and those that have changed stay so.
    *
-   * Allow enough time: new nodes have to catch up within `timeoutMs`. Changes of a cluster run one after the other, and
-   * `timeoutMs` and `signal` count from the call, so they include the wait for earlier changes.
+   * Files, the available store and service actors with a `handOver` move their data off a node before it is stopped.
+   * That can take minutes, so by default there is no deadline: the change fails after 30 s without progress. Changes run
+   * one after the other, and `timeoutMs` and `signal` count from the call, so they include the wait for earlier changes.
    *
    * @throws CodedError
    * - `ERR_OPTION_INVALID`, `ERR_MODULE_INVALID`: the change is impossible, or this process lacks the state machine
@@ -453,17 +468,23 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * - `ERR_NO_QUORUM`: there was no leader, too few of the remaining members can vote, or new nodes did not open their
    *   disks or catch up in time. Nothing was changed. The time for catching up is a little shorter than `timeoutMs`, so
    *   that the leader's answer still arrives (by twice the longest election timeout, or by a quarter of the time).
+   * - `ERR_DATA_LOST`: a node that leaves has the last copy of some data and cannot hand it over. Nothing was changed.
+   *   `force: true` accepts the loss.
    * - `ERR_EPOCH_CHANGED`: another change came first. This one was not made, or with several groups not in all of them.
    * - `ERR_OUTCOME_UNKNOWN`: a leader was asked and did not answer in time, so the change may still take effect. With
-   *   `details.epoch` it was made, but the new epoch was not seen to work. `status()` shows what became of it.
+   *   `details.epoch` it was made, but the new epoch was not seen to work, or the hand-over has not finished. The
+   *   nodes that leave keep running until the call is retried. `status()` shows what became of it.
    */
-  async reconfigure(order: EpochOrder, options: CallOptions = {}): Promise<number> {
+  async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
     return this.#epochs.reconfigure(order, options);
   }
 
   /**
    * Readmits a member whose disk is lost: restarts it blank, lets it catch up without a vote, and gives it its vote
    * back in a new epoch. Its old folder is kept under another name. Resolves with the number of the new epoch.
+   *
+   * A member that still has its data hands over its files and other service data first. If it is down and has the last
+   * copy of something, it is restarted for that. The call resolves when the member has been refilled.
    *
    * The call is refused at once when too few other members are up. Otherwise the member is stopped, and the others have
    * ten election timeouts to show that they can serve without it. Until its folder is renamed, a replacement that fails
@@ -480,7 +501,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * - `ERR_DISK_FAILED`: the member's thread did not end because its disk hangs. It is restarted once the thread has
    *   ended.
    */
-  async replace(node: string, options: CallOptions = {}): Promise<number> {
+  async replace(node: string, options: ChangeOptions = {}): Promise<number> {
     return this.#epochs.replace(node, options);
   }
 

@@ -2,7 +2,7 @@
  * Reconfiguration: another algorithm, other members, or a member on a new disk.
  *
  * Nodes that join are started first and catch up without a vote. Then the leader ends the epoch. Then the nodes that
- * have left are stopped.
+ * have left are stopped. The services move their data in between: see `hand-over.ts`.
  */
 import {
   type Clock,
@@ -15,6 +15,8 @@ import {
 } from '@quorate/core';
 import type { EpochChange } from '../replica/message.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
+import { requestEpoch } from './catch-up.ts';
+import type { ChangeOptions } from './change-options.ts';
 import type { Client } from './client.ts';
 import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
 import type { ClusterRecord } from './cluster-record.ts';
@@ -32,6 +34,7 @@ import {
   orderNames,
   type PresentForm,
 } from './epoch-order.ts';
+import { type HandOverStep, HandOvers } from './hand-over.ts';
 import type { NamedGroups } from './named-groups.ts';
 import { type NodeLifecycle, withoutKeys } from './node-lifecycle.ts';
 import type { ClusterChange } from './placed-groups.ts';
@@ -47,7 +50,7 @@ import {
   votersMissingError,
   votersNeeded,
 } from './replace-check.ts';
-import { type CallOptions, unanswered } from './waiting-call.ts';
+import { unanswered } from './waiting-call.ts';
 
 /** What a reconfiguration needs of a group's client. */
 export type GroupClient = Pick<
@@ -66,6 +69,10 @@ export interface EpochControlParts {
   /** Needed if the cluster may have named groups. */
   readonly named?:
     | Pick<NamedGroups, 'operations' | 'requireAll' | 'nameOf' | 'placementOf' | 'placed'>
+    | undefined;
+  /** The hand-over steps of the services, by name. Default: none. */
+  readonly handOvers?:
+    | ((operation: AdminOperation) => Promise<ReadonlyMap<string, HandOverStep>>)
     | undefined;
 }
 
@@ -87,6 +94,7 @@ interface Changes {
 export class EpochControl {
   readonly #parts: EpochControlParts;
   readonly #operations: AdminOperations;
+  readonly #handOvers: HandOvers;
   /** The named groups that the operation under way changes as it changes group 0. */
   #namedGroups: readonly number[] = [];
   /** The placed groups that it has found in the catalog. */
@@ -95,6 +103,7 @@ export class EpochControl {
   constructor(parts: EpochControlParts) {
     this.#parts = parts;
     this.#operations = parts.named?.operations ?? new AdminOperations(parts.clock);
+    this.#handOvers = new HandOvers({ ...parts, steps: parts.handOvers ?? (async () => new Map()) });
   }
 
   get identity(): ClusterIdentity {
@@ -107,13 +116,13 @@ export class EpochControl {
   }
 
   /** See `Cluster.reconfigure`. */
-  async reconfigure(order: EpochOrder, options: CallOptions): Promise<number> {
+  async reconfigure(order: EpochOrder, options: ChangeOptions): Promise<number> {
     const checked = checkOrder(order, orderNames);
     return this.#operations.inTurn(options, (operation) => this.#reconfigure(checked, operation));
   }
 
   /** See `Group.reconfigure`. */
-  async reconfigureGroup(group: number, order: EpochOrder, options: CallOptions): Promise<number> {
+  async reconfigureGroup(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
     const { named } = this.#parts;
     if (named?.placementOf(group) !== undefined) return named.placed.reconfigure(group, order, options);
     const checked = checkOrder(order, groupOrderNames);
@@ -128,12 +137,12 @@ export class EpochControl {
   }
 
   /** See `Cluster.replace`. */
-  replace(node: string, options: CallOptions): Promise<number> {
+  replace(node: string, options: ChangeOptions): Promise<number> {
     return this.#operations.inTurn(options, (operation) => this.#replace(node, operation));
   }
 
   /** As {@link replace}, unless an operation that came first has readmitted the node. */
-  replaceDead(node: NodeId, options: CallOptions): Promise<void> {
+  replaceDead(node: NodeId, options: ChangeOptions): Promise<void> {
     return this.#operations.inTurn(options, async (operation) => {
       const isBack = this.#parts.lifecycle.isOpen(node) && !this.identity.joining.includes(node);
       if (!isBack) await this.#replace(node, operation);
@@ -156,6 +165,7 @@ export class EpochControl {
     invariant(form !== undefined, 'a cluster has a first group');
     const joiners = form.members.filter((node) => !this.nodes.includes(node));
     const { lifecycle } = this.#parts;
+    const leaving = this.nodes.filter((node) => !form.members.includes(node));
     await lifecycle.admit(joiners, operation);
     let mayCarryGroups = false;
     const undoPreparations = async (): Promise<void> => {
@@ -166,8 +176,12 @@ export class EpochControl {
     };
     const movePlaced = () =>
       this.#movePlaced({ algorithm: order.algorithm, members: form.members, onAsking }, operation);
-    if (this.#placedGroups.length > 0)
-      await movePlaced().catch((error) => operation.undo(error, undoPreparations, this.#parts.warn));
+    try {
+      await this.#handOvers.copy({ leaving, members: form.members }, operation);
+      if (this.#placedGroups.length > 0) await movePlaced();
+    } catch (error) {
+      await operation.undo(error, undoPreparations, this.#parts.warn);
+    }
     const changeFor = (group: number, present: PresentForm) =>
       this.#changeTo(formOf(order, present), { group, present }, operation);
     const epoch = await this.#changeAll({ groups: this.#groups(), changeFor, undoPreparations }, operation);
@@ -175,6 +189,7 @@ export class EpochControl {
     // Until group 0 had changed, other clients could place groups on the nodes that leave.
     await this.#finish(epoch, movePlaced);
     await this.#finish(epoch, () => this.#recordEpoch(joiners, operation));
+    if (joiners.length + leaving.length > 0) await this.#handOvers.fill(form.members, operation);
     return epoch;
   }
 
@@ -203,7 +218,11 @@ export class EpochControl {
       await this.#giveVotes(node, operation);
       this.#requireOthersKnown(node);
       await this.#awaitEarlierChanges(this.#groups(), operation);
-      await lifecycle.startBlank(node, operation, () => this.#requireOthers(node, operation));
+      const members = present.members.filter((other) => other !== node);
+      await this.#handOvers.leave({ leaving: [node], members }, operation, () =>
+        lifecycle.startBlank(node, operation, () => this.#requireOthers(node, operation)),
+      );
+      operation.advanced();
     }
     const groups = this.#groups();
     const changeFor = async (group: number, form: PresentForm): Promise<EpochChange | undefined> => {
@@ -220,6 +239,7 @@ export class EpochControl {
     const epoch = await this.#changeAll({ groups, changeFor }, operation);
     await this.#finish(epoch, () => this.#changeLateGroups(changeFor, operation, node));
     await this.#finish(epoch, () => this.#recordEpoch([node], operation));
+    await this.#handOvers.fill(present.members, operation);
     return epoch;
   }
 
@@ -256,9 +276,9 @@ export class EpochControl {
       const present = await this.#present(group, operation);
       const change = await changeFor(group, present);
       if (change === undefined) return present.epoch;
-      operation.asking();
       const disks = disksOf(change.members, this.identity);
-      return this.#parts.client(group).reconfigure({ ...change, disks }, operation.callOptions());
+      const name = this.#parts.named?.nameOf(group) ?? `${group}`;
+      return requestEpoch({ ...change, disks }, { client: this.#parts.client(group), name, operation });
     });
     const failure = failureIn(outcomes);
     if (failure !== undefined) return this.#changeFailed(outcomes, failure, operation, undoPreparations);
@@ -273,6 +293,7 @@ export class EpochControl {
         const { deadlineMs, signal } = operation;
         await operation.wait(() => client.establishedIn(epochs[at] as number, deadlineMs, signal));
         await operation.wait(() => client.barrier(operation.untilGivenUp()));
+        operation.advanced();
       });
       const unserved = failureIn(served);
       if (unserved !== undefined) throw unserved.reason;
@@ -474,15 +495,24 @@ export class EpochControl {
       [...this.#groups(), ...placed].every(
         (group) => this.#isVoter(node, group) || (placed.includes(group) && !membersOf(group).includes(node)),
       );
-    await this.#parts.record.change((identity) => ({
-      ...inEpoch(identity, first),
-      joining: [...needed].filter(
-        (node) => !first.members.includes(node) || (identity.joining.includes(node) && !votes(node)),
-      ),
-      ...(identity.disks === undefined ? {} : { disks: withoutKeys(identity.disks, leavers) }),
-    }));
-    // The change is made, so a disk that hangs on a leaving node must not hold it up beyond the deadline.
-    await operation.waitIfTime(this.#parts.lifecycle.remove(leavers));
+    const removeLeavers = async (): Promise<void> => {
+      await this.#parts.record.change((identity) => ({
+        ...inEpoch(identity, first),
+        joining: [...needed].filter(
+          (node) => !first.members.includes(node) || (identity.joining.includes(node) && !votes(node)),
+        ),
+        ...(identity.disks === undefined ? {} : { disks: withoutKeys(identity.disks, leavers) }),
+      }));
+      // The change is made, so a disk that hangs on a leaving node must not hold it up beyond the deadline.
+      await operation.waitIfTime(this.#parts.lifecycle.remove(leavers));
+    };
+    try {
+      await this.#handOvers.leave({ leaving: leavers, members: first.members }, operation, removeLeavers);
+    } catch (error) {
+      // The leavers keep running without a vote, so their data can still be read and repaired from.
+      await this.#recordFirstGroup();
+      throw error;
+    }
   }
 
   /** Records the epoch of group 0, also when a change of all groups has failed. */

@@ -6,6 +6,7 @@
  */
 import { optionInvalid } from '@quorate/core';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf, StateMachineDefinition } from '../state-machine.ts';
+import type { ChangeOptions } from './change-options.ts';
 import type { Client } from './client.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { EpochControl } from './epoch-control.ts';
@@ -104,7 +105,7 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
    *
    * @throws CodedError as `Cluster.reconfigure`
    */
-  async reconfigure(order: EpochOrder, options: CallOptions = {}): Promise<number> {
+  async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
     return this.#parts.epochs.reconfigureGroup(this.#parts.number, order, options);
   }
 }

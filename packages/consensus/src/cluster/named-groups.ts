@@ -52,6 +52,8 @@ export interface NamedGroupsParts {
   readonly client: (group: number) => Client;
   readonly machines: GroupMachines;
   readonly clock: Clock;
+  /** Called when a group was found in the catalog, created or removed. */
+  readonly onChange?: () => void;
 }
 
 const optionNames = ['stateMachine', 'members', 'waitForLeader', 'timeoutMs', 'signal'];
@@ -76,6 +78,11 @@ export class NamedGroups {
   /** Undefined for a group of the option `groups`. */
   nameOf(group: number): string | undefined {
     return this.#byNumber.get(group)?.name;
+  }
+
+  /** Of the group of this name, if it is known to exist. */
+  numberOf(name: string): number | undefined {
+    return this.#known(name)?.number;
   }
 
   /** Where the catalog last had a placed group; undefined for a group on all nodes. */
@@ -106,6 +113,7 @@ export class NamedGroups {
         operation.asking();
         if (group !== undefined) await client(0).removeGroup(group, operation.callOptions());
         if (known !== undefined) client(known.number).removed();
+        this.#parts.onChange?.();
         return group !== undefined;
       }),
     );
@@ -161,6 +169,11 @@ export class NamedGroups {
     } catch (error) {
       if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
     }
+  }
+
+  /** Reads the catalog, so that the groups that other clients have created are known. */
+  async refresh(options: CallOptions): Promise<void> {
+    await this.#list(options);
   }
 
   /** The groups that this process has a state machine for. Waits for as long as group 0 has no leader. */
@@ -221,6 +234,7 @@ export class NamedGroups {
       // Before the turn ends, or the next change would find the group closed.
       supply(machine, group, wanted);
       operation.decided();
+      this.#parts.onChange?.();
       return group;
     });
   }
@@ -228,6 +242,7 @@ export class NamedGroups {
   async #list(options: CallOptions): Promise<readonly NamedGroup[]> {
     const groups = await this.#parts.client(0).listGroups(options);
     for (const group of groups) this.#note(group);
+    this.#parts.onChange?.();
     return groups;
   }
 

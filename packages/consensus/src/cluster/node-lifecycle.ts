@@ -55,6 +55,8 @@ interface NodeState {
   readonly holds: Set<Promise<void>>;
 }
 
+const codesOfLostDisks: readonly ErrorCode[] = ['ERR_LOG_CORRUPT', 'ERR_DISK_FAILED', 'ERR_FOREIGN_DATA'];
+
 /** Starts and stops the nodes of a cluster. Exported for simulators; apps use a `Cluster`. */
 export class NodeLifecycle {
   readonly #parts: NodeLifecycleParts;
@@ -100,6 +102,12 @@ export class NodeLifecycle {
 
   failureOf(node: NodeId): Failure | undefined {
     return this.#states.get(node)?.failure;
+  }
+
+  /** Whether what the node held is certainly gone: it was in memory and its thread has ended, or its disk is unusable. */
+  hasLostData(node: NodeId): boolean {
+    if (this.#parts.storage === undefined) return !this.isUp(node) || this.failureOf(node) !== undefined;
+    return codesOfLostDisks.some((code) => code === this.failureOf(node)?.code);
   }
 
   noteEnd(node: NodeId, reason: string): void {

@@ -14,6 +14,8 @@ import {
 import { leastCounted } from '../replica/epoch.ts';
 import type { EpochChange, MemberStatus } from '../replica/message.ts';
 import type { AdminOperation, AdminOperations } from './admin-operation.ts';
+import { requestEpoch } from './catch-up.ts';
+import type { ChangeOptions } from './change-options.ts';
 import type { Client } from './client.ts';
 import { eachOf } from './each-of.ts';
 import {
@@ -26,7 +28,7 @@ import {
   type PresentForm,
 } from './epoch-order.ts';
 import { mayVote, votersMissingError, votersNeeded } from './replace-check.ts';
-import { type CallOptions, unanswered } from './waiting-call.ts';
+import { unanswered } from './waiting-call.ts';
 
 export interface PlacedGroupsParts {
   readonly client: (group: number) => Client;
@@ -82,7 +84,7 @@ export class PlacedGroups {
   }
 
   /** See `Group.reconfigure`. */
-  async reconfigure(group: number, order: EpochOrder, options: CallOptions): Promise<number> {
+  async reconfigure(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
     const { named } = this.#parts;
     const checked = checkOrder(order, orderNames);
     const move = async (operation: AdminOperation): Promise<number> => {
@@ -93,7 +95,7 @@ export class PlacedGroups {
       await this.#awaitLeaders([group], operation);
       return this.#move({ group, nextAfter: (present) => formOf(checked, present) }, operation);
     };
-    return named.operations.atOnce(options, (operation) => {
+    return named.operations.change(options, (operation) => {
       const earlier = this.#moved.get(group) ?? Promise.resolve();
       const moved = earlier.then(() => named.operations.shareTurn(operation, () => move(operation), 'move'));
       this.#moved.set(
@@ -217,12 +219,12 @@ export class PlacedGroups {
 
   async #decide(move: Move, operation: AdminOperation): Promise<number> {
     const client = this.#parts.client(move.group);
+    const name = this.#parts.named.nameOf(move.group) ?? `${move.group}`;
     for (let atLeast = 1; ; ) {
       await operation.wait(() => client.leaderIn(atLeast, operation.deadlineMs, operation.signal));
       const change = await this.#plan(move, operation);
-      operation.asking();
       try {
-        return await client.reconfigure(change, operation.callOptions());
+        return await requestEpoch(change, { client, name, operation });
       } catch (error) {
         // Another client has moved the group, perhaps long ago, so this move begins where that one has ended.
         const code = error instanceof CodedError ? (error.details['code'] ?? error.code) : undefined;

@@ -8,12 +8,18 @@ import {
 } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import type { GroupSource } from './group-source.ts';
+import type { HandOverStep } from './hand-over.ts';
 import type { CallOptions } from './waiting-call.ts';
 
 /** The actors of one name, one on each node. */
 export interface ServiceActors<M = unknown, R = unknown> {
   /** The nodes of the cluster, up or down, as far as the caller knows them. It needs no quorum. */
   readonly nodes: readonly string[];
+  /**
+   * Those of `nodes` that have a vote. Store data only on these: the others are joining or leaving, and a joining node is
+   * stopped without a hand-over if its change fails.
+   */
+  readonly voters: readonly string[];
   /** While the node is down or starting, a tell is lost and an ask fails. */
   at(node: string): ActorRef<M, R>;
 }
@@ -63,6 +69,11 @@ export function asServiceActor(exported: unknown, module: string): ServiceActorD
 export interface SpawnServiceOptions extends CallOptions {
   /** A MessagePack value, which each actor gets as `context.argument`. */
   readonly argument?: unknown;
+  /**
+   * Moves the data of the actors off the nodes that leave or are wiped. It runs in the caller's thread, and `reconfigure`
+   * and `replace` wait for it. The latest one that was given for a name is used.
+   */
+  readonly handOver?: HandOverStep | undefined;
 }
 
 /** A `Cluster`, or a simulated one, for libraries that run code on the nodes. */
@@ -80,10 +91,14 @@ export function serviceActorsOf<M, R>(
   name: string,
   nodes: () => readonly string[],
   ref: (address: string) => ActorRef<M, R>,
+  voters: () => readonly string[] = nodes,
 ): ServiceActors<M, R> {
   return {
     get nodes() {
       return nodes();
+    },
+    get voters() {
+      return voters();
     },
     at: (node) => ref(`${node}/${serviceActorName(name)}`),
   };

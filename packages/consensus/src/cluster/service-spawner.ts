@@ -13,6 +13,7 @@ import {
 } from '@quorate/core';
 import { AdminOperations } from './admin-operation.ts';
 import { askNode } from './ask-node.ts';
+import type { HandOverStep } from './hand-over.ts';
 import { checkModule } from './options.ts';
 import { type ServiceActors, type SpawnServiceOptions, serviceActorsOf } from './service-actor.ts';
 import { type CallOptions, requireEncodable, timeoutMsOf } from './waiting-call.ts';
@@ -28,6 +29,7 @@ export interface SpawnMessage {
 export interface ServiceSpawnerParts {
   readonly system: Pick<ActorSystem, 'local' | 'isUp'>;
   readonly nodes: () => readonly NodeId[];
+  readonly voters: () => readonly NodeId[];
   readonly retryAfterMs: number;
   readonly stopped: AbortSignal;
 }
@@ -36,6 +38,8 @@ export interface ServiceSpawnerParts {
 const slowNodeMs = 2_000;
 
 export class ServiceSpawner {
+  /** By the name of the actor. */
+  readonly handOvers = new Map<string, HandOverStep>();
   readonly #parts: ServiceSpawnerParts;
   readonly #operations = new AdminOperations(systemClock);
   readonly #spawned = new Map<string, SpawnMessage>();
@@ -51,7 +55,7 @@ export class ServiceSpawner {
 
   /** See `Cluster.spawn`. */
   async spawn<M, R>(name: string, module: URL, options: SpawnServiceOptions): Promise<ServiceActors<M, R>> {
-    const { system, nodes, stopped } = this.#parts;
+    const { system, nodes, voters, stopped } = this.#parts;
     const { href } = checkModule('module', module);
     const { argument, callOptions } = checkSpawn(name, options);
     stopped.throwIfAborted();
@@ -63,7 +67,8 @@ export class ServiceSpawner {
     await this.#operations.atOnce(callOptions, (operation) =>
       operation.wait(() => this.#tellNodes(message), late),
     );
-    return serviceActorsOf(name, nodes, (address) => system.local.ref<M, R>(address));
+    if (options.handOver !== undefined) this.handOvers.set(name, options.handOver);
+    return serviceActorsOf(name, nodes, (address) => system.local.ref<M, R>(address), voters);
   }
 
   /** A node that is down gets the actor when it starts. */
@@ -94,8 +99,10 @@ export function checkSpawn(
   // The name is that of a folder too, which some file systems find in any case.
   if (typeof name !== 'string' || !/^[a-z0-9-]{1,64}$/.test(name))
     throw optionInvalid('name', name, '1 to 64 small letters, digits and dashes');
-  timeoutMsOf(options, ['argument', 'timeoutMs', 'signal']);
-  const { argument = null, ...callOptions } = options;
+  timeoutMsOf(options, ['argument', 'handOver', 'timeoutMs', 'signal']);
+  const { argument = null, handOver, ...callOptions } = options;
+  if (handOver !== undefined && typeof handOver !== 'function')
+    throw optionInvalid('handOver', handOver, 'a function');
   requireEncodable(argument);
   return { argument: decodeValue(encodeValue(argument)), callOptions };
 }

@@ -20,6 +20,7 @@ export class ScriptedFaults {
     const { clients, cluster, injector } = this.#run;
     const known = this.#known(name);
     const client = clients.get(known);
+    this.#run.handOvers.delete(name);
     if (client !== undefined) return client.clock.end();
     this.#begin(`down ${name}`, () => injector.bringDown(known, () => cluster.kill(known)));
   }

@@ -7,6 +7,7 @@ import type {
   CallOptions,
   CommandOf,
   Group,
+  HandOverStep,
   MemberStatus,
   OpenGroupOptions,
   QueryOf,
@@ -18,11 +19,13 @@ import type {
 } from '@quorate/consensus';
 import {
   backUp,
+  Controller,
   checkSpawn,
   NamedGroups,
   nodeActorName,
   serviceActorsOf,
   statusOf,
+  votersOf,
 } from '@quorate/consensus';
 import { type Clock, type NodeId, optionInvalid } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
@@ -44,6 +47,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   readonly #run: WorkloadRun;
   readonly #node: ClientNode;
   readonly #named: NamedGroups;
+  readonly #handOvers = new Map<string, HandOverStep>();
   /** Of the `stateMachine` with which this client has started. */
   readonly #version: number | undefined;
   readonly #groups = new Map<number, GroupCalls<AnyDefinition>>();
@@ -58,7 +62,21 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     const client = (group: number) => run.cluster.clientOf(node, group);
     const { machine, machines } = run.releases.of(name);
     this.#version = machine?.version;
-    this.#named = new NamedGroups({ client, machines, clock: node.clock });
+    this.#named = new NamedGroups({
+      client,
+      machines,
+      clock: node.clock,
+      onChange: () => controller.update(),
+    });
+    // Every client is a controller, so that runs also show that several controllers at once are harmless.
+    const controller: Controller = new Controller(this, this.#named);
+    run.handOvers.set(name, {
+      spawned: this.#handOvers,
+      controlled: async (signal) => {
+        await this.#named.refresh({ signal, timeoutMs: 2 ** 31 });
+        return controller.handOvers();
+      },
+    });
   }
 
   /** As `Cluster.propose`. */
@@ -107,12 +125,14 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     if (definition === undefined) throw optionInvalid('name', name, 'a key of the option actors');
     this.stopped.throwIfAborted();
     // The first client of a process makes its links.
-    cluster.clientOf(this.#node, 0);
+    const first = cluster.clientOf(this.#node, 0);
+    if (options.handOver !== undefined) this.#handOvers.set(name, options.handOver);
     cluster.spawn(name, { definition, argument });
     return serviceActorsOf(
       name,
       () => cluster.members,
       (address) => this.#node.runtime.ref<M, R>(address),
+      () => votersOf(first, this.#run.app.orders.identity.members),
     );
   }
 

@@ -1,5 +1,5 @@
 /** A simulated cluster as a workload sees it. */
-import type { CallOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
+import type { ChangeOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
 import type { Random } from '@quorate/core';
 import { appName } from '../simulated-app.ts';
 import { type AnyDefinition, checkAlgorithm, checkAmong, checkRelease } from './options.ts';
@@ -57,13 +57,13 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
   }
 
   /** As `Cluster.reconfigure`, with the built-in algorithms. */
-  async reconfigure(order: EpochOrder, options: CallOptions = {}): Promise<number> {
+  async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
     checkAlgorithm(order);
     return this.#run.app.orders.reconfigure(order, options);
   }
 
   /** As `Cluster.replace`. */
-  replace(node: string, options: CallOptions = {}): Promise<number> {
+  replace(node: string, options: ChangeOptions = {}): Promise<number> {
     return this.#run.app.orders.replace(node, options);
   }
 }

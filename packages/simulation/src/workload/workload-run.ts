@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import {
   defaultTuning,
+  type HandOverStep,
   loadProtocol,
   type ReplicaTuning,
   type ServiceActorDefinition,
@@ -37,6 +38,12 @@ const settleMsMax = 60_000;
 /** A nonce of 64 characters holds the name of its client and two random numbers. */
 const clientNameLengthMax = 16;
 
+/** The hand-over steps of one client: those of its `spawn` calls, and those of the services that its controller runs. */
+export interface ClientHandOvers {
+  readonly spawned: ReadonlyMap<string, HandOverStep>;
+  controlled(signal: AbortSignal): Promise<ReadonlyMap<string, HandOverStep>>;
+}
+
 export class WorkloadRun {
   readonly time = new VirtualTime();
   readonly algorithm: string;
@@ -49,6 +56,8 @@ export class WorkloadRun {
   readonly clients = new Map<NodeId, ClientNode & { readonly stopping: AbortController }>();
   /** Their numbers by name, also where the creator got no answer. */
   readonly namedGroups = new Map<string, number>();
+  /** The hand-over steps that each client has, in the order in which the clients were added. The app is the first. */
+  readonly handOvers = new Map<string, ClientHandOvers>();
   /** The numbers of all groups, also of removed ones. */
   readonly #groups = new Set([0]);
   readonly #clientNames: NodeId[] = [];
@@ -148,6 +157,7 @@ export class WorkloadRun {
       members,
       groups: 1,
       machines: this.releases.machines,
+      handOvers: (signal) => this.#handOverSteps(signal),
       random,
       tuning: this.#tuning,
     }).then((app) => {
@@ -218,6 +228,12 @@ export class WorkloadRun {
           `the replicas of group ${group} applied the same entries, and their results or states differ`,
         );
     }
+  }
+
+  /** The app runs the change, so its own steps win. The step of an actor that only another client has spawned runs there. */
+  async #handOverSteps(signal: AbortSignal): Promise<ReadonlyMap<string, HandOverStep>> {
+    const spawned = [...this.handOvers.values()].reverse().flatMap((client) => [...client.spawned]);
+    return new Map([...spawned, ...((await this.handOvers.get(appName)?.controlled(signal)) ?? [])]);
   }
 
   #isLevel(group: number): boolean {
