@@ -39,6 +39,8 @@ export class Download implements AsyncDisposable {
   #fetched = 0;
   #underWay: Promise<Uint8Array>[] = [];
   #keeper: LeaseKeeper | undefined;
+  #file: StoredFile | undefined;
+  #isSuspended = false;
 
   /** It disposes of the call. */
   constructor(parts: DownloadParts, path: string, call: Call) {
@@ -57,6 +59,7 @@ export class Download implements AsyncDisposable {
     const { tree } = this.#parts;
     for (let isFirst = true; ; isFirst = false) {
       const file = await tree.file(this.#path, this.#call);
+      this.#file = file;
       this.#pieces = piecesOf(blocksOf(file.manifest), range);
       this.#fetched = 0;
       this.#underWay = [];
@@ -83,8 +86,20 @@ export class Download implements AsyncDisposable {
   /** Undefined at the end. */
   async next(): Promise<Uint8Array | undefined> {
     this.#call.throwIfAborted();
+    if (this.#isSuspended) await this.#resume();
     this.#fetchAhead();
     return this.#underWay.shift();
+  }
+
+  /** Releases the lease and the blocks that were fetched ahead. The read can resume while the file is unchanged. */
+  suspend(): void {
+    if (this.#isSuspended) return;
+    this.#isSuspended = true;
+    this.#pieces = this.#pieces.slice(this.#fetched - this.#underWay.length);
+    this.#fetched = 0;
+    this.#underWay = [];
+    void this.#release();
+    this.#keeper = undefined;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -95,6 +110,15 @@ export class Download implements AsyncDisposable {
     const released = this.#release();
     // After a deadline or an abort the caller does not wait for the cluster.
     if (!wasAborted) await released;
+  }
+
+  async #resume(): Promise<void> {
+    if (this.#file !== undefined && this.#pieces.length > 0 && !(await this.pin(this.#file))) {
+      const path = this.#path;
+      const line = `${JSON.stringify(path)} has changed while its reader was idle, and the earlier version was not kept`;
+      throw new CodedError('ERR_LEASE_EXPIRED', line, { path });
+    }
+    this.#isSuspended = false;
   }
 
   /** A lease that cannot be revoked expires. */

@@ -16,6 +16,7 @@ import type { CheckReport } from './check-report.ts';
 import { Download, type DownloadParts } from './download.ts';
 import type { FileInfo } from './file-info.ts';
 import { FileTree, notFound } from './file-tree.ts';
+import type { IdleLimits } from './idle-timer.ts';
 import { checkBlockCount } from './manifest.ts';
 import { neededBlocks } from './needed-blocks.ts';
 import {
@@ -34,7 +35,8 @@ import {
   type WriteFileOptions,
 } from './options.ts';
 import { Repairer } from './repairer.ts';
-import { pour, readStreamOf, writeStreamOf } from './streams.ts';
+import { pour } from './sources.ts';
+import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Turns } from './turns.ts';
 import { Upload, type UploadParts } from './upload.ts';
 import { UploadLeases } from './upload-leases.ts';
@@ -48,7 +50,7 @@ registerNeededFiles(filesGroupName, neededBlocks);
 const readFileBytesMax = 2 ** 31 - 1;
 
 const allowed = {
-  open: optionNames('replicas', 'blockBytes', 'lostAfterMs', 'scrubEveryMs', 'ttlMs'),
+  open: optionNames('replicas', 'blockBytes', 'lostAfterMs', 'scrubEveryMs', 'ttlMs', 'idleTimeoutMs'),
   write: optionNames('encoding', 'ifRevision'),
   read: optionNames('encoding'),
   readStream: optionNames('encoding', 'start', 'end'),
@@ -64,7 +66,7 @@ const allowed = {
  */
 export class Files implements AsyncDisposable {
   readonly #lifetime: Lifetime;
-  readonly #parts: UploadParts & DownloadParts;
+  readonly #parts: UploadParts & DownloadParts & IdleLimits;
   readonly #repairer: Repairer;
   /** By path. Appends of one client take turns, since all but one would have to begin again. */
   readonly #appends = new Map<string, Turns>();
@@ -117,7 +119,7 @@ export class Files implements AsyncDisposable {
   ): Promise<FileInfo> {
     const { call, encoding, ifRevision } = this.#admitWrite(path, options, data);
     using upload = new Upload(this.#parts, call);
-    await pour(data, encoding, upload, call);
+    await pour(data, encoding, upload, call, this.#parts);
     return await upload.replace(path, ifRevision);
   }
 
@@ -129,7 +131,7 @@ export class Files implements AsyncDisposable {
   ): Promise<FileInfo> {
     const { call, encoding, ifRevision } = this.#admitWrite(path, options, data);
     using upload = new Upload(this.#parts, call);
-    await pour(data, encoding, upload, call);
+    await pour(data, encoding, upload, call, this.#parts);
     const turns = this.#appends.get(path) ?? new Turns(1);
     this.#appends.set(path, turns);
     try {
@@ -143,7 +145,7 @@ export class Files implements AsyncDisposable {
   createWriteStream(path: string, options: WriteFileOptions | BufferEncoding = {}): Writable {
     const { call, encoding, ifRevision } = this.#admitWrite(path, options);
     const upload = new Upload(this.#parts, call);
-    return writeStreamOf(upload, () => upload.replace(path, ifRevision), encoding, call);
+    return new FileWriteStream(upload, () => upload.replace(path, ifRevision), encoding, call, this.#parts);
   }
 
   /** A file of less than 2 GiB. @throws CodedError `ERR_DATA_LOST` if no intact copy of a block can be reached */
@@ -180,7 +182,13 @@ export class Files implements AsyncDisposable {
     checkRange(options);
     const encoding = encodingOf(options);
     const call = this.#lifetime.call(options);
-    return readStreamOf(new Download(this.#parts, path, call), { ...options }, encoding, call);
+    return new FileReadStream(
+      new Download(this.#parts, path, call),
+      { ...options },
+      encoding,
+      call,
+      this.#parts,
+    );
   }
 
   async stat(path: string, options: CallOptions = {}): Promise<FileInfo> {

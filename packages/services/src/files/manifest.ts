@@ -20,7 +20,10 @@ export interface Manifest {
 export const keyPrefix = {
   /** With the path; the value is the manifest. */
   file: 'file:',
-  /** With the lease of an open reader; the value is a manifest of the blocks that it needs. */
+  /**
+   * With the lease of an open reader; the value is a manifest of the blocks that it needs. A long upload pins its blocks
+   * in the same way, with `<lease>/<mark>` for those that it has stored under that mark.
+   */
   reader: 'reader:',
   /** With the lease of open uploads. The revision of this key is their mark. */
   upload: 'upload:',

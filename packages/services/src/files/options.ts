@@ -17,6 +17,8 @@ export interface FilesOptions extends CallOptions {
   readonly scrubEveryMs?: number;
   /** How long uploads and readers outlast a process that has died or stands still: 1 s to 1 h. Default 10,000. */
   readonly ttlMs?: number;
+  /** An upload that gets no data for this long fails, and a stream that is not read releases its version: 1 s or more. Default 1 h. */
+  readonly idleTimeoutMs?: number;
 }
 
 type Chunk = string | ArrayBufferView;
@@ -77,11 +79,13 @@ const weekMs = 7 * 24 * 3_600_000;
 /** @throws CodedError ERR_OPTION_INVALID */
 export function settingsOf(options: FilesOptions): FilesSettings {
   const { replicas = 3, blockBytes = 2 ** 20, lostAfterMs = 30_000, scrubEveryMs = weekMs } = options;
+  const { idleTimeoutMs = 3_600_000 } = options;
   checkWhole('replicas', replicas, 1, 16);
   checkWhole('blockBytes', blockBytes, 1_024, blockBytesMax);
   checkWhole('lostAfterMs', lostAfterMs, 1_000, weekMs);
   checkWhole('scrubEveryMs', scrubEveryMs, 1_000);
-  return { replicas, blockBytes, lostAfterMs, scrubEveryMs, ttlMs: ttlMsOf(options) };
+  checkWhole('idleTimeoutMs', idleTimeoutMs, 1_000);
+  return { replicas, blockBytes, lostAfterMs, scrubEveryMs, idleTimeoutMs, ttlMs: ttlMsOf(options) };
 }
 
 /** As in `node:fs`, an encoding may stand for the options. */

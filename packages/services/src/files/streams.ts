@@ -1,113 +1,152 @@
-/** Uploads and downloads as Node's streams, and the app's data as a source of an upload. */
+/** Uploads and downloads as Node's streams. */
 import { Readable, Writable } from 'node:stream';
-import { whenAborted } from '../client/abort.ts';
+import { CodedError } from '@quorate/core';
 import type { Call } from '../client/call.ts';
-import { invalid } from '../limits.ts';
 import type { ByteRange, Download } from './download.ts';
-import type { FileData } from './options.ts';
+import { type IdleLimits, uploadTimedOut } from './idle-timer.ts';
+import { consumedSource, isConsumed, notePipedInVain } from './sources.ts';
+import { StreamWatch, type Transfer, type WatchedStream } from './stream-watch.ts';
 import type { Upload } from './upload.ts';
 
 type Done = (error?: Error | null) => void;
 
-export function readStreamOf(
-  download: Download,
-  range: ByteRange,
-  encoding: BufferEncoding | undefined,
-  call: Call,
-): Readable {
-  const opened = download.open(range);
-  const stream = new Readable({
-    encoding,
-    read() {
-      opened.then(() => download.next()).then((bytes) => stream.push(bytes ?? null), fail);
-    },
-    destroy(error, done) {
-      void download[Symbol.asyncDispose]().then(() => done(error));
-    },
-  });
-  const fail = (error: Error): void => void stream.destroy(error);
-  opened.catch(fail);
-  whenAborted(call.signal, () => fail(call.signal.reason));
-  return stream;
-}
+export class FileReadStream extends Readable implements WatchedStream {
+  readonly #download: Download;
+  readonly #watch: StreamWatch;
+  readonly #opened: Promise<unknown>;
+  /** Those that were destroyed stay listed until the stream is piped again. */
+  readonly #destinations = new Set<object>();
 
-/** @param commit makes the file visible */
-export function writeStreamOf(
-  upload: Upload,
-  commit: () => Promise<unknown>,
-  encoding: BufferEncoding | undefined,
-  call: Call,
-): Writable {
-  const report = (work: Promise<unknown>, done: Done): void => void work.then(() => done(), done);
-  const stream = new Writable({
-    defaultEncoding: encoding,
-    write: (chunk: Buffer, _, done) => report(upload.write(chunk), done),
-    final(done) {
-      // From here on only the commit can tell whether an abort came in time.
-      stopListening();
-      report(commit(), done);
-    },
-    destroy(error, done) {
-      upload[Symbol.dispose]();
-      done(error);
-    },
-  });
-  const stopListening = whenAborted(call.signal, () => stream.destroy(call.signal.reason));
-  return stream;
-}
+  constructor(
+    download: Download,
+    range: ByteRange,
+    encoding: BufferEncoding | undefined,
+    call: Call,
+    limits: IdleLimits,
+  ) {
+    super({ encoding });
+    this.#download = download;
+    this.#watch = new StreamWatch(this, downloadTransfer(download), call, limits);
+    this.#opened = this.#watch.idle.during(download.open(range));
+    this.#opened.catch((error: Error) => this.destroy(error));
+    this.#watch.start();
+  }
 
-/** Writes all of the data. A source that is not read to its end is closed. */
-export async function pour(
-  data: FileData,
-  encoding: BufferEncoding | undefined,
-  upload: Upload,
-  call: Call,
-): Promise<void> {
-  if (typeof data === 'string' || ArrayBuffer.isView(data)) return upload.write(bytesOf(data, encoding));
-  const source = iteratorOf(data);
-  try {
-    for (;;) {
-      const { done, value } = await call.unlessAborted(async () => source.next());
-      if (done === true) return;
-      await upload.write(bytesOf(value, encoding));
-    }
-  } catch (error) {
-    // Not awaited: a generator returns only after the item that it waits for.
-    void Promise.resolve(source.return?.()).catch(() => undefined);
-    if (data instanceof Readable) data.destroy();
-    throw error;
+  get hasLostPeers(): boolean {
+    return areAllDestroyed(this.#destinations) && this.listenerCount('readable') === 0;
+  }
+
+  get hasErrorHandler(): boolean {
+    return this.listenerCount('error') > 0;
+  }
+
+  override pipe<T extends NodeJS.WritableStream>(destination: T, options?: { end?: boolean | undefined }): T {
+    for (const former of this.#destinations) if (isDestroyed(former)) this.#destinations.delete(former);
+    this.#destinations.add(destination);
+    return super.pipe(destination, options);
+  }
+
+  override unpipe(destination?: NodeJS.WritableStream): this {
+    if (destination === undefined) this.#destinations.clear();
+    else if (!isDestroyed(destination)) this.#destinations.delete(destination);
+    return super.unpipe(destination);
+  }
+
+  /** A consumer that takes a block in small parts is active, although no new block is fetched. */
+  override read(size?: number): ReturnType<Readable['read']> {
+    this.#watch.idle.noteActivity();
+    return super.read(size);
+  }
+
+  override _read(): void {
+    this.#watch.idle.during(this.#opened.then(() => this.#download.next())).then(
+      (bytes) => this.push(bytes ?? null),
+      (error: Error) => this.destroy(error),
+    );
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    this.#watch[Symbol.dispose]();
+    void this.#download[Symbol.asyncDispose]().then(() => done(error));
   }
 }
 
-const allowedData = 'a string, bytes, or a stream or iterable of these';
+export class FileWriteStream extends Writable implements WatchedStream {
+  readonly #upload: Upload;
+  readonly #commit: () => Promise<unknown>;
+  readonly #watch: StreamWatch;
+  /** Node unpipes a source that has ended, but not one that was destroyed. */
+  readonly #sources = new Set<object>();
 
-function iteratorOf(data: object): Iterator<unknown> | AsyncIterator<unknown> {
-  // Unlike its iterator, its reader can be cancelled while it waits.
-  if (data instanceof ReadableStream) {
-    const reader = data.getReader();
-    return {
-      next: async () => {
-        const { done, value } = await reader.read();
-        return { done, value };
-      },
-      return: () => reader.cancel().then(() => ({ done: true, value: undefined })),
-    };
+  /** @param commit makes the file visible */
+  constructor(
+    upload: Upload,
+    commit: () => Promise<unknown>,
+    encoding: BufferEncoding | undefined,
+    call: Call,
+    limits: IdleLimits,
+  ) {
+    super({ defaultEncoding: encoding });
+    this.#upload = upload;
+    this.#commit = commit;
+    this.#watch = new StreamWatch(this, uploadTransfer(upload, call, limits), call, limits);
+    this.on('pipe', (source) => {
+      this.#sources.add(source);
+      // The file would be replaced by what is left of the source, which may be nothing.
+      if (isConsumed(source)) this.destroy(consumedSource());
+    });
+    this.on('unpipe', (source) => this.#sources.delete(source));
+    this.#watch.start();
   }
-  if (isAsyncIterable(data)) return data[Symbol.asyncIterator]();
-  if (isIterable(data)) return data[Symbol.iterator]();
-  throw invalid('data', data, allowedData);
+
+  get hasLostPeers(): boolean {
+    return areAllDestroyed(this.#sources);
+  }
+
+  /** Each `pipe` adds a listener of its own, which throws the error again if there is no other. */
+  get hasErrorHandler(): boolean {
+    return this.listenerCount('error') > this.#sources.size;
+  }
+
+  override _write(chunk: Buffer, _: BufferEncoding, done: Done): void {
+    this.#watch.idle.during(this.#upload.write(chunk)).then(() => done(), done);
+  }
+
+  override _final(done: Done): void {
+    // From here on only the commit can tell whether an abort came in time.
+    this.#watch[Symbol.dispose]();
+    this.#commit().then(() => done(), done);
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    this.#watch[Symbol.dispose]();
+    this.#upload[Symbol.dispose]();
+    if (!this.writableFinished) for (const source of this.#sources) notePipedInVain(source);
+    done(error);
+  }
 }
 
-function isAsyncIterable(data: unknown): data is AsyncIterable<unknown> {
-  return typeof data === 'object' && data !== null && Symbol.asyncIterator in data;
+function downloadTransfer(download: Download): Transfer {
+  return { abandon: () => download.suspend(), dispose: () => void download[Symbol.asyncDispose]() };
 }
 
-function isIterable(data: unknown): data is Iterable<unknown> {
-  return typeof data === 'object' && data !== null && Symbol.iterator in data;
+function uploadTransfer(upload: Upload, call: Call, limits: IdleLimits): Transfer {
+  return {
+    abandon: (hasLostPeers) => call.abort(hasLostPeers ? sourceDestroyed() : uploadTimedOut(limits)),
+    dispose: () => upload[Symbol.dispose](),
+  };
 }
 
-function bytesOf(chunk: unknown, encoding: BufferEncoding | undefined): Uint8Array {
-  if (typeof chunk === 'string') return Buffer.from(chunk, encoding);
-  if (ArrayBuffer.isView(chunk)) return new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-  throw invalid('data', chunk, allowedData);
+function sourceDestroyed(): CodedError {
+  const line =
+    'the stream that was piped into the upload was destroyed before its end, and the file is unchanged';
+  return new CodedError('ERR_ABORTED', line, {});
+}
+
+function isDestroyed(stream: object): boolean {
+  return 'destroyed' in stream && stream.destroyed === true;
+}
+
+function areAllDestroyed(streams: ReadonlySet<object>): boolean {
+  return streams.size > 0 && [...streams].every(isDestroyed);
 }

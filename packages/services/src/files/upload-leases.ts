@@ -51,6 +51,20 @@ export class UploadLeases {
     };
   }
 
+  /** A lease for one upload alone. It has no mark yet. */
+  grantOwn(call: Call): Promise<LeaseKeeper> {
+    return this.#leases.grant(this.#lifetime.group, this.#ttlMs, { signal: call.signal });
+  }
+
+  /** A lease that cannot be revoked expires. */
+  revoke(keeper: LeaseKeeper | Promise<LeaseKeeper>): void {
+    const revoked = Promise.resolve(keeper)
+      .then((granted) => granted.revoke({}))
+      .catch(() => undefined)
+      .then(() => void this.#revoking.delete(revoked));
+    this.#revoking.add(revoked);
+  }
+
   /** Resolves when the leases that no upload uses have ended. */
   async endUnused(call: Call): Promise<void> {
     if (this.#open !== undefined) this.#stopSharing(this.#open);
@@ -91,13 +105,8 @@ export class UploadLeases {
     this.#revokeIfUnused(sharing);
   }
 
-  /** A lease that cannot be revoked expires. */
   #revokeIfUnused(sharing: Sharing): void {
-    if (sharing.uploads > 0 || this.#open === sharing) return;
-    const revoked = sharing.lease
-      .then(({ keeper }) => keeper.revoke({}))
-      .catch(() => undefined)
-      .then(() => void this.#revoking.delete(revoked));
-    this.#revoking.add(revoked);
+    if (sharing.uploads === 0 && this.#open !== sharing)
+      this.revoke(sharing.lease.then(({ keeper }) => keeper));
   }
 }

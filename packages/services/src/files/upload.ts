@@ -6,17 +6,15 @@ import type { BlockClient } from './block-client.ts';
 import type { FileInfo, StoredFile } from './file-info.ts';
 import { type FileTree, otherRevision } from './file-tree.ts';
 import { type Block, blockNameOf, blocksOf, checkBlockCount, manifestOf } from './manifest.ts';
-import type { UploadLease, UploadLeases } from './upload-leases.ts';
+import { UploadHold, type UploadHoldParts } from './upload-hold.ts';
 
 /** Of one upload or reader. It bounds their memory. */
 export const blocksUnderWayMax = 4;
 
-export interface UploadParts {
+export interface UploadParts extends UploadHoldParts {
   readonly clock: Clock;
   readonly tree: FileTree;
   readonly blocks: BlockClient;
-  readonly uploadLeases: UploadLeases;
-  readonly replicas: number;
   readonly blockBytes: number;
 }
 
@@ -24,6 +22,7 @@ export interface UploadParts {
 export class Upload implements Disposable {
   readonly #parts: UploadParts;
   readonly #call: Call;
+  readonly #hold: UploadHold;
   /** In the order of the file. */
   readonly #stored: Block[] = [];
   readonly #underWay: Promise<Block>[] = [];
@@ -31,13 +30,12 @@ export class Upload implements Disposable {
   readonly #spare: Uint8Array[] = [];
   #buffer: Uint8Array = new Uint8Array(0);
   #filled = 0;
-  #share: ReturnType<UploadLeases['share']> | undefined;
-  #lease: UploadLease | undefined;
 
   /** It disposes of the call. */
   constructor(parts: UploadParts, call: Call) {
     this.#parts = parts;
     this.#call = call;
+    this.#hold = new UploadHold(parts, call);
     call.lateError = () =>
       new CodedError('ERR_ASK_TIMEOUT', 'the file was not written in time, and is as it was', {});
   }
@@ -68,6 +66,7 @@ export class Upload implements Disposable {
   async replace(path: string, ifRevision: number | undefined): Promise<FileInfo> {
     this.#sendBuffer();
     await this.drainTo(0);
+    await this.#hold.endCheckpoints();
     return this.#commit(path, this.#stored, this.#parts.replicas, ifRevision);
   }
 
@@ -76,6 +75,7 @@ export class Upload implements Disposable {
     const { tree } = this.#parts;
     if (this.#stored.length + this.#underWay.length > 0) this.#sendBuffer();
     await this.drainTo(0);
+    await this.#hold.endCheckpoints();
     for (;;) {
       const file = await tree.find(path, this.#call);
       const revision = file?.revision ?? 0;
@@ -85,8 +85,10 @@ export class Upload implements Disposable {
       try {
         return await this.#commit(path, await this.#appendedTo(file, replicas), replicas, revision);
       } catch (error) {
-        const mayHaveChanged = hasCode(error, 'ERR_DATA_LOST') || hasCode(error, 'ERR_CONFLICT');
-        if (!mayHaveChanged || ifRevision !== undefined) throw error;
+        if (ifRevision !== undefined) throw error;
+        // A second look cannot tell this: a file that was created and renamed away has revision 0 again.
+        if (isOtherRevision(error)) continue;
+        if (!hasCode(error, 'ERR_DATA_LOST')) throw error;
         if (((await tree.find(path, this.#call))?.revision ?? 0) === revision) throw error;
       }
     }
@@ -95,8 +97,11 @@ export class Upload implements Disposable {
   [Symbol.dispose](): void {
     this.#call.abort(uploadEnded);
     this.#call[Symbol.dispose]();
-    this.#share?.[Symbol.dispose]();
-    this.#share = undefined;
+    this.#hold[Symbol.dispose]();
+    // The app may keep the stream, and with it this object.
+    this.#spare.length = 0;
+    this.#buffer = new Uint8Array(0);
+    this.#filled = 0;
   }
 
   /** A short addition joins the last block if it fits, so that many of them do not make many blocks. */
@@ -136,23 +141,13 @@ export class Upload implements Disposable {
     this.#filled = 0;
   }
 
-  async #store(bytes: Uint8Array, replicas: number): Promise<Block> {
+  #store(bytes: Uint8Array, replicas: number): Promise<Block> {
     const { clock, blocks } = this.#parts;
-    const { mark } = this.#lease ?? (await this.#takeLease());
-    const name = await blockNameOf(bytes, clock);
-    await blocks.put(name, bytes, mark, replicas, this.#call);
-    return { name, size: bytes.length };
-  }
-
-  async #takeLease(): Promise<UploadLease> {
-    const lease = await this.#call.unlessAborted(() => {
-      this.#share ??= this.#parts.uploadLeases.share();
-      return this.#share.lease;
+    return this.#hold.store(async (mark) => {
+      const name = await blockNameOf(bytes, clock);
+      await blocks.put(name, bytes, mark, replicas, this.#call);
+      return { name, size: bytes.length };
     });
-    this.#call.throwIfAborted();
-    if (this.#lease === undefined) this.#call.endsWith(lease.keeper.ended);
-    this.#lease = lease;
-    return lease;
   }
 
   /** Requires the lease: once that has ended, the blocks may have been collected. */
@@ -163,12 +158,18 @@ export class Upload implements Disposable {
     ifRevision: number | undefined,
   ): Promise<FileInfo> {
     const { tree, clock } = this.#parts;
-    const conditions = conditionsOf({ ifRevision, lease: this.#lease?.keeper });
+    const conditions = conditionsOf({ ifRevision, lease: this.#hold.lease?.keeper });
     const info = await tree.write(path, manifestOf(blocks, replicas, clock.wallMs()), conditions, this.#call);
     // The nodes that were given a block know it already.
-    if (this.#lease === undefined) this.#parts.blocks.noteChange();
+    if (this.#hold.lease === undefined) this.#parts.blocks.noteChange();
     return info;
   }
+}
+
+function isOtherRevision(error: unknown): boolean {
+  return (
+    error instanceof CodedError && error.code === 'ERR_CONFLICT' && error.details['revision'] !== undefined
+  );
 }
 
 const uploadEnded = new CodedError('ERR_ABORTED', 'the upload was given up', {});

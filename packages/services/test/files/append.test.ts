@@ -29,3 +29,22 @@ test(
     expect((await copiesOn(cluster)).get(block)).toBe(3);
   }),
 );
+
+test(
+  'an append is retried when the file is created and renamed away between its steps',
+  withFiles(async (files, cluster) => {
+    let commits = 0;
+    const client = observed(cluster.addClient(), {
+      async before([kind]) {
+        if (kind === commandKind.commit && ++commits === 1) await files.writeFile('/log', 'first');
+        if (kind === 'get' && commits === 1) await files.rename('/log', '/rotated');
+      },
+    });
+    await using other = await Files.open(client);
+    await other.appendFile('/log', 'second');
+    expect([await files.readFile('/rotated', 'utf8'), await files.readFile('/log', 'utf8')]).toEqual([
+      'first',
+      'second',
+    ]);
+  }),
+);

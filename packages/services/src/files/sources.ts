@@ -1,0 +1,113 @@
+/** The app's data as the source of an upload. */
+import { Readable } from 'node:stream';
+import { CodedError } from '@quorate/core';
+import type { Call } from '../client/call.ts';
+import { invalid } from '../limits.ts';
+import { type IdleLimits, IdleTimer, uploadTimedOut } from './idle-timer.ts';
+import type { FileData } from './options.ts';
+import type { Upload } from './upload.ts';
+
+type Source = Iterator<unknown> | AsyncIterator<unknown>;
+
+const allowedData = 'a string, bytes, or a stream or iterable of these';
+
+/** Streams and iterators that a write has taken. They cannot be rewound, so a second write would get only the rest. */
+const taken = new WeakSet<object>();
+/** Async iterables that have given data. Such an object may start again for each write, or may wrap a single stream. */
+const haveGivenData = new WeakSet<object>();
+
+/**
+ * Writes all of the data. A source that is not read to its end is closed.
+ * @throws CodedError ERR_OPTION_INVALID for a source that has been consumed
+ */
+export async function pour(
+  data: FileData,
+  encoding: BufferEncoding | undefined,
+  upload: Upload,
+  call: Call,
+  limits: IdleLimits,
+): Promise<void> {
+  if (typeof data === 'string' || ArrayBuffer.isView(data)) return upload.write(bytesOf(data, encoding));
+  const source = take(data);
+  // The app may have read a header from a stream and pass the rest, so a used source is rejected only if it is empty.
+  let seemsConsumed = haveGivenData.has(data) || (data instanceof ReadableStream && wasRead(data));
+  using idle = new IdleTimer(limits, (idleMs) => {
+    if (idleMs >= limits.idleTimeoutMs) call.abort(uploadTimedOut(limits));
+  });
+  try {
+    for (;;) {
+      const { done, value } = await call.unlessAborted(async () => source.next());
+      if (done === true) break;
+      seemsConsumed = false;
+      if (isAsyncIterable(data)) haveGivenData.add(data);
+      await idle.during(upload.write(bytesOf(value, encoding)));
+    }
+  } catch (error) {
+    // Not awaited: a generator returns only after the item that it waits for.
+    void Promise.resolve(source.return?.()).catch(() => undefined);
+    if (data instanceof Readable) data.destroy();
+    throw error;
+  }
+  if (seemsConsumed) throw consumedSource();
+}
+
+/** Whether an earlier write has taken it, or it is a Node stream that has given all its data to another consumer. */
+export function isConsumed(data: object): boolean {
+  return taken.has(data) || ('readableEnded' in data && data.readableEnded === true && wasRead(data));
+}
+
+/** For a stream that was piped into an upload which has failed: what it has given so far is gone. */
+export function notePipedInVain(stream: object): void {
+  if (wasRead(stream)) taken.add(stream);
+}
+
+export function consumedSource(): CodedError {
+  const allowed = 'a stream or iterator that has not been used; create a new one for each attempt';
+  const line = `the source of the data has already been consumed, and the file is unchanged; allowed: ${allowed}`;
+  return new CodedError('ERR_OPTION_INVALID', line, { option: 'data', allowed });
+}
+
+function wasRead(stream: object): boolean {
+  // It accepts web streams too, although its type does not say so.
+  return Readable.isDisturbed(stream as Readable);
+}
+
+function take(data: object): Source {
+  if (!isAsyncIterable(data) && !isIterable(data)) throw invalid('data', data, allowedData);
+  if (isConsumed(data)) throw consumedSource();
+  const isStream = data instanceof ReadableStream || 'readableEnded' in data;
+  const source = iteratorOf(data);
+  if (taken.has(source)) throw consumedSource();
+  taken.add(isStream ? data : source);
+  return source;
+}
+
+function iteratorOf(data: Iterable<unknown> | AsyncIterable<unknown>): Source {
+  // Unlike its iterator, its reader can be cancelled while it waits.
+  if (data instanceof ReadableStream) {
+    if (data.locked) throw consumedSource();
+    const reader = data.getReader();
+    return {
+      next: async () => {
+        const { done, value } = await reader.read();
+        return { done, value };
+      },
+      return: () => reader.cancel().then(() => ({ done: true, value: undefined })),
+    };
+  }
+  return isAsyncIterable(data) ? data[Symbol.asyncIterator]() : data[Symbol.iterator]();
+}
+
+function isAsyncIterable(data: unknown): data is AsyncIterable<unknown> {
+  return typeof data === 'object' && data !== null && Symbol.asyncIterator in data;
+}
+
+function isIterable(data: unknown): data is Iterable<unknown> {
+  return typeof data === 'object' && data !== null && Symbol.iterator in data;
+}
+
+function bytesOf(chunk: unknown, encoding: BufferEncoding | undefined): Uint8Array {
+  if (typeof chunk === 'string') return Buffer.from(chunk, encoding);
+  if (ArrayBuffer.isView(chunk)) return new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
+  throw invalid('data', chunk, allowedData);
+}
