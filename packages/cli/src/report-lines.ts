@@ -58,7 +58,8 @@ function useOf(lock: ClusterReport['lock']): string {
 function nodeLines({ name, role, logBytes, snapshotBytes, services, groups }: NodeReport): string[] {
   const rows = groups.map((group) => [
     `${group.name ?? group.number}${group.votes ? '' : ' (no vote)'}`,
-    ...[group.epoch, algorithmOf(group), group.version || '-', group.snapshotIndex || '-', group.lastIndex],
+    ...[group.epoch, algorithmOf(group), group.version || '-', group.level],
+    ...[group.snapshotIndex || '-', group.lastIndex],
   ]);
   return [
     '',
@@ -67,7 +68,7 @@ function nodeLines({ name, role, logBytes, snapshotBytes, services, groups }: No
     ),
     ...(rows.length === 0
       ? []
-      : table([['group', 'epoch', 'algorithm', 'version', 'snapshot', 'last entry'], ...rows])),
+      : table([['group', 'epoch', 'algorithm', 'version', 'level', 'snapshot', 'last entry'], ...rows])),
     ...services.flatMap((one) =>
       wrapped(`service ${one.name}: ${counted(one.files, 'file')}, ${bytesText(one.bytes)}`, '  '),
     ),
@@ -78,7 +79,7 @@ function backupLines({ path, summary, groups }: BackupReport): string[] {
   if (summary === undefined) return field('Backup', path);
   const rows = groups.map((group) => [
     ...[group.name ?? group.number, group.epoch, algorithmOf(group)],
-    ...[group.version || '-', group.index, bytesText(group.bytes)],
+    ...[group.version || '-', group.level, group.index, bytesText(group.bytes)],
   ]);
   const files = `${counted(summary.files, 'file')} of service actors`;
   return [
@@ -88,7 +89,7 @@ function backupLines({ path, summary, groups }: BackupReport): string[] {
     ...field('Members', summary.members.join(', ')),
     ...field('Holds', `${counted(summary.groups, 'group')}, ${files}, ${bytesText(summary.bytes)}`),
     '',
-    ...table([['group', 'epoch', 'algorithm', 'version', 'last entry', 'size'], ...rows]),
+    ...table([['group', 'epoch', 'algorithm', 'version', 'level', 'last entry', 'size'], ...rows]),
   ];
 }
 

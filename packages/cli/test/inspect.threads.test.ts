@@ -59,7 +59,7 @@ test('data of the first release is shown; its damage is named, and the rest stil
   const whole = inspect(directory);
   expect(whole.status).toBe(0);
   expect(whole.text).toMatch(
-    /Epoch 2: raft on a, b, c In use no .*Node b, a member.* 0 2 raft 1 90 96 .*No damage/,
+    /Epoch 2: raft on a, b, c In use no .*Node b, a member.* 0 2 raft 1 1 90 96 .*No damage/,
   );
 
   flip(firstIn(join(directory, 'a/log')), 20);
@@ -69,7 +69,7 @@ test('data of the first release is shown; its damage is named, and the rest stil
   const { status, text } = inspect(directory);
   expect(status).toBe(1);
   expect(text).toMatch(
-    /0 2 raft 1 90 96 .*Problem a\/log\/.*Problem b\/snapshots\/.*Problem c is blank.*3 problems/,
+    /0 2 raft 1 1 90 96 .*Problem a\/log\/.*Problem b\/snapshots\/.*Problem c is blank.*3 problems/,
   );
 
   flip(join(directory, 'cluster.json'), 20);
@@ -106,7 +106,7 @@ test('a cluster that runs is shown with its named groups, and goes on', async ()
 test('an upgraded cluster is shown in the epoch of its nodes, which cluster.json does not name', () => {
   expect(inspect(copyOf('consensus/test/cluster/stored-data/record-3', 'upgraded'))).toEqual({
     status: 0,
-    text: expect.stringMatching(/Epoch 2: raft on a In use .* 0 2 raft 2 .* placed 2 raft 2 .*No damage/),
+    text: expect.stringMatching(/Epoch 2: raft on a In use .* 0 2 raft 2 1 .* placed 2 raft 2 1 .*No damage/),
   });
 });
 

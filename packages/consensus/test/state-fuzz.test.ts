@@ -60,6 +60,7 @@ const second: Epoch = {
   designatedLeader: 'c' as NodeId,
   machineVersion: undefined,
   hashNamesOpener: false,
+  level: 1,
 };
 
 const entry = (index: number, payload: Uint8Array): Entry => ({

@@ -126,7 +126,7 @@ const replicaMessages: Samples<ReplicaMessage> = {
   transfer: [{ request: 5, to: 'b' }],
   reconfigure: [{ request: 6, withinMs: 5_000, change }],
   'ask-versions': [{ group: 0 }],
-  versions: [{ group: 0, versions: [1, 2] }],
+  versions: [{ group: 0, versions: [1, 2], level: 2 }],
   propose: [{ request: 7, payload, version: 2 }],
   read: [{ request: 8, consistency: 'session', isLocal: true, atLeast: 70, queries: payload }],
   'cancel-read': [{ read: 7 }],
@@ -145,6 +145,7 @@ const replicaMessages: Samples<ReplicaMessage> = {
           designatedLeader: 'a',
           machineVersion: 2,
           hashNamesOpener: true,
+          level: 1,
         },
       },
     },
@@ -246,6 +247,7 @@ const nextEpoch = {
   designatedLeader: 'a' as NodeId,
   machineVersion: 2,
   hashNamesOpener: true,
+  level: 1,
 };
 const payloads = [
   encodeBatch({ session: 12, batch: 7, acknowledgedBelow: 3 }, [['k1', 'v1'], { add: 1 }, payload, null]),

@@ -23,6 +23,7 @@ import {
 } from '@quorate/core';
 import type { LogRecord, RecoveredLog } from '@quorate/storage';
 import type { LogIndex, ProtocolStatus } from '../protocol.ts';
+import { firstLevel } from './level.ts';
 
 export interface Epoch {
   /** 1 for the first; each STOP adds one. */
@@ -45,6 +46,8 @@ export interface Epoch {
   readonly machineVersion: number | undefined;
   /** Whether the state hash also names who opened a session. */
   readonly hashNamesOpener: boolean;
+  /** See `level.ts`. It is the only field that an entry can raise within the epoch. */
+  readonly level: number;
 }
 
 /** The next epoch as a STOP names it. The base is the index of the STOP, which is not known before. */
@@ -65,24 +68,37 @@ const schema = tuple(
   optional(nodeName),
   optional(integer(1)),
   flag,
+  integer(firstLevel),
 );
+/** By the number of fields, what stands for those that were left out. */
+const omittedFields = new Map<number, readonly unknown[]>([
+  [6, [null, false, firstLevel]],
+  [8, [firstLevel]],
+]);
 
 /**
- * As a positional array of MessagePack values. The last two fields are left out where they say nothing, so that an epoch
+ * As a positional array of MessagePack values. The last three fields are left out where they say nothing, so that an epoch
  * from before they existed keeps its bytes.
  */
 export function encodeNextEpoch(next: NextEpoch): readonly unknown[] {
   const { number, algorithm, acceptQuorum, members, disks, designatedLeader } = next;
-  const { machineVersion, hashNamesOpener } = next;
-  const rules =
-    machineVersion !== undefined || hashNamesOpener ? [machineVersion ?? null, hashNamesOpener] : [];
+  const { machineVersion, hashNamesOpener, level } = next;
+  const raised = level > firstLevel ? [level] : [];
+  const hasRules = machineVersion !== undefined || hashNamesOpener || raised.length > 0;
+  const rules = hasRules ? [machineVersion ?? null, hashNamesOpener, ...raised] : [];
   return [number, algorithm, acceptQuorum ?? null, members, [...disks], designatedLeader ?? null, ...rules];
 }
 
-/** @throws CodedError ERR_FRAME_INVALID */
+/**
+ * It accepts any level, because the catalog also holds the epochs of groups that this node does not run.
+ * @throws CodedError ERR_FRAME_INVALID
+ */
 export function decodeNextEpoch(wire: unknown, at: string): NextEpoch {
-  const [number, algorithm, acceptQuorum, members, disks, designatedLeader, machineVersion, hashNamesOpener] =
-    schema(Array.isArray(wire) && wire.length === 6 ? [...wire, null, false] : wire, at);
+  const [number, algorithm, acceptQuorum, members, disks, designatedLeader, ...rules] = schema(
+    Array.isArray(wire) ? [...wire, ...(omittedFields.get(wire.length) ?? [])] : wire,
+    at,
+  );
+  const [machineVersion, hashNamesOpener, level] = rules;
   return {
     number,
     algorithm,
@@ -92,6 +108,7 @@ export function decodeNextEpoch(wire: unknown, at: string): NextEpoch {
     designatedLeader,
     machineVersion,
     hashNamesOpener,
+    level,
   };
 }
 
@@ -116,10 +133,10 @@ export function isMeantFor(present: Epoch, order: { readonly fromEpoch: number }
   return present.number === order.fromEpoch;
 }
 
-/** The epoch that a STOP at `index` begins. */
+/** The epoch that a STOP at `index` begins. The level may have risen since the STOP was proposed. */
 export function epochAfter(present: Epoch, stop: NextEpoch, index: LogIndex): Epoch {
   invariant(endsEpoch(present, stop), `epoch ${stop.number} does not follow ${present.number}`);
-  return { ...stop, base: index };
+  return { ...stop, base: index, level: Math.max(present.level, stop.level) };
 }
 
 /**

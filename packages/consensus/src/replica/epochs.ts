@@ -83,6 +83,7 @@ export class Epochs {
   #run: EpochRun;
   #sealed: EpochRun | undefined;
   #previousEpochs: readonly EpochStretch[];
+  #level: number;
   #isMoving = false;
   #isStopped = false;
   #enteredAtMs: number;
@@ -95,6 +96,7 @@ export class Epochs {
     this.#previousEpochs = parts.epochRecord.previousEpochs;
     this.#enteredAtMs = parts.clock.nowMs();
     const { epoch, votingRole } = parts.epochRecord;
+    this.#level = epoch.level;
     this.#run = this.#newRun({ epoch, votingRole, protocol, protocolState, hasJustBegun: false });
   }
 
@@ -111,6 +113,19 @@ export class Epochs {
   /** The present epoch has ended here, by its STOP or by a snapshot of a later one, and the next is not entered yet. */
   get isMoving(): boolean {
     return this.#isMoving;
+  }
+
+  /** The highest level that the group is known to be at. `run.epoch` has the level with which the run began. */
+  get level(): number {
+    return Math.max(this.#level, this.#run.epoch.level);
+  }
+
+  /** Records the level of the state, so that a release that lacks it rejects the log before it applies anything. */
+  reached(level: number): void {
+    if (level <= this.level || this.#isMoving || this.#isStopped) return;
+    this.#level = level;
+    const { epoch, votingRole } = this.#run;
+    this.#parts.log.append([this.#epochLogRecord(epoch, votingRole)], () => undefined);
   }
 
   /** The run that serves an epoch, if there is one. */
@@ -355,7 +370,7 @@ export class Epochs {
   #epochLogRecord(epoch: Epoch, votingRole: VotingRole): LogRecord {
     const { group, epochRecord } = this.#parts;
     return epochLogRecord(group, {
-      epoch,
+      epoch: { ...epoch, level: Math.max(epoch.level, this.#level) },
       votingRole,
       previousEpochs: this.#previousEpochs,
       machineVersion: epochRecord.machineVersion,

@@ -101,7 +101,8 @@ export class GroupCatalog {
     this.#changes += 1;
   }
 
-  #firstPlacement({ algorithm, disks, hashNamesOpener }: NextEpoch, members: readonly NodeId[]): NextEpoch {
+  #firstPlacement(like: NextEpoch, members: readonly NodeId[]): NextEpoch {
+    const { algorithm, disks, hashNamesOpener, level } = like;
     const leaders = [...this.entries()].map(({ placement }) => placement?.designatedLeader);
     return {
       number: 1,
@@ -112,6 +113,7 @@ export class GroupCatalog {
       designatedLeader: leastCounted(members, leaders),
       machineVersion: undefined,
       hashNamesOpener,
+      level,
     };
   }
 

@@ -121,7 +121,7 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
     case 'ask-versions':
       return [kind, message.group];
     case 'versions':
-      return [kind, message.group, message.versions];
+      return [kind, message.group, message.versions, message.level];
     case 'read':
       return [
         kind,
@@ -238,7 +238,7 @@ const fields = {
   chunk: tuple(count, count, count, blob),
   progress: tuple(count, count, integer(-1)),
   askVersions: tuple(count, count),
-  versions: tuple(count, count, list(count, 1 << 16)),
+  versions: tuple(count, count, list(count, 1 << 16), count),
   propose: tuple(count, count, blob, optional(count)),
   read: tuple(count, count, integer(0, consistencies.length - 1), flag, index, blob, flag, optional(count)),
   listGroups: tuple(count, count),
@@ -357,8 +357,8 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
       return { type: 'ask-versions', group };
     }
     case kinds.versions: {
-      const [, group, versions] = fields.versions(wire, at);
-      return { type: 'versions', group, versions };
+      const [, group, versions, level] = fields.versions(wire, at);
+      return { type: 'versions', group, versions, level };
     }
     case kinds.read: {
       const [, request, level, isLocal, atLeast, queries, waits, version] = fields.read(wire, at);

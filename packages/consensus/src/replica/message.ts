@@ -96,9 +96,17 @@ export type ReplicaMessage =
   | { readonly type: 'invite'; readonly group: number; readonly epoch: number }
   /** From the leader of a placed group to that of group 0. */
   | { readonly type: 'placed'; readonly placed: Placed }
-  /** From a leader that has a later version of the state machine than is in force, and the answer: ascending. */
+  /**
+   * From a leader that has a later version of the state machine, or a higher level, than is in force. The answer has the
+   * versions, ascending, and the highest level.
+   */
   | { readonly type: 'ask-versions'; readonly group: number }
-  | { readonly type: 'versions'; readonly group: number; readonly versions: readonly number[] }
+  | {
+      readonly type: 'versions';
+      readonly group: number;
+      readonly versions: readonly number[];
+      readonly level: number;
+    }
   | {
       readonly type: 'propose';
       readonly request: number;

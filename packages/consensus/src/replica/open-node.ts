@@ -74,6 +74,11 @@ export interface OpenNodeOptions {
   readonly sessionLimits?: SessionLimits | undefined;
   /** For a restored cluster: see `ReplicatedState.countFrom`. The same for every member, too. */
   readonly countFrom?: number | undefined;
+  /**
+   * The highest level at which this node founds a group, or agrees to raise one, as if it ran an earlier release.
+   * Default: the newest.
+   */
+  readonly levelMax?: number | undefined;
   /** Default: marks and snapshots are always allowed. */
   readonly saving?: Saving;
   /** Called when a replica stops for good because of `error`. */
@@ -125,8 +130,8 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     host?.replicaFailed();
     options.onFailure?.(error);
   };
-  const { countFrom, saving } = options;
-  const shared = { store, loadProtocol, tuning, sessionLimits, failed, countFrom, saving };
+  const { countFrom, saving, levelMax } = options;
+  const shared = { store, loadProtocol, tuning, sessionLimits, failed, countFrom, saving, levelMax };
   const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;
@@ -137,7 +142,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
           ...shared,
           group,
           machine,
-          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, machine.version),
+          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, machine.version, levelMax),
           isOneOfMany: groups > 1,
           onApplied: group === 0 ? () => named?.followCatalog() : undefined,
           memberStatuses: () => host?.memberStatuses(),

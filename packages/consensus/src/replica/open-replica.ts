@@ -28,6 +28,7 @@ import {
   type VotingRole,
 } from './epoch.ts';
 import { beginOf, Epochs, foundingHardState, type StartProtocolOptions } from './epochs.ts';
+import { firstLevel, newestLevel, requireKnownLevel } from './level.ts';
 import { firstVersionOf } from './machine-versions.ts';
 import type { EpochChange } from './message.ts';
 
@@ -50,6 +51,8 @@ export interface SharedReplicaOptions {
   readonly sessionLimits: SessionLimits | undefined;
   /** As the option of `openNode`. */
   readonly countFrom?: number | undefined;
+  /** As the option of `openNode`. */
+  readonly levelMax?: number | undefined;
   readonly saving: Saving | undefined;
   /** Called when the replica stops for good because of `error`. */
   readonly failed: (error: unknown) => void;
@@ -98,6 +101,7 @@ export async function openReplica(
     context.log.warn(message, error === undefined ? {} : { error: messageOf(error) });
   const found = recoverEpochRecord(log.recovered, group);
   const latest = found ?? options.firstRecord;
+  requireKnownLevel(latest.epoch.level);
   const isBlank = log.recovered.every(
     (of) => of.group !== group || (of.entries.length === 0 && of.snapshot.index === 0),
   );
@@ -152,6 +156,7 @@ export async function openReplica(
     standsAt,
     replayedBytes,
     saving: options.saving,
+    levelMax: options.levelMax,
     tuning,
     mailboxDepth: () => context.mailboxDepth(),
     peer: peersOf(context, group),
@@ -223,11 +228,15 @@ function peersOf(context: ActorContext, group: number): (node: NodeId) => ActorR
   };
 }
 
-/** The record with which a replica begins on a blank log. */
+/**
+ * The record with which a replica begins on a blank log.
+ * @param level of a voter, unless `epoch` has one. A learner finds the level of its group in the log
+ */
 export function firstEpochRecord(
   epoch: FirstEpoch | Epoch,
   votingRole: VotingRole,
   machineVersion: number,
+  level = newestLevel,
 ): EpochRecord {
   return {
     epoch: {
@@ -236,6 +245,7 @@ export function firstEpochRecord(
       designatedLeader: undefined,
       machineVersion: undefined,
       hashNamesOpener: true,
+      level: votingRole === 'voter' ? level : firstLevel,
       ...epoch,
     },
     votingRole,

@@ -97,10 +97,12 @@ function runAll(
 /** The results of a batch. */
 export interface BatchResults {
   /**
-   * All results, or only their number if they are too large together. Replicas compare hashes of these bytes, so every
-   * version of this code has to produce the same bytes from the same log.
+   * All results, or only their number if they are too large together. At level 1 replicas compare hashes of these bytes,
+   * so every version of this code has to produce the same bytes from the same log.
    */
   readonly encoded: Uint8Array;
+  /** What is hashed instead from level 2 on: the same, with the code of each error in place of its message. */
+  readonly compared: Uint8Array;
   /** The results in several messages, where `encoded` holds only their number. */
   readonly parts: readonly ResultsPart[] | undefined;
   /** The codes and details of the errors, encoded. `parts` hold them already. */
@@ -108,8 +110,8 @@ export interface BatchResults {
 }
 
 /**
- * What a client is told beside the results. It is no part of the results, because replicas compare those. It is kept for a
- * client that asks again.
+ * What a client is told beside the results. It is no part of the results, because their bytes are fixed. It is kept for
+ * a client that asks again.
  */
 export interface BesideResults {
   /** The results in several messages, where `results` holds only their number. No snapshot contains them. */
@@ -125,6 +127,8 @@ export type Applied =
       readonly type: 'batch';
       readonly header: BatchHeader;
       readonly results: Uint8Array | undefined;
+      /** See `BatchResults`. Undefined if the batch was applied before. */
+      readonly compared?: Uint8Array | undefined;
     } & BesideResults)
   | {
       readonly type: 'batch-refused';
@@ -171,11 +175,23 @@ export function applyAll(commands: readonly unknown[], apply: (command: unknown)
   });
   const [values, failures] = outcomes;
   const messages = failures?.map(([at, message]) => [at, message] as const) ?? null;
-  const encoded =
+  const together =
     bytesAtLeast > outcomesBytesMax ? undefined : encodeTogether([values, messages], valueLimits);
-  return encoded === undefined
-    ? { encoded: tooLarge(values.length), parts: partsOf(outcomes), carried: undefined }
-    : { encoded, parts: undefined, carried: encodeCarried(failures ?? []) };
+  if (together === undefined) {
+    const count = tooLarge(values.length);
+    return { encoded: count, compared: count, parts: partsOf(outcomes), carried: undefined };
+  }
+  const { encoded } = together;
+  const compared =
+    together.outcomes[1] === null ? encoded : encodeWithCodes(together.outcomes, failures ?? []);
+  return { encoded, compared, parts: undefined, carried: encodeCarried(failures ?? []) };
+}
+
+/** @param thrown the failures that have a code, if any; a result that could not be encoded has none */
+function encodeWithCodes([values, failures]: Outcomes, thrown: readonly Failure[]): Uint8Array {
+  const codes = new Map(thrown.map(([at, , code]) => [at, code]));
+  const coded = failures?.map(([at]) => [at, codes.get(at) ?? null]);
+  return encodeBounded([values, coded], valueLimits) ?? tooLarge(values.length);
 }
 
 function encodeCarried(failures: readonly Failure[]): Uint8Array | undefined {
@@ -191,7 +207,7 @@ export function answerSome(queries: readonly unknown[], run: (query: unknown) =>
     return bytes > partBytes;
   });
   const whole = encodeTogether(outcomes, limitsAround(2));
-  if (whole !== undefined) return whole;
+  if (whole !== undefined) return whole.encoded;
   // The last one is too large beside the others. Perhaps it is not when it comes first.
   const others = section(outcomes, 0, Math.max(1, outcomes[0].length - 1));
   return (partsFrom(0, others)[0] as ResultsPart).results;
@@ -210,7 +226,7 @@ function partsOf([values, failures]: Outcomes): readonly ResultsPart[] {
 
 /** One part, or several where it is too large after all; an outcome that is too large alone is only counted. */
 function partsFrom(from: number, outcomes: Outcomes): readonly ResultsPart[] {
-  const results = encodeTogether(outcomes, limitsAround(2));
+  const results = encodeTogether(outcomes, limitsAround(2))?.encoded;
   const count = outcomes[0].length;
   if (results !== undefined) return [{ from, results }];
   if (count === 1) return [{ from, results: tooLarge(1) }];
@@ -229,15 +245,19 @@ function section([values, failures]: Outcomes, from: number, end: number): Outco
   ];
 }
 
-/** @returns undefined when they are too large together */
-function encodeTogether(outcomes: Outcomes, limits: ValueLimits): Uint8Array | undefined {
-  const encoded = encodeBounded(outcomes, limits);
-  if (encoded !== undefined) return encoded;
-  const mended = withoutUnencodable(outcomes);
-  return mended === undefined ? undefined : encodeBounded(mended, limits);
+/** @returns the bytes, and the outcomes that they hold; undefined when they are too large together */
+function encodeTogether(
+  outcomes: Outcomes,
+  limits: ValueLimits,
+): { readonly encoded: Uint8Array; readonly outcomes: Outcomes } | undefined {
+  const whole = encodeBounded(outcomes, limits);
+  if (whole !== undefined) return { encoded: whole, outcomes };
+  const encodable = withoutUnencodable(outcomes);
+  const encoded = encodable && encodeBounded(encodable, limits);
+  return encodable && encoded && { encoded, outcomes: encodable };
 }
 
-function encodeBounded(value: Outcomes | CarriedByPlace, limits: ValueLimits): Uint8Array | undefined {
+function encodeBounded(value: readonly unknown[], limits: ValueLimits): Uint8Array | undefined {
   try {
     const encoded = encodeWithin(limits, value);
     return encoded.byteLength <= outcomesBytesMax ? encoded : undefined;
@@ -276,7 +296,7 @@ function refusePromise(value: unknown): void {
   if (!(value instanceof Promise)) return;
   // An unhandled rejection would end the thread.
   value.catch(() => undefined);
-  // Replicas compare what stands in results, so this text stays as it was released.
+  // Level 1 hashes the messages of errors, so this text stays as it was released.
   throw new TypeError('apply and query must return their result, not a promise: they cannot be async');
 }
 

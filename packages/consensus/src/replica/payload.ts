@@ -1,7 +1,7 @@
 /**
  * The payload of a log entry: a batch of commands of one session, the opening or closing of a session, the STOP that ends an
  * epoch, the first entry of an epoch, or a change of the catalog. For a state machine that has `wake`, the leader
- * puts its lease time in front.
+ * puts its lease time in front. An entry that raises the level of the state has that in front, behind any stamp.
  *
  * The client encodes a batch once. Leader, log and followers pass these bytes on, and each replica decodes them when it
  * applies the entry. The header has a fixed form, so that a leader can read it without decoding the commands.
@@ -18,6 +18,7 @@
  *        a placed group has its members as a third field
  * place: | kind=8 u8 | MessagePack [name, number, established epoch] |
  * drop:  | kind=9 u8 | MessagePack [name, number] |
+ * level: | kind=10 u8 | level u8 | a client's payload, or nothing |
  * ```
  */
 import {
@@ -58,6 +59,8 @@ const kindStamped = 6;
 const kindCreateGroup = 7;
 const kindPlaceGroup = 8;
 const kindRemoveGroup = 9;
+const kindLevel = 10;
+const levelBytes = 2;
 const stampBytes = 1 + 2 * 8;
 const batchHeaderBytes = 1 + 3 * 8;
 
@@ -95,7 +98,7 @@ export type Payload =
     }
   | { readonly type: 'place-group'; readonly placed: Placed }
   | ({ readonly type: 'remove-group' } & GroupId)
-  /** A stamp alone. */
+  /** A stamp or a level alone. */
   | { readonly type: 'wake' };
 
 export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): Uint8Array {
@@ -196,6 +199,20 @@ export function encodeStamped({ reign, timeMs }: LeaseStamp, payload: Uint8Array
   return stamped;
 }
 
+/** Raises the state to `level`, and then applies `payload` under it. */
+export function encodeAtLevel(level: number, payload: Uint8Array = new Uint8Array(0)): Uint8Array {
+  const raising = new Uint8Array(levelBytes + payload.byteLength);
+  raising.set([kindLevel, level]);
+  raising.set(payload, levelBytes);
+  return raising;
+}
+
+/** Undefined for a payload that names no level. */
+export function levelOf(payload: Uint8Array): number | undefined {
+  const at = payload[0] === kindStamped ? stampBytes : 0;
+  return payload[at] === kindLevel ? payload[at + 1] : undefined;
+}
+
 /** Undefined for a payload without a valid stamp. */
 export function stampOf(payload: Uint8Array): LeaseStamp | undefined {
   if (payload[0] !== kindStamped || payload.byteLength < stampBytes) return undefined;
@@ -262,13 +279,15 @@ export function payloadIdentity(
   return { nonce: readOpen(payload).nonce };
 }
 
-/** Decodes a whole payload, but for its stamp. @throws CodedError ERR_FRAME_INVALID */
+/** Decodes a whole payload, but for its stamp and its level. @throws CodedError ERR_FRAME_INVALID */
 export function decodePayload(payload: Uint8Array): Payload {
-  if (stampOf(payload) === undefined) return decodeUnstamped(payload);
-  return payload.byteLength === stampBytes ? { type: 'wake' } : decodeUnstamped(payload.subarray(stampBytes));
+  const stampEnd = stampOf(payload) === undefined ? 0 : stampBytes;
+  const begin = payload[stampEnd] === kindLevel ? stampEnd + levelBytes : stampEnd;
+  if (begin === 0) return decodeBare(payload);
+  return payload.byteLength === begin ? { type: 'wake' } : decodeBare(payload.subarray(begin));
 }
 
-function decodeUnstamped(payload: Uint8Array): Payload {
+function decodeBare(payload: Uint8Array): Payload {
   switch (payload[0]) {
     case kindBatch: {
       const header = readBatchHeader(payload);

@@ -7,6 +7,7 @@
 import type { NodeId } from '@quorate/core';
 import type { LogIndex } from '../protocol.ts';
 import type { EpochRecord, NextEpoch } from './epoch.ts';
+import { firstLevel } from './level.ts';
 import type { ReplicaMessage } from './message.ts';
 import { firstEpochRecord } from './open-replica.ts';
 
@@ -49,4 +50,5 @@ export const nowhere: NextEpoch = {
   designatedLeader: undefined,
   machineVersion: undefined,
   hashNamesOpener: false,
+  level: firstLevel,
 };

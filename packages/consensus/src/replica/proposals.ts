@@ -27,6 +27,7 @@ import { noMachineMessage } from './no-machine.ts';
 import {
   type CreateGroup,
   completedIn,
+  encodeAtLevel,
   encodePlaceGroup,
   isBatch,
   payloadBytesMax,
@@ -43,7 +44,7 @@ export interface ProposalsParts {
   readonly clients: WaitingClients;
   readonly logTime: Pick<LogTime, 'stampMs'>;
   readonly leaseClock: Pick<LeaseClock, 'stamped'>;
-  readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
+  readonly epochs: Pick<Epochs, 'run' | 'isMoving' | 'level'>;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
   readonly upgrade: Pick<Upgrade, 'isHolding'>;
@@ -102,6 +103,12 @@ export class Proposals {
   proposeWake(): void {
     if (!this.#isEnding && this.#pauses === 0)
       this.proposeOwn(this.#parts.leaseClock.stamped(new Uint8Array(0)));
+  }
+
+  /** Proposes an entry that only raises the level; this replica leads. The caller retries until the state has it. */
+  proposeLevel(level: number): void {
+    if (!this.#isEnding && this.#pauses === 0)
+      this.proposeOwn(this.#parts.leaseClock.stamped(encodeAtLevel(level)));
   }
 
   /** Proposes to note in the catalog where a group is. The sender repeats that until its own catalog has it. */
@@ -178,11 +185,16 @@ export class Proposals {
       clients.forget(key);
       return refuse(asker, 'ERR_OVERLOADED', 'too many bytes wait to be applied', undefined);
     }
-    this.#propose(this.#parts.leaseClock.stamped(completedIn(run.epoch, payload)), {
-      key,
-      held,
-      isStop: false,
-    });
+    this.#propose(this.#parts.leaseClock.stamped(this.#completed(payload)), { key, held, isStop: false });
+  }
+
+  /** The first entries of a new group name its level, so that it needs no entry of its own for that. */
+  #completed(payload: Uint8Array): Uint8Array {
+    const { state, epochs } = this.#parts;
+    const { level } = epochs;
+    const { epoch } = epochs.run;
+    const completed = completedIn(epoch.level === level ? epoch : { ...epoch, level }, payload);
+    return state.epoch.level < level ? encodeAtLevel(level, completed) : completed;
   }
 
   #propose(payload: Uint8Array, proposal: Proposing | undefined): void {

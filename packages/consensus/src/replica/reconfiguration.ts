@@ -309,7 +309,7 @@ export class Reconfiguration {
     const designatedLeader =
       members.find((member) => member === change.leader) ??
       designateLeader(members, { leader: node, formerMembers });
-    const { machineVersion } = present;
+    const { machineVersion, level } = present;
     return {
       number: present.number + 1,
       algorithm,
@@ -319,6 +319,7 @@ export class Reconfiguration {
       designatedLeader,
       machineVersion,
       hashNamesOpener: true,
+      level,
     };
   }
 }

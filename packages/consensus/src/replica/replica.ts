@@ -79,6 +79,8 @@ export interface ReplicaParts extends ReplicaExtras {
   /** Payload bytes in the state that the snapshot does not hold. Default 0. */
   readonly replayedBytes?: number;
   readonly saving?: Saving | undefined;
+  /** As the option of `openNode`. */
+  readonly levelMax?: number | undefined;
   readonly tuning: ReplicaTuning;
   readonly mailboxDepth: () => number;
   /** The replica of this group on another node. */
@@ -257,6 +259,11 @@ export class Replica implements EpochsReplica {
     return this.#epochs.run;
   }
 
+  /** See `level.ts`. */
+  get level(): number {
+    return Math.max(this.#epochs.level, this.#parts.state.epoch.level);
+  }
+
   /** Payload bytes that are committed and not in the state yet. */
   get unappliedBytes(): number {
     return this.applyQueue.waitingBytes;
@@ -415,9 +422,9 @@ export class Replica implements EpochsReplica {
       case 'state-hash':
         return this.#compare(fromNode, message);
       case 'ask-versions':
-        return this.send(fromNode, { type: 'versions', group, versions: this.#parts.state.versions });
+        return this.send(fromNode, { type: 'versions', group, ...this.#upgrade.supported });
       case 'versions':
-        return this.#upgrade.heard(fromNode, message.versions);
+        return this.#upgrade.heard(fromNode, message);
       case 'snapshot-offer':
         return this.exchange.offered(fromNode, message);
       case 'snapshot-chunk':
@@ -567,6 +574,7 @@ export class Replica implements EpochsReplica {
 
   /** Entries were applied, and the state may be read. */
   readable(): void {
+    this.#epochs.reached(this.#parts.state.epoch.level);
     this.#parts.onApplied?.();
     this.#checks.applied();
     this.#logTime.reached(this.#parts.state.timeMs);

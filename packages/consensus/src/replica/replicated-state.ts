@@ -34,11 +34,12 @@ import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-mac
 import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from './epoch.ts';
 import { GroupCatalog } from './group-catalog.ts';
 import { type LeaseStamp, LeaseTime, noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
+import { firstLevel, requireKnownLevel } from './level.ts';
 import { definitionOf, versionsOf } from './machine-versions.ts';
 import { type MigrationClock, migrated } from './migration.ts';
 import { noMachine } from './no-machine.ts';
 import { type Applied, answerSome, applyAll } from './outcomes.ts';
-import { type BatchHeader, decodePayload, type Payload, stampOf } from './payload.ts';
+import { type BatchHeader, decodePayload, levelOf, type Payload, stampOf } from './payload.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
 import { trySnapshot } from './snapshots/snapshot-trial.ts';
 import {
@@ -101,7 +102,7 @@ export class ReplicatedState {
     firstVersion = definition.version,
   ) {
     this.#definition = definition;
-    this.#epoch = founding;
+    this.#epoch = { ...founding, level: firstLevel };
     const hasFirst = this.versions.includes(firstVersion);
     this.#machine = createMachine(hasFirst ? definitionOf(definition, firstVersion) : definition);
     this.#machineVersion = firstVersion;
@@ -302,7 +303,10 @@ export class ReplicatedState {
     this.#context.listener = listener;
   }
 
-  /** Applies the next entry. Entries come in order, each once, without a gap. */
+  /**
+   * Applies the next entry. Entries come in order, each once, without a gap.
+   * @throws CodedError ERR_FOREIGN_DATA when it raises the state to a level that this release does not know
+   */
   apply(entry: Entry): Applied {
     invariant(
       entry.index === this.#appliedIndex + 1,
@@ -311,11 +315,18 @@ export class ReplicatedState {
     invariant(this.#migratesTo === undefined, 'the state is migrated before the next entry');
     this.#appliedIndex = entry.index;
     this.#changes += 1;
+    const level = levelOf(entry.payload) ?? firstLevel;
+    if (level > this.#epoch.level) this.#enter({ ...this.#epoch, level });
     const stamp = stampOf(entry.payload);
     if (stamp !== undefined) this.#applyStamp(stamp);
     const applied = this.#applyPayload(entry);
-    this.#hash.applied(applied);
+    this.#hash.applied(applied, this.#epoch.level);
     return applied;
+  }
+
+  #enter(epoch: Epoch): void {
+    requireKnownLevel(epoch.level);
+    this.#epoch = epoch;
   }
 
   /**
@@ -430,6 +441,8 @@ export class ReplicatedState {
         { version, expected: this.#definition.version },
       );
     }
+    const savedEpoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
+    requireKnownLevel(savedEpoch.level);
     if (holdsMachine && version !== this.#machineVersion) {
       this.#machine = createMachine(definitionOf(this.#definition, version));
       this.#machineVersion = version;
@@ -453,7 +466,7 @@ export class ReplicatedState {
     this.#appliedIndex = index as LogIndex;
     this.#restoredIndex = index as LogIndex;
     this.#origin = origin;
-    this.#epoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
+    this.#epoch = savedEpoch;
     this.#catalog.restore(catalog);
     if (holdsMachine) this.#requireStateHash(stateHash);
     this.#raiseCounts(holdsMachine);
@@ -536,7 +549,7 @@ export class ReplicatedState {
       case 'stop':
         // A second STOP, or one for an epoch that has ended already, has no effect.
         if (!endsEpoch(this.#epoch, payload.next)) return { type: 'nothing' };
-        this.#epoch = epochAfter(this.#epoch, payload.next, entry.index);
+        this.#enter(epochAfter(this.#epoch, payload.next, entry.index));
         this.#leaseTime.epochEnded();
         this.#noteVersionOfEpoch();
         return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };
@@ -570,12 +583,16 @@ export class ReplicatedState {
       case 'beyond-window':
         return { type: 'batch-refused', header, reason: verdict.type };
       case 'execute': {
-        const { encoded: results, ...beside } = applyAll(commands, (command) => {
+        const {
+          encoded: results,
+          compared,
+          ...beside
+        } = applyAll(commands, (command) => {
           this.#context.advance(stampMs);
           return this.#applyOne(command);
         });
         this.#sessions.record(header, results, this.#context.timeMs, beside);
-        return { type: 'batch', header, results, ...beside };
+        return { type: 'batch', header, results, compared, ...beside };
       }
       default:
         return assertNever(verdict, 'verdict');

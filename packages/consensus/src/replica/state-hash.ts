@@ -12,6 +12,7 @@
  */
 import { assertNever, integer, type NodeId, text, tuple } from '@quorate/core';
 import { majoritySize } from '../quorum/majority.ts';
+import { hashesErrorMessages } from './level.ts';
 import type { Applied } from './outcomes.ts';
 
 /** The two hashes, as a snapshot holds them. */
@@ -29,7 +30,7 @@ export class StateHash {
   #other = 0;
 
   /** Mixes in what applying one entry came to. A no-op came to nothing, on every replica alike. */
-  applied(applied: Applied): void {
+  applied(applied: Applied, level: number): void {
     switch (applied.type) {
       case 'nothing':
         return;
@@ -42,7 +43,9 @@ export class StateHash {
         this.#number(marks.closed);
         return this.#number(applied.session);
       case 'batch': {
-        const { header, results } = applied;
+        const { header } = applied;
+        // Whether the results of a duplicate are still kept depends on the length of messages, so they count at level 1 only.
+        const results = hashesErrorMessages(level) ? applied.results : applied.compared;
         this.#number(marks.batch);
         // A batch is immutable, so its name stands for its commands.
         this.#number(header.session);

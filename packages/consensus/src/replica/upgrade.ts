@@ -4,12 +4,16 @@
  * It asks the members for their versions until all of them have a later one. Then it holds new entries and tries the
  * migration on the very state that the STOP will find, because a committed STOP cannot be taken back. Nothing of this is
  * stored: the next leader begins anew.
+ *
+ * It raises the level (`level.ts`) in the same way, once all members have a higher one. That needs no migration, so one
+ * entry does it, and neither the epoch ends nor do calls wait.
  */
 import { type Clock, messageOf, type NodeId, type Random } from '@quorate/core';
 import type { ApplyQueue } from './apply-queue.ts';
 import type { Epoch } from './epoch.ts';
 import type { EpochRun } from './epoch-run.ts';
 import type { Epochs } from './epochs.ts';
+import { newestLevel } from './level.ts';
 import type { EpochChange, ReplicaMessage } from './message.ts';
 import { encodeStop } from './payload.ts';
 import type { ReplicatedState } from './replicated-state.ts';
@@ -21,14 +25,28 @@ export interface UpgradeParts {
   readonly clock: Pick<Clock, 'nowMs' | 'defer'>;
   readonly random: Random;
   readonly state: ReplicatedState;
-  readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
+  readonly epochs: Pick<Epochs, 'run' | 'isMoving' | 'level'>;
+  /** Default: the newest level. */
+  readonly levelMax?: number | undefined;
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
   readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs'>;
   readonly warn: (message: string) => void;
   readonly replica: {
-    readonly proposals: { proposeOwn(payload: Uint8Array): void; release(): void };
+    readonly proposals: {
+      proposeOwn(payload: Uint8Array): void;
+      proposeLevel(level: number): void;
+      release(): void;
+    };
     send(to: NodeId, message: ReplicaMessage): void;
   };
+}
+
+/** What a member can run. */
+interface Supported {
+  /** Of the state machine, ascending. */
+  readonly versions: readonly number[];
+  /** The highest one. */
+  readonly level: number;
 }
 
 /** What a leader knows and does during one reign. */
@@ -36,12 +54,14 @@ interface Attempt {
   readonly run: EpochRun;
   readonly reign: number;
   readonly beganAtMs: number;
-  readonly answers: Map<NodeId, { readonly versions: readonly number[]; readonly atMs: number }>;
+  readonly answers: Map<NodeId, Supported & { readonly atMs: number }>;
   askAtMs: number;
   /** Since when all members have the version; undefined while some lack it. */
   readySinceMs: number | undefined;
   stopAtMs: number | undefined;
-  hasWarned: boolean;
+  raiseAtMs: number;
+  /** It has waited for `warnTimeouts`. */
+  isOverdue: boolean;
 }
 
 // All of these count election timeouts.
@@ -73,8 +93,19 @@ export class Upgrade {
     return this.#isHolding;
   }
 
+  /** No call waits for a level, so a member that lacks it keeps the group awake only at first. */
   get isIdle(): boolean {
-    return this.#attempt === undefined && !this.#isDue;
+    if (this.#attempt === undefined) return !this.#isDue;
+    return this.#attempt.isOverdue && !this.#isVersionDue && !this.#isHolding;
+  }
+
+  /** What this node can run. */
+  get supported(): Supported {
+    return { versions: this.#parts.state.versions, level: this.#levelMax };
+  }
+
+  get #levelMax(): number {
+    return this.#parts.levelMax ?? newestLevel;
   }
 
   /** Why the trial has failed here. It is not repeated until the node restarts. */
@@ -90,7 +121,7 @@ export class Upgrade {
     const { node, state } = this.#parts;
     if (attempt.readySinceMs !== undefined) return `${node} is trying the migration`;
     const lacking = attempt.run.epoch.members.flatMap((member) => {
-      const versions = this.#versionsOf(member, attempt);
+      const versions = this.#supportedBy(member, attempt)?.versions;
       if (versions === undefined) return [`${member} does not answer`];
       return versions.includes(state.newestVersion) ? [] : [`${member} has version ${versions.at(-1)}`];
     });
@@ -101,23 +132,26 @@ export class Upgrade {
     );
   }
 
-  /** A member has told which versions its module holds. */
-  heard(member: NodeId, versions: readonly number[]): void {
-    this.#attempt?.answers.set(member, { versions, atMs: this.#parts.clock.nowMs() });
+  /** A member has told what it can run. */
+  heard(member: NodeId, { versions, level }: Supported): void {
+    this.#attempt?.answers.set(member, { versions, level, atMs: this.#parts.clock.nowMs() });
   }
 
   tick(): void {
-    if (this.isIdle) return;
+    if (this.#attempt === undefined && !this.#isDue) return;
     const attempt = this.#presentAttempt();
     this.#attempt = attempt;
     if (attempt === undefined) return this.#hold(false);
     const { clock, electionTimeoutMs, group, state, warn } = this.#parts;
     const nowMs = clock.nowMs();
     if (nowMs >= attempt.askAtMs) this.#ask(attempt, nowMs);
-    this.#advance(attempt, nowMs);
-    if (attempt.hasWarned || nowMs - attempt.beganAtMs < warnTimeouts * electionTimeoutMs) return;
-    attempt.hasWarned = true;
-    warn(`the upgrade of group ${group} from version ${state.version} waits: ${this.obstacle}`);
+    this.#raiseLevel(attempt, nowMs);
+    if (this.#isVersionDue) this.#advance(attempt, nowMs);
+    else this.#hold(false);
+    if (attempt.isOverdue || nowMs - attempt.beganAtMs < warnTimeouts * electionTimeoutMs) return;
+    attempt.isOverdue = true;
+    if (this.#isVersionDue)
+      warn(`the upgrade of group ${group} from version ${state.version} waits: ${this.obstacle}`);
   }
 
   /** The STOP that begins `next` is in the state. Held entries are released when that epoch is entered. */
@@ -138,9 +172,14 @@ export class Upgrade {
     return change.fromEpoch === this.#upgradedEpoch ? { ...change, fromEpoch: change.fromEpoch + 1 } : change;
   }
 
+  get #isVersionDue(): boolean {
+    const { state } = this.#parts;
+    return state.version < state.newestVersion && this.failure === undefined;
+  }
+
   get #isDue(): boolean {
-    const { state, epochs } = this.#parts;
-    if (state.version >= state.newestVersion || this.failure !== undefined) return false;
+    const { epochs } = this.#parts;
+    if (!this.#isVersionDue && epochs.level >= this.#levelMax) return false;
     return !epochs.isMoving && epochs.run.status().role === 'leader';
   }
 
@@ -159,7 +198,8 @@ export class Upgrade {
       askAtMs: nowMs,
       readySinceMs: undefined,
       stopAtMs: undefined,
-      hasWarned: false,
+      raiseAtMs: nowMs,
+      isOverdue: false,
     };
   }
 
@@ -171,19 +211,31 @@ export class Upgrade {
       if (member !== node) replica.send(member, { type: 'ask-versions', group });
   }
 
-  #versionsOf(member: NodeId, { answers }: Attempt): readonly number[] | undefined {
-    const { node, state, clock, electionTimeoutMs } = this.#parts;
-    if (member === node) return state.versions;
+  #supportedBy(member: NodeId, { answers }: Attempt): Supported | undefined {
+    const { node, clock, electionTimeoutMs } = this.#parts;
+    if (member === node) return this.supported;
     const answer = answers.get(member);
     if (answer === undefined) return undefined;
-    return clock.nowMs() - answer.atMs < answerTimeouts * electionTimeoutMs ? answer.versions : undefined;
+    return clock.nowMs() - answer.atMs < answerTimeouts * electionTimeoutMs ? answer : undefined;
+  }
+
+  /** Proposes the highest level that every member has, if that is above the one in force. */
+  #raiseLevel(attempt: Attempt, nowMs: number): void {
+    const { epochs, electionTimeoutMs, replica } = this.#parts;
+    const { members } = attempt.run.epoch;
+    const level = Math.min(...members.map((member) => this.#supportedBy(member, attempt)?.level ?? 0));
+    if (level <= epochs.level || nowMs < attempt.raiseAtMs) return;
+    attempt.raiseAtMs = nowMs + stopAgainTimeouts * electionTimeoutMs;
+    replica.proposals.proposeLevel(level);
   }
 
   /** The highest version beyond the one in force that every member has. */
   #commonVersion(attempt: Attempt): number | undefined {
     const { state } = this.#parts;
     const isCommon = (version: number): boolean =>
-      attempt.run.epoch.members.every((member) => this.#versionsOf(member, attempt)?.includes(version));
+      attempt.run.epoch.members.every((member) =>
+        this.#supportedBy(member, attempt)?.versions.includes(version),
+      );
     return state.versions.findLast((version) => version > state.version && isCommon(version));
   }
 

@@ -8,7 +8,7 @@ import { algorithms, countsOf, machineUrl, startLedger, temporaryDirectory } fro
 const timeoutMs = 20_000;
 const nodes = ['a', 'b', 'c'];
 
-const stored = ['8056aac', 'state-4', 'state-5', 'state-6', 'placed', 'marks'].flatMap((name) =>
+const stored = ['8056aac', 'state-4', 'state-5', 'state-6', 'placed', 'marks', 'level-2'].flatMap((name) =>
   algorithms.map((algorithm) => ({ name, algorithm })),
 );
 

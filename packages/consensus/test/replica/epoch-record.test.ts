@@ -16,6 +16,7 @@ const epochRecord: EpochRecord = {
     designatedLeader: 'b' as NodeId,
     machineVersion: 5,
     hashNamesOpener: true,
+    level: 1,
   },
   votingRole: 'voter',
   previousEpochs: [

@@ -161,6 +161,7 @@ describe('what a STOP says', () => {
       designatedLeader: fc.option(name, { nil: undefined }),
       machineVersion: fc.option(fc.integer({ min: 1 }), { nil: undefined }),
       hashNamesOpener: fc.boolean(),
+      level: fc.integer({ min: 1, max: 3 }),
     });
     fc.assert(
       fc.property(next, (said) => {

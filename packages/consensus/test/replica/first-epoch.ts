@@ -13,4 +13,5 @@ export const firstEpoch: Epoch = {
   designatedLeader: undefined,
   machineVersion: undefined,
   hashNamesOpener: false,
+  level: 1,
 };

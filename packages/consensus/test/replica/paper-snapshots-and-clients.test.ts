@@ -223,6 +223,7 @@ describe('[Raft §7] a snapshot also includes', () => {
     designatedLeader: 'c' as NodeId,
     machineVersion: undefined,
     hashNamesOpener: false,
+    level: 1,
   };
 
   async function restoredFrom(state: ReplicatedState): Promise<ReplicatedState> {

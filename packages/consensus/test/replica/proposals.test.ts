@@ -48,6 +48,7 @@ function setUp() {
     logTime: { stampMs: () => 5 },
     epochs: {
       run,
+      level: 1,
       get isMoving() {
         return is.holding;
       },

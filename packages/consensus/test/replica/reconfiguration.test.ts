@@ -88,6 +88,7 @@ describe('the STOP is proposed', () => {
         disks: new Map(),
         designatedLeader: 'a',
         hashNamesOpener: true,
+        level: 1,
       },
     ]);
   });

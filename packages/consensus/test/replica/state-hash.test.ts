@@ -17,7 +17,7 @@ const nothing = new Uint8Array(0);
 
 function hashOf(history: readonly Applied[], last = nothing): string {
   const hash = new StateHash();
-  for (const applied of history) hash.applied(applied);
+  for (const applied of history) hash.applied(applied, 1);
   return hash.valueWith(last);
 }
 
@@ -48,7 +48,7 @@ describe('another hash comes of', () => {
 
   test('another end, which leaves the chain where it was', () => {
     const hash = new StateHash();
-    hash.applied(usual);
+    hash.applied(usual, 1);
     const before = hash.save();
     expect(hash.valueWith(Uint8Array.of(1))).not.toBe(hash.valueWith(Uint8Array.of(2)));
     expect(hash.save()).toEqual(before);
@@ -94,10 +94,10 @@ test('a chain that was saved and restored goes on as if nothing had been', () =>
   fc.assert(
     fc.property(fc.array(bytes), fc.array(bytes), (before, after) => {
       const first = new StateHash();
-      for (const results of before) first.applied(batch(results));
+      for (const results of before) first.applied(batch(results), 1);
       const second = new StateHash();
       second.restore(first.save());
-      for (const results of after) for (const hash of [first, second]) hash.applied(batch(results));
+      for (const results of after) for (const hash of [first, second]) hash.applied(batch(results), 1);
       expect(second.valueWith(nothing)).toBe(first.valueWith(nothing));
     }),
   );

@@ -9,6 +9,7 @@ import type { LogRecord, SnapshotPosition } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import { type Epoch, epochLogRecord, type NextEpoch } from '../../replica/epoch.ts';
 import { beginOf, foundingHardState } from '../../replica/epochs.ts';
+import { requireKnownLevel } from '../../replica/level.ts';
 import { encodePlaceGroup, encodeStop } from '../../replica/payload.ts';
 import { loadProtocol } from '../algorithm.ts';
 import type { BackupGroup, Manifest } from './manifest.ts';
@@ -25,11 +26,12 @@ export interface RestoredGroup {
 /** Any reign will do in an epoch that has ended; 0 would stand for no snapshot. */
 const reign = 1;
 
-/** @throws CodedError ERR_MODULE_INVALID when the protocol of a group cannot be loaded */
+/** @throws CodedError ERR_MODULE_INVALID (a protocol cannot be loaded), ERR_FOREIGN_DATA (a level of a later release) */
 export async function restoredGroups(
   { groups, members }: Manifest,
   disks: ReadonlyMap<NodeId, string>,
 ): Promise<readonly RestoredGroup[]> {
+  for (const { epoch } of groups) requireKnownLevel(epoch.level);
   const planned = groups.map((saved) => ({ saved, next: nextEpochOf(saved, members, disks) }));
   // The catalog has to name the new epochs, or nodes would keep to where a group was before its latest move.
   const placements = planned.flatMap(({ saved: { name, number, isPlaced }, next }) =>

@@ -100,6 +100,7 @@ async function inspectBackup(fileSystem: FileSystem, path: string): Promise<Dire
     algorithm: epoch.algorithm,
     members: epoch.members,
     version: epoch.machineVersion ?? foundingVersion,
+    level: epoch.level,
     index,
     bytes: sizeBytes,
   }));

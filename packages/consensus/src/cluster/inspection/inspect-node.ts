@@ -12,6 +12,7 @@ import {
   type Superblock,
 } from '@quorate/storage';
 import { recoverEpochRecord } from '../../replica/epoch.ts';
+import { newestLevel } from '../../replica/level.ts';
 import { groupsMax } from '../../replica/tuning.ts';
 import { type ClusterIdentity, nodesOf } from '../cluster-directory.ts';
 import { groupNames } from './group-names.ts';
@@ -130,6 +131,7 @@ async function replicasIn(
     // Damage to the snapshot is reported where it is checked.
     else if (number === 0) names = await groupNames(log, file).catch(() => undefined);
     const { epoch, votingRole, machineVersion } = record;
+    if (epoch.level > newestLevel) problem(`group ${number} is at level ${epoch.level}, of a later release`);
     const present = logs.find((one) => one.epoch === epoch.number);
     replicas.push({
       number,
@@ -138,6 +140,7 @@ async function replicasIn(
       algorithm: epoch.algorithm,
       members: epoch.members,
       version: epoch.machineVersion ?? machineVersion,
+      level: epoch.level,
       votes: votingRole === 'voter',
       snapshotIndex: newest?.snapshot.index ?? 0,
       lastIndex: Math.max(epoch.base, present?.lastIndex ?? 0, present?.snapshot.index ?? 0),

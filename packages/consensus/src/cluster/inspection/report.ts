@@ -47,6 +47,8 @@ export interface GroupReport {
   readonly members: readonly string[];
   /** Of the state machine that is in force; 0 without one. */
   readonly version: number;
+  /** Of the rules of Quorate that the group follows. A release that does not know it rejects the data. */
+  readonly level: number;
 }
 
 /** A group on one node. */

@@ -163,7 +163,9 @@ class Attempt {
     const ahead = snapshot.isFixed ? undefined : new SnapshotAhead(snapshot, clock, waitMsMax);
     if (ahead !== undefined) replica.applyQueue.holdUntil(ahead.drawn);
     this.#streams.set(group, new PartStream(partsOfSnapshot(ahead ?? snapshot)));
-    const { position, epoch } = state;
+    const { position } = state;
+    // The state of a new group gets its level only with the first command.
+    const epoch = { ...state.epoch, level: replica.level };
     const catalog = [...state.catalog.entries()].map(({ number }) => number);
     return encodeTaken({ number: group, index, position, epoch, foundingVersion, catalog });
   }

@@ -1,0 +1,31 @@
+/**
+ * Levels version the rules of Quorate itself that all replicas of a group must follow alike: payloads, hashes, snapshots.
+ *
+ * 1. The state hash covers the messages of errors.
+ * 2. It covers that a command threw, and the code of the error, but not its message.
+ *
+ * The log alone decides the level under which an entry is applied. A blank state is at level 1, and an entry or a STOP
+ * raises it. So old entries keep their hashes, and a replica that joins later needs to be told nothing. A level never
+ * falls, and each release keeps all earlier ones.
+ */
+import { CodedError } from '@quorate/core';
+
+export const firstLevel = 1;
+/** The highest level that this release knows. New groups begin at it. */
+export const newestLevel = 2;
+
+/** The wording of an error can change with the version of Node, which must not change the state hash. */
+export function hashesErrorMessages(level: number): boolean {
+  return level < 2;
+}
+
+/** @throws CodedError ERR_FOREIGN_DATA for a level of a later release */
+export function requireKnownLevel(level: number): void {
+  if (level <= newestLevel) return;
+  throw new CodedError(
+    'ERR_FOREIGN_DATA',
+    `the data is at level ${level}, and this release of Quorate supports levels up to ${newestLevel}. A level ` +
+      'cannot be lowered: use the later release, or restore a backup that was taken before it ran',
+    { level, expected: newestLevel },
+  );
+}
