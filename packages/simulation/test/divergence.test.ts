@@ -247,19 +247,17 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     expect([...stopped.keys()]).toEqual(['c']);
   });
 
-  test('one whose order depends on which nodes were restored is stopped', async () => {
-    const { stopped } = await run(algorithm, mapOrdered, { commands: 600, crashes: [200, 300, 400] });
-    expect(stopped.size).toBeGreaterThan(0);
-    for (const error of stopped.values()) expect(error).toEqual(diverged);
+  test('one whose snapshot changes the order of its state keeps its log, so no restart makes it differ', async () => {
+    const { stopped, acknowledged } = await run(algorithm, mapOrdered, {
+      commands: 600,
+      crashes: [200, 300, 400],
+    });
+    expect([stopped.size, acknowledged]).toEqual([0, 600]);
   });
 
-  test('scenario 42: one that its own snapshot does not bring back is stopped when it is restored', async () => {
-    const { stopped } = await run(algorithm, lossy, { crashes: [200] });
-    expect(stopped.size).toBeGreaterThan(0);
-    for (const error of stopped.values()) {
-      expect(error).toEqual(diverged);
-      expect(messageOf(error)).toContain('restore()');
-    }
+  test('scenario 42: one that its own snapshot does not bring back is never restored from it', async () => {
+    const { stopped, acknowledged } = await run(algorithm, lossy, { crashes: [200] });
+    expect([stopped.size, acknowledged]).toEqual([0, 400]);
   });
 
   test('one that keeps its secret, and has no digest, goes unnoticed: that is what a digest is for', async () => {

@@ -193,6 +193,17 @@ export class SnapshotStore {
     if (gone.length > 0) await this.#fileSystem.syncDirectory(this.#directory);
   }
 
+  /** Removes one snapshot that no log names. */
+  async remove(position: SnapshotPosition): Promise<void> {
+    const path = this.#path(position);
+    const held = this.#held.get(position.group) ?? [];
+    if (held.every((one) => one.path !== path)) return;
+    this.#letGo(position.group, path);
+    await this.#fileSystem.remove(path);
+    await this.#fileSystem.syncDirectory(this.#directory);
+    await this.#verifyNewest(held);
+  }
+
   /** Removes all snapshots of the group. */
   drop(group: number): Promise<void> {
     return this.prune({ group, epoch: Number.POSITIVE_INFINITY, index: 0 });

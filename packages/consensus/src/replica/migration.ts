@@ -4,26 +4,15 @@
  * Each step goes through bytes, as a snapshot on the disk does. So `migrate` gets a copy, the old machine stays as it is
  * whatever fails, and a result that could not be saved is found here.
  */
-import {
-  type Clock,
-  CodedError,
-  decodeValue,
-  encodableText,
-  messageOf,
-  placeOf,
-  stateLimits,
-} from '@quorate/core';
+import { CodedError, decodeValue, encodableText, messageOf, placeOf, stateLimits } from '@quorate/core';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import { createMachine } from './app-machine.ts';
 import { chainOf, definitionOf } from './machine-versions.ts';
-import { readBy, type SnapshotBody, SnapshotChunks, takeSnapshotOf } from './snapshots/state-bytes.ts';
+import { SharedStateDetector } from './snapshots/shared-state.ts';
+import { readBy, SnapshotChunks, type StateSnapshot, takeSnapshotOf } from './snapshots/state-bytes.ts';
+import { type SliceClock, TimeSlices } from './snapshots/time-slices.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;
-
-export type MigrationClock = Pick<Clock, 'nowMs' | 'defer'>;
-
-/** How long the reading of a stream may hold the thread in one go: heartbeats have to be sent meanwhile. */
-const sliceMs = 5;
 
 export interface Migration {
   /** What the module exports. */
@@ -35,7 +24,7 @@ export interface Migration {
   /** Whether nothing was applied to the old machine since the migration began. */
   readonly isUnchanged: () => boolean;
   /** Undefined while nothing else needs the thread. */
-  readonly clock: MigrationClock | undefined;
+  readonly clock: SliceClock | undefined;
   /** Ends the message of an error: what the failure means, and what can be done. */
   readonly remedy: string;
 }
@@ -66,6 +55,7 @@ async function migratedOnce(
     step = 'the result of migrate(), which stands for a snapshot';
     const body = takeSnapshotOf({ snapshot: () => result }, () => true);
     step = `create() of version ${version}`;
+    SharedStateDetector.of(next);
     const machine = createMachine(next);
     step = `restore() of version ${version}`;
     if (body.asBytes) await readBy((bytes) => machine.restore(bytes), inSlices(body, clock));
@@ -87,7 +77,7 @@ async function migratedOnce(
 }
 
 /** A snapshot as `restore` takes it. */
-async function savedIn(body: SnapshotBody, clock: MigrationClock | undefined): Promise<unknown> {
+async function savedIn(body: StateSnapshot, clock: SliceClock | undefined): Promise<unknown> {
   return body.asBytes
     ? inSlices(body, clock)
     : decodeValue(await new SnapshotChunks(body).all(), stateLimits);
@@ -95,14 +85,21 @@ async function savedIn(body: SnapshotBody, clock: MigrationClock | undefined): P
 
 async function* inSlices(
   chunks: AsyncIterable<Uint8Array>,
-  clock: MigrationClock | undefined,
+  clock: SliceClock | undefined,
 ): AsyncGenerator<Uint8Array> {
-  if (clock === undefined) return yield* chunks;
-  let sliceEndMs = clock.nowMs() + sliceMs;
+  const slices = new TimeSlices(clock);
   for await (const chunk of chunks) {
     yield chunk;
-    if (clock.nowMs() < sliceEndMs) continue;
-    await new Promise<void>((resolve) => clock.defer(resolve));
-    sliceEndMs = clock.nowMs() + sliceMs;
+    await slices.pause();
   }
+}
+
+/** The error of an upgrade whose trial has found that the snapshots of `version` lose state. */
+export function snapshotLosesState(version: number, error: unknown, remedy: string): CodedError {
+  return new CodedError(
+    'ERR_MODULE_INVALID',
+    `the upgrade cannot rely on the snapshots of version ${version}: ${messageOf(error)}. ${remedy}`,
+    { version },
+    { cause: error },
+  );
 }

@@ -125,6 +125,7 @@ export async function openReplica(
     machine,
     sessionLimits: options.sessionLimits ?? defaultSessionLimits,
     countFrom: options.countFrom,
+    snapshotEveryBytes: tuning.snapshotEveryBytes,
     warn,
   });
   // The app has added a state machine. This is recorded only now that it is known to work, for it cannot be taken back.

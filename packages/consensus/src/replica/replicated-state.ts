@@ -23,6 +23,7 @@ import {
 } from '@quorate/core';
 import type { Entry, LogIndex } from '../protocol.ts';
 import {
+  type Digest,
   isNotYet,
   ReplicaApplyContext,
   type StateMachine,
@@ -36,12 +37,13 @@ import { GroupCatalog } from './group-catalog.ts';
 import { type LeaseStamp, LeaseTime, noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
 import { firstLevel, requireKnownLevel } from './level.ts';
 import { definitionOf, versionsOf } from './machine-versions.ts';
-import { type MigrationClock, migrated } from './migration.ts';
+import { migrated, snapshotLosesState } from './migration.ts';
 import { noMachine } from './no-machine.ts';
 import { type Applied, answerSome, applyAll } from './outcomes.ts';
 import { type BatchHeader, decodePayload, levelOf, type Payload, stampOf } from './payload.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
-import { trySnapshot } from './snapshots/snapshot-trial.ts';
+import { SharedStateDetector } from './snapshots/shared-state.ts';
+import { SnapshotTrials } from './snapshots/snapshot-trials.ts';
 import {
   joined,
   readBy,
@@ -49,6 +51,7 @@ import {
   type StateSnapshot,
   takeSnapshotOf,
 } from './snapshots/state-bytes.ts';
+import type { SliceClock } from './snapshots/time-slices.ts';
 import { type HashValue, hashValueSchema, StateHash, savedStateHashSchema } from './state-hash.ts';
 
 const formatVersion = 6;
@@ -73,6 +76,9 @@ export class ReplicatedState {
   /** Of the last snapshot that was taken or restored. */
   #savedVersion: number;
   #savedPosition = 0;
+  #trials: SnapshotTrials;
+  #hasMigrated = false;
+  readonly #limits: SessionLimits | undefined;
   readonly #sessions: SessionTable;
   readonly #context = new ReplicaApplyContext();
   readonly #hash = new StateHash();
@@ -104,7 +110,10 @@ export class ReplicatedState {
     this.#definition = definition;
     this.#epoch = { ...founding, level: firstLevel };
     const hasFirst = this.versions.includes(firstVersion);
-    this.#machine = createMachine(hasFirst ? definitionOf(definition, firstVersion) : definition);
+    const first = hasFirst ? definitionOf(definition, firstVersion) : definition;
+    this.#trials = this.#trialsFor(first.version);
+    this.#machine = createMachine(first);
+    this.#limits = limits;
     this.#machineVersion = firstVersion;
     this.#savedVersion = firstVersion;
     this.#sessions = new SessionTable(limits);
@@ -146,23 +155,76 @@ export class ReplicatedState {
   }
 
   /** Changes over to the version that the STOP has named. @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA */
-  async migrate(clock?: MigrationClock): Promise<void> {
+  async migrate(clock?: SliceClock): Promise<void> {
     const { version } = this;
     const remedy = `Version ${version} is decided and the data is whole: start a release with a mended version ${version}`;
     this.#machine = await this.#migrated(version, remedy, clock);
+    this.#trials = this.#trialsFor(version);
+    this.#hasMigrated = true;
     this.#machineVersion = version;
     this.#migratesTo = undefined;
     this.#changes += 1;
     this.#context.listener?.notifyAll();
   }
 
-  /** Migrates a copy of the state, and drops it. @throws CodedError ERR_MODULE_INVALID */
-  async tryMigration(version: number, clock: MigrationClock): Promise<void> {
+  /**
+   * Migrates a copy of the state, tries the snapshot of every version on the way, and drops the copy.
+   * @throws CodedError ERR_MODULE_INVALID
+   */
+  async tryMigration(version: number, clock: SliceClock): Promise<void> {
     const remedy = `Nothing was changed: start the release with version ${this.version} again, or a mended one`;
-    await this.#migrated(version, remedy, clock);
+    const trySnapshotOf = (state: ReplicatedState): Promise<void> =>
+      state.trials.tryNow({ clock }).catch((error: unknown) => {
+        throw snapshotLosesState(state.version, error, remedy);
+      });
+    let reached: ReplicatedState = this;
+    for (const next of this.versions.filter((one) => one > this.version && one <= version)) {
+      const machine = await reached.#migrated(next, remedy, clock);
+      const copy = this.blankCopy(next);
+      copy.#machine = machine;
+      copy.#hasMigrated = true;
+      copy.#context.position = this.position;
+      await trySnapshotOf(copy);
+      reached = copy;
+    }
+    await trySnapshotOf(this);
   }
 
-  #migrated(to: number, remedy: string, clock: MigrationClock | undefined): ReturnType<typeof migrated> {
+  /** A second instance of this version or another, to which nothing was applied. @throws CodedError ERR_MODULE_INVALID */
+  blankCopy(version: number): ReplicatedState {
+    const copy = new ReplicatedState(this.#definition, this.#epoch, this.#limits, version);
+    copy.countFrom(this.#countFrom);
+    return copy;
+  }
+
+  /** Takes the snapshots that are to replace the log, and knows whether they may. */
+  get trials(): SnapshotTrials {
+    return this.#trials;
+  }
+
+  #trialsFor(version: number): SnapshotTrials {
+    return new SnapshotTrials(this, SharedStateDetector.of(definitionOf(this.#definition, version)));
+  }
+
+  /** Whether the machine is as `create` made it. */
+  get isBlank(): boolean {
+    return !this.hasMachine || (this.position === 0 && !this.#hasMigrated);
+  }
+
+  /** Whether commands were applied in this cluster, and not only in one that it was restored from. */
+  get hasCommands(): boolean {
+    return this.position > this.#countFrom;
+  }
+
+  get hasDigest(): boolean {
+    return this.#machine.digest !== undefined;
+  }
+
+  get digest(): Digest | null {
+    return digestOf(this.#machine);
+  }
+
+  #migrated(to: number, remedy: string, clock: SliceClock | undefined): ReturnType<typeof migrated> {
     const changes = this.#changes;
     const isUnchanged = (): boolean => this.#changes === changes;
     return migrated(this.#machine, {
@@ -321,6 +383,7 @@ export class ReplicatedState {
     if (stamp !== undefined) this.#applyStamp(stamp);
     const applied = this.#applyPayload(entry);
     this.#hash.applied(applied, this.#epoch.level);
+    this.#trials.applied(entry, applied);
     return applied;
   }
 
@@ -369,7 +432,7 @@ export class ReplicatedState {
   }
 
   /**
-   * The whole state as bytes, as of this call.
+   * The whole state as bytes, as of this call. They are not tried: see `trials`.
    * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
    */
   snapshot(): StateSnapshot {
@@ -394,16 +457,7 @@ export class ReplicatedState {
       this.#catalog.save(),
     ]);
     const chunks = joined(header, body);
-    return { isFixed: body.isFixed, [Symbol.asyncIterator]: () => chunks };
-  }
-
-  /**
-   * For a state that stays as it is: whether a snapshot may take the place of its log.
-   * @throws CodedError ERR_MODULE_INVALID when `restore` does not bring it back
-   */
-  async trySnapshot(): Promise<boolean> {
-    if (this.position <= this.#countFrom) return true;
-    return trySnapshot(this.#machine, definitionOf(this.#definition, this.#machineVersion));
+    return { isFixed: body.isFixed, asBytes: body.asBytes, [Symbol.asyncIterator]: () => chunks };
   }
 
   /**
@@ -411,6 +465,7 @@ export class ReplicatedState {
    * @throws CodedError ERR_FRAME_INVALID, ERR_FOREIGN_DATA, ERR_STATE_DIVERGED (it gave another state than it was taken of)
    */
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    this.#trials.dropComparison();
     const reader = new SnapshotChunks(chunks);
     const headerBytes = new DataView((await reader.take(4)).buffer).getUint32(0);
     if (headerBytes > 2 ** 31) throw new CodedError('ERR_FRAME_INVALID', 'snapshot: header too long', {});
@@ -444,6 +499,7 @@ export class ReplicatedState {
     const savedEpoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
     requireKnownLevel(savedEpoch.level);
     if (holdsMachine && version !== this.#machineVersion) {
+      this.#trials = this.#trialsFor(version);
       this.#machine = createMachine(definitionOf(this.#definition, version));
       this.#machineVersion = version;
     }

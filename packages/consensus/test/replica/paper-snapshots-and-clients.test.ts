@@ -22,6 +22,7 @@ const counter = defineStateMachine<number, null, number>({ version: 1 }, () => {
   return {
     apply: (add) => (sum += add),
     query: () => sum,
+    digest: () => sum,
     snapshot: () => sum,
     restore: (saved) => {
       sum = saved as number;

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
 import { ReplicatedState } from '../../src/replica/replicated-state.ts';
-import { SnapshotAhead } from '../../src/replica/snapshots/snapshot-keeper.ts';
+import { SnapshotAhead } from '../../src/replica/snapshots/snapshot-ahead.ts';
 import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
 import { SnapshotMap } from '../../src/snapshot-map.ts';
 import { defineStateMachine, type StateMachine } from '../../src/state-machine.ts';
@@ -164,16 +164,21 @@ test.each<[string, (counted: Counted) => () => unknown]>([
   },
 );
 
-const giving = (saved: unknown, restored: (saved: unknown) => void = () => undefined): ReplicatedState =>
-  new ReplicatedState(
+const giving = (saved: unknown, restored: (saved: unknown) => void = () => undefined): ReplicatedState => {
+  // A stream can be read only once, so the look at a blank instance must not get it.
+  let given: unknown = null;
+  const state = new ReplicatedState(
     defineStateMachine({ version: 1 }, () => ({
       apply: () => null,
       query: () => null as never,
-      snapshot: () => saved,
+      snapshot: () => given,
       restore: restored,
     })),
     firstEpoch,
   );
+  given = saved;
+  return state;
+};
 
 async function draw(state: ReplicatedState): Promise<void> {
   for await (const _ of state.snapshot());

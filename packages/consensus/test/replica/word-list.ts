@@ -6,6 +6,7 @@ export const wordList = defineStateMachine<string, 'all', number>({ version: 1 }
   return {
     apply: (word) => all.push(word),
     query: () => [...all] as unknown as number,
+    digest: () => all.length,
     snapshot: () => [...all],
     restore: (saved) => {
       all = [...(saved as string[])];

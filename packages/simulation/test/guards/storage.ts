@@ -14,6 +14,12 @@ import {
 
 const judgeTail = rule('storage/src/tail-verdict.ts#judgeTail', () => () => 'torn');
 
+/** Snapshots are trusted as those of a machine that cannot have a second instance. */
+export const noSnapshotTrial = method(
+  'consensus/src/replica/snapshots/shared-state.ts#SharedStateDetector#isShared',
+  () => async () => true,
+);
+
 /** A snapshot has the state from before the last command, and the position from after it. */
 const snapshotsLag: Removal = {
   kind: 'machine',
@@ -184,7 +190,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     scenario: '35-applied-index',
     protocols: both,
     guard: 'position and state are of one moment; the state in a snapshot is one command older',
-    removals: [snapshotsLag],
+    removals: [snapshotsLag, noSnapshotTrial],
     // The state hash stands behind it: who restored another state than the snapshot was taken of does not serve.
     red: /not within \d+ ms: b open/,
   },

@@ -16,7 +16,7 @@ import {
 import type { FileSystem } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import type { OpenedReplica } from '../open-replica.ts';
-import { SnapshotAhead } from '../snapshots/snapshot-keeper.ts';
+import { SnapshotAhead } from '../snapshots/snapshot-ahead.ts';
 import { abandonedAfterMs, decodeBackupRequest, encodeTaken, holdMsMax, tryAgain } from './message.ts';
 import { PartStream, partsOfFiles, partsOfSnapshot } from './part-stream.ts';
 
@@ -159,10 +159,17 @@ class Attempt {
     const { clock, waitMsMax } = this.#parts;
     if (state.appliedIndex !== index || !replica.applyQueue.isReadable)
       throw tryAgain(`group ${group} went on before its snapshot was taken`);
-    const snapshot = state.snapshot();
-    const ahead = snapshot.isFixed ? undefined : new SnapshotAhead(snapshot, clock, waitMsMax);
-    if (ahead !== undefined) replica.applyQueue.holdUntil(ahead.drawn);
-    this.#streams.set(group, new PartStream(partsOfSnapshot(ahead ?? snapshot)));
+    const chunks = state.trials.take({
+      clock,
+      draw(take) {
+        const snapshot = take();
+        if (snapshot.isFixed) return snapshot;
+        const ahead = new SnapshotAhead(snapshot, clock, waitMsMax);
+        replica.applyQueue.holdUntil(ahead.drawn);
+        return ahead;
+      },
+    });
+    this.#streams.set(group, new PartStream(partsOfSnapshot(chunks)));
     const { position } = state;
     // The state of a new group gets its level only with the first command.
     const epoch = { ...state.epoch, level: replica.level };

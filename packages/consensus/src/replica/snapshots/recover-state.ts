@@ -3,10 +3,11 @@
  *
  * The entries of an earlier epoch are committed up to its STOP, so they are applied before the present protocol starts.
  * So are those up to the latest mark, which were applied before, and have to give the state that they gave then.
- * If the newest snapshot is damaged, the one before and the entries since then give the same state, and the damaged
- * file is written anew from that.
+ *
+ * A snapshot is damaged if its bytes are, if `restore` throws on it, or if it leads to another state hash. Then the one
+ * before and the entries since give the state, and the damaged file is written again from that.
  */
-import { type Clock, hasCode, invariant, type NodeId } from '@quorate/core';
+import { CodedError, hasCode, invariant, type NodeId } from '@quorate/core';
 import type {
   RecoveredLog,
   SnapshotStore,
@@ -17,15 +18,16 @@ import type {
 import type { Entry, LogIndex, RecoveredState, Reign } from '../../protocol.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
 import type { EpochRecord } from '../epoch.ts';
-import { versionMissing } from '../machine-versions.ts';
+import { versionMissing, versionsOf } from '../machine-versions.ts';
 import { weightOf } from '../payload.ts';
 import { ReplicatedState } from '../replicated-state.ts';
 import type { SessionLimits } from '../session-table.ts';
 import { latestMark, requireMarkedState } from '../state-marks.ts';
 import { basesOf, commitSnapshot, draftSnapshot, restoreSnapshot, type SnapshotPlace } from './state-file.ts';
+import { type SliceClock, TimeSlices } from './time-slices.ts';
 
-/** How long the replay may hold the thread in one go: other groups of the node may be serving. */
-const sliceMs = 5;
+/** With a longer replay, the trial of an untried version begins in its middle, so that the rest is compared. */
+const shortReplayBytes = 256 * 1024;
 
 export interface Recovery {
   readonly state: ReplicatedState;
@@ -39,14 +41,10 @@ export interface Recovery {
   readonly recovered: RecoveredState;
 }
 
-/**
- * @throws CodedError ERR_LOG_CORRUPT, ERR_DISK_FAILED, ERR_DISK_FULL, ERR_FOREIGN_DATA, ERR_MODULE_INVALID,
- *   ERR_STATE_DIVERGED
- */
-export async function recoverState(found: {
+export interface RecoveryParts {
   readonly node: NodeId;
   /** Without one, the replay does not pause. */
-  readonly clock?: Pick<Clock, 'nowMs' | 'defer'>;
+  readonly clock?: SliceClock;
   readonly group: number;
   readonly epochRecord: EpochRecord;
   readonly log: WriteAheadLog;
@@ -54,54 +52,42 @@ export async function recoverState(found: {
   readonly machine: StateMachineDefinition;
   readonly sessionLimits: SessionLimits;
   readonly countFrom?: number | undefined;
+  /** As the option. A replay of so many bytes is enough for a trial. Default: none is. */
+  readonly snapshotEveryBytes?: number;
   readonly warn: (message: string, error: unknown) => void;
-}): Promise<Recovery> {
-  const { node, clock, group, epochRecord, log, warn } = found;
+}
+
+/** One way to rebuild the state. */
+interface Route {
+  /** The snapshot to begin with; undefined for the blank state. */
+  readonly base: SnapshotPlace | undefined;
+  /** The newest snapshot that the log names, or will name. If it is not the base, it is damaged. */
+  readonly newest: SnapshotPlace | undefined;
+  /** Whether the base was taken and tried here, and nothing has cast doubt on its version. */
+  readonly isTried: boolean;
+  readonly logs: ReadonlyMap<number, RecoveredLog>;
+  readonly mark: StateHashRecord | undefined;
+}
+
+type Replayed = Omit<Recovery, 'recovered'> & { readonly rebuilt: SnapshotWriter | undefined };
+
+/**
+ * @throws CodedError ERR_LOG_CORRUPT, ERR_DISK_FAILED, ERR_DISK_FULL, ERR_FOREIGN_DATA, ERR_MODULE_INVALID,
+ *   ERR_STATE_DIVERGED
+ */
+export async function recoverState(found: RecoveryParts): Promise<Recovery> {
+  const { group, epochRecord, log } = found;
   const logs = byEpoch(log.recovered.filter((recovered) => recovered.group === group));
-  const bases = basesOf(epochRecord, logs);
-  invariant(bases.length > 0, 'the log says what the state is to be built on');
-  const [newest] = bases;
-  const { state, base, damage } = await restoreFirstWhole(bases, found);
-  let standsAt = base;
-  const held = damage === undefined ? logs : byEpoch(await log.recoverHeld(group));
-  const mark = latestMark(logs.values());
-  let replayedBytes = 0;
-  let rebuilt: SnapshotWriter | undefined;
-  let pauseAtMs = (clock?.nowMs() ?? 0) + sliceMs;
-  for (const { epoch, entries } of stretchesUpTo(epochRecord, held, newest, mark)) {
-    for (const entry of entries) {
-      if (entry.index <= state.appliedIndex) continue;
-      state.apply(entry);
-      if (state.isMigrating) await state.migrate();
-      standsAt = { epoch, index: entry.index, reign: entry.reign };
-      if (entry.index > (newest?.index ?? 0)) replayedBytes += weightOf(entry.payload);
-      if (mark !== undefined && isSamePlace(standsAt, mark)) {
-        try {
-          requireMarkedState(mark, { node, state, from: base?.index ?? 0 });
-        } catch (error) {
-          await rebuilt?.abort();
-          throw error;
-        }
-      }
-      if (clock !== undefined && clock.nowMs() >= pauseAtMs) {
-        await new Promise<void>((resolve) => clock.defer(resolve));
-        pauseAtMs = clock.nowMs() + sliceMs;
-      }
-      if (damage === undefined || newest === undefined || !isSamePlace(standsAt, newest)) continue;
-      rebuilt = await rebuild(newest, state, found);
-    }
-  }
-  if (rebuilt !== undefined) {
-    // Only now, for the mark may have shown that the state is another one than the damaged file held.
-    await commitSnapshot(rebuilt);
-    warn('the newest snapshot was damaged, and was built anew from the one before and the log', damage);
-  }
+  const { state, restoredFrom, standsAt, replayedBytes } = await replayFirstWhole(logs, found);
   for (const { epoch, end } of epochRecord.previousEpochs) {
     invariant(state.appliedIndex >= end, `epoch ${epoch} is held up to its end, ${end}`);
   }
-  invariant(state.appliedIndex >= (newest?.index ?? 0), 'the state holds what the newest snapshot held');
+  invariant(
+    state.appliedIndex >= (restoredFrom?.index ?? 0),
+    'the state holds what the newest snapshot held',
+  );
   // It may be one epoch ahead: the snapshot holds the STOP, and the crash came before the next epoch record was durable.
-  const isAhead = state.epoch.number === epochRecord.epoch.number + 1 && newest !== undefined;
+  const isAhead = state.epoch.number === epochRecord.epoch.number + 1 && restoredFrom !== undefined;
   invariant(
     isAhead || state.epoch.number === epochRecord.epoch.number,
     'the state stands where the present epoch begins',
@@ -109,55 +95,159 @@ export async function recoverState(found: {
   const stored = recoveredIn(logs.get(epochRecord.epoch.number));
   const isBeyond = standsAt?.epoch === epochRecord.epoch.number && standsAt.index > stored.snapshot.index;
   const recovered = isBeyond ? { ...stored, appliedIndex: state.appliedIndex } : stored;
-  return { state, restoredFrom: newest, standsAt, replayedBytes, recovered };
+  return { state, restoredFrom, standsAt, replayedBytes, recovered };
 }
 
-/** Writes the damaged snapshot anew. If the state cannot be saved, the replica starts without: it has the state. */
+/** Tries the snapshots that the log names, the newest first, and last an untried one. */
+async function replayFirstWhole(logs: Route['logs'], found: RecoveryParts): Promise<Replayed> {
+  const { group, epochRecord, log, warn } = found;
+  const bases = basesOf(epochRecord, logs);
+  invariant(bases.length > 0, 'the log says what the state is to be built on');
+  const [newest] = bases;
+  const mark = latestMark(logs.values());
+  const errors: unknown[] = [];
+  for (const base of bases) {
+    const held = base === newest ? logs : byEpoch(await log.recoverHeld(group));
+    // A snapshot that came from a peer or a backup has no older base.
+    const isTried = bases.length > 1 && errors.every((error) => hasCode(error, 'ERR_LOG_CORRUPT'));
+    const replayed = await replay({ base, newest, isTried, logs: held, mark }, found).catch(notedIn(errors));
+    // Data of an unknown version or format is not damaged, and must not be overwritten.
+    if (replayed === undefined && hasCode(errors.at(-1), 'ERR_FOREIGN_DATA')) break;
+    if (replayed === undefined) continue;
+    if (replayed.rebuilt === undefined) return replayed;
+    // Only now, for the mark may have shown that the state is another one than the damaged file held.
+    await commitSnapshot(replayed.rebuilt);
+    warn('the newest snapshot was damaged, and was built anew from the one before and the log', errors[0]);
+    return replayed;
+  }
+  const error = mostTelling(errors, found);
+  const untried = untriedSnapshot(newest, mark, found);
+  if (untried === undefined) throw error;
+  const route = { base: untried, newest: untried, isTried: false, logs, mark };
+  const replayed = await replay(route, found).catch(notedIn([]));
+  if (replayed === undefined) throw error;
+  const record = { type: 'snapshot', group, ...untried, replaces: 'earlier-snapshot' } as const;
+  await new Promise<void>((resolve) => log.append([record], resolve));
+  warn(`the log of group ${group} could not be replayed, so an untried snapshot was used instead`, error);
+  return replayed;
+}
+
+/** Collects the errors after which another route may succeed, and throws the others. */
+function notedIn(errors: unknown[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!(error instanceof CodedError) || isOfDisk(error)) throw error;
+    errors.push(error);
+  };
+}
+
+function isOfDisk(error: unknown): boolean {
+  return hasCode(error, 'ERR_DISK_FULL') || hasCode(error, 'ERR_DISK_FAILED');
+}
+
+/** The error of the newest snapshot, unless only its bytes are damaged and the code does not fit the rest either. */
+function mostTelling(errors: readonly unknown[], { machine, epochRecord }: RecoveryParts): unknown {
+  // What is older than a damaged snapshot may be of a version that the module has dropped since.
+  const hasPresent = versionsOf(machine).includes(
+    epochRecord.epoch.machineVersion ?? epochRecord.machineVersion,
+  );
+  const isAboutCode = (error: unknown): boolean =>
+    !hasCode(error, 'ERR_LOG_CORRUPT') && !(hasPresent && hasCode(error, 'ERR_FOREIGN_DATA'));
+  return errors.find(isAboutCode) ?? errors[0];
+}
+
+/**
+ * A snapshot that the log does not name yet, if all of it is certainly committed. It is the last resort when the log was
+ * written by code that has changed since, or by a version that the module has dropped.
+ */
+function untriedSnapshot(
+  newest: SnapshotPlace | undefined,
+  mark: StateHashRecord | undefined,
+  { group, epochRecord, snapshots }: RecoveryParts,
+): SnapshotPlace | undefined {
+  const file = snapshots.latest(group);
+  if (file === undefined || file.index <= (newest?.index ?? 0)) return undefined;
+  if (file.index > Math.max(mark?.index ?? 0, epochRecord.epoch.base)) return undefined;
+  return { epoch: file.epoch, index: file.index as LogIndex, reign: file.reign as Reign };
+}
+
+async function replay(route: Route, found: RecoveryParts): Promise<Replayed> {
+  const { base, newest, logs, mark } = route;
+  const { node, clock, epochRecord, snapshotEveryBytes = Number.POSITIVE_INFINITY } = found;
+  const state = await restored(route, found);
+  const stretches = stretchesUpTo(epochRecord, logs, newest, mark);
+  const replayedBytes = weightAbove(newest?.index ?? 0, stretches);
+  const last = stretches.findLast(({ entries }) => entries.length > 0)?.entries.at(-1)?.index ?? 0;
+  const trialAt = replayedBytes > shortReplayBytes ? (state.appliedIndex + last) / 2 : last;
+  const slices = new TimeSlices(clock);
+  let standsAt = base;
+  let rebuilt: SnapshotWriter | undefined;
+  let triedVersion: number | undefined;
+  try {
+    for (const { epoch, entries } of stretches) {
+      for (const entry of entries) {
+        if (entry.index <= state.appliedIndex) continue;
+        state.apply(entry);
+        if (state.isMigrating) await state.migrate();
+        standsAt = { epoch, index: entry.index, reign: entry.reign };
+        if (mark !== undefined && isSamePlace(standsAt, mark))
+          requireMarkedState(mark, { node, state, from: base?.index ?? 0 });
+        if (slices.isOver) await slices.pause();
+        if (newest !== undefined && isSamePlace(standsAt, newest))
+          rebuilt = await rebuild(newest, state, found);
+        if (entry.index < trialAt || state.version === triedVersion || state.trials.isTrusted) continue;
+        triedVersion = state.version;
+        // A failure is reported when a snapshot is needed.
+        await state.trials.tryNow({ clock, comparesResults: true }).catch(() => state.trials.abandon());
+      }
+    }
+  } catch (error) {
+    await rebuilt?.abort();
+    throw error;
+  }
+  // Otherwise a process that is restarted often would never finish a trial, and its log would grow without a bound.
+  if (replayedBytes >= snapshotEveryBytes) state.trials.conclude();
+  return { state, restoredFrom: newest, standsAt, replayedBytes, rebuilt };
+}
+
+async function restored({ base, isTried }: Route, found: RecoveryParts): Promise<ReplicatedState> {
+  const { node, group, epochRecord, snapshots, machine, sessionLimits } = found;
+  const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
+  const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion);
+  if (found.countFrom !== undefined) state.countFrom(found.countFrom);
+  if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state);
+  if (!state.versions.includes(state.version)) throw versionMissing(machine, state.version);
+  if (base !== undefined && isTried && !state.isSnapshotOutdated)
+    state.trials.triedEarlier(snapshots.latest(group)?.sizeBytes ?? 0);
+  state.claim(node);
+  return state;
+}
+
+/** Writes the damaged snapshot again. If the state cannot be saved, the replica starts without: it has the state. */
 async function rebuild(
   place: SnapshotPlace,
   state: ReplicatedState,
-  { group, snapshots, warn }: Parameters<typeof recoverState>[0],
+  { group, clock, snapshots, warn }: RecoveryParts,
 ): Promise<SnapshotWriter | undefined> {
   try {
-    return await draftSnapshot(snapshots, { group, ...place }, state.snapshot());
+    const chunks = state.trials.take({ clock, comparesResults: true });
+    return await draftSnapshot(snapshots, { group, ...place }, chunks);
   } catch (error) {
-    if (hasCode(error, 'ERR_DISK_FULL') || hasCode(error, 'ERR_DISK_FAILED')) throw error;
+    if (isOfDisk(error)) throw error;
+    state.trials.abandon();
     warn('the newest snapshot is damaged, and could not be built anew', error);
     return undefined;
   }
 }
 
-function byEpoch(logs: readonly RecoveredLog[]): ReadonlyMap<number, RecoveredLog> {
-  return new Map(logs.map((of) => [of.epoch, of]));
+function weightAbove(index: number, stretches: ReturnType<typeof stretchesUpTo>): number {
+  let bytes = 0;
+  for (const { entries } of stretches)
+    for (const entry of entries) if (entry.index > index) bytes += weightOf(entry.payload);
+  return bytes;
 }
 
-/** The state from the newest snapshot that is not damaged. */
-async function restoreFirstWhole(
-  bases: readonly (SnapshotPlace | undefined)[],
-  found: Parameters<typeof recoverState>[0],
-): Promise<{ state: ReplicatedState; base: SnapshotPlace | undefined; damage: unknown }> {
-  const { node, group, epochRecord, snapshots, machine, sessionLimits } = found;
-  const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
-  let damage: unknown;
-  for (const base of bases) {
-    const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion);
-    if (found.countFrom !== undefined) state.countFrom(found.countFrom);
-    try {
-      if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state);
-      if (!state.versions.includes(state.version)) throw versionMissing(machine, state.version);
-      state.claim(node);
-      return { state, base, damage };
-    } catch (error) {
-      // What is older than a damaged snapshot may be of a version that the module has dropped since.
-      const hasPresent = state.versions.includes(
-        epochRecord.epoch.machineVersion ?? epochRecord.machineVersion,
-      );
-      if (damage !== undefined && hasPresent && hasCode(error, 'ERR_FOREIGN_DATA')) break;
-      if (!hasCode(error, 'ERR_LOG_CORRUPT')) throw error;
-      damage ??= error;
-    }
-  }
-  throw damage;
+function byEpoch(logs: readonly RecoveredLog[]): ReadonlyMap<number, RecoveredLog> {
+  return new Map(logs.map((of) => [of.epoch, of]));
 }
 
 /** The entries that are certainly committed: of an earlier epoch up to its STOP, of this one up to snapshot or mark. */

@@ -3,13 +3,18 @@
  *
  * The order makes it safe: the snapshot becomes a durable file, then the log names it, and only then may the log drop
  * entries, up to the snapshot before. A crash in between leaves an unused file and a log that still has everything.
+ *
+ * The log names a snapshot only when `snapshot-trials.ts` trusts it. Until then the file serves peers that need one, and
+ * a start replays the log.
  */
 import type { Clock } from '@quorate/core';
-import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
+import type { LogRecord, SnapshotMeta, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
+import { SnapshotAhead } from './snapshot-ahead.ts';
 import { SnapshotPace } from './snapshot-pace.ts';
-import { type SnapshotPlace, saveSnapshot, saveTriedSnapshot } from './state-file.ts';
+import type { StateSnapshot } from './state-bytes.ts';
+import { type SnapshotPlace, saveSnapshot } from './state-file.ts';
 
 export interface SnapshotKeeperOptions {
   readonly group: number;
@@ -33,7 +38,7 @@ export interface SnapshotKeeperOptions {
   readonly waitMsMax: number;
   readonly replica: {
     readonly applyQueue: { holdUntil(drawn: Promise<unknown>): void };
-    /** Told when a snapshot of the own state is durable and named in the log. */
+    /** Told when a snapshot of the own state is durable, and named in the log if it is trusted. */
     readonly exchange: { taken(): void };
     /** The log may drop the entries up to `place`, in its epoch and all earlier ones. */
     compacted(place: SnapshotPlace): void;
@@ -60,6 +65,11 @@ export class SnapshotKeeper {
   readonly #backlog: { bytes: number };
   readonly #options: SnapshotKeeperOptions;
   #countsFrom: SnapshotPlace | undefined;
+  /** The newest file that was written here, while it waits for the trial of its version. */
+  #untried: { readonly place: SnapshotPlace; readonly version: number } | undefined;
+  /** The failure of a trial that was last reported. */
+  #toldFailure: unknown;
+  #hasToldOfSharedState = false;
   #lastApplied: SnapshotPlace | undefined;
   /** The last entry that was no no-op. */
   #changedAt = 0 as LogIndex;
@@ -100,6 +110,7 @@ export class SnapshotKeeper {
   /** A received snapshot is the newest now. The record that names it in the log is being written. */
   countsFrom(place: SnapshotPlace): void {
     this.#countsFrom = place;
+    this.#untried = undefined;
     this.#lastApplied = place;
     this.#count(-this.#bytesSince);
   }
@@ -122,15 +133,14 @@ export class SnapshotKeeper {
 
   /** Begins a snapshot if enough was applied since the last one. To be called between two entries. */
   takeIfDue(): void {
-    const { clock, everyBytes, pauseMs, state, warn } = this.#options;
-    if (state.isMigrating) return;
-    const isDue =
-      this.#isWanted ||
-      state.isSnapshotOutdated ||
-      this.#bytesSince >= everyBytes ||
-      this.#isDueEarly() ||
-      this.#isDueByCommands();
-    if (this.#isWriting || this.#isStopped || !isDue || clock.nowMs() < this.#notBeforeMs) return;
+    const { clock, everyBytes, pauseMs, state } = this.#options;
+    if (state.isMigrating || this.#isWriting || this.#isStopped) return;
+    const isLogFull = this.#bytesSince >= everyBytes || this.#isDueEarly() || this.#isDueByCommands();
+    // A comparison that began at the start has not seen a whole log yet.
+    if (isLogFull && this.#begunAt > 0) state.trials.conclude();
+    this.#actOnTrial();
+    const isDue = this.#isWanted || state.isSnapshotOutdated || isLogFull;
+    if (!isDue || clock.nowMs() < this.#notBeforeMs) return;
     const place = this.#options.saving?.allowsSnapshots === false ? undefined : this.#placeToTake();
     if (place === undefined) return;
     const pace = this.#newPace();
@@ -147,25 +157,29 @@ export class SnapshotKeeper {
         // The log still has everything, so the next one is due after as many bytes again, or when one is wanted.
         this.#isWriting = false;
         this.#notBeforeMs = clock.nowMs() + pauseMs;
-        if (!this.#isStopped) warn(`the snapshot at ${place.index} could not be written`, error);
+        state.trials.abandon();
+        if (!this.#isStopped) this.#warnOfUnwritten(place, error);
       },
     );
   }
 
   /** Saves the state of a replica that has stopped, if it has changed since the newest snapshot. */
   async takeLast(): Promise<void> {
-    const { group, state, snapshots, log, replica, warn } = this.#options;
+    const { group, clock, state, log, replica, warn } = this.#options;
     await this.#written;
     const [place, previous] = [this.#lastApplied, this.#countsFrom];
     if (place === undefined || this.unsaved === undefined) return;
+    const { failure } = state.trials;
+    if (failure !== undefined)
+      warn(`the log of group ${group} is kept, and the next start replays it`, failure);
     try {
-      if (!(await saveTriedSnapshot(snapshots, { group, ...place }, state))) return;
+      // If results differed because `apply` is not deterministic, the log will not replay, and only this file has the state.
+      await this.#save(place, state.trials.take({ clock, isLastResort: true }));
     } catch (error) {
-      return warn(`the snapshot at ${place.index} could not be written`, error);
+      return this.#warnOfUnwritten(place, error);
     }
-    await new Promise<void>((resolve) =>
-      log.append([{ type: 'snapshot', group, ...place, replaces: 'earlier-snapshot' }], resolve),
-    );
+    if (!state.trials.isTrusted || state.trials.isImpossible) return;
+    await new Promise<void>((resolve) => log.append([this.#recordOf(place)], resolve));
     if (previous === undefined) return;
     replica.compacted(previous);
     await this.#remove(previous);
@@ -177,10 +191,41 @@ export class SnapshotKeeper {
   }
 
   #remove({ epoch, index }: SnapshotPlace): Promise<void> {
-    const { snapshots, group, warn } = this.#options;
-    return snapshots
-      .prune({ group, epoch, index })
-      .catch((error: unknown) => warn('old snapshots could not be removed', error));
+    const { snapshots, group } = this.#options;
+    return this.#warnUnlessRemoved(snapshots.prune({ group, epoch, index }));
+  }
+
+  #warnUnlessRemoved(removal: Promise<void>): Promise<void> {
+    return removal.catch((error: unknown) => this.#options.warn('old snapshots could not be removed', error));
+  }
+
+  #warnOfUnwritten({ index }: SnapshotPlace, error: unknown): void {
+    const { state, warn } = this.#options;
+    if (error === state.trials.failure) this.#toldFailure = error;
+    warn(`the snapshot at ${index} could not be written`, error);
+  }
+
+  /** Names the waiting snapshot once its version is trusted, and reports a trial that has failed. */
+  #actOnTrial(): void {
+    const { group, state, warn } = this.#options;
+    const { failure, isTrusted } = state.trials;
+    if (failure !== undefined && failure !== this.#toldFailure) {
+      this.#toldFailure = failure;
+      warn(`the log of group ${group} is not compacted`, failure);
+      // Neither a peer nor a later start may use the file.
+      void this.#removeUnnamed(this.#options.snapshots.latest(group));
+    }
+    if (this.#untried === undefined || !isTrusted) return;
+    const { place, version } = this.#untried;
+    this.#untried = undefined;
+    if (version === state.version) this.#name(place);
+  }
+
+  /** Removes a file of the own state that the log does not name. One of a later state was received, and is kept. */
+  async #removeUnnamed(file: SnapshotMeta | undefined): Promise<void> {
+    const { state, snapshots } = this.#options;
+    if (file === undefined || file.index <= (this.#countsFrom?.index ?? 0)) return;
+    if (file.index <= state.appliedIndex) await this.#warnUnlessRemoved(snapshots.remove(file));
   }
 
   /**
@@ -214,7 +259,7 @@ export class SnapshotKeeper {
   #placeToTake(): SnapshotPlace | undefined {
     const { group, state, snapshots } = this.#options;
     const place = this.#lastApplied;
-    const countsFrom = this.#countsFrom;
+    const countsFrom = this.#untried?.place ?? this.#countsFrom;
     if (place === undefined || countsFrom === undefined || place.index > countsFrom.index) return place;
     // The newest file may have been found damaged. Then it is written anew under the same name, if the state is still the
     // same; while a received snapshot is being restored, it is not yet.
@@ -232,15 +277,42 @@ export class SnapshotKeeper {
   }
 
   async #write(place: SnapshotPlace, pace: SnapshotPace): Promise<void> {
-    const { group, snapshots, log, replica } = this.#options;
-    const { epoch, index, reign } = place;
-    await saveSnapshot(snapshots, { group, epoch, index, reign }, this.#draw(), pace);
+    const { clock, state, replica } = this.#options;
+    const { trials, version } = state;
+    await this.#save(
+      place,
+      trials.take({ clock, comparesResults: true, draw: (take) => this.#draw(take) }),
+      pace,
+    );
     const previous = this.#countsFrom;
     // A snapshot that was received meanwhile holds more, and the log names that one.
-    if (this.#isStopped || index < (previous?.index ?? 0)) return;
-    if (index === previous?.index) return replica.exchange.taken();
+    if (this.#isStopped || place.index < (previous?.index ?? 0)) return;
+    if (place.index === previous?.index) return replica.exchange.taken();
+    this.#untried = trials.isTrusted ? undefined : { place, version };
+    if (trials.isTrusted) this.#name(place);
+    else replica.exchange.taken();
+  }
+
+  /** Writes the file. It takes the place of an earlier one that the log has never named. */
+  async #save(place: SnapshotPlace, chunks: AsyncIterable<Uint8Array>, pace?: SnapshotPace): Promise<void> {
+    const { group, state, snapshots, warn } = this.#options;
+    const former = snapshots.latest(group);
+    await saveSnapshot(snapshots, { group, ...place }, chunks, pace);
+    if (former !== undefined && former.index < place.index) await this.#removeUnnamed(former);
+    if (!state.trials.isImpossible || this.#hasToldOfSharedState) return;
+    this.#hasToldOfSharedState = true;
+    warn(
+      `the snapshots of group ${group} cannot be tried, because all instances of its state machine share their ` +
+        'state. Keep the state inside create(); otherwise whatever snapshot() omits is lost without a warning',
+      undefined,
+    );
+  }
+
+  #name(place: SnapshotPlace): void {
+    const { log, replica } = this.#options;
+    const previous = this.#countsFrom;
     this.#countsFrom = place;
-    log.append([{ type: 'snapshot', group, epoch, index, reign, replaces: 'earlier-snapshot' }], () => {
+    log.append([this.#recordOf(place)], () => {
       replica.exchange.taken();
       // The previous snapshot stays, with the entries since: they give the same state if the new file is damaged, and a
       // follower that lacks only a few entries can be sent those.
@@ -250,11 +322,22 @@ export class SnapshotKeeper {
     });
   }
 
+  #recordOf({ epoch, index, reign }: SnapshotPlace): LogRecord {
+    return {
+      type: 'snapshot',
+      group: this.#options.group,
+      epoch,
+      index,
+      reign,
+      replaces: 'earlier-snapshot',
+    };
+  }
+
   /** The present state, as bytes. */
-  #draw(): AsyncIterable<Uint8Array> {
-    const { clock, state, standstillMsMax, waitMsMax, replica, warn } = this.#options;
+  #draw(take: () => StateSnapshot): AsyncIterable<Uint8Array> {
+    const { clock, standstillMsMax, waitMsMax, replica, warn } = this.#options;
     const beganMs = clock.nowMs();
-    const chunks = state.snapshot();
+    const chunks = take();
     const tookMs = Math.round(clock.nowMs() - beganMs);
     if (tookMs > standstillMsMax)
       warn(
@@ -275,70 +358,5 @@ export class SnapshotKeeper {
       );
     });
     return ahead;
-  }
-}
-
-type Part = Promise<IteratorResult<Uint8Array>>;
-type DrawingClock = Pick<Clock, 'nowMs' | 'after' | 'defer'>;
-
-/** How long the reading may hold the thread in one go: heartbeats have to be sent meanwhile. */
-const sliceMs = 5;
-
-/**
- * Reads a snapshot into memory while commands wait, so that all of its parts are of the same moment even if the state
- * machine reads them from its live state. What has not come in time is read later, while commands go on.
- */
-export class SnapshotAhead implements AsyncIterable<Uint8Array> {
-  readonly #rest: AsyncIterator<Uint8Array>;
-  readonly #ahead: Part[] = [];
-  /** Resolves when commands need not wait any more: because all parts are here, or because the time is up. */
-  readonly drawn: Promise<'in time' | 'too slow'>;
-
-  /** @param waitMsMax how long commands may wait */
-  constructor(chunks: AsyncIterable<Uint8Array>, clock: DrawingClock, waitMsMax: number) {
-    this.#rest = chunks[Symbol.asyncIterator]();
-    this.drawn = this.#draw(clock, waitMsMax);
-  }
-
-  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
-    await this.drawn;
-    try {
-      for (
-        let part = this.#ahead.shift();
-        part !== undefined;
-        part = this.#ahead.shift() ?? this.#rest.next()
-      ) {
-        const { done, value } = await part;
-        if (done === true) return;
-        yield value;
-      }
-    } finally {
-      await this.#rest.return?.();
-    }
-  }
-
-  async #draw(clock: DrawingClock, waitMsMax: number): Promise<'in time' | 'too slow'> {
-    let timeIsUp: (end: undefined) => void = () => undefined;
-    const end = new Promise<undefined>((resolve) => {
-      timeIsUp = resolve;
-    });
-    const timer = clock.after(waitMsMax, () => timeIsUp(undefined));
-    try {
-      for (let sliceEndMs = clock.nowMs() + sliceMs; ; ) {
-        const part = this.#rest.next();
-        this.#ahead.push(part);
-        const came = await Promise.race([part, end]);
-        if (came === undefined) return 'too slow';
-        if (came.done === true) return 'in time';
-        if (clock.nowMs() < sliceEndMs) continue;
-        await new Promise<void>((resolve) => clock.defer(resolve));
-        sliceEndMs = clock.nowMs() + sliceMs;
-      }
-    } catch {
-      // The error is thrown again to whoever iterates over the parts.
-      return 'in time';
-    } finally {
-      timer.cancel();
-    }
   }
 }

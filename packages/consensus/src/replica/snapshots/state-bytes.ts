@@ -15,10 +15,6 @@ export interface StateSnapshot extends AsyncIterable<Uint8Array> {
    * until all are read: once a command has been applied, the rest of the bytes is refused.
    */
   readonly isFixed: boolean;
-}
-
-/** What stands behind the header of a snapshot. */
-export interface SnapshotBody extends StateSnapshot {
   /** Whether `restore` gets bytes, and not a value. */
   readonly asBytes: boolean;
 }
@@ -30,7 +26,7 @@ type Machine = Pick<StateMachine<unknown, unknown, unknown, unknown>, 'snapshot'
  * @param isUnchanged whether nothing was applied since this call
  * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID; reading the parts throws the same
  */
-export function takeSnapshotOf(machine: Machine, isUnchanged: () => boolean): SnapshotBody {
+export function takeSnapshotOf(machine: Machine, isUnchanged: () => boolean): StateSnapshot {
   const saved = called(() => machine.snapshot());
   if (saved === undefined) throw notSaved('', 'nothing was returned; a state that is empty is null');
   if (!isSnapshotBytes(saved)) {
@@ -246,6 +242,13 @@ export async function* joined(
   head.set(header, 4);
   yield head;
   yield* body;
+}
+
+/** What stands behind the header in the bytes of `joined`. */
+export async function bodyOf(chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const chunk of chunks) parts.push(chunk);
+  return Buffer.concat(parts.slice(1));
 }
 
 /** Reads a stream of chunks by length. */

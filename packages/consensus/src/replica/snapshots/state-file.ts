@@ -12,7 +12,6 @@ import type { LogIndex, Reign } from '../../protocol.ts';
 import type { EpochRecord } from '../epoch.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { SnapshotPace } from './snapshot-pace.ts';
-import { triedBytesMax } from './snapshot-trial.ts';
 
 /** The last entry that a snapshot holds, and the epoch of that entry. */
 export interface SnapshotPlace {
@@ -50,32 +49,6 @@ export async function saveSnapshot(
   pace?: SnapshotPace,
 ): Promise<void> {
   await commitSnapshot(await draftSnapshot(snapshots, position, chunks, pace));
-}
-
-/**
- * As `saveSnapshot`, for a state that stays as it is. A small snapshot counts only when its trial has succeeded.
- * @returns whether it was saved
- */
-export async function saveTriedSnapshot(
-  snapshots: SnapshotStore,
-  position: SnapshotPosition,
-  state: ReplicatedState,
-): Promise<boolean> {
-  let sizeBytes = 0;
-  async function* counted(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of state.snapshot()) {
-      sizeBytes += chunk.byteLength;
-      yield chunk;
-    }
-  }
-  const writer = await draftSnapshot(snapshots, position, counted());
-  let isSound = false;
-  try {
-    isSound = sizeBytes > triedBytesMax || (await state.trySnapshot());
-  } finally {
-    await (isSound ? commitSnapshot(writer) : writer.abort());
-  }
-  return isSound;
 }
 
 /** Writes the bytes to a temporary file, which counts only once it is committed. */

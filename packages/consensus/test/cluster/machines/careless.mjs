@@ -10,6 +10,6 @@ export default defineStateMachine({ version: 1 }, () => ({
     return command;
   },
   query: () => null,
-  snapshot: () => null,
+  snapshot: () => ({}),
   restore: () => undefined,
 }));

@@ -4,6 +4,6 @@ import { defineStateMachine } from '@quorate/consensus';
 export default defineStateMachine({ version: 1 }, () => ({
   apply: ({ number, length }) => ({ number, text: 'x'.repeat(length) }),
   query: ({ number, length }) => ({ number, text: 'x'.repeat(length) }),
-  snapshot: () => null,
+  snapshot: () => ({}),
   restore: () => undefined,
 }));
