@@ -3,12 +3,12 @@
  *
  * Node joins its threads before a process ends. A thread in a system call that never returns would keep the process
  * alive for ever, because such a call cannot be interrupted. So the process waits a little for the threads of nodes and
- * then ends itself by SIGKILL. Other work of the app is never cut off, because nothing tells a file call that hangs
+ * then ends itself by SIGKILL, or by `abort` if it is process 1. Other work of the app is never cut off, because nothing tells a file call that hangs
  * from a slow one.
  *
  * At that point no event arrives any more, so the operating system is asked which threads are left. Only Linux tells.
  */
-import { existsSync, readlinkSync } from 'node:fs';
+import { existsSync, readlinkSync, writeSync } from 'node:fs';
 import { isMainThread, type Worker } from 'node:worker_threads';
 import { systemClock } from './clock.ts';
 
@@ -64,13 +64,29 @@ function isRunning({ threadNumber, isGivenUp }: JoinedThread): boolean {
   return number === 0 ? isGivenUp : existsSync(`/proc/self/task/${number}`);
 }
 
-/** Ends the process by SIGKILL, after the other listeners of its exit have run. */
+/** Ends the process by force, after the other listeners of its exit have run. */
 function kill(exitCode: number): void {
   const listeners = process.listeners('exit');
   try {
     for (const listener of listeners.slice(listeners.indexOf(joinOrKill) + 1))
       listener.call(process, exitCode);
   } finally {
+    if (process.pid === 1) abort(exitCode);
     process.kill(process.pid, 'SIGKILL');
+  }
+}
+
+/**
+ * Linux drops every signal that process 1 of a container sends to itself. When its SIGABRT is dropped, the C library's
+ * `abort` executes an invalid instruction, and the signal for such a fault cannot be dropped.
+ */
+function abort(exitCode: number): never {
+  try {
+    writeSync(
+      2,
+      `quorate: the thread of a node hangs, so process 1 aborts instead of exiting with code ${exitCode}\n`,
+    );
+  } finally {
+    process.abort();
   }
 }
