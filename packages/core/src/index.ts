@@ -69,7 +69,7 @@ export type { ActorSystemOptions } from './system-options.ts';
 export { startThread, threadFailureOf } from './thread.ts';
 export { outliveUnhandledRejections } from './unhandled-rejections.ts';
 export { decodeCopy, decodeValue, encodeBehind, encodeValue, encodeWithin } from './wire/codec.ts';
-export { checkEncodable, encodableText } from './wire/encodable.ts';
+export { checkEncodable, encodableText, isTooLarge } from './wire/encodable.ts';
 export type { Envelope } from './wire/envelope.ts';
 export {
   decodeFrame,

@@ -257,6 +257,9 @@ test('large messages travel in frames of their own, and too large ones are refus
   const refused = expect.objectContaining({ code: 'ERR_VALUE_INVALID' });
   expect(() => ref.tell(new Uint8Array(64 * 2 ** 20))).toThrowError(refused);
   expect(() => ref.tell(new Array(2 ** 22).fill(0))).toThrowError(refused);
+  // Without a limit on the way, the function at the end would be found first.
+  const huge = [...Array(100).fill(new Uint8Array(2 ** 20)), () => undefined];
+  expect(() => ref.tell(huge)).toThrowError('send it in slices');
 });
 
 test.each([-1, Number.NaN, 2 ** 31])('a timer of %s milliseconds is refused', (delayMs) => {

@@ -1,5 +1,13 @@
 /** The app's values as the services send and keep them. */
-import { CodedError, decodeValue, encodableText, encodeValue, messageOf } from '@quorate/core';
+import {
+  CodedError,
+  decodeValue,
+  encodableText,
+  encodeWithin,
+  isTooLarge,
+  messageOf,
+  valueLimits,
+} from '@quorate/core';
 import { fitsIn } from './limits.ts';
 
 /**
@@ -15,14 +23,14 @@ export function toStored(value: unknown, bytesMax = valueBytesMax): StoredValue 
   if (value === undefined || value === null) return null;
   if (typeof value === 'number' || typeof value === 'boolean') return value;
   if (typeof value === 'string') {
-    if (!fitsIn(value, bytesMax)) refuseSize(Buffer.byteLength(value), bytesMax);
+    if (!fitsIn(value, bytesMax)) refuseSize(`${Buffer.byteLength(value)}`, bytesMax);
     // The encoder says what is wrong with a text that it cannot carry.
     return encodableText(value) === value ? value : encoded(value);
   }
   if (value instanceof Uint8Array)
-    return value.byteLength <= bytesMax ? encoded(value) : refuseSize(value.byteLength, bytesMax);
-  const bytes = encoded(value);
-  return bytes.byteLength <= bytesMax ? bytes : refuseSize(bytes.byteLength, bytesMax);
+    return value.byteLength <= bytesMax ? encoded(value) : refuseSize(`${value.byteLength}`, bytesMax);
+  const bytes = encoded(value, bytesMax);
+  return bytes.byteLength <= bytesMax ? bytes : refuseSize(`${bytes.byteLength}`, bytesMax);
 }
 
 export function fromStored<T>(stored: StoredValue): T {
@@ -39,10 +47,14 @@ export function sizeOf(stored: StoredValue | undefined): number {
   return typeof stored === 'string' || stored instanceof Uint8Array ? stored.length : 8;
 }
 
-function encoded(value: unknown): Uint8Array {
+function encoded(value: unknown, bytesMax = Number.POSITIVE_INFINITY): Uint8Array {
   try {
-    return encodeValue(value);
+    return encodeWithin(
+      { depthMax: valueLimits.depthMax, elementsMax: valueLimits.elementsMax, bytesMax },
+      value,
+    );
   } catch (cause) {
+    if (isTooLarge(cause)) refuseSize(`at least ${cause.details.bytes}`, bytesMax);
     throw new CodedError(
       'ERR_OPTION_INVALID',
       `no MessagePack value: ${messageOf(cause)}`,
@@ -52,7 +64,7 @@ function encoded(value: unknown): Uint8Array {
   }
 }
 
-function refuseSize(bytes: number, bytesMax: number): never {
+function refuseSize(bytes: string, bytesMax: number): never {
   const allowed = `at most ${bytesMax} bytes`;
   throw new CodedError('ERR_OPTION_INVALID', `the value has ${bytes} bytes; allowed: ${allowed}`, {
     option: 'value',

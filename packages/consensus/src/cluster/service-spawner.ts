@@ -4,12 +4,14 @@ import {
   type ActorSystem,
   CodedError,
   decodeValue,
-  encodeValue,
+  encodeWithin,
   hasCode,
   inTime,
+  messageBytesMax,
   type NodeId,
   optionInvalid,
   systemClock,
+  valueLimits,
 } from '@quorate/core';
 import { AdminOperations } from './admin-operation.ts';
 import { askNode } from './ask-node.ts';
@@ -103,6 +105,7 @@ export function checkSpawn(
   const { argument = null, handOver, ...callOptions } = options;
   if (handOver !== undefined && typeof handOver !== 'function')
     throw optionInvalid('handOver', handOver, 'a function');
-  requireEncodable(argument);
-  return { argument: decodeValue(encodeValue(argument)), callOptions };
+  requireEncodable(argument, valueLimits);
+  const encoded = encodeWithin({ ...valueLimits, bytesMax: messageBytesMax }, argument);
+  return { argument: decodeValue(encoded), callOptions };
 }

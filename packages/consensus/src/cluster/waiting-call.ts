@@ -11,9 +11,12 @@ import {
   type ErrorCode,
   encodeWithin,
   isAbortSignal,
+  isTooLarge,
   limitsAround,
   messageOf,
   optionInvalid,
+  type ValueLimits,
+  valueLimits,
 } from '@quorate/core';
 import type { Carried, CarriedByPlace, Outcomes } from '../replica/outcomes.ts';
 import type { RequestProgress } from './client-requests.ts';
@@ -227,11 +230,18 @@ function settle(call: WaitingCall): void {
   call.unwatch?.();
 }
 
-/** @throws CodedError ERR_OPTION_INVALID that says what MessagePack cannot encode in `input`, and where */
-export function requireEncodable(input: unknown): void {
+/** Largest encoded command or query: it has to fit one message with some room to spare. */
+export const callBytesMax = 16 * 2 ** 20;
+
+const inputLimits = { ...valueLimits, bytesMax: callBytesMax };
+const batchLimits = { ...limitsAround(1), bytesMax: callBytesMax };
+
+/** @throws CodedError ERR_OPTION_INVALID that says what MessagePack cannot encode in `input` and where, or that it is far too large */
+export function requireEncodable(input: unknown, limits: ValueLimits = inputLimits): void {
   try {
-    checkEncodable(input ?? null);
+    checkEncodable(input ?? null, limits);
   } catch (cause) {
+    if (isTooLarge(cause)) throw tooLarge();
     throw new CodedError('ERR_OPTION_INVALID', `no MessagePack value: ${messageOf(cause)}`, {}, { cause });
   }
 }
@@ -247,24 +257,22 @@ export function isEncodable(call: WaitingCall): boolean {
   }
 }
 
-/** Largest encoded command or query: it has to fit one message with some room to spare. */
-export const callBytesMax = 16 * 2 ** 20;
-
 export function refuseSize(call: WaitingCall): void {
+  fail(call, tooLarge());
+}
+
+function tooLarge(): CodedError {
   const allowed = `at most ${callBytesMax} bytes encoded`;
-  fail(
-    call,
-    new CodedError('ERR_OPTION_INVALID', `the command or query is too large; allowed: ${allowed}`, {
-      allowed,
-    }),
-  );
+  return new CodedError('ERR_OPTION_INVALID', `the command or query is too large; allowed: ${allowed}`, {
+    allowed,
+  });
 }
 
 /** Undefined when the calls are too large for one message. */
 export function encodeTogether(calls: readonly WaitingCall[]): Uint8Array | undefined {
   try {
     const encoded = encodeWithin(
-      limitsAround(1),
+      batchLimits,
       calls.map((call) => call.input ?? null),
     );
     return encoded.byteLength > callBytesMax ? undefined : encoded;

@@ -8,6 +8,7 @@ import type { NodeId } from '../brand.ts';
 import { CodedError, hasCode } from '../coded-error.ts';
 import type { Link, SignsOfLife } from '../link/link.ts';
 import { isInScratch, packBorrowed } from '../wire/codec.ts';
+import { isTooLarge } from '../wire/encodable.ts';
 import type { Envelope } from '../wire/envelope.ts';
 import {
   decodeFrame,
@@ -102,11 +103,7 @@ export class Router {
   post(peer: NodeId, envelope: Envelope): boolean {
     const to = this.#peers.get(peer);
     if (to === undefined) return false;
-    const packed = packBorrowed(envelope, messageLimits);
-    if (packed.length > messageBytesMax) {
-      const line = `message of ${packed.length} bytes, more than ${messageBytesMax}: send it in slices`;
-      throw new CodedError('ERR_VALUE_INVALID', line, { bytes: packed.length, bytesMax: messageBytesMax });
-    }
+    const packed = packMessage(envelope);
     const first = to.waiting[0];
     const standsAlone = Math.max(first?.length ?? 0, packed.length) > smallBytesMax;
     if (first !== undefined && (standsAlone || to.waitingBytes + packed.length > frameBytesSoftMax))
@@ -169,4 +166,19 @@ export class Router {
     peer.waitingBytes = 0;
     peer.link.send(frame);
   }
+}
+
+/** @throws CodedError `ERR_VALUE_INVALID` */
+function packMessage(envelope: Envelope): Uint8Array {
+  let bytes: number;
+  try {
+    const packed = packBorrowed(envelope, messageLimits);
+    if (packed.length <= messageBytesMax) return packed;
+    bytes = packed.length;
+  } catch (error) {
+    if (!isTooLarge(error)) throw error;
+    bytes = error.details.bytes;
+  }
+  const line = `message of at least ${bytes} bytes, more than ${messageBytesMax}: send it in slices`;
+  throw new CodedError('ERR_VALUE_INVALID', line, { bytes, bytesMax: messageBytesMax });
 }

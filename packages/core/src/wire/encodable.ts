@@ -5,7 +5,7 @@
  * something that the receiver refuses together with the rest of the frame. Here only the one value fails, and the stack
  * shows its sender.
  */
-import { CodedError } from '../coded-error.ts';
+import { CodedError, hasCode } from '../coded-error.ts';
 import { type ValueLimits, valueLimits } from './limits.ts';
 
 /** In longer strings than this, in bytes, the decoder drops a leading byte order mark. */
@@ -18,22 +18,34 @@ const markKeptBytes = 64;
 let budget = 0;
 let depthMax = 0;
 let length = 0;
+/** Each value takes a byte besides its length, so the encoding is too large once `length - budget` exceeds this. */
+let room = 0;
 
 /**
  * Accepts null, undefined, booleans, numbers, well-formed strings, `Uint8Array`s, and arrays and plain objects of
  * these. (-0 arrives as 0, and a `Buffer` as a `Uint8Array`.)
- * @returns the length of its strings and bytes together
+ * @returns the length of its strings, keys and bytes together
  * @throws CodedError `ERR_VALUE_INVALID`, naming the place and what was found there
  */
 export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits): number {
   const outerBudget = budget;
   const outerDepthMax = depthMax;
   const outerLength = length;
+  const outerRoom = room;
+  const { bytesMax = Number.POSITIVE_INFINITY } = limits;
   length = 0;
+  room = bytesMax - limits.elementsMax;
   budget = limits.elementsMax;
   depthMax = limits.depthMax;
   try {
     const offence = offenceIn(value, 0);
+    if (length - budget > room) {
+      const bytes = length + limits.elementsMax - budget;
+      throw new CodedError('ERR_VALUE_INVALID', `value of at least ${bytes} bytes, more than ${bytesMax}`, {
+        bytes,
+        bytesMax,
+      });
+    }
     if (offence === undefined) return length;
     const { what, path } = offence;
     throw new CodedError('ERR_VALUE_INVALID', `value${path}: ${what} cannot be encoded`, { what, path });
@@ -41,7 +53,15 @@ export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits
     budget = outerBudget;
     depthMax = outerDepthMax;
     length = outerLength;
+    room = outerRoom;
   }
+}
+
+/** Whether a value was rejected because of {@link ValueLimits.bytesMax}. Its encoding has at least `details.bytes`. */
+export function isTooLarge(
+  error: unknown,
+): error is CodedError & { readonly details: { readonly bytes: number } } {
+  return hasCode(error, 'ERR_VALUE_INVALID') && 'bytesMax' in (error as CodedError).details;
 }
 
 /**
@@ -61,6 +81,7 @@ interface Offence {
 
 function offenceIn(value: unknown, depth: number): Offence | undefined {
   if (--budget < 0) return { what: 'more values than are allowed (or a cycle)', path: '' };
+  if (length - budget > room) return { what: 'more bytes than are allowed', path: '' };
   switch (typeof value) {
     case 'number':
     case 'boolean':
@@ -97,6 +118,7 @@ function offenceInObject(value: object, depth: number): Offence | undefined {
   budget -= keys.length;
   for (const key of keys) {
     if (key === '__proto__') return { what: 'a field named __proto__', path: '' };
+    length += key.length;
     const field = (value as Record<string, unknown>)[key];
     const offence = offenceInText(key) ?? offenceIn(field, depth + 1);
     if (offence !== undefined) return { what: offence.what, path: `.${key}${offence.path}` };

@@ -38,7 +38,11 @@ export const frameBytesMax = headerBytes + arrayHeadBytes + messageBytesMax + fr
 const frameElementsMax = 2 ** 22 + 1;
 const frameLimits: ValueLimits = { ...carriedLimits, elementsMax: frameElementsMax };
 /** The limits of one message with its envelope. The receiver allows at least as much. */
-export const messageLimits: ValueLimits = { ...valueLimits, elementsMax: frameElementsMax - 1 };
+export const messageLimits: ValueLimits = {
+  ...valueLimits,
+  elementsMax: frameElementsMax - 1,
+  bytesMax: messageBytesMax,
+};
 
 /** Encodes packed envelopes as a frame, in a buffer of its own that it fills exactly. */
 export function encodeFrame(envelopes: readonly Uint8Array[], envelopeBytes: number): Uint8Array {

@@ -11,6 +11,11 @@ export interface ValueLimits {
   readonly depthMax: number;
   /** How many values there may be in total, map keys included. */
   readonly elementsMax: number;
+  /**
+   * A value that is certain to need more bytes is rejected before it is encoded: one that holds the same buffer many times
+   * takes little memory, and its encoding very much. Callers still check the exact size, which only the encoding gives.
+   */
+  readonly bytesMax?: number;
 }
 
 /** The general limit for the number of values. */

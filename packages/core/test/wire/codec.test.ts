@@ -260,3 +260,28 @@ describe('the limit for nested values', () => {
     expect(() => decodeValue(nested(stateLimits.depthMax + 1), stateLimits)).toThrowError(frameInvalid);
   });
 });
+
+describe('the limit for bytes', () => {
+  const within = (bytesMax: number) => ({ ...limitsAround(1), bytesMax });
+
+  test('never rejects a value whose encoding fits', () => {
+    const values = fc.jsonValue().filter((value) => !JSON.stringify(value).includes('__proto__'));
+    fc.assert(
+      fc.property(values, (value) => {
+        const encoded = encodeValue(value);
+        expect(encodeWithin(within(encoded.length), value)).toEqual(encoded);
+      }),
+      { seed: 1 },
+    );
+  });
+
+  test.each([
+    ['bytes', new Uint8Array(100)],
+    ['a string', 'x'.repeat(100)],
+    ['a key', { ['x'.repeat(100)]: null }],
+    ['numbers', Array(100).fill(0.5)],
+  ])('counts %s at each occurrence', (_, part) => {
+    expect(() => encodeWithin(within(1_000), Array(9).fill(part))).not.toThrow();
+    expect(() => encodeWithin(within(1_000), Array(10).fill(part))).toThrowError('more than 1000');
+  });
+});
