@@ -161,8 +161,9 @@ export class Names implements AsyncDisposable {
   async check(sequencer: string, options: CallOptions = {}): Promise<boolean> {
     this.#lifetime.admit(options);
     const match =
-      typeof sequencer === 'string' ? /^(exclusive|shared):([1-9]\d{0,14}):(\/.*)$/s.exec(sequencer) : null;
-    if (match === null) throw invalid('sequencer', sequencer, 'the sequencer of a lock on a path');
+      typeof sequencer === 'string' ? /^(exclusive|shared):([1-9]\d{0,15}):(\/.*)$/s.exec(sequencer) : null;
+    if (match === null || !Number.isSafeInteger(Number(match[2])))
+      throw invalid('sequencer', sequencer, 'the sequencer of a lock on a path');
     const [, mode = '', token, path] = match;
     checkPath(path);
     return this.#group.query(['sequencer', path, mode, Number(token)], options);

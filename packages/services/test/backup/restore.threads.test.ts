@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
-import { Files, Kv, Locks } from '@quorate/services';
+import { Files, Kv, Locks, Names } from '@quorate/services';
 import { afterAll, expect, test } from 'vitest';
 import { accounts, keepTransferring, openAccounts, total } from './bank.ts';
 
@@ -107,4 +107,19 @@ test('a backup of format 1, and a cluster that was restored from it, open', asyn
     const { value: second } = await kv.watch('', { from: first.cursor })[Symbol.asyncIterator]().next();
     expect(second.key > first.key).toBe(true);
   }
+});
+
+test('a sequencer is accepted after a restore with the highest countFrom', async () => {
+  {
+    await using cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
+    await using _names = await Names.open(cluster, { timeoutMs });
+    await cluster.backup(join(root, 'names'), { timeoutMs });
+  }
+  const directory = join(root, 'restored-names');
+  await Cluster.restore(join(root, 'names'), { directory, countFrom: 2 ** 52 });
+  await using cluster = await Cluster.start({ storage: { directory } });
+  await using names = await Names.open(cluster, { timeoutMs });
+  const { token, sequencer } = await names.lock('/primary', { timeoutMs });
+  expect([token > 2 ** 52, await names.check(sequencer, { timeoutMs })]).toEqual([true, true]);
+  await expect(names.check(`exclusive:${2 ** 53}:/primary`)).rejects.toThrow(/option sequencer/);
 });
