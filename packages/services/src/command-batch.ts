@@ -106,8 +106,8 @@ export function resultInBatch(command: BatchedCommand, result: unknown): unknown
 }
 
 function writeConditions(conditions: Conditions = noConditions, fields: unknown[]): number {
-  const { ifRevision, lease, lock } = conditions;
-  fields.push(ifRevision === undefined && lease === undefined && lock === undefined ? null : conditions);
+  const { ifRevision, lease, leases, lock } = conditions;
+  fields.push((ifRevision ?? lease ?? leases ?? lock) === undefined ? null : conditions);
   return lock?.[0].length ?? 0;
 }
 

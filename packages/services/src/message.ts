@@ -32,6 +32,8 @@ export const commandKind = {
   endJob: 20,
   work: 21,
   batch: 22,
+  suspendJobs: 23,
+  resumeJob: 24,
 } as const;
 
 type Kind = typeof commandKind;
@@ -42,6 +44,8 @@ export interface Conditions {
   readonly ifRevision?: number;
   /** This lease lasts, and the key goes with it. */
   readonly lease?: number;
+  /** All these leases last. The decision of a transaction names those of its writes in all shards. */
+  readonly leases?: readonly number[];
   /** This lock is held. */
   readonly lock?: readonly [name: string, token: number];
 }
@@ -84,6 +88,8 @@ export interface LockedDetails {
 export interface Unfinished {
   readonly count: number;
   readonly overdue: readonly TransactionId[];
+  /** Set if more are overdue: the `after` of the query for the next page. */
+  readonly next?: number;
 }
 
 export interface Layout {
@@ -147,6 +153,9 @@ export type Command =
   /** `first` is the index of the first input. The events up to `read` go. */
   | readonly [Kind['submit'], job: number, first: number, inputs: readonly StoredValue[], read: number]
   | readonly [Kind['endJob'], job: number]
+  /** No further task of a job without an id starts until its caller has resumed that job. */
+  | readonly [Kind['suspendJobs']]
+  | readonly [Kind['resumeJob'], job: number]
   /** A worker reports on its attempts, and takes up to `count` further tasks. */
   | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number]
   /** Commands as `command-batch.ts` writes them. Each is applied as if it came alone, and has a place in the result. */
@@ -162,13 +171,14 @@ export type Query =
   | readonly ['list', prefix: string, after: string | null, ignoresLocks?: boolean, pageDivisor?: number]
   | readonly ['size']
   | readonly ['transaction', id: TransactionId]
-  | readonly ['unfinished']
+  | readonly ['unfinished', after?: number]
   | readonly ['oldest']
   | readonly ['validate', reads: ReadSet, conditions: Conditions]
   | readonly ['position', history: HistoryName, prefix: string]
   | readonly ['changes', history: HistoryName, prefix: string, after: number]
   /** Waits until a request of the lease that had to queue holds a higher token. It may name other holders too. */
   | readonly ['grants', lease: number, afterToken: number]
+  | readonly ['hasRequest', lease: number, number: number]
   | readonly ['holders', name: string, seen: string | null]
   | readonly ['sequencer', path: string, mode: string, token: number]
   | readonly ['node', path: string]

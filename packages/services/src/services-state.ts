@@ -153,6 +153,10 @@ export class ServicesState {
         return this.#jobs.submit(command[1], command[2], command[3], command[4]);
       case commandKind.endJob:
         return this.#jobs.end(command[1]);
+      case commandKind.suspendJobs:
+        return this.#jobs.suspendAll();
+      case commandKind.resumeJob:
+        return this.#jobs.resume(command[1]);
       case commandKind.work: {
         const [, lease, reports, count] = command;
         for (const report of reports) this.#jobs.report(report);
@@ -189,7 +193,7 @@ export class ServicesState {
       case 'transaction':
         return this.#participant.progressOf(query[1]);
       case 'unfinished':
-        return this.#participant.unfinished();
+        return this.#participant.unfinished(query[1]);
       case 'oldest':
         return this.#histories.kv.floor;
       case 'position':
@@ -200,6 +204,8 @@ export class ServicesState {
       }
       case 'grants':
         return this.#leases.check(query[1]) ?? this.#locks.grantsAfter(query[1], query[2]);
+      case 'hasRequest':
+        return this.#leases.check(query[1]) ?? this.#locks.hasRequest(query[1], query[2]);
       case 'holders':
         return this.#locks.holdersOf(query[1], query[2]);
       case 'sequencer': {
@@ -306,9 +312,9 @@ export class ServicesState {
     );
   }
 
-  #checkHeld({ lease, lock }: Conditions): Refusal | undefined {
+  #checkHeld({ lease, leases, lock }: Conditions): Refusal | undefined {
     if (lock === undefined || this.#locks.heldWith(lock[1])?.name === lock[0])
-      return this.#leases.check(lease);
+      return this.#leases.check(lease) ?? this.#leases.checkAll(leases);
     const [name, token] = lock;
     return refusal('ERR_LEASE_EXPIRED', `the lock ${JSON.stringify(name)} is not held with token ${token}`, {
       name,

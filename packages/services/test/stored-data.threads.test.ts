@@ -4,8 +4,9 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { Kv, Locks, Names } from '@quorate/services';
+import { Kv, Locks, Names, servicesGroupName } from '@quorate/services';
 import { type TestContext, test } from 'vitest';
+import { commandKind } from '../src/message.ts';
 
 function startOnCopy(
   name: string,
@@ -79,5 +80,19 @@ test.concurrent.for(['raft', 'multi-paxos'])(
     ]);
     expect((await locks.holders('{one}').next()).value).toMatchObject([{ mode: 'shared', value: 'holder' }]);
     expect(await locks.tryAcquire('released')).toBeDefined();
+  },
+);
+
+test.concurrent.for(['raft', 'multi-paxos'])(
+  'suspended jobs, and decisions that name leases, under %s',
+  async (algorithm, { expect, onTestFinished }) => {
+    await using cluster = await startOnCopy('suspended', algorithm, onTestFinished);
+    await using kv = await Kv.open(cluster, { timeoutMs: 30_000 });
+    expect([(await kv.get('committed'))?.value, await kv.get('rejected')]).toEqual([1, undefined]);
+    const root = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
+    const worker = await root.propose([commandKind.grant, 10_000]);
+    expect(await root.propose([commandKind.work, worker, [], 9])).toMatchObject({
+      assignments: [{ 4: 'resumed' }],
+    });
   },
 );

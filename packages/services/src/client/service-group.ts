@@ -22,6 +22,7 @@ import {
   type Query,
   type Refusal,
 } from '../message.ts';
+import { Alarms } from './alarms.ts';
 import { Batcher, type BatchOptions } from './batcher.ts';
 import { Call } from './call.ts';
 import { accepted, Outcome, type Receiver } from './outcome.ts';
@@ -46,6 +47,7 @@ const opened = new WeakMap<OpenedGroup, ServiceGroup>();
 export class ServiceGroup {
   readonly name: string;
   readonly clock: Clock;
+  readonly alarms: Alarms;
   readonly stopped: AbortSignal;
   readonly #commands: Batcher<BatchedCommand>;
   readonly #reads: Batcher<string, string>;
@@ -53,6 +55,11 @@ export class ServiceGroup {
   readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
   /** See `queryFirst`. */
   #held: Promise<unknown> | undefined;
+  /** Every answer that the app may see passes through here. @throws CodedError with the code of a refusal */
+  readonly #deliver = <Answer>(answer: unknown): Answer => {
+    this.alarms.ringOverdue();
+    return accepted(answer);
+  };
 
   static async open(
     cluster: GroupSource,
@@ -71,6 +78,7 @@ export class ServiceGroup {
   private constructor({ clock, stopped }: GroupSource, name: string, group: OpenedGroup) {
     this.name = name;
     this.clock = clock;
+    this.alarms = Alarms.of(clock);
     this.stopped = stopped;
     this.#commands = new Batcher({
       clock,
@@ -78,7 +86,7 @@ export class ServiceGroup {
       // Callers that put scatter over the shards. The steps of a lock or a transaction would each pay for the wait.
       mayWait: (command) => name !== servicesGroupName && command[0] === commandKind.put,
       write: writeCommand,
-      send: (fields, options) => this.#sendBatch(fields, options),
+      send: (fields, options) => this.#sendBatch(fields, options).then(this.#deliver<readonly unknown[]>),
     });
     this.#reads = new Batcher({
       clock,
@@ -116,7 +124,7 @@ export class ServiceGroup {
       return outcome.promise;
     }
     this.#commands.flush();
-    return this.#send(command, options).then(accepted<Result>);
+    return this.#send(command, options).then(this.#deliver<Result>);
   }
 
   /**
@@ -165,10 +173,11 @@ export class ServiceGroup {
   /** Rejects with the code of a refusal. */
   query<Answer>(query: Query, options: QueryOptions): Promise<Answer> {
     const isWeak = options.consistency === 'session' || options.consistency === 'eventual';
-    if (this.#held === undefined || isWeak) return this.#group.query(query, options).then(accepted<Answer>);
+    if (this.#held === undefined || isWeak)
+      return this.#group.query(query, options).then(this.#deliver<Answer>);
     return this.#afterHold(this.#held, options)
       .then((rest) => this.#group.query(query, rest))
-      .then(accepted<Answer>);
+      .then(this.#deliver<Answer>);
   }
 
   /** Reads a key under the leader's lease, together with others. Undefined if it has to be asked for alone. */
@@ -187,7 +196,7 @@ export class ServiceGroup {
    * nobody awaits it. So a watch sees the write in the line after it.
    */
   queryFirst<Answer>(query: Query, call: Call): Promise<Answer> {
-    const answer = call.step((options) => this.#group.query(query, options)).then(accepted<Answer>);
+    const answer = call.step((options) => this.#group.query(query, options)).then(this.#deliver<Answer>);
     const held = Promise.allSettled([this.#held, answer]).then(() => {
       if (this.#held === held) this.#held = undefined;
     });

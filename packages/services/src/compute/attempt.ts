@@ -7,7 +7,7 @@ import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options
 import { checkName, invalid } from '../limits.ts';
 import { checkPath } from '../names/path.ts';
 import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
-import type { Failure, Outcome } from './job-messages.ts';
+import { type Failure, failureOf, type Outcome } from './job-messages.ts';
 import { withRelativePaths } from './module-path.ts';
 import type { TaskContext, TaskDefinition } from './task.ts';
 
@@ -30,7 +30,8 @@ export async function runAttempt(
   const puts = new Map<string, StoredValue>();
   let putBytes = 0;
   let hasEnded = false;
-  const { readFile, createReadStream } = readingThrough(host);
+  const unanswered = { reads: 0 };
+  const { readFile, createReadStream } = readingThrough(host, unanswered);
   const context: TaskContext = {
     readFile,
     createReadStream,
@@ -54,6 +55,9 @@ export async function runAttempt(
   };
   try {
     const result = toStored(await task.run(fromStored(input), context));
+    // The puts that follow such a read would be lost, while the earlier ones were written.
+    if (unanswered.reads > 0)
+      return ['fail', failureOf('the task returned while readFile was in flight: await every read')];
     return ['complete', result, [...puts]];
   } catch (error) {
     return ['fail', failureOfThrown(error)];
@@ -62,14 +66,22 @@ export async function runAttempt(
   }
 }
 
-function readingThrough(host: AttemptHost): Pick<TaskContext, 'readFile' | 'createReadStream'> {
+function readingThrough(
+  host: AttemptHost,
+  unanswered: { reads: number },
+): Pick<TaskContext, 'readFile' | 'createReadStream'> {
   function readFile(path: string): Promise<Buffer>;
   function readFile(path: string, encoding: BufferEncoding): Promise<string>;
   async function readFile(path: string, given?: BufferEncoding): Promise<Buffer | string> {
     checkPath(path);
     const encoding = encodingOf({ encoding: given });
     const pieces: Uint8Array[] = [];
-    for await (const bytes of host.read(path, {})) pieces.push(bytes);
+    unanswered.reads += 1;
+    try {
+      for await (const bytes of host.read(path, {})) pieces.push(bytes);
+    } finally {
+      unanswered.reads -= 1;
+    }
     return encoding === undefined ? Buffer.concat(pieces) : Buffer.concat(pieces).toString(encoding);
   }
   return {

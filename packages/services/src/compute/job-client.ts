@@ -4,7 +4,7 @@ import type { Call } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import { type Command, commandKind } from '../message.ts';
 import { fromStored, type StoredValue } from '../value.ts';
-import type { Failure, JobEvent, JobTerms } from './job-messages.ts';
+import type { Failure, JobNews, JobTerms } from './job-messages.ts';
 
 export type OnProgress = (value: unknown, index: number) => void;
 
@@ -48,18 +48,18 @@ export class JobClient {
     const [first, read] = [this.#submitted, this.#read];
     this.#submitted += inputs.length;
     this.#readWhenSubmitted = read;
-    await this.#withJob((job) =>
-      this.#call.step((options) =>
-        this.#lifetime.group.proposeUntilKnown([commandKind.submit, job, first, inputs, read], options),
-      ),
-    );
+    await this.#proposeInCall((job) => [commandKind.submit, job, first, inputs, read]);
   }
 
-  /** Waits for the next events, which may be progress alone. One at a time. */
+  /** Waits for the next events, which may be progress alone, or none. One at a time. */
   async read(onProgress: OnProgress | undefined): Promise<Finished[]> {
     const events = await this.#withJob((job) =>
-      this.#lifetime.group.waitFor<readonly JobEvent[]>(['jobEvents', job, this.#read], this.#call),
+      this.#lifetime.group.waitFor<JobNews>(['jobEvents', job, this.#read], this.#call),
     );
+    if (events === 'suspended') {
+      await this.#proposeInCall((job) => [commandKind.resumeJob, job]);
+      return [];
+    }
     const finished: Finished[] = [];
     for (const event of events) {
       const [position, index] = event;
@@ -84,6 +84,12 @@ export class JobClient {
   cancel(): Promise<void> {
     const waitsMs = Math.max(0, Math.min(cancelMsMax, this.#call.leftMs));
     return inTime(this.#lifetime.group.clock, waitsMs, this.end(), () => undefined);
+  }
+
+  #proposeInCall(commandFor: (job: number) => Command): Promise<unknown> {
+    return this.#withJob((job) =>
+      this.#call.step((options) => this.#lifetime.group.proposeUntilKnown(commandFor(job), options)),
+    );
   }
 
   /** Goes on when the call is aborted: a job whose opening was given up could not be cancelled. */

@@ -55,6 +55,9 @@ export type JobEvent =
   | readonly [position: number, index: number, type: 'result' | 'progress', value: StoredValue]
   | readonly [position: number, index: number, type: 'fail' | 'invalid', failure: Failure, attempts: number];
 
+/** What a caller reads. `suspended` asks it to resume the job. */
+export type JobNews = readonly JobEvent[] | 'suspended';
+
 /** A failure that no code has thrown. */
 export function failureOf(message: string): Failure {
   return { name: 'Error', message, code: null, stack: null };

@@ -17,6 +17,7 @@ import {
   type Failure,
   failureOf,
   type JobEvent,
+  type JobNews,
   type JobTerms,
   type Put,
   type Report,
@@ -27,7 +28,8 @@ export type JobTableRow =
   | readonly ['job', row: JobRow]
   | readonly ['task', task: Task]
   | readonly ['event', job: number, event: JobEvent]
-  | readonly ['turn', job: number];
+  | readonly ['turn', job: number]
+  | readonly ['suspended', job: number];
 
 /** Writes the puts of a task. @returns why it has written none */
 export type WritePuts = (puts: readonly Put[]) => Failure | undefined;
@@ -48,6 +50,8 @@ export class JobTable {
   readonly #byWorker = new Map<number, Set<Task>>();
   /** The jobs with queued tasks. They take turns, so that a long job does not hold up a short one. */
   readonly #turns = new Set<Job>();
+  /** The jobs that get no turn until their caller has shown that it is alive. */
+  readonly #suspended = new Set<Job>();
   readonly #deadlines = new Deadlines<number>();
 
   constructor(context: MachineContext, writePuts: WritePuts) {
@@ -85,9 +89,26 @@ export class JobTable {
     if (job?.endsAtMs === null) this.#remove(job);
   }
 
-  eventsAfter(number: number, after: number): readonly JobEvent[] | Refusal | NotYet {
-    const events = this.#jobs.get(number)?.eventsAfter(after);
-    if (events === undefined) return jobEnded(number);
+  /** Suspends the jobs that belong to a caller, and tells the callers. */
+  suspendAll(): void {
+    for (const job of this.#jobs.values()) {
+      if (job.terms.lease === 0) continue;
+      this.#suspended.add(job);
+      this.#turns.delete(job);
+      this.#context.entry.notify(topicOf(job.number));
+    }
+  }
+
+  resume(number: number): void {
+    const job = this.#jobs.get(number);
+    if (job !== undefined && this.#suspended.delete(job) && job.queued.size > 0) this.#giveTurn(job);
+  }
+
+  eventsAfter(number: number, after: number): JobNews | Refusal | NotYet {
+    const job = this.#jobs.get(number);
+    if (job === undefined) return jobEnded(number);
+    if (this.#suspended.has(job)) return 'suspended';
+    const events = job.eventsAfter(after);
     return events.length > 0 ? events : new NotYet(topicOf(number));
   }
 
@@ -175,6 +196,7 @@ export class JobTable {
       for (const event of job.events.values()) rows.push(['event', job.number, event]);
     }
     for (const { number } of this.#turns) rows.push(['turn', number]);
+    for (const { number } of this.#suspended) rows.push(['suspended', number]);
     return rows;
   }
 
@@ -182,6 +204,7 @@ export class JobTable {
     if (row[0] === 'job') this.#addJob(new Job(row[1]));
     else if (row[0] === 'event') this.#jobOf({ job: row[1] }).addEvent(row[2]);
     else if (row[0] === 'turn') this.#turns.add(this.#jobOf({ job: row[1] }));
+    else if (row[0] === 'suspended') this.#suspended.add(this.#jobOf({ job: row[1] }));
     else {
       const task = { ...row[1], input: ownCopyOf(row[1].input) };
       this.#jobOf(task).tasks.set(task.index, task);
@@ -249,6 +272,10 @@ export class JobTable {
     this.#byWorker.get(task.worker)?.delete(task);
     task.worker = 0;
     job.queued.set(task.index, task);
+    if (!this.#suspended.has(job)) this.#giveTurn(job);
+  }
+
+  #giveTurn(job: Job): void {
     if (this.#turns.size === 0) this.#context.entry.notify(queuedTopic);
     this.#turns.add(job);
   }
@@ -270,6 +297,7 @@ export class JobTable {
     this.#byKey.delete(job.terms.key);
     this.#byCaller.get(job.terms.lease)?.delete(job);
     this.#turns.delete(job);
+    this.#suspended.delete(job);
     if (job.endsAtMs !== null) this.#deadlines.delete(job.endsAtMs, job.number);
     this.#context.entry.notify(topicOf(job.number));
   }

@@ -4,8 +4,10 @@ import { type ActorSource, type CallOptions, type ServiceActors, timeoutMsOf } f
 import { CodedError, encodeValue } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
+import { commandKind } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
 import { fromStored, toStored } from '../value.ts';
 import { type Finished, JobClient } from './job-client.ts';
@@ -66,6 +68,7 @@ export class Jobs implements AsyncDisposable {
       throw invalid('cluster', cluster, 'what `await Cluster.start()` gives');
     const argument = await settingsOf(cluster, options, call);
     const root = await openRoot(cluster, call);
+    await suspendEarlierJobs(root, call);
     const module = new URL('./threaded-worker.js', import.meta.url);
     const workers = await cluster.spawn<WorkerMessage>(workersName, module, {
       ...call.remaining(),
@@ -188,6 +191,19 @@ export class Jobs implements AsyncDisposable {
     if (this.#lifetime.isClosed) this.#lease.end(call.signal.reason);
     return this.#lease;
   }
+}
+
+/** The clients that have suspended the jobs which they found. */
+const haveSuspended = new WeakSet<ServiceGroup>();
+
+/**
+ * Keeps the workers from starting tasks whose caller died with an earlier process. Its lease cannot do that: lease time
+ * hardly passes if those tasks crash each new process immediately. A caller that is alive resumes its jobs.
+ */
+async function suspendEarlierJobs(root: ServiceGroup, call: Call): Promise<void> {
+  if (haveSuspended.has(root)) return;
+  await call.step((options) => root.proposeUntilKnown([commandKind.suspendJobs], options));
+  haveSuspended.add(root);
 }
 
 type Work = Pick<JobTerms, 'module' | 'retries'>;

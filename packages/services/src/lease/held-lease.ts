@@ -19,8 +19,14 @@ const held = new WeakMap<Shards, Map<number, HeldLease>>();
 export async function leaseIn(shards: Shards, shard: number, id: number, call: Call): Promise<number> {
   const group = shards.at(shard);
   if (group === shards.root) return id;
+  const lease = heldLease(shards, id);
+  return call.unlessAborted(() => lease.idIn(group));
+}
+
+/** A lease that this process still holds, and that therefore lasts in all its shards. @throws CodedError ERR_LEASE_EXPIRED */
+export function heldLease(shards: Shards, id: number): HeldLease {
   const lease = held.get(shards)?.get(id);
-  if (lease !== undefined) return call.unlessAborted(() => lease.idIn(group));
+  if (lease !== undefined) return lease;
   throw new CodedError('ERR_LEASE_EXPIRED', `lease ${id} has ended, or is held by another process`, {
     lease: id,
   });

@@ -25,6 +25,7 @@ const renewalsPerTtl = 4;
 const slowGrantsMax = 5;
 /** Lease time is counted in whole milliseconds. */
 const roundingMs = 2;
+const noReads = { keys: [], ranges: [] };
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function ttlMsOf({ ttlMs = 10_000 }: { readonly ttlMs?: number }): number {
@@ -131,12 +132,14 @@ export class LeaseKeeper {
     if (this.#state === 'expired') return;
     this.#state = 'expired';
     this.#timer?.cancel();
+    this.#checkLater();
     this.#ending.abort(reason);
     this.#tell();
   }
 
   noteGone(reason: unknown): void {
     this.end(reason);
+    this.#timer?.cancel();
     this.#stopListening();
     this.#going.abort(reason);
   }
@@ -153,7 +156,7 @@ export class LeaseKeeper {
   }
 
   #tick(): void {
-    const { clock } = this.#group;
+    const { clock, alarms } = this.#group;
     const { ttlMs, graceMs } = this.#terms;
     const { state } = this;
     if (state === 'expired') return;
@@ -162,7 +165,7 @@ export class LeaseKeeper {
     const changesInMs = this.certainForMs() + (state === 'jeopardy' ? graceMs : 0);
     const delayMs = Math.min(this.#sentAtMs + everyMs - clock.nowMs(), changesInMs);
     this.#timer?.cancel();
-    this.#timer = clock.after(Math.max(delayMs, 0.1), () => this.#tick());
+    this.#timer = alarms.after(Math.max(delayMs, 0.1), changesInMs, () => this.#tick());
   }
 
   #renew(): void {
@@ -183,6 +186,21 @@ export class LeaseKeeper {
           if (hasCode(error, 'ERR_LEASE_EXPIRED')) this.noteGone(error);
         },
       );
+  }
+
+  /**
+   * Asks until the cluster has ended a lease that is no longer renewed, so that nothing keeps this object forever. Revoking
+   * it instead would free its locks without their lock-delay.
+   */
+  #checkLater(): void {
+    this.#timer = this.#group.clock.after(this.#terms.ttlMs, async () => {
+      try {
+        await this.#group.query(['validate', noReads, { lease: this.id }], { signal: this.gone });
+      } catch (error) {
+        if (hasCode(error, 'ERR_LEASE_EXPIRED')) this.noteGone(error);
+      }
+      if (!this.gone.aborted) this.#checkLater();
+    });
   }
 
   #review(): void {

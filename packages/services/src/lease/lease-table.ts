@@ -40,6 +40,10 @@ export class LeaseTable {
     return lease === undefined || this.#leases.has(lease) ? undefined : leaseEnded(lease);
   }
 
+  checkAll(leases: readonly number[] | undefined): Refusal | undefined {
+    return this.check(leases?.find((lease) => !this.#leases.has(lease)));
+  }
+
   due(): readonly number[] {
     return this.#deadlines.dueAt(this.#context.entry.leaseTimeMs);
   }

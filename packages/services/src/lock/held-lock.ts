@@ -1,6 +1,7 @@
 /** A granted lock on the client's side: it tells the app before it can be lost. */
 import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
+import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
@@ -80,7 +81,7 @@ export class HeldLock implements Lock {
     if (state === 'safe') return;
     const leftMs = requests.keeper.certainForMs(wish.lockDelayMs);
     if (leftMs <= 0) return this.#lose(this.#error('may be lost: its lease could not be renewed in time'));
-    this.#timer = clock.after(Math.max(leftMs, 0.1), () => this.#review());
+    this.#timer = Alarms.of(clock).after(Math.max(leftMs, 0.1), leftMs, () => this.#review());
   }
 
   #lose(reason: unknown): void {

@@ -12,6 +12,8 @@ import type { Lock } from './lock.ts';
 
 const retryAfterMs = 100;
 const never = Number.POSITIVE_INFINITY;
+/** In place of a token: the cluster has rejected the request, and the answer that said why was lost. */
+const rejectionLost = -1;
 
 export class LockRequests {
   readonly keeper: LeaseKeeper;
@@ -46,6 +48,7 @@ export class LockRequests {
       this.#enqueue(number, wish, call, granted, wish.mode === 'barrier' ? call.signal : ended);
       const token = await granted.promise;
       if (token === 0) return undefined;
+      if (token === rejectionLost) return await this.acquire(wish, call);
       // The process may have stood still while the grant was under way.
       if (keeper.state === 'jeopardy') await call.unlessAborted(() => keeper.changed());
       ended.throwIfAborted();
@@ -87,19 +90,31 @@ export class LockRequests {
 
   /** @param granted gets the token; 0 if the wish does not wait for one */
   #enqueue(number: number, wish: LockWish, call: Call, granted: Receiver<number>, signal: AbortSignal): void {
+    const command = [commandKind.acquire, this.keeper.id, number, wish] as const;
+    let mayBeRejected = false;
     const receiver: Receiver<number> = {
       resolve: (token) => {
         if (token !== 0 || !wish.waits) return granted.resolve(token);
         call.lateError = () => notGranted(wish);
-        this.#grants.wait(number, granted);
+        if (mayBeRejected) this.#waitIfQueued(number, call, granted);
+        else this.#grants.wait(number, granted);
       },
       reject: (error) => {
-        // A repeated acquire finds itself.
-        if (hasCode(error, 'ERR_OUTCOME_UNKNOWN')) this.#enqueue(number, wish, call, granted, signal);
-        else granted.reject(error);
+        if (!hasCode(error, 'ERR_OUTCOME_UNKNOWN')) return granted.reject(error);
+        // A retry finds the request of the first attempt. Only a count that conflicts leaves none behind.
+        mayBeRejected = wish.count > 0;
+        this.#group.submit(command, receiver, never, signal);
       },
     };
-    this.#group.submit([commandKind.acquire, this.keeper.id, number, wish], receiver, never, signal);
+    this.#group.submit(command, receiver, never, signal);
+  }
+
+  /** The cluster answers a retry with 0 both if the request waits and if its first attempt was rejected. */
+  #waitIfQueued(number: number, call: Call, granted: Receiver<number>): void {
+    this.#group.waitFor<boolean>(['hasRequest', this.keeper.id, number], call).then(
+      (isKnown) => (isKnown ? this.#grants.wait(number, granted) : granted.resolve(rejectionLost)),
+      (error: unknown) => granted.reject(error),
+    );
   }
 }
 

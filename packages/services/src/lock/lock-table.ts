@@ -129,6 +129,11 @@ export class LockTable {
     return [told.map(({ number }) => number), told.map(({ token }) => token)];
   }
 
+  /** Whether the request waits or holds. */
+  hasRequest(lease: number, number: number): boolean {
+    return this.#byLease.get(lease)?.byNumber.get(number) !== undefined;
+  }
+
   /** What is held under this token at present. */
   heldWith(token: number): LockWish | undefined {
     return this.#byToken.get(token)?.wish;

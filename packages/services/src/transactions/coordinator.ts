@@ -35,6 +35,7 @@ export class Coordinator {
 
   /**
    * @param conditions checked at home, together with the decision
+   * @param beforeDecision is called when all shards have prepared, and aborts the transaction if it throws
    * @throws CodedError after any but ERR_OUTCOME_UNKNOWN nothing is written
    */
   async commit(
@@ -42,11 +43,13 @@ export class Coordinator {
     others: readonly ShardAccess[],
     conditions: Conditions,
     call: Call,
+    beforeDecision?: () => void,
   ): Promise<void> {
     const shards = others.map(({ shard }) => shard);
     const id = await this.prepareAll(home, others, call);
     let commits: boolean;
     try {
+      beforeDecision?.();
       commits = await this.decide(id, conditions, call);
     } catch (error) {
       void this.#recovery.end(id, shards);

@@ -143,12 +143,12 @@ export class Participant {
     return prepared.dueAtMs === null ? 'overdue' : new NotYet(topicOf(id));
   }
 
-  unfinished(): Unfinished {
-    const overdue = this.#prepared
-      .overdue()
-      .slice(0, overdueAtOnce)
-      .map(({ id }) => id);
-    return { count: this.#prepared.size, overdue };
+  /** @param after only transactions count as overdue that were prepared after this revision */
+  unfinished(after = 0): Unfinished {
+    const overdue = this.#prepared.overdueAfter(after);
+    const page = { count: this.#prepared.size, overdue: overdue.slice(0, overdueAtOnce).map(({ id }) => id) };
+    if (overdue.length <= overdueAtOnce) return page;
+    return { ...page, next: (overdue[overdueAtOnce - 1] as Prepared).revision };
   }
 
   // --- time -------------------------------------------------------------------------------------

@@ -57,9 +57,9 @@ export class PreparedTable {
     this.add(prepared);
   }
 
-  /** The oldest first. */
-  overdue(): Prepared[] {
-    return this.#overdue.items();
+  /** Those that were prepared after the revision, the oldest first. */
+  overdueAfter(after: number): Prepared[] {
+    return this.#overdue.items(({ revision }) => revision > after);
   }
 
   /** The oldest first. */

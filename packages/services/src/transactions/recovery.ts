@@ -91,6 +91,8 @@ export class Recovery {
     const { transaction } = error.details;
     using _waiting = call.heldUpBy(error);
     while ((await group.waitFor(['transaction', transaction], call)) === 'overdue') {
+      // A coordinator that died may have left thousands, and this call would end them one at a time.
+      void this.#sweep(shard);
       if (await call.unlessAborted(() => this.end(transaction, [shard]))) break;
       await pause(group.clock, retryAfterMs, call.signal);
     }
@@ -165,14 +167,18 @@ export class Recovery {
     for (const shard of due) void this.#sweep(shard);
   }
 
+  /** Ends all overdue transactions, page by page. One that cannot be ended yet is skipped until the next sweep. */
   async #sweep(shard: number): Promise<void> {
     if (this.#sweeping.has(shard)) return this.sweepSoon(shard);
     this.#sweeping.add(shard);
-    const found = await this.#shards
-      .at(shard)
-      .query<Unfinished>(['unfinished'], { consistency: 'session' })
-      .catch(() => undefined);
-    await Promise.all(found?.overdue.map((id) => this.end(id, [shard])) ?? []);
+    let found: Unfinished | undefined;
+    do {
+      found = await this.#shards
+        .at(shard)
+        .query<Unfinished>(['unfinished', found?.next ?? 0], { consistency: 'session' })
+        .catch(() => undefined);
+      await Promise.all(found?.overdue.map((id) => this.end(id, [shard])) ?? []);
+    } while (found?.next !== undefined && !this.#closed.aborted);
     this.#sweeping.delete(shard);
     if (found?.count !== 0) this.sweepSoon(shard);
   }

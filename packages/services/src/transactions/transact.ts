@@ -2,10 +2,10 @@
  * Runs a transaction optimistically: its reads are checked when its writes are applied, and a conflict runs it again.
  * Within one shard that is one command; over several it is two-phase commit.
  */
-import { CodedError, hasCode, messageOf, type Random } from '@quorate/core';
+import { type Clock, CodedError, hasCode, messageOf, type Random } from '@quorate/core';
 import { pause } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
-import { leaseIn } from '../lease/held-lease.ts';
+import { heldLease, leaseIn } from '../lease/held-lease.ts';
 import { type Conditions, commandKind, type Write } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
 import { Coordinator, type ShardAccess } from './coordinator.ts';
@@ -43,6 +43,14 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
         if (isLocked(reason) && call.leftMs < lastAttemptMs) call.abort(reason);
       }
       call.lateError = unanswered;
+      if (outcome.status === 'fulfilled') {
+        // Callbacks of reads that were answered may still be queued, and may write or read on.
+        if (!attempt.isReading) await endOfTurn(shards.root.clock);
+        if (attempt.isReading) {
+          attempt.end(false, undefined);
+          throw readNotAwaited();
+        }
+      }
       try {
         await finish(parts, attempt, outcome.status === 'fulfilled');
       } catch (error) {
@@ -74,6 +82,31 @@ function backOff(
   return pause(shards.root.clock, pauseMs, call.signal);
 }
 
+/** By clock, the end of the current turn. Transactions share it, so that their commits still share a command. */
+const turnEnds = new WeakMap<Clock, Promise<void>>();
+
+/** Resolves when all promise callbacks have run that are queued now, or that these queue in turn. */
+function endOfTurn(clock: Clock): Promise<void> {
+  let end = turnEnds.get(clock);
+  if (end === undefined) {
+    end = new Promise((resolve) =>
+      clock.defer(() => {
+        turnEnds.delete(clock);
+        resolve();
+      }),
+    );
+    turnEnds.set(clock, end);
+  }
+  return end;
+}
+
+function readNotAwaited(): CodedError {
+  const line =
+    'the function of the transaction returned while one of its reads was in flight, so nothing was written: ' +
+    'await every get and list (forEach does not await an async callback)';
+  return new CodedError('ERR_OPTION_INVALID', line, { option: 'run' });
+}
+
 function notEnded(): CodedError {
   return new CodedError('ERR_ASK_TIMEOUT', 'the transaction did not end in time; nothing was written', {});
 }
@@ -87,8 +120,29 @@ function finish(parts: TransactParts, attempt: Attempt, hasReturned: boolean): P
   const accessed = attempt.end(hasReturned, conditions.lock?.[0]);
   call.throwIfAborted();
   if (accessed.every(({ writes }) => writes.length === 0)) return validate(parts, accessed);
-  if (!accessed.some(namesLease)) return commit(parts, accessed);
-  return withLeases(parts, accessed).then((leased) => commit(parts, leased));
+  return accessed.some(namesLease) ? commitWithLeases(parts, accessed) : commit(parts, accessed);
+}
+
+/**
+ * A lease may end between the prepare that checks it and the decision. So home checks all leases again when it decides.
+ * Another shard may lose a lease before home does, but not before this process has stopped holding it.
+ */
+async function commitWithLeases(parts: TransactParts, accessed: readonly ShardAccess[]): Promise<unknown> {
+  const { shards, recovery, call, conditions } = parts;
+  const leased = await withLeases(parts, accessed);
+  if (leased.length === 1) return commit(parts, leased);
+  const home = leased[0] as ShardAccess;
+  const ids = [...new Set(accessed.flatMap(({ writes }) => writes.flatMap((write) => write[2] ?? [])))];
+  const leases = await Promise.all(ids.map((id) => leaseIn(shards, home.shard, id, call)));
+  return new Coordinator(shards, recovery).commit(
+    home,
+    leased.slice(1),
+    { ...conditions, leases },
+    call,
+    () => {
+      for (const id of ids) heldLease(shards, id).signal.throwIfAborted();
+    },
+  );
 }
 
 function commit(

@@ -54,3 +54,21 @@ test('the log names a module without the place of the app', () => {
   for (const one of [url, new URL('file:///elsewhere/task.js')])
     expect(moduleUrlOf(modulePathOf(one))).toBe(one.href);
 });
+
+test('a suspended job gets no turn until it is resumed, also after a snapshot, and a job with an id runs on', () => {
+  const { context, table: saved, job } = tableWithJob(1);
+  saved.submit(job, 1, ['taken', 'queued'], 1);
+  saved.take(worker, 1);
+  saved.open({ key: 'id', module: 'task.js', retries: 0, lease: 0, hash: 'hash' }, ['with an id']);
+  saved.suspendAll();
+  const table = new JobTable(context, () => undefined);
+  for (const row of saved.rows()) table.add(row);
+  table.leaseEnded(worker, 'expired');
+  const take = () => table.take(worker + 1, 9).assignments.map(([, , , , input]) => input);
+  expect([take(), table.eventsAfter(job, 1)]).toEqual([['with an id'], 'suspended']);
+  table.resume(job);
+  expect(take()).toEqual(['taken', 'queued']);
+  table.suspendAll();
+  table.leaseEnded(1, 'expired');
+  expect(table.rows().map(([type]) => type)).toEqual(['job', 'task']);
+});

@@ -168,6 +168,47 @@ calmTest('the deadline, close and the death of the caller each cancel its tasks'
   expect(await silent).toBe('ERR_LEASE_EXPIRED');
 });
 
+calmTest(
+  'a new process starts no task of a dead caller, and its job ends with the lease',
+  async (simulated) => {
+    const { cluster, open, until } = simulated;
+    const counts = counted(simulated);
+    const dying = await open({}, cluster.addClient('dying'));
+    void begun(take(dying.map(counts.module, Array(30).fill(1e6))));
+    await until(() => counts.begun === 6);
+    await cluster.faults.kill('dying');
+    await using jobs = await open();
+    for (const node of cluster.nodes) await cluster.faults.restart(node);
+    expect(await jobs.run(counts.module, 1, { timeoutMs: 5_000 })).toBe(1);
+    await cluster.sleep(70_000);
+    expect(counts.begun).toBe(7);
+    const root = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
+    const jobNumbers = range(Number(await root.propose([commandKind.grant, 1_000])));
+    expect(await root.query(['endedJobs', jobNumbers])).toEqual(jobNumbers);
+  },
+);
+
+calmTest('the map of a live caller continues when another process opens Jobs', async (simulated) => {
+  const { cluster, open, until } = simulated;
+  const counts = counted(simulated);
+  await using jobs = await open();
+  const results = begun(take(jobs.map(counts.module, Array(18).fill(500), { timeoutMs: 2_500 })));
+  await until(() => counts.begun === 6);
+  await using _other = await open({}, cluster.addClient('other'));
+  expect([(await results).length, counts.begun]).toEqual([18, 18]);
+});
+
+calmTest('a task that returns while it reads a file fails, and writes nothing', async (simulated) => {
+  await using jobs = await simulated.open();
+  const hasty = simulated.task((_, { put, readFile }) => {
+    put('early', 1);
+    void codeOf(readFile('/file').then((bytes) => put('late', bytes)));
+  });
+  await expect(jobs.run(hasty, null, { retries: 0 })).rejects.toThrow(/returned while readFile/);
+  await using kv = await Kv.open(simulated.cluster);
+  expect(await kv.get('early')).toBeUndefined();
+});
+
 calmTest('a task that kills its node fails in the end, though that uses no retry', async (simulated) => {
   const { cluster, open, task, until } = simulated;
   await using jobs = await open({ ttlMs: 1_000 });

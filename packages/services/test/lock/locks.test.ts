@@ -207,3 +207,29 @@ test(
     expect(asked).toBe(2);
   }),
 );
+
+test.each([
+  ['semaphore', (locks: Locks, count: number) => locks.semaphore('a', count).acquire({ timeoutMs: 2_000 })],
+  ['barrier', (locks: Locks, count: number) => locks.barrier('a', count).wait({ timeoutMs: 2_000 })],
+] as const)('a %s request whose answer is lost gets its conflict, or keeps waiting', (_, request) =>
+  onCalmCluster(async ({ cluster, locks }) => {
+    await locks.acquire('a');
+    const first = codeOf(request(locks, 3));
+    const client = cluster.addClient('other');
+    const other = await Locks.open(client);
+    await other.acquire('takes the lease');
+    const group = await client.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
+    const propose = group.propose.bind(group);
+    const withLostAnswer = (count: number): Promise<unknown> => {
+      group.propose = async (command, options) => {
+        group.propose = propose;
+        await propose(command, options);
+        throw new CodedError('ERR_OUTCOME_UNKNOWN', 'the session has expired', {});
+      };
+      return codeOf(request(other, count));
+    };
+    expect(await withLostAnswer(4)).toBe('ERR_CONFLICT');
+    await cluster.sleep(100);
+    expect([await withLostAnswer(3), await first]).toEqual(['ERR_LOCK_HELD', 'ERR_LOCK_HELD']);
+  })(),
+);

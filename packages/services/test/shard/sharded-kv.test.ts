@@ -181,8 +181,9 @@ test(
 test(
   'a key whose lease ends under a lock goes after the transaction, and is not read meanwhile',
   onShards(async (kv, cluster) => {
-    const [read, kept, added] = [keyIn(kv, 0), keyIn(kv, 1), keyIn(kv, 2)];
-    const { held, hold } = await undecided(cluster);
+    const [kept, read, added] = [keyIn(kv, 1, 'first'), keyIn(kv, 0), keyIn(kv, 2)];
+    const hold = new Hold();
+    const held = await Kv.open(intercepted(cluster, ([kind]) => kind === commandKind.finish && hold.pass()));
     const lease = await held.lease();
     for (const key of [read, kept]) await held.put(key, 'leased', { lease });
     const done = held.transact(async (t) => {
