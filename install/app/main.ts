@@ -1,12 +1,13 @@
 /** An app that uses every kind of thread. It is written so that it compiles to ESM and to CommonJS alike. */
-import { dirname, extname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Cluster, CodedError, hasCode } from 'quorate';
 import { Files, Jobs } from 'quorate/services';
 import type counter from './counter.js';
 
 const [, program = '', directory = ''] = process.argv;
-const beside = (name: string): URL => pathToFileURL(join(dirname(program), name + extname(program)));
+/** Under tsx too the modules are named by their compiled files. */
+const beside = (name: string): URL => pathToFileURL(join(dirname(program), `${name}.js`));
 
 async function main(): Promise<void> {
   const cluster = await Cluster.start<typeof counter>({

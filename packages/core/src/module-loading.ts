@@ -2,7 +2,7 @@
  * Loads modules of the app by their URL, because a closure cannot be passed to another thread.
  *
  * TypeScript modules can be loaded if tsx is installed beside them or Node strips types itself. That is meant for
- * development; what is shipped should be compiled.
+ * development; what is shipped should be compiled. One URL serves both: see `module-file.ts`.
  */
 
 import { execFile } from 'node:child_process';
@@ -14,6 +14,7 @@ import { systemClock } from './clock.ts';
 import { CodedError, messageOf, placeOf } from './coded-error.ts';
 import { inTime } from './deadline.ts';
 import { importInTurn } from './import-in-turn.ts';
+import { existingModuleUrl } from './module-file.ts';
 import { missingPermission } from './permission.ts';
 import { systemErrorMeaning, systemErrorName } from './system-error.ts';
 
@@ -28,24 +29,25 @@ export interface LoadOptions {
 }
 
 /**
- * Imports the module at `url`.
+ * Imports the module at the URL `named`. If that file does not exist, `x.js` stands for `x.ts`, and `x.ts` for `x.js`.
  * @throws CodedError
  * - `ERR_MODULE_INVALID`, with the URL and if possible file and line: the module is missing, fails to load, does not
  *   finish in time, or is TypeScript that cannot be read here
  * - `ERR_DISK_FAILED`: too many files are open
  */
 export async function loadModule(
-  url: string,
+  named: string,
   { withinMs = Number.POSITIVE_INFINITY }: LoadOptions = {},
 ): Promise<Readonly<Record<string, unknown>>> {
-  let parsed: URL;
-  try {
-    parsed = new URL(url);
-  } catch {
-    throw moduleInvalid(url, 'is not a URL; use new URL("./module.js", import.meta.url)');
-  }
-  if (isTypeScript.test(parsed.pathname)) {
-    tsxRegistration ??= registerTsx(url);
+  if (!URL.canParse(named))
+    throw moduleInvalid(named, 'is not a URL; use new URL("./module.js", import.meta.url)');
+  const url = existingModuleUrl(named);
+  if (isTypeScript.test(new URL(url).pathname)) {
+    // A failure is not kept: tsx may be installed beside another module, and the error names this one.
+    tsxRegistration ??= registerTsx(url).catch((error) => {
+      tsxRegistration = undefined;
+      throw error;
+    });
     await tsxRegistration;
   }
   const imported = importInTurn(url).then(exportsOf, async (cause) => {
@@ -120,7 +122,6 @@ async function registerTsx(url: string): Promise<void> {
     apis = await Promise.all(tsxApisBeside(url).map((api) => import(api)));
   } catch (cause) {
     if ((process.features as { typescript?: unknown }).typescript) return;
-    tsxRegistration = undefined;
     throw (
       unreadable(url, cause) ??
       moduleInvalid(url, 'is TypeScript: install tsx (npm install tsx), or compile it first', cause)

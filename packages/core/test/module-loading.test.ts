@@ -78,3 +78,26 @@ test.skipIf(isNative)('TypeScript where nothing can read it is refused, naming t
     message: expect.stringMatching(/install tsx .*or compile it first/),
   });
 });
+
+test.each([
+  ['ts', 'js'],
+  ['mts', 'mjs'],
+])('a module named .%s is found as .%s after a build', async (source, compiled) => {
+  const url = moduleWith(`built ${compiled}.${compiled}`, 'export default import.meta.url;');
+  const named = `${url.slice(0, -compiled.length)}${source}?v=1`;
+  expect((await loadModule(named))['default']).toContain(`.${compiled}`);
+});
+
+test('the file that is named wins over its source', async () => {
+  moduleWith('both.mts', 'export default "source";');
+  expect(await loadModule(moduleWith('both.mjs', 'export default "named";'))).toMatchObject({
+    default: 'named',
+  });
+});
+
+test.skipIf(isNative)('without tsx, the error for a module named .js names its .ts file', async () => {
+  const url = moduleWith('only-source.ts', 'export default 1 as number;');
+  await expect(loadModule(url.replace(/ts$/, 'js'))).rejects.toThrow(
+    /only-source\.ts is TypeScript: install tsx/,
+  );
+});
