@@ -14,6 +14,7 @@ import {
   type NodeId,
   nodeOf,
   onAbort,
+  optionInvalid,
   type Timer,
 } from '@quorate/core';
 import type { LogIndex } from '../protocol.ts';
@@ -48,8 +49,10 @@ export interface ClientOptions {
   readonly replica: (context: ActorContext, node: NodeId) => ActorRef;
   /** A fresh random string on each call. */
   readonly nonce: () => string;
-  /** How long to wait for an answer before a request is sent again. */
-  readonly retryAfterMs: number;
+  /** How long to wait for an answer before a request is sent again. Required, unless `patienceMs` is given. */
+  readonly retryAfterMs?: number;
+  /** @deprecated Use `retryAfterMs`. */
+  readonly patienceMs?: number;
   readonly backOffMs: number;
   readonly limits?: SessionLimitsOfClient;
   /** Shared with the clients of the other groups. */
@@ -81,7 +84,7 @@ interface ReportWaiter {
 /** The client of one group, with any number of sessions. Apps use a `Cluster`, which has one for each group. */
 export class Client {
   readonly #context: ActorContext;
-  readonly #options: ClientOptions;
+  readonly #options: ClientOptions & { readonly retryAfterMs: number };
   readonly #view: LeaderView;
   readonly #requests: ClientRequests;
   readonly #replicas = new Map<NodeId, ActorRef>();
@@ -99,7 +102,10 @@ export class Client {
 
   constructor(context: ActorContext, options: ClientOptions) {
     this.#context = context;
-    this.#options = options;
+    const { retryAfterMs = options.patienceMs } = options;
+    if (retryAfterMs === undefined)
+      throw optionInvalid('retryAfterMs', retryAfterMs, 'a number of milliseconds');
+    this.#options = { ...options, retryAfterMs };
     this.#startedMs = context.clock.nowMs();
     this.#view = new LeaderView(options.nodes);
     this.#requests = new ClientRequests({
@@ -108,7 +114,7 @@ export class Client {
       replica: (node) => this.#replica(node),
       firstRequestId: 1 + context.random.below(2 ** 32) * 2 ** 20,
       random: context.random,
-      retryAfterMs: options.retryAfterMs,
+      retryAfterMs,
       backOffMs: options.backOffMs,
       outages: () => this.outages(),
       onBusy: () => this.#renewSoon(),

@@ -13,10 +13,11 @@ import type {
   LogIndex,
   ProtocolInspection,
   ProtocolStatus,
+  RecoveredState,
   Reign,
 } from '../protocol.ts';
 import { type DurableStore, samePayload } from './durable-store.ts';
-import { checkInvariants, type InvariantMemory } from './invariants/index.ts';
+import { checkInvariants, InvariantMemory } from './invariants/index.ts';
 
 interface Pledge {
   readonly reign: Reign;
@@ -32,6 +33,12 @@ interface Watched {
   last: ProtocolInspection;
   /** What the node had promised when it emitted the write with this mark. */
   readonly promiseAtMark: Map<number, Pledge>;
+}
+
+interface StartedNode {
+  readonly id: NodeId;
+  readonly incarnation: number;
+  readonly store: DurableStore;
 }
 
 interface ObservedStep {
@@ -51,13 +58,21 @@ export class SafetyChecks {
   readonly chosen: Entry[] = [];
   readonly #memory: InvariantMemory;
   readonly #watched = new Map<NodeId, Watched>();
+  /** The latest life of each node, also while it is down. */
+  readonly #lives = new Map<NodeId, number>();
   readonly #durablePromise = new Map<NodeId, Pledge>();
   readonly #readFloor = new Map<number, number>();
   /** How often each payload was accepted and is not chosen yet. */
   readonly #mayBeChosen = new Map<string, number>();
 
-  constructor(memory: InvariantMemory) {
-    this.#memory = memory;
+  constructor(memory: InvariantMemory);
+  /** @deprecated Pass an `InvariantMemory`. It knows the algorithm and the members, so more is checked. */
+  constructor(commitQuorum: number);
+  constructor(given: InvariantMemory | number) {
+    this.#memory =
+      typeof given === 'number'
+        ? new InvariantMemory({ algorithm: 'unknown', members: [], acceptQuorum: given })
+        : given;
   }
 
   /** Every reign that had a leader so far. */
@@ -65,14 +80,15 @@ export class SafetyChecks {
     return new Map([...this.#memory.leaderOfReign].map(([reign, { node }]) => [reign, node]));
   }
 
-  started(
-    {
-      id,
-      incarnation,
-      store,
-    }: { readonly id: NodeId; readonly incarnation: number; readonly store: DurableStore },
-    inspection: ProtocolInspection,
-  ): void {
+  started(node: StartedNode, inspection: ProtocolInspection): void;
+  /** @deprecated Pass the node as `{ id, incarnation, store }`, and no recovered state. */
+  started(node: NodeId, inspection: ProtocolInspection, recovered: RecoveredState): void;
+  started(node: StartedNode | NodeId, inspection: ProtocolInspection, recovered?: RecoveredState): void {
+    const [id, life, snapshotIndex] =
+      typeof node === 'string'
+        ? [node, (this.#lives.get(node) ?? 0) + 1, (recovered as RecoveredState).snapshot.index]
+        : [node.id, node.incarnation, node.store.snapshot.index];
+    this.#lives.set(id, life);
     const promise = this.#durablePromise.get(id);
     if (promise !== undefined) {
       holds(inspection.promisedReign >= promise.reign, 'promises survive a restart', id);
@@ -81,8 +97,8 @@ export class SafetyChecks {
       }
     }
     this.#watched.set(id, {
-      life: incarnation,
-      committedIndex: store.snapshot.index,
+      life,
+      committedIndex: snapshotIndex,
       lastMark: undefined,
       last: inspection,
       promiseAtMark: new Map(),

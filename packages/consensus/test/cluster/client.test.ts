@@ -1,7 +1,7 @@
 /** What a client knows of the cluster, with the replicas played by the test. */
 import { type ActorContext, type ActorRef, type NodeId, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { Client } from '../../src/cluster/client.ts';
+import { Client, type ClientOptions } from '../../src/cluster/client.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 import type { ClientMessage, EpochChange, ReplicaMessage, ReplicaStatus } from '../../src/replica/message.ts';
 import { decodeReplicaMessage, encodeClientMessage } from '../../src/replica/message-codec.ts';
@@ -9,7 +9,7 @@ import { decodeReplicaMessage, encodeClientMessage } from '../../src/replica/mes
 const nodes = ['a', 'b', 'c'] as NodeId[];
 
 /** A client whose replicas are played by the test. */
-function setUp() {
+function setUp(retry: Pick<ClientOptions, 'retryAfterMs' | 'patienceMs'> = { retryAfterMs: 600 }) {
   const asked: string[] = [];
   const told: ReplicaMessage[] = [];
   const timers: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -47,7 +47,7 @@ function setUp() {
       nodes,
       replica: (_, node) => refOf(node),
       nonce: () => 'nonce',
-      retryAfterMs: 600,
+      ...retry,
       backOffMs: 25,
     },
   );
@@ -261,4 +261,16 @@ describe('an epoch is established', () => {
     expect(await isKnown(client.leaderIn(0, 60_000))).toBe('ERR_STOPPED');
     expect(await isKnown(client.establishedIn(2, 60_000))).toBe('ERR_STOPPED');
   });
+});
+
+test('the deprecated patienceMs says when an unanswered request is sent again', () => {
+  const { client, told, hears, pass } = setUp({ patienceMs: 200 });
+  hears('a', 'leader', { leader: 'a' as NodeId });
+  void client.barrier({ timeoutMs: 60_000 });
+  const sent = () => told.filter((message) => 'request' in message).length;
+  pass(150);
+  expect(sent()).toBe(1);
+  pass(150);
+  expect(sent()).toBe(2);
+  expect(() => setUp({})).toThrow(/retryAfterMs/);
 });

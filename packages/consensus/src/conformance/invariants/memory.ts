@@ -101,15 +101,22 @@ export class InvariantMemory {
     /** How many choose; undefined: a majority. */
     readonly acceptQuorum?: number | undefined;
     readonly designatedLeader?: NodeId | undefined;
+    /** @deprecated Use `designatedLeader`. */
+    readonly appointed?: NodeId | undefined;
   }) {
     this.algorithm = options.algorithm;
     this.members = options.members;
-    this.designatedLeader = options.designatedLeader;
+    this.designatedLeader = options.designatedLeader ?? options.appointed;
     this.choosing = options.acceptQuorum ?? majoritySize(options.members.length);
     this.electsByQuorum = ['raft', 'multi-paxos'].includes(options.algorithm);
     // Raft elects by the same majority; in Paxos every set that meets all choosing sets is enough.
     this.electing =
       options.algorithm === 'multi-paxos' ? options.members.length + 1 - this.choosing : this.choosing;
+  }
+
+  /** @deprecated Use `designatedLeader`. */
+  get appointed(): NodeId | undefined {
+    return this.designatedLeader;
   }
 
   /** Whether the node is exactly as it was seen last, in all that a checker looks at. */
