@@ -5,16 +5,29 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
+import { generatedHistories } from '../../simulation/test/generated-histories.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
-const histories = fileURLToPath(new URL('../../simulation/test/histories/', import.meta.url));
 
-let directory: string;
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'quorate-check-'));
-});
+const directory = mkdtempSync(join(tmpdir(), 'quorate-check-'));
 afterAll(() => rmSync(directory, { recursive: true }));
+
+const written = [
+  '{"process":0,"type":"invoke","f":"write","key":"k","value":"a"}',
+  '{"process":0,"type":"ok","f":"write","key":"k"}',
+];
+const appended = [
+  ...written,
+  '{"process":0,"type":"invoke","f":"append","key":"k","value":"b"}',
+  '{"process":0,"type":"ok","f":"append","key":"k"}',
+];
+const readA = [
+  '{"process":1,"type":"invoke","f":"read","key":"k"}',
+  '{"process":1,"type":"ok","f":"read","key":"k","result":"a"}',
+];
+const registerFile = fileOf('register.jsonl', ...written, ...readA);
+const lostAppendFile = fileOf('lost-append.jsonl', ...appended, ...readA);
 
 function run(...args: readonly string[]) {
   return runNode([], ...args);
@@ -53,35 +66,46 @@ function hardFile(): string {
 
 describe('quorate-bench check', () => {
   test('exits with 0 for a linearizable history', () => {
-    const { status, stdout, stderr } = run('check', `${histories}etcd-002.jsonl`, '--model', 'cas-register');
+    const { status, stdout, stderr } = run('check', registerFile, '--model', 'cas-register');
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
-    expect(stdout).toBe(`${histories}etcd-002.jsonl: linearizable (77 operations, 1 key)\n`);
+    expect(stdout).toBe(`${registerFile}: linearizable (2 operations, 1 key)\n`);
   });
 
   test('exits with 1 for another, names the operation, and writes the whole result', () => {
     const json = join(directory, 'result.json');
-    const file = `${histories}kv-c01-bad.jsonl`;
+    const file = lostAppendFile;
     const { status, stdout } = run('check', file, '--model', 'kv-append', '--json', json);
     expect(status).toBe(1);
     expect(stdout).toBe(
-      `${file}: NOT linearizable (38 operations, 8 keys): lines 59 to 60: process 0 saw "x 0 0 y" in key "7", ` +
-        'but process 0 had appended "x 0 3 y" by line 56\n',
+      `${file}: NOT linearizable (3 operations, 1 key): lines 5 to 6: process 1 saw "a" in key "k", ` +
+        'but process 0 had appended "b" by line 4\n',
     );
     expect(JSON.parse(readFileSync(json, 'utf8'))).toMatchObject({
       model: 'kv-append',
-      files: [{ file, linearizable: false, key: '7', firstUnplaceable: { process: 0, completedAtLine: 60 } }],
+      files: [{ file, linearizable: false, key: 'k', firstUnplaceable: { process: 1, completedAtLine: 6 } }],
     });
   });
 
-  test('gives all the public histories their verdicts in under ten seconds', () => {
-    const verdicts: { file: string; model: string; linearizable: boolean }[] = JSON.parse(
-      readFileSync(`${histories}verdicts.json`, 'utf8'),
-    );
+  test('escapes the control characters of file names, keys and values', () => {
+    const steering = (line: string) => line.replace('"k"', '"k\u009b2J"').replace('"b"', '"b\u202e"');
+    const judged = fileOf('red\u001b[31m\n.jsonl', ...[...appended, ...readA].map(steering));
+    const malformed = fileOf('bell\u0007.jsonl', '{');
+    const { stdout, stderr } = run('check', judged, malformed, '--model', 'kv-append');
+    expect(stdout).toMatch(/red\\u001b\[31m\\u000a\.jsonl: NOT .*k\\u009b2J.*b\\u202e.*\n$/);
+    expect(stderr).toContain('bell\\u0007.jsonl: line 1');
+  });
+
+  test('gives a hundred generated histories their verdicts in under ten seconds', () => {
+    const verdicts = generatedHistories().map(({ name, model, text, falseLine }) => ({
+      file: fileOf(`${name}.jsonl`, text),
+      model,
+      linearizable: falseLine === undefined,
+    }));
     const begin = performance.now();
     for (const model of ['cas-register', 'kv-append']) {
       const expected = verdicts.filter((verdict) => verdict.model === model);
       const json = join(directory, `${model}.json`);
-      const files = expected.map(({ file }) => histories + file);
+      const files = expected.map(({ file }) => file);
       expect(run('check', ...files, '--model', model, '--json', json).status).toBe(1);
       const result: { files: { linearizable: boolean }[] } = JSON.parse(readFileSync(json, 'utf8'));
       expect(result.files.map(({ linearizable }) => linearizable)).toEqual(
@@ -109,11 +133,11 @@ describe('quorate-bench check', () => {
     const json = join(directory, 'result.json');
     const file = join(directory, name.replaceAll(' ', '-'));
     writeFileSync(file, text);
-    const good = `${histories}etcd-002.jsonl`;
+    const good = registerFile;
     const { status, stdout, stderr } = run('check', file, good, '--model', 'cas-register', '--json', json);
     expect(status).toBe(2);
     expect(stderr).toBe(`${file}: line 1: the file has no operation, so there is nothing to judge\n`);
-    expect(stdout).toBe(`${good}: linearizable (77 operations, 1 key)\n`);
+    expect(stdout).toBe(`${good}: linearizable (2 operations, 1 key)\n`);
     const [empty] = JSON.parse(readFileSync(json, 'utf8')).files;
     expect(empty).not.toHaveProperty('linearizable');
   });
@@ -147,13 +171,13 @@ describe('quorate-bench check', () => {
   });
 
   test('ends at once when it is interrupted, and what was found by then is printed', async () => {
-    const good = `${histories}etcd-002.jsonl`;
+    const good = registerFile;
     const checking = spawn(process.execPath, [cli, 'check', good, hardFile(), '--model', 'cas-register']);
     const ended = once(checking, 'exit');
     const [printed] = await once(checking.stdout, 'data');
     checking.kill('SIGINT');
     expect(await ended).toEqual([130, null]);
-    expect(String(printed)).toBe(`${good}: linearizable (77 operations, 1 key)\n`);
+    expect(String(printed)).toBe(`${good}: linearizable (2 operations, 1 key)\n`);
   });
 
   test.each([
@@ -164,23 +188,15 @@ describe('quorate-bench check', () => {
     ],
     ['a directory', ['/', '--model', 'cas-register'], /<files\.\.\.>.*EISDIR/],
     ['no file', ['--model', 'cas-register'], /files/],
-    ['no model', [`${histories}etcd-002.jsonl`], /--model/],
-    [
-      'another model',
-      [`${histories}etcd-002.jsonl`, '--model', 'queue'],
-      /--model.*queue.*cas-register, kv-append/,
-    ],
-    ['an unknown option', [`${histories}etcd-002.jsonl`, '--model', 'cas-register', '--jsno', 'x'], /--jsno/],
+    ['no model', [registerFile], /--model/],
+    ['another model', [registerFile, '--model', 'queue'], /--model.*queue.*cas-register, kv-append/],
+    ['an unknown option', [registerFile, '--model', 'cas-register', '--jsno', 'x'], /--jsno/],
     [
       'a result file that cannot be written',
-      [`${histories}etcd-002.jsonl`, '--model', 'cas-register', '--json', '/absent/result.json'],
+      [registerFile, '--model', 'cas-register', '--json', '/absent/result.json'],
       /--json.*absent/,
     ],
-    [
-      'a model without the words',
-      [`${histories}kv-c01-ok.jsonl`, '--model', 'cas-register'],
-      /line 1: .*append/,
-    ],
+    ['a model without the words', [lostAppendFile, '--model', 'cas-register'], /line 1: .*append/],
   ])('exits with 2 and one line that says why: %s', (_, args, reason) => {
     const { status, stderr } = run('check', ...args);
     expect(status).toBe(2);

@@ -123,7 +123,7 @@ export function arbitraryHistory(shape: Shape): fc.Arbitrary<{ events: HistoryEv
     });
 }
 
-interface Step {
+export interface Step {
   readonly client: number;
   readonly kind: number;
   readonly key: string;
@@ -169,7 +169,12 @@ function play(steps: readonly Step[], shape: Shape): HistoryEvent[] {
   return events;
 }
 
-function invocation(step: Step, process: number, shape: Shape, fresh: () => number): HistoryEvent {
+export function invocation(
+  step: Omit<Step, 'client' | 'outcome'>,
+  process: number,
+  shape: Pick<Shape, 'model' | 'uniqueWrites'>,
+  fresh: () => number,
+): HistoryEvent {
   const { kind, key, first, second } = step;
   const base = { process, type: 'invoke', key } as const;
   if (kind <= 1) return { ...base, f: 'read' };
@@ -182,9 +187,9 @@ function invocation(step: Step, process: number, shape: Shape, fresh: () => numb
 }
 
 /** The single copy does what was asked, at this moment; sometimes it fails without doing anything. */
-function answer(
+export function answer(
   invoked: HistoryEvent,
-  step: Step,
+  step: Pick<Step, 'outcome'>,
   contents: Map<string | undefined, HistoryValue>,
   initial: HistoryValue,
 ): HistoryEvent {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { keySemantics } from '../src/history-models.ts';
@@ -7,15 +6,13 @@ import {
   HistoryBuilder,
   type HistoryEvent,
   HistoryRecorder,
-  type ModelName,
   parseHistory,
 } from '../src/index.ts';
 import { searchLinearization } from '../src/linearization-search.ts';
 import { RegisterZones } from '../src/register-zones.ts';
 import { constrains, observableOperations } from '../src/unknown-outcome.ts';
+import { generatedHistories } from './generated-histories.ts';
 import { arbitraryHistory, firstUnplaceableLineByTrying, isLinearizableByTrying } from './history-twin.ts';
-
-fc.configureGlobal({ seed: 1 });
 
 function build(events: readonly HistoryEvent[]) {
   const builder = new HistoryBuilder();
@@ -34,23 +31,11 @@ function history(...rows: readonly string[]) {
   return build(events);
 }
 
-interface PublicVerdict {
-  readonly file: string;
-  readonly model: ModelName;
-  readonly linearizable: boolean;
-}
-
-describe('the public histories', () => {
-  const folder = new URL('./histories/', import.meta.url);
-  const verdicts: PublicVerdict[] = JSON.parse(readFileSync(new URL('verdicts.json', folder), 'utf8'));
-
-  test('are 115', () => {
-    expect(verdicts).toHaveLength(115);
-  });
-
-  test.each(verdicts)('$file: $linearizable', ({ file, model, linearizable }) => {
-    const parsed = parseHistory(readFileSync(new URL(file, folder), 'utf8'));
-    expect(checkLinearizability(parsed, model).linearizable).toBe(linearizable);
+describe('histories with verdicts known by construction', () => {
+  test.each(generatedHistories())('$name', ({ text, model, falseLine }) => {
+    const verdict = checkLinearizability(parseHistory(text), model, { inspectionsMax: 10_000_000 });
+    expect(verdict.linearizable).toBe(falseLine === undefined);
+    if (verdict.linearizable === false) expect(verdict.firstUnplaceable.completedAtLine).toBe(falseLine);
   });
 });
 
