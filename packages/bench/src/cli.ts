@@ -5,7 +5,8 @@
  * 0: all is well. 1: a check has failed; the subcommand sets this code. 2: wrong usage, or an error with a code, such
  * as a full disk. An error without a code is a bug, and is shown with its stack.
  */
-import { CodedError } from '@quorate/core';
+import { inspect } from 'node:util';
+import { CodedError, printableLines } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { isInterrupted } from './cleanup.ts';
 import { actorsCommand } from './commands/actors.ts';
@@ -68,7 +69,8 @@ async function main(argv: readonly string[]): Promise<void> {
       printError(`${program.name()}: ${onOneLine(error.message)}`);
       process.exitCode = 2;
     } else {
-      throw error;
+      console.error(printableLines(inspect(error)));
+      process.exitCode = 1;
     }
   }
 }

@@ -1,5 +1,5 @@
 /** The progress bar: on a terminal only, on standard error, and removed when the work is done. */
-import { systemClock } from '@quorate/core';
+import { printable, systemClock } from '@quorate/core';
 import cliProgress, { type GenericFormatter, Presets, SingleBar } from 'cli-progress';
 import { undoOnInterrupt } from './cleanup.ts';
 import { Pace } from './pace.ts';
@@ -41,7 +41,7 @@ function lineWithin(columns: number, pace: Pace): GenericFormatter {
   return (options, { progress, value }, told: { note: string; leftMs?: number }) => {
     const { note, leftMs = pace.leftMs(systemClock.nowMs()) } = told;
     const time = `${leftMs === undefined ? '?' : showTime(Math.max(leftMs, 1_000))} left`;
-    const line = ` ${cliProgress.Format.BarFormat(progress, options)} ${value}%  ${time}  ${note}`;
+    const line = ` ${cliProgress.Format.BarFormat(progress, options)} ${value}%  ${time}  ${printable(note)}`;
     return line.length < columns ? line : `${line.slice(0, columns - 2)}…`;
   };
 }

@@ -1,6 +1,6 @@
 /** The files that a subcommand is asked to write. */
 import { closeSync, existsSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { optionInvalid } from '@quorate/core';
+import { optionInvalid, printableLines } from '@quorate/core';
 import { asDiskError } from '@quorate/storage';
 
 /**
@@ -41,6 +41,7 @@ export function writeTextFile(path: string, text: string): void {
   }
 }
 
+/** The file may be a terminal, and JSON leaves some control characters as they are. */
 export function writeJsonFile(path: string, result: unknown): void {
-  writeTextFile(path, `${JSON.stringify(result, null, 2)}\n`);
+  writeTextFile(path, `${printableLines(JSON.stringify(result, null, 2))}\n`);
 }

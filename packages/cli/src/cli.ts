@@ -1,6 +1,9 @@
 /** The command line `quorate`: runs a subcommand, and turns its errors into a message on stderr and an exit code. */
+
 import { readFileSync } from 'node:fs';
+import { format } from 'node:util';
 import { CodedError, inspectDirectory } from '@quorate/consensus';
+import { printableLines } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { columns, wrapped } from './layout.ts';
 import { reportLines } from './report-lines.ts';
@@ -26,7 +29,7 @@ function packageVersion(): string {
 async function inspect(directory: string, { json }: { readonly json?: boolean }): Promise<void> {
   const report = await inspectDirectory(directory);
   process.stdout.write(
-    `${json === true ? JSON.stringify(report, null, 2) : reportLines(report).join('\n')}\n`,
+    `${json === true ? printableLines(JSON.stringify(report, null, 2)) : reportLines(report).join('\n')}\n`,
   );
   if (report.kind !== 'cluster' && report.kind !== 'backup') process.exitCode = 2;
   else if (report.problems.length > 0) process.exitCode = 1;
@@ -68,7 +71,13 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 try {
   await program.parseAsync();
 } catch (error) {
-  if (error instanceof CodedError) process.stderr.write(errorText(error.message));
-  else if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;
+  if (error instanceof CommanderError) {
+    process.exitCode = error.exitCode === 0 ? 0 : 2;
+  } else if (error instanceof CodedError) {
+    process.stderr.write(errorText(error.message));
+    process.exitCode = 2;
+  } else {
+    process.stderr.write(`${printableLines(format(error))}\n`);
+    process.exitCode = 1;
+  }
 }

@@ -1,13 +1,7 @@
 /** Text for a terminal of 80 columns. Nothing is cut off, and what was read from a disk cannot steer the terminal. */
+import { printable } from '@quorate/core';
 
 export const columns = 80;
-
-function printable(text: string): string {
-  return text.replaceAll(
-    /[\p{Cc}\p{Bidi_Control}]/gu,
-    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-}
 
 /** Breaks at spaces, and within a word only if it is longer than a line. @param head stands before the first line */
 export function wrapped(text: string, head = ''): string[] {

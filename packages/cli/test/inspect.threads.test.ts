@@ -154,3 +154,10 @@ test('the help names the exit codes, and wrong usage is refused', () => {
   });
   expect(quorate('inspect')).toEqual({ status: 2, text: "quorate: missing required argument 'directory'\n" });
 });
+
+test('--json escapes the control characters that JSON allows, and they read back the same', () => {
+  const path = join(root, 'clear\u009b2J\u202e');
+  const { text } = quorate('inspect', path, '--json');
+  expect(text).toContain('clear\\u009b2J\\u202e');
+  expect(JSON.parse(text)).toMatchObject({ path });
+});

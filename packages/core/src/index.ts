@@ -57,6 +57,7 @@ export {
   type NodeRuntimeOptions,
 } from './node-runtime.ts';
 export { missingPermission } from './permission.ts';
+export { printable, printableLines } from './printable.ts';
 export { type Random, seededRandom } from './random.ts';
 export type { RestartPolicy } from './supervision.ts';
 export {

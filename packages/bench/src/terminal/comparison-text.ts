@@ -1,4 +1,5 @@
 /** A comparison as text for the terminal. */
+import { printable } from '@quorate/core';
 import type { Change, ComparedFigure, ComparedPair, Comparison } from '../compare/comparison.ts';
 import { absent, showCount, showMachine, showMicroseconds, showMs } from '../report/figures.ts';
 import { wrapped } from './lines.ts';
@@ -49,8 +50,8 @@ export function comparisonText(comparison: Comparison): string {
     `method: ${method}${isTested ? '; A and B are geometric means' : ''}`,
     summaryOf(pairs),
   ];
-  // Names come from files, and must not steer the terminal.
-  return wrapped(lines.map((line) => line.replaceAll(/[\p{Cc}\p{Cf}]/gu, '\uFFFD')).join('\n'));
+  // Names come from files, and a line feed in one must not begin a line of its own.
+  return wrapped(lines.map(printable).join('\n'));
 }
 
 function pairLines({ name, a, b, figures }: ComparedPair): string[] {

@@ -1,4 +1,8 @@
-/** Text within the width of a terminal. All that the commands print goes through here. */
+/**
+ * Text within the width of a terminal. All that the commands print goes through here, and has its control characters
+ * escaped, because it may come from a file.
+ */
+import { printable, printableLines } from '@quorate/core';
 import { wordsOf } from '../report/words.ts';
 
 export const terminalWidth = 80;
@@ -9,12 +13,12 @@ export function print(text: string): void {
 
 /** Scripts read errors line by line, so only a terminal gets them broken. */
 export function printError(text: string): void {
-  console.error(process.stderr.isTTY ? wrapped(text) : text);
+  console.error(process.stderr.isTTY ? wrapped(printable(text)) : printable(text));
 }
 
 /** As {@link printError}, for a line of the standard output that scripts read. */
 export function printVerdict(text: string): void {
-  console.log(process.stdout.isTTY ? wrapped(text) : text);
+  console.log(process.stdout.isTTY ? wrapped(printable(text)) : printable(text));
 }
 
 /**
@@ -22,7 +26,7 @@ export function printVerdict(text: string): void {
  * longer than a line, such as a path, stays whole so that it can be copied.
  */
 export function wrapped(text: string): string {
-  return text
+  return printableLines(text)
     .split('\n')
     .flatMap((line) => {
       if (line.length <= terminalWidth) return line;
