@@ -4,8 +4,10 @@
  * A value is read strictly. Every reader throws `ERR_OPTION_INVALID`, which names the option, the value and what is
  * allowed; `10`, for one, is not a duration, because it has no unit.
  */
+
 import { algorithms } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
+import { algorithmSource } from '@quorate/simulation';
 import { Option } from 'commander';
 import { payloadBytesMin, textBytesMin } from './load/register-command.ts';
 import { warmUpMsDefault } from './measurement/measure-load.ts';
@@ -27,12 +29,12 @@ export function option<T>(
   return byDefault === undefined ? made : made.default(read(name, byDefault), byDefault);
 }
 
-/** Which algorithms to run; by default all. */
+/** Which algorithms to run, as a cluster takes them; by default the built-in ones. */
 export const algorithmsOption = (flags = '--algorithm <list>', about = algorithms.join(', ')) =>
   option(
     flags,
-    about,
-    (name, text) => listOf(name, text, (item, one) => choice(item, one, algorithms)),
+    `${about}; a protocol of your own by the path of its module`,
+    (name, text) => listOf(name, text, algorithmSource),
     algorithms.join(','),
   );
 

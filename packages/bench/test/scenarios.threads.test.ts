@@ -41,3 +41,9 @@ test('exits with 2 for a scenario that there is not', () => {
   expect(status).toBe(2);
   expect(stderr).toContain('no-such-story');
 });
+
+test('exits with 2 if the scenario is written for none of the algorithms', () => {
+  const { status, stderr } = sim('01-older-reign-raft', '--algorithm', 'multi-paxos');
+  expect(status).toBe(2);
+  expect(stderr).toContain('is written for: raft');
+});

@@ -25,7 +25,14 @@ export async function* decodedText(chunks: AsyncIterable<Buffer>): AsyncGenerato
   if (rest.length > 0) yield encoding?.startsWith('utf16') || !isUtf8(rest) ? NO_TEXT : rest.toString();
 }
 
-/** A byte-order mark tells it; without one the zero in the first character does, which JSON has from ASCII. */
+/** As {@link decodedText}, for a small file that has been read whole. */
+export function decodedFile(bytes: Buffer): string {
+  const encoding = encodingOf(bytes);
+  const end = encoding === 'utf8' ? bytes.length : endOfCharacters(bytes, encoding);
+  return decode(bytes.subarray(0, end), encoding) + (end < bytes.length ? NO_TEXT : '');
+}
+
+/** A byte-order mark tells it; without one the zero in the first character does, which in these files is ASCII. */
 function encodingOf([first, second]: Buffer): Encoding {
   if ((first === 0xff && second === 0xfe) || second === 0) return 'utf16le';
   if ((first === 0xfe && second === 0xff) || first === 0) return 'utf16be';

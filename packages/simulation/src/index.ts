@@ -7,6 +7,7 @@ import {
   safetyProperties,
 } from '@quorate/consensus/conformance';
 
+export { type Algorithm, algorithmSource, loadAlgorithm } from './algorithms.ts';
 export { type Calmable, calmable } from './circumstances.ts';
 export type { StrikeCounts } from './fault-injector.ts';
 export { type StrikeKind, strikeKinds } from './fault-plan.ts';

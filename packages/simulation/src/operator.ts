@@ -6,8 +6,10 @@
  * Orders are carried out by production code: see `SimulatedApp`. The cluster must be in the state that their outcomes
  * say; and when all faults have ended, every order must succeed.
  */
+
 import { type CallOptions, type Client, type EpochOrder, majoritySize } from '@quorate/consensus';
 import { errorToData, hasCode, type NodeId, type Random } from '@quorate/core';
+import { isBuiltIn } from './algorithms.ts';
 import { drawWeighted } from './fault-plan.ts';
 import { type OrderEnd, OrderedForm } from './ordered-form.ts';
 import { rot } from './rot.ts';
@@ -230,8 +232,9 @@ export class Operator {
     const kind = drawWeighted(random, kinds);
     if (kind === 'members') await this.#reconfigure(this.#drawOrder(members));
     if (kind === 'call-back') await this.#callBack(members, one);
-    if (kind === 'algorithm') await this.#reconfigure({ algorithm: algorithms[random.below(2)] as string });
-    if (kind === 'quorum' && members.length > 3)
+    if (kind === 'algorithm') await this.#reconfigure({ algorithm: this.#drawAlgorithm() });
+    // A protocol of your own need not know `acceptQuorum`.
+    if (kind === 'quorum' && members.length > 3 && isBuiltIn(this.#options.algorithm))
       // Neither one nor all: an entry must not depend on a single disk, and one node that is down must not stop the
       // cluster.
       await this.#reconfigure({ acceptQuorum: 2 + random.below(members.length - 2) });
@@ -259,6 +262,12 @@ export class Operator {
     return { timeoutMs: orderMsMax, signal: controller.signal };
   }
 
+  /** A protocol of your own takes turns with Raft, so that it is the one that runs for much of the time. */
+  #drawAlgorithm(): string {
+    const { algorithm, random } = this.#options;
+    return (isBuiltIn(algorithm) ? algorithms : ['raft', algorithm])[random.below(2)] as string;
+  }
+
   /** One member more, one fewer, one exchanged, or any set; now and then with another algorithm. */
   #drawOrder(present: readonly NodeId[]): EpochOrder {
     const { random, members, spares } = this.#options;
@@ -274,7 +283,7 @@ export class Operator {
     const list = drawn.slice(0, Math.max(membersMax, present.length)).sort();
     return {
       members: list.length === 0 ? present : list,
-      ...(random.chance(0.2) ? { algorithm: algorithms[random.below(2)] as string } : {}),
+      ...(random.chance(0.2) ? { algorithm: this.#drawAlgorithm() } : {}),
     };
   }
 

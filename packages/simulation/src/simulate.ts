@@ -5,8 +5,10 @@
  * Then all faults end, and the cluster must answer again within bounded time, agree on one state, and have applied each
  * command once; and what the clients were told must be linearizable.
  */
-import { loadProtocol, majoritySize } from '@quorate/consensus';
+
+import { majoritySize } from '@quorate/consensus';
 import { errorToData, type NodeId, optionInvalid, type Random, seededRandom } from '@quorate/core';
+import { isBuiltIn, loadAlgorithm, loadSimulatedProtocol } from './algorithms.ts';
 import { AppliedOrder } from './applied-order.ts';
 import { type Circumstances, calmNetwork, drawCircumstances } from './circumstances.ts';
 import { FaultInjector, type StrikeCounts } from './fault-injector.ts';
@@ -29,6 +31,7 @@ import { VirtualTime } from './virtual-time.ts';
 
 /** One seed, and what to do otherwise than it says. Equal options give equal runs, on every machine. */
 export interface SimulationOptions {
+  /** `raft`, `multi-paxos`, or the path or `file:` URL of a protocol's module. */
   readonly algorithm: string;
   readonly seed: number;
   /** Operations that must be acknowledged before the end; default 1,000. */
@@ -58,6 +61,7 @@ export interface SimulationOptions {
 
 /** What one run did, saw and found. Times are virtual. */
 export interface SimulationResult {
+  /** The name of the protocol. */
   readonly algorithm: string;
   readonly seed: number;
   readonly nodes: number;
@@ -124,15 +128,18 @@ const clientNames = ['client-1', 'client-2'] as readonly string[] as readonly No
 
 /**
  * Runs one seed to its end. Resolves also when something did not hold: the result says what.
- * @throws CodedError ERR_OPTION_INVALID
+ * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
  */
-export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
+export async function simulate(given: SimulationOptions): Promise<SimulationResult> {
+  const { name, source } = await loadAlgorithm(given.algorithm);
+  // The algorithm is written to the simulated disks. Its real URL would make a run depend on where the module is.
+  const options = { ...given, algorithm: isBuiltIn(source) ? source : `file:///${encodeURIComponent(name)}` };
   const random = seededRandom(options.seed);
   const plan = chosenPlan(drawFaultPlan(random.fork('plan')), options);
   const circumstances = drawCircumstances(random.fork('circumstances'), options.calm);
   const time = new VirtualTime();
   const trace = new Trace(options.keepTrace ?? false);
-  const run = new SimulationRun({ options, plan, circumstances, random, time, trace });
+  const run = new SimulationRun({ options, source, plan, circumstances, random, time, trace });
   let violation: string | undefined;
   try {
     violation = await run.toTheEnd();
@@ -142,7 +149,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   }
   const { workload, cluster, faultInjector } = run;
   return {
-    algorithm: options.algorithm,
+    algorithm: name,
     seed: options.seed,
     nodes: plan.nodes,
     violation,
@@ -184,6 +191,8 @@ function chosenPlan(plan: FaultPlan, { nodes = plan.nodes, strikes }: Simulation
 
 interface RunParts {
   readonly options: SimulationOptions;
+  /** Where the protocol that `options.algorithm` stands for is loaded from. */
+  readonly source: string;
   readonly plan: FaultPlan;
   readonly circumstances: Circumstances;
   readonly random: Random;
@@ -379,7 +388,7 @@ class SimulationRun {
   // --- parts ------------------------------------------------------------------------------------
 
   #newCluster(): SimulatedCluster {
-    const { options, circumstances, random, time, trace } = this.#parts;
+    const { options, source, circumstances, random, time, trace } = this.#parts;
     const { datasyncMs, tellsOfExits, groups, tuning, sessionLimits, clientLimits } = circumstances;
     return new SimulatedCluster({
       time,
@@ -410,7 +419,10 @@ class SimulationRun {
         groups,
         machine: registers,
         loadProtocol: async (algorithm) => {
-          const protocol = await loadProtocol(algorithm);
+          const protocol = await loadSimulatedProtocol(
+            time,
+            algorithm === options.algorithm ? source : algorithm,
+          );
           return options.plantedBug === undefined ? protocol : plant(options.plantedBug, protocol);
         },
         tuning,

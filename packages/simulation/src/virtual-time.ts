@@ -35,6 +35,8 @@ export class VirtualTime {
   #steps = 0;
   readonly #heap: Scheduled[] = [];
   #deferred: (() => void)[] = [];
+  /** Resolves when the last real work has ended; undefined while there is none. */
+  #realWork: Promise<unknown> | undefined;
 
   get nowMs(): number {
     return this.#nowMs;
@@ -54,6 +56,16 @@ export class VirtualTime {
     this.#deferred.push(run);
   }
 
+  /** Takes no step until `work`, which waits for something real, has ended. Several run in the order of their calls. */
+  standStillFor<T>(work: () => Promise<T>): Promise<T> {
+    const outcome = Promise.resolve(this.#realWork).then(work);
+    const ended = Promise.allSettled([outcome]).then(() => {
+      if (this.#realWork === ended) this.#realWork = undefined;
+    });
+    this.#realWork = ended;
+    return outcome;
+  }
+
   /** Steps taken so far. */
   get steps(): number {
     return this.#steps;
@@ -67,6 +79,7 @@ export class VirtualTime {
   runUntil(isOver: () => boolean): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const goOn = (): void => {
+        if (this.#realWork !== undefined) return void this.#realWork.then(() => whenPromisesHaveRun(goOn));
         try {
           if (this.#deferred.length > 0) this.#runDeferred();
           else if (isOver()) return resolve(true);

@@ -1,7 +1,8 @@
 /** The scenario language: how transcripts are read, and that playing one finds what does not hold. */
 import { describe, expect, test } from 'vitest';
+import { decodedFile } from '../src/decoded-text.ts';
 import { firstDifference, playTranscript } from '../src/scenario/play.ts';
-import { parseTranscript, renderTranscript } from '../src/scenario/transcript.ts';
+import { parseTranscript, renderTranscript, type Transcript } from '../src/scenario/transcript.ts';
 import { commandForms } from '../src/scenario/vocabulary.ts';
 
 const opening = '# 0. A title\n# Source: nowhere\n# Protocols: raft\n#\n# A story.\n\n';
@@ -28,6 +29,43 @@ describe('a transcript', () => {
     expect(renderTranscript(read, [['seen'], ['more']])).toBe(
       `${opening}cluster a\n----\nseen\n\n# Why.\nlead a\n----\nmore\n`,
     );
+  });
+
+  const clean = `${opening}cluster a\nlead a\n----\nä leads\n`.replace('raft', 'raft, multi-paxos');
+  const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+  const meaning = ({ title, source, protocols, blocks }: Transcript) => [
+    [title, source, protocols],
+    blocks.map(({ commands, output }) => [commands.map(({ text }) => text), output]),
+  ];
+
+  test.each([
+    ['CRLF', clean.replaceAll('\n', '\r\n')],
+    ['CR', clean.replaceAll('\n', '\r')],
+    ['a byte-order mark', `\uFEFF${clean}`],
+    ['UTF-16', utf16(`\uFEFF${clean.replaceAll('\n', '\r\n')}`)],
+    ['big-endian UTF-16 without a mark', utf16(clean).swap16()],
+    ['spaces at the ends of lines', clean.replaceAll('\n', ' \t\n')],
+    ['empty lines around it and in its opening', `\n\n${clean.replace('# Protocols', '\n# Protocols')}\n\n`],
+    ['empty lines around a separator', clean.replace('----', '\n----\n')],
+    ['no space after a comma', clean.replace('raft, ', 'raft,')],
+  ])('with %s reads like a clean one', (_, saved) => {
+    const read = parseTranscript('00-test', decodedFile(Buffer.from(saved)));
+    expect(meaning(read)).toEqual(meaning(parseTranscript('00-test', clean)));
+    expect(read.protocols).toEqual(['raft', 'multi-paxos']);
+  });
+
+  test.each([
+    ['no command', opening, /has no command/],
+    [
+      'a misspelled protocol',
+      clean.replace('multi-paxos', 'multipaxos'),
+      /"multipaxos"; allowed: raft, multi-paxos/,
+    ],
+    ['a command for an unknown protocol', clean.replace('lead a', '[Raft] lead a'), /"Raft"; allowed/],
+    ['a separator that would end it early', `${clean}\n----\n\nput x 1\n`, /line 12: "----" does not follow/],
+    ['text in Latin-1', Buffer.from(clean, 'latin1'), /line 10 is not text in UTF-8/],
+  ])('with %s is rejected', (_, saved, message) => {
+    expect(() => parseTranscript('00-test', decodedFile(Buffer.from(saved)))).toThrow(message);
   });
 
   test('without a source is refused', () => {
@@ -57,6 +95,10 @@ describe('playing', () => {
 
   test('leaves out what is meant for another protocol', async () => {
     expect((await play('cluster a\n[multi-paxos] dance\n')).failure).toBeUndefined();
+  });
+
+  test('fails if no command is played', async () => {
+    expect((await play('[multi-paxos] cluster a\n')).failure).toBe('no command is meant for raft');
   });
 
   test('knows no two commands of one form', () => {

@@ -1,5 +1,7 @@
 /** `quorate-bench compare`: says what changed beyond noise between two results of `run`. */
-import { optionInvalid } from '@quorate/core';
+
+import { optionInvalid, printable } from '@quorate/core';
+import { loadAlgorithm } from '@quorate/simulation';
 import { Command } from 'commander';
 import { compareResults, isNoWorse } from '../compare/comparison.ts';
 import { readResult, type StoredResult } from '../compare/read-result.ts';
@@ -33,7 +35,13 @@ export function compareCommand(): Command {
     )
     .argument('<A.json>', 'the baseline')
     .argument('<B.json>', 'what is judged against it')
-    .addOption(option('--algorithm <of-A,of-B>', 'take only these runs from each file', readAlgorithms))
+    .addOption(
+      option(
+        '--algorithm <of-A,of-B>',
+        'take only these runs from each file; names, or paths of protocols',
+        readAlgorithms,
+      ),
+    )
     .option('--json <file>', 'write the whole result there')
     .addHelpText('after', notes)
     .action(compare);
@@ -45,20 +53,23 @@ function readAlgorithms(name: string, text: string): readonly [string, string] {
   return [ofA, ofB ?? ofA];
 }
 
-function compare(fileA: string, fileB: string, { algorithm, json }: CompareFlags): void {
+async function compare(fileA: string, fileB: string, { algorithm, json }: CompareFlags): Promise<void> {
   if (json !== undefined) requireWritable('--json', json, [fileA, fileB]);
   const comparison = compareResults(
-    withOnly(algorithm?.[0], readResult(fileA)),
-    withOnly(algorithm?.[1], readResult(fileB)),
+    await withOnly(algorithm?.[0], readResult(fileA)),
+    await withOnly(algorithm?.[1], readResult(fileB)),
   );
   if (json !== undefined) writeJsonFile(json, comparison);
   print(comparisonText(comparison));
   if (!isNoWorse(comparison)) process.exitCode = 1;
 }
 
-function withOnly(algorithm: string | undefined, result: StoredResult): StoredResult {
-  if (algorithm === undefined) return result;
-  const quotable = (name: string): string => JSON.stringify(name).slice(1, -1);
-  choice('--algorithm', quotable(algorithm), [...new Set(result.runs.map((run) => quotable(run.algorithm)))]);
-  return { ...result, runs: result.runs.filter((run) => run.algorithm === algorithm) };
+/** @param given the name that the result has for the algorithm, or the path of the module that has that name */
+async function withOnly(given: string | undefined, result: StoredResult): Promise<StoredResult> {
+  if (given === undefined) return result;
+  const names = [...new Set(result.runs.map((run) => run.algorithm))];
+  const isModule = !names.includes(given) && /[/\\.]/.test(given);
+  const name = isModule ? (await loadAlgorithm(given)).name : given;
+  const algorithm = choice('--algorithm', printable(name), names.map(printable));
+  return { ...result, runs: result.runs.filter((run) => printable(run.algorithm) === algorithm) };
 }

@@ -1,5 +1,7 @@
 /** `quorate-bench groups`: what it costs to have many groups on the same nodes. */
+
 import { Command } from 'commander';
+import { algorithmName, loadAlgorithmNames } from '../algorithm-names.ts';
 import { measureGroups, plannedMs } from '../groups/measure-groups.ts';
 import { type GroupsResult, type GroupsRow, groupsTable, loadsTable } from '../groups/result.ts';
 import { describeContext } from '../machine.ts';
@@ -76,6 +78,7 @@ export function groupsCommand(): Command {
 
 async function run(flags: GroupsFlags): Promise<void> {
   if (flags.json !== undefined) requireWritable('--json', flags.json);
+  await loadAlgorithmNames(flags.algorithm);
   const context = describeContext(process.argv.slice(2));
   const plans = flags.algorithm.flatMap((algorithm) =>
     flags.groups.map((groups) => ({
@@ -91,8 +94,9 @@ async function run(flags: GroupsFlags): Promise<void> {
   await withProgress(
     async ({ update }) => {
       for (const plan of plans) {
-        update(rows.length / plans.length, `${plan.algorithm}, ${plan.groups} groups`);
-        rows.push(await measureGroups(plan));
+        const algorithm = algorithmName(plan.algorithm);
+        update(rows.length / plans.length, `${algorithm}, ${plan.groups} groups`);
+        rows.push({ ...(await measureGroups(plan)), algorithm });
       }
     },
     { expectedMs },

@@ -1,5 +1,7 @@
 /** `quorate-bench peers`: the same work on Quorate, etcd and NATS JetStream. */
+
 import { Command } from 'commander';
+import { loadAlgorithmNames } from '../algorithm-names.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
@@ -113,6 +115,7 @@ async function run(flags: PeersFlags): Promise<void> {
     verify: flags.verify,
   };
   const context = describeContext(process.argv.slice(2));
+  await loadAlgorithmNames(flags.algorithm);
   const peers = [...flags.algorithm.map(quorateWith), ...flags.peer.map((name) => others[name])];
   const options = { peers, workloads: flags.workload, clients: flags.clients, conditions };
   const rowCount = peers.length * flags.workload.length * flags.clients.length;

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
+import { loadAlgorithmNames } from '../algorithm-names.ts';
 import { type Fault, faultList, readFaults } from '../faults/faults.ts';
 import { describeContext } from '../machine.ts';
 import {
@@ -189,7 +190,7 @@ export function runCommand(): Command {
 async function run(flags: RunFlags, command: Command): Promise<void> {
   if (flags.faults === 'list') return print(faultList());
   const drawn = flags.seed ?? drawnSeed();
-  const series = checkedSeries({ ...flags, faults: flags.faults, seed: drawn }, command);
+  const series = await checkedSeries({ ...flags, faults: flags.faults, seed: drawn }, command);
   const plans = series.flatMap((step) => (step.kind === 'run' ? step.plan : []));
   const context = { ...describeContext(process.argv.slice(2)), seed: plans[0]?.seed ?? drawn };
   const keepUnfinished = (measured: Measured): void => {
@@ -212,10 +213,11 @@ async function run(flags: RunFlags, command: Command): Promise<void> {
 type SettledFlags = RunFlags & { readonly faults: readonly Fault[]; readonly seed: number };
 
 /** @throws CodedError `ERR_OPTION_INVALID` if any run of any combination cannot be carried out */
-function checkedSeries(flags: SettledFlags, command: Command): Series {
+async function checkedSeries(flags: SettledFlags, command: Command): Promise<Series> {
   const combinations = combinationsOf(flags.sweep ?? [], command).map((one) =>
     checkedOptions({ ...flags, ...one.flags }, flags.sweep && one.swept),
   );
+  await loadAlgorithmNames(combinations.flatMap(({ algorithms }) => algorithms));
   if (flags.sweep !== undefined || flags.repeat > 1)
     requireFewRuns(flags.repeat * combinations.reduce((sum, options) => sum + planRuns(options).length, 0));
   const series = planSeries(combinations, flags.repeat);

@@ -1,6 +1,7 @@
 /** `quorate-bench sim`: simulates clusters, one for each seed, or plays scenarios. */
-import { writeFileSync } from 'node:fs';
+
 import { availableParallelism } from 'node:os';
+import { printableLines } from '@quorate/core';
 import {
   calmable,
   type PlantedBug,
@@ -9,11 +10,12 @@ import {
   type SimulationResult,
 } from '@quorate/simulation';
 import { Command } from 'commander';
+import { loadAlgorithmNames } from '../algorithm-names.ts';
 import { describeContext } from '../machine.ts';
 import { algorithmsOption, choice, count, listOf, option, seedMax } from '../options.ts';
 import { withProgress } from '../progress.ts';
 import type { ResultContext } from '../result.ts';
-import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
 import { listScenarios, playScenarios } from '../sim/play-scenarios.ts';
 import { describeFailure, describeSeeds } from '../sim/seeds-report.ts';
 import { type SeedsOptions, type SeedsResult, simulateSeeds } from '../sim/simulate-seeds.ts';
@@ -108,6 +110,7 @@ async function runSim(flags: SimFlags): Promise<void> {
   const context = describeContext(process.argv.slice(2));
   if (flags.json !== undefined) requireWritable('--json', flags.json);
   if (flags.trace !== undefined) requireWritable('--trace', flags.trace, [flags.json]);
+  await loadAlgorithmNames(flags.algorithm);
   if (flags.scenario !== undefined) return runScenarios(flags.scenario, flags, context);
   const simulation: SeedsOptions['simulation'] = {
     operations: flags.operations,
@@ -130,17 +133,21 @@ async function runSim(flags: SimFlags): Promise<void> {
         shrinks: flags.shrink,
         simulation,
       },
-      (done, of, result) => {
+      (done, of, result, source) => {
         last = result;
         // Many seeds take hours, so a failure is shown at once.
         if (result.violation !== undefined && flags.keepGoing)
-          say([`${result.algorithm}:`, ...describeFailure(result, simulation)].join('\n'));
+          say(
+            [`${result.algorithm}:`, ...describeFailure(result, { ...simulation, algorithm: source })].join(
+              '\n',
+            ),
+          );
         update(done / of, `${result.algorithm}, seed ${result.seed}`);
       },
     ),
   );
   for (const result of results) print(describeSeeds(result, flags.seed));
-  if (flags.trace !== undefined && last !== undefined) writeFileSync(flags.trace, last.trace);
+  if (flags.trace !== undefined && last !== undefined) writeTextFile(flags.trace, printableLines(last.trace));
   if (flags.json !== undefined) {
     writeJsonFile(flags.json, { ...context, firstSeed: flags.seed, results: results.map(withoutTraces) });
   }

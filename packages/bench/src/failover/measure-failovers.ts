@@ -2,7 +2,9 @@
  * Carries out the trials of `failover`: every algorithm loses its leader in every way. After a number of trials a new
  * cluster takes over, and every write of the old one is accounted for.
  */
+
 import { CodedError, seededRandom } from '@quorate/core';
+import { algorithmName, loadAlgorithmNames } from '../algorithm-names.ts';
 import { type AccountedLoad, accountOf } from '../outage/account.ts';
 import { type ClusterLayout, type LoadedCluster, underAuditedLoad } from '../outage/audited-load.ts';
 import { summaryOf } from '../outage/distribution.ts';
@@ -32,6 +34,7 @@ export async function measureFailovers(
   options: FailoverOptions,
   onProgress: OnProgress = () => undefined,
 ): Promise<FailoverSeries[]> {
+  await loadAlgorithmNames(options.algorithms);
   const plans = options.algorithms.flatMap((algorithm) => options.kinds.map((kind) => ({ algorithm, kind })));
   const series: FailoverSeries[] = [];
   for (const plan of plans) {
@@ -39,7 +42,7 @@ export async function measureFailovers(
     series.push(
       await measureSeries(options, plan, (trials) => {
         const done = (series.length + trials / options.trials) / plans.length;
-        onProgress(done, `${algorithm}, ${kind.name}: ${trials} of ${options.trials}`);
+        onProgress(done, `${algorithmName(algorithm)}, ${kind.name}: ${trials} of ${options.trials}`);
       }),
     );
   }
@@ -63,7 +66,7 @@ async function measureSeries(
   plan: Plan,
   onTrials: (trials: number) => void,
 ): Promise<FailoverSeries> {
-  const random = seededRandom(options.seed).fork(`${plan.algorithm} ${plan.kind.name}`);
+  const random = seededRandom(options.seed).fork(`${algorithmName(plan.algorithm)} ${plan.kind.name}`);
   const rounds: AccountedLoad<Round>[] = [];
   let done = 0;
   while (done < options.trials && rounds.at(-1)?.value.failure === undefined) {
@@ -117,7 +120,7 @@ function seriesOf(
   const trials = rounds.flatMap(({ value }) => value.trials);
   const failure = rounds.at(-1)?.value.failure;
   return {
-    algorithm,
+    algorithm: algorithmName(algorithm),
     workload: options.workload,
     kind: kind.name,
     measure: kind.measure,

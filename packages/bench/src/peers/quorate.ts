@@ -1,6 +1,8 @@
 /** Quorate among its peers. */
+
 import { Cluster } from '@quorate/consensus';
 import { Kv, Locks } from '@quorate/services';
+import { algorithmName } from '../algorithm-names.ts';
 import { withStarted } from '../cleanup.ts';
 import { unhurried } from '../workloads/kind.ts';
 import { leaseTtlMs } from '../workloads/lock.ts';
@@ -8,9 +10,9 @@ import { members, type Peer } from './peer.ts';
 
 export function quorateWith(algorithm: string): Peer {
   return {
-    name: algorithm,
+    name: algorithmName(algorithm),
     acknowledgement: { isSynced: true, meaning: 'after fdatasync on a quorum' },
-    find: async () => ({ system: `Quorate ${algorithm}` }),
+    find: async () => ({ system: `Quorate ${algorithmName(algorithm)}` }),
     withCluster: (directory, work) =>
       withStarted(
         Cluster.start({ algorithm, nodes: members, storage: { directory } }),

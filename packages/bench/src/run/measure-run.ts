@@ -1,9 +1,11 @@
 /**
  * One run: a cluster is put under load and struck by faults, the load is measured, and the history is checked.
  */
+
 import { join } from 'node:path';
 import { writeHistoryFile } from '@quorate/simulation';
 import { asDiskError } from '@quorate/storage';
+import { algorithmName } from '../algorithm-names.ts';
 import { withTemporaryDirectory } from '../cleanup.ts';
 import { firstAckAfterMs } from '../measurement/load-meter.ts';
 import { figuresOf } from '../measurement/measure-load.ts';
@@ -34,7 +36,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
   const { algorithm, workload, nodes, storage, payloadBytes, clients, keys, reads, consistency } = plan;
   const { shards, replicas, span, preload } = plan;
   return {
-    algorithm,
+    algorithm: algorithmName(algorithm),
     workload,
     swept: plan.swept,
     repeat: plan.repeat,
@@ -99,7 +101,7 @@ async function loadWithProgress(plan: RunPlan, onProgress: OnProgress): Promise<
 }
 
 function nameOf({ algorithm, workload, clients }: RunPlan): string {
-  return `${algorithm}, ${workload}, ${clients} clients`;
+  return `${algorithmName(algorithm)}, ${workload}, ${clients} clients`;
 }
 
 /** Writes the history to the file that was asked for, if any, and checks it. */

@@ -4,6 +4,8 @@
 
 import { defaultTuning } from '@quorate/consensus';
 import { systemClock } from '@quorate/core';
+import { algorithmSource } from '@quorate/simulation';
+import { loadAlgorithmNames } from '../algorithm-names.ts';
 import { measureLimit } from '../limit/measure-limit.ts';
 import { measureDiskSync } from '../measurement/disk-sync.ts';
 import type { OnProgress } from '../progress.ts';
@@ -21,7 +23,9 @@ export type Measured = Pick<BenchResult, 'runs' | 'limits' | 'timeouts' | 'diskS
  * @throws CodedError see {@link measureRun} and {@link measureLimit}
  */
 export async function measureRuns(options: RunOptions, onProgress: OnProgress = () => {}): Promise<Measured> {
-  return measureSeries(planSeries([options], 1), onProgress);
+  const algorithms = options.algorithms.map((one) => algorithmSource('algorithms', one));
+  await loadAlgorithmNames(algorithms);
+  return measureSeries(planSeries([{ ...options, algorithms }], 1), onProgress);
 }
 
 /**

@@ -2,6 +2,7 @@
  * Plans a bench: from its options to the single runs.
  */
 
+import { algorithmName } from '../algorithm-names.ts';
 import type { Fault } from '../faults/faults.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
 import type { Layout, StorageKind, Swept, Variant } from '../result.ts';
@@ -28,6 +29,7 @@ export interface RunConditions
 
 /** The options of `run`, checked. */
 export interface RunOptions extends RunConditions, LayoutChoices {
+  /** `raft`, `multi-paxos`, or the path or `file:` URL of a protocol's module. */
   readonly algorithms: readonly string[];
   /** There is a run for each; default: `register` alone. */
   readonly workloads?: readonly string[];
@@ -66,7 +68,7 @@ export function planRuns(options: RunOptions): RunPlan[] {
   } = options;
   const planOf = (count: number, algorithm: string, workload: string, layout: Layout): RunPlan => {
     const names = [
-      ...(algorithms.length > 1 ? [algorithm] : []),
+      ...(algorithms.length > 1 ? [algorithmName(algorithm).replaceAll(/[^\p{L}\p{N}_-]/gu, '-')] : []),
       ...(workloads.length > 1 ? [workload] : []),
       ...((shards?.length ?? 0) > 1 && layout.shards !== undefined ? [`${layout.shards}-shards`] : []),
       ...(clients.length > 1 ? [count] : []),
@@ -101,8 +103,9 @@ export function planRuns(options: RunOptions): RunPlan[] {
 
 /** Of a list that is swept, a run has one item, or none if the option does not apply to its workload. */
 function withOwnItems(swept: Swept, plan: RunPlan): Swept {
+  const named = { ...plan, algorithm: algorithmName(plan.algorithm) };
   const entries = Object.entries(swept).flatMap(([name, text]) => {
-    const own = listOptions.includes(name) ? plan[name as keyof RunPlan] : text;
+    const own = listOptions.includes(name) ? named[name as keyof RunPlan] : text;
     return own === undefined ? [] : [[name, String(own)] as const];
   });
   return Object.fromEntries(entries);

@@ -1,4 +1,6 @@
 /** Lists the scenarios, and plays them under the algorithms that they are written for. */
+import { algorithms } from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
 import {
   firstDifference,
   type PlantedBug,
@@ -9,6 +11,7 @@ import {
   scenarioNames,
   type Transcript,
 } from '@quorate/simulation';
+import { algorithmName } from '../algorithm-names.ts';
 import { wordsOf } from '../report/words.ts';
 import { filled, print, terminalWidth } from '../terminal/lines.ts';
 
@@ -32,7 +35,7 @@ export function listScenarios(): void {
 /**
  * Plays one scenario, and prints its transcript; or all of them, and prints a line for each.
  * @param options.rewrites whether the files are changed to say what was seen
- * @throws CodedError ERR_OPTION_INVALID when there is no such scenario
+ * @throws CodedError ERR_OPTION_INVALID when there is no such scenario, or it is written for none of the algorithms
  */
 export async function playScenarios(options: {
   readonly name: string;
@@ -46,14 +49,23 @@ export async function playScenarios(options: {
   for (const name of names) {
     const transcript = readScenario(name);
     if (names.length === 1) print(withCommentsRefilled(transcript.text));
-    for (const algorithm of transcript.protocols) {
-      if (!options.algorithms.includes(algorithm)) continue;
-      const why = await play(transcript, algorithm, options);
+    for (const source of options.algorithms) {
+      const algorithm = algorithmName(source);
+      if (!isWrittenFor(transcript, algorithm)) continue;
+      const why = await play(transcript, source, options);
       results.push({ scenario: name, title: transcript.title, algorithm, passed: why === undefined, why });
       print(`${name} under ${algorithm}: ${why === undefined ? 'passed' : `FAILED\n${why}`}`);
     }
   }
-  return results;
+  if (results.length > 0) return results;
+  const protocols = new Set(names.flatMap((name) => readScenario(name).protocols));
+  const allowed = `an algorithm that scenario ${options.name} is written for: ${[...protocols].join(', ')}`;
+  throw optionInvalid('--algorithm', options.algorithms.map(algorithmName).join(','), allowed);
+}
+
+/** A scenario that holds under every built-in algorithm is also played under a protocol of your own. */
+function isWrittenFor({ protocols }: Transcript, algorithm: string): boolean {
+  return protocols.includes(algorithm) || algorithms.every((name) => protocols.includes(name));
 }
 
 /** The files are wider than a terminal. A comment line that is too long is filled anew with the rest of its paragraph. */

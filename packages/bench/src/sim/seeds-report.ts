@@ -52,13 +52,13 @@ const faultNames: readonly (readonly [keyof SimulationResult['faults'], string])
 ];
 
 export function describeFailure(
-  { algorithm, seed, nodes, violation }: SimulationResult,
+  { seed, nodes, violation }: SimulationResult,
   asked: SeedsResult['asked'],
 ): readonly string[] {
   return [
     `  seed ${seed} (${nodes} nodes) FAILED: ${violation ?? ''}`,
     '  repeat it:',
-    repeatCommand({ ...asked, algorithm, seed }),
+    repeatCommand({ ...asked, seed }),
   ];
 }
 
@@ -76,7 +76,7 @@ function describeShrunk({ shrunk }: SeedsResult): readonly string[] {
 function repeatCommand(options: SimulationOptions): string {
   const { algorithm, seed, operations, nodes, strikes, calm, leaderChanges, plantedBug } = options;
   const parts = [
-    `quorate-bench sim --algorithm ${algorithm} --seeds 1 --seed ${seed}`,
+    `quorate-bench sim --algorithm ${shellWord(algorithm)} --seeds 1 --seed ${seed}`,
     ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
     ...(strikes === undefined ? [] : [`--strikes ${strikes.length === 0 ? 'none' : strikes.join(',')}`]),
     ...(calm === undefined || calm.length === 0 ? [] : [`--calm ${calm.join(',')}`]),
@@ -85,4 +85,9 @@ function repeatCommand(options: SimulationOptions): string {
     ...(plantedBug === undefined ? [] : [`--plant ${plantedBug}`]),
   ];
   return wrappedCommand(parts, '    ');
+}
+
+/** A URL may have characters that a shell would interpret. */
+function shellWord(text: string): string {
+  return /^[\w%+./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

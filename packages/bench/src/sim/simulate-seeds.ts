@@ -1,8 +1,10 @@
 /**
  * Simulates many seeds on all cores, and adds up their results.
  */
+
 import type { Shrunk, SimulationOptions, SimulationResult } from '@quorate/simulation';
 import { Piscina } from 'piscina';
+import { algorithmName } from '../algorithm-names.ts';
 
 export interface SeedsOptions {
   readonly algorithms: readonly string[];
@@ -18,10 +20,11 @@ export interface SeedsOptions {
 
 /** The results of all seeds of one algorithm, added up. */
 export interface SeedsResult {
+  /** The name of the protocol. */
   readonly algorithm: string;
   readonly seeds: number;
   /** The options that all seeds have in common. */
-  readonly asked: SeedsOptions['simulation'];
+  readonly asked: Omit<SimulationOptions, 'seed'>;
   readonly failures: readonly SimulationResult[];
   /** The first failure, reduced to a smaller case. */
   readonly shrunk: Shrunk | undefined;
@@ -48,7 +51,7 @@ const youngMegabytes = 64;
 /** @param onSeed called after each seed, with how many of all are done */
 export async function simulateSeeds(
   options: SeedsOptions,
-  onSeed: (done: number, of: number, last: SimulationResult) => void,
+  onSeed: (done: number, of: number, last: SimulationResult, source: string) => void,
 ): Promise<readonly SeedsResult[]> {
   const pool = new Piscina({
     filename: new URL('./seed-task.js', import.meta.url).href,
@@ -71,18 +74,19 @@ export async function simulateSeeds(
           const result: SimulationResult = await pool.run({ ...options.simulation, algorithm, seed });
           finished.push(result);
           done += 1;
-          onSeed(done, options.seeds * options.algorithms.length, result);
+          onSeed(done, options.seeds * options.algorithms.length, result, algorithm);
           if (result.violation !== undefined && options.stopsAtFailure) seeds.length = 0;
         }
       };
       await Promise.all(Array.from({ length: options.threads }, work));
-      const summary = summarize(algorithm, finished, (performance.now() - startedMs) / 1_000);
+      const summary = summarize(algorithmName(algorithm), finished, (performance.now() - startedMs) / 1_000);
+      const asked = { ...options.simulation, algorithm };
       const [first] = summary.failures;
       const shrunk: Shrunk | undefined =
         first === undefined || !options.shrinks
           ? undefined
-          : await pool.run(failureOf(first, options), { name: 'shrinkSeed' });
-      results.push({ ...summary, asked: options.simulation, shrunk });
+          : await pool.run(failureOf(first, asked), { name: 'shrinkSeed' });
+      results.push({ ...summary, asked, shrunk });
     }
     return results;
   } finally {
@@ -90,10 +94,9 @@ export async function simulateSeeds(
   }
 }
 
-function failureOf(result: SimulationResult, { simulation }: SeedsOptions): Omit<Shrunk, 'attempts'> {
-  const { algorithm, seed } = result;
+function failureOf(result: SimulationResult, asked: SeedsResult['asked']): Omit<Shrunk, 'attempts'> {
   // The trace can be very long, and is not needed to repeat the failure.
-  return { options: { ...simulation, algorithm, seed }, result: { ...result, trace: '' } };
+  return { options: { ...asked, seed: result.seed }, result: { ...result, trace: '' } };
 }
 
 /** Adds up counts, kind by kind. */

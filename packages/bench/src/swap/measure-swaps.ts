@@ -1,5 +1,7 @@
 /** Swaps the algorithm of a cluster under load, there and back, and measures how long each swap stalls it. */
+
 import { CodedError, seededRandom } from '@quorate/core';
+import { algorithmName, loadAlgorithmNames } from '../algorithm-names.ts';
 import { accountOf } from '../outage/account.ts';
 import { type ClusterLayout, type LoadedCluster, underAuditedLoad } from '../outage/audited-load.ts';
 import { summaryOf } from '../outage/distribution.ts';
@@ -32,13 +34,17 @@ export async function measureSwaps(
   onProgress: OnProgress = () => undefined,
 ): Promise<SwapSeries> {
   const { algorithms, electionTimeoutMs, heartbeatMs, workload, layout, outstanding, seed, verify } = options;
+  await loadAlgorithmNames(algorithms);
   const random = seededRandom(seed).fork('swaps');
   const swaps: Swap[] = [];
   const swapAll = async (loaded: LoadedCluster): Promise<string | undefined> => {
     try {
       while (swaps.length < options.swaps) {
         const to = algorithms[(swaps.length + 1) % 2] as string;
-        onProgress(swaps.length / options.swaps, `to ${to}: ${swaps.length} of ${options.swaps} swaps`);
+        onProgress(
+          swaps.length / options.swaps,
+          `to ${algorithmName(to)}: ${swaps.length} of ${options.swaps} swaps`,
+        );
         swaps.push(await swapOnce(loaded, to, (calmHeartbeats + random.next()) * heartbeatMs));
       }
       return undefined;
@@ -57,7 +63,9 @@ export async function measureSwaps(
     swaps,
     stallMs: summaryOf(swaps.map(({ stallMs }) => stallMs)),
     calmGapMs: summaryOf(swaps.map(({ calmGapMs }) => calmGapMs)),
-    stallMsTo: Object.fromEntries(algorithms.map((name) => [name, summaryOf(stallsTo(name))])),
+    stallMsTo: Object.fromEntries(
+      algorithms.map(algorithmName).map((name) => [name, summaryOf(stallsTo(name))]),
+    ),
     ...(load.value === undefined ? {} : { failure: load.value }),
     ...accountOf([load], verify),
   };
@@ -69,7 +77,7 @@ async function swapOnce({ group, acks, clock }: LoadedCluster, to: string, calmM
   acks.openWindow();
   await pause(clock, calmMs);
   const calmGapMs = acks.closeWindow(clock.nowMs());
-  const from = group.status().algorithm;
+  const from = algorithmName(group.status().algorithm);
   const orderedMs = clock.nowMs();
   acks.openWindow();
   const epoch = await group.reconfigure({ algorithm: to }, { timeoutMs: swapMsMax });
@@ -78,5 +86,13 @@ async function swapOnce({ group, acks, clock }: LoadedCluster, to: string, calmM
   await pause(clock, aftermathMs);
   const stallMs = acks.closeWindow(clock.nowMs());
   await awaitWhole(group, { clock, withinMs: swapMsMax });
-  return { from, to, epoch, calmGapMs, stallMs, ledAfterMs, wholeAfterMs: clock.nowMs() - orderedMs };
+  return {
+    from,
+    to: algorithmName(to),
+    epoch,
+    calmGapMs,
+    stallMs,
+    ledAfterMs,
+    wholeAfterMs: clock.nowMs() - orderedMs,
+  };
 }

@@ -1,6 +1,8 @@
 /** The catalogue: every scenario there is, as files beside the sources. */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { optionInvalid } from '@quorate/core';
+import { decodedFile } from '../decoded-text.ts';
 import { parseTranscript, renderTranscript, type Transcript } from './transcript.ts';
 
 const folder = new URL('../../scenarios/', import.meta.url);
@@ -14,10 +16,10 @@ export function scenarioNames(): readonly string[] {
     .sort();
 }
 
-/** @throws CodedError ERR_OPTION_INVALID when there is no such scenario */
+/** @throws CodedError ERR_OPTION_INVALID when there is no such scenario, or its file is malformed */
 export function readScenario(name: string): Transcript {
   if (!scenarioNames().includes(name)) throw optionInvalid('scenario', name, scenarioNames().join(', '));
-  return parseTranscript(name, readFileSync(new URL(`${name}${extension}`, folder), 'utf8'));
+  return parseTranscript(name, decodedFile(readFileSync(new URL(`${name}${extension}`, folder))));
 }
 
 /** Writes the scenario with new outputs; somebody must read the difference. */

@@ -1,11 +1,14 @@
 /** Plays a transcript under one protocol: the outputs that it has now, and what did not hold, if anything. */
+
 import { errorToData } from '@quorate/core';
+import { loadAlgorithm } from '../algorithms.ts';
 import { type Plant, ScenarioFailure, ScenarioRunner } from './scenario-runner.ts';
 import type { Transcript } from './transcript.ts';
 import { perform } from './vocabulary.ts';
 
 /** What came of playing a scenario under one algorithm. */
 export interface PlayedTranscript {
+  /** The name of the protocol. */
   readonly algorithm: string;
   /** What was seen, one list of lines for each block that was played. */
   readonly outputs: readonly (readonly string[])[];
@@ -13,13 +16,18 @@ export interface PlayedTranscript {
   readonly failure: string | undefined;
 }
 
-/** @param plant a bug that the scenario must notice */
+/**
+ * @param given `raft`, `multi-paxos`, or the path or URL of a protocol's module
+ * @param plant a bug that the scenario must notice
+ * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
+ */
 export async function playTranscript(
   transcript: Transcript,
-  algorithm: string,
+  given: string | URL,
   plant: Plant = {},
 ): Promise<PlayedTranscript> {
-  const runner = new ScenarioRunner(algorithm, plant);
+  const { name: algorithm, source } = await loadAlgorithm(given);
+  const runner = new ScenarioRunner(source, plant);
   const outputs: string[][] = [];
   let line = 0;
   try {
@@ -39,7 +47,7 @@ export async function playTranscript(
     const said = runner.takeLines().map((one) => `; ${one}`);
     return { algorithm, outputs, failure: `line ${line}: ${whatFailed(error)}${said.join('')}` };
   }
-  return { algorithm, outputs, failure: undefined };
+  return { algorithm, outputs, failure: line === 0 ? `no command is meant for ${algorithm}` : undefined };
 }
 
 function whatFailed(error: unknown): string {

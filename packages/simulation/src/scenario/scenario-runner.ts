@@ -2,15 +2,16 @@
  * The scenario runner: a simulated cluster with its clients, disks and message rules, and the checks that run after
  * every step. The verbs in `verbs/` act on it.
  */
+
 import {
   type Client,
   defaultTuning,
-  loadProtocol,
   type Protocol,
   type ReplicaTuning,
   type StateMachineDefinition,
 } from '@quorate/consensus';
 import { errorToData, invariant, type NodeId, optionInvalid, seededRandom } from '@quorate/core';
+import { loadSimulatedProtocol } from '../algorithms.ts';
 import registers, { type RegisterAudit } from '../registers.ts';
 import { SafetyWatch } from '../safety-watch.ts';
 import { SimulatedApp } from '../simulated-app.ts';
@@ -151,7 +152,7 @@ export class ScenarioRunner {
     const { seed, tuning } = this.settings;
     const machine = this.#plant.machine?.(this.settings.machine) ?? this.settings.machine;
     const random = seededRandom(seed);
-    this.#protocol = await loadProtocol(this.algorithm);
+    this.#protocol = await loadSimulatedProtocol(this.time, this.algorithm);
     const cluster = new SimulatedCluster({
       time: this.time,
       random,
@@ -166,7 +167,7 @@ export class ScenarioRunner {
       replica: {
         machine,
         tuning,
-        loadProtocol: async (algorithm) => this.#prepared(await loadProtocol(algorithm)),
+        loadProtocol: async (algorithm) => this.#prepared(await loadSimulatedProtocol(this.time, algorithm)),
       },
     });
     const built: Built = { cluster, watch: new SafetyWatch(cluster) };

@@ -15,8 +15,13 @@
  * The comment that opens the file says what happens and where it happened before. Commands stand one a line;
  * below `----` stands what was seen, up to an empty line. A command that begins with `[raft]` or
  * `[multi-paxos]` is meant for that protocol alone. What was seen is the same under all protocols.
+ *
+ * Lines may end in any way. A byte-order mark and spaces at the end of a line are ignored.
  */
+import { algorithms } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
+import { isBuiltIn } from '../algorithms.ts';
+import { NO_TEXT } from '../decoded-text.ts';
 
 export interface Command {
   /** Counted from 1. */
@@ -41,7 +46,7 @@ export interface Transcript {
   readonly title: string;
   readonly source: string;
   readonly protocols: readonly string[];
-  /** The whole file. */
+  /** The whole file, with line feeds as line ends. */
   readonly text: string;
   readonly blocks: readonly Block[];
   /** Comments and empty lines after the last block. */
@@ -50,31 +55,55 @@ export interface Transcript {
 
 const separator = '----';
 
-/** @throws CodedError ERR_OPTION_INVALID naming what the opening comment lacks */
+/** @throws CodedError ERR_OPTION_INVALID naming what is wrong, rather than leave out a part of the scenario */
 export function parseTranscript(name: string, text: string): Transcript {
-  const lines = text.replace(/\n$/, '').split('\n');
+  const lines = text
+    .replace(/^\uFEFF/, '')
+    .trimEnd()
+    .split(/\r*\n|\r/)
+    .map((line) => line.trimEnd());
+  const undecodable = lines.findIndex((line) => line.includes(NO_TEXT));
+  if (undecodable >= 0) throw invalid(name, `line ${undecodable + 1} is not text in UTF-8 or UTF-16`);
+  const opening = parseOpening(name, lines);
+  const { blocks, after } = parseBlocks(name, lines);
+  if (blocks.length === 0) throw invalid(name, 'it has no command');
+  const marks = blocks.flatMap(({ commands }) => commands.flatMap(({ only }) => only ?? []));
+  const unknown = [...opening.protocols, ...marks].find((protocol) => !isBuiltIn(protocol));
+  if (unknown !== undefined)
+    throw invalid(
+      name,
+      `it names the protocol ${JSON.stringify(unknown)}; allowed: ${algorithms.join(', ')}`,
+    );
+  return { name, text: `${lines.join('\n')}\n`, ...opening, blocks, after };
+}
+
+function parseBlocks(name: string, lines: readonly string[]): Pick<Transcript, 'blocks' | 'after'> {
   const blocks: Block[] = [];
-  let before: string[] = [];
   let at = 0;
-  const isApart = (line: string | undefined): boolean =>
-    line !== undefined && (line === '' || line.startsWith('#'));
-  while (at < lines.length) {
-    const commands: Command[] = [];
-    const output: string[] = [];
-    while (isApart(lines[at])) before.push(lines[at++] as string);
-    while (at < lines.length && !isApart(lines[at]) && lines[at] !== separator) {
-      commands.push(parseCommand(lines[at] as string, at + 1));
-      at += 1;
+  const takeWhile = (holds: (line: string) => boolean): string[] => {
+    const from = at;
+    while (at < lines.length && holds(lines[at] as string)) at += 1;
+    return lines.slice(from, at);
+  };
+  const isApart = (line: string): boolean => line === '' || line.startsWith('#');
+  for (;;) {
+    const before = takeWhile(isApart);
+    if (at === lines.length) return { blocks, after: before };
+    const firstLine = at + 1;
+    const commands = takeWhile((line) => !isApart(line) && line !== separator).map((text, offset) =>
+      parseCommand(text, firstLine + offset),
+    );
+    if (commands.length === 0)
+      throw invalid(name, `line ${firstLine}: "${separator}" does not follow a command`);
+    // Empty lines around the separator mean nothing: only one after the output ends it.
+    const next = lines.findIndex((line, place) => place >= at && line !== '');
+    const hasOutput = lines[next] === separator;
+    if (hasOutput) {
+      at = next + 1;
+      takeWhile((line) => line === '');
     }
-    if (lines[at] === separator) {
-      at += 1;
-      while (at < lines.length && lines[at] !== '') output.push(lines[at++] as string);
-    }
-    if (commands.length === 0) break;
-    blocks.push({ before, commands, output });
-    before = [];
+    blocks.push({ before, commands, output: hasOutput ? takeWhile((line) => line !== '') : [] });
   }
-  return { name, text, ...parseOpening(name, lines), blocks, after: before };
 }
 
 function parseCommand(text: string, line: number): Command {
@@ -86,8 +115,9 @@ function parseOpening(
   name: string,
   lines: readonly string[],
 ): Pick<Transcript, 'title' | 'source' | 'protocols'> {
-  const end = lines.findIndex((line) => !line.startsWith('#'));
-  const opening = lines.slice(0, end < 0 ? lines.length : end).map((line) => line.replace(/^# ?/, ''));
+  const filled = lines.filter((line) => line !== '');
+  const end = filled.findIndex((line) => !line.startsWith('#'));
+  const opening = filled.slice(0, end < 0 ? filled.length : end).map((line) => line.replace(/^# ?/, ''));
   const field = (key: string): string => {
     const line = opening.find((one) => one.startsWith(`${key}: `));
     if (line === undefined) throw invalid(name, `its opening comment has no line "${key}: "`);
@@ -96,7 +126,13 @@ function parseOpening(
   const [title] = opening;
   if (title === undefined || title === '')
     throw invalid(name, 'it does not open with its title as a comment');
-  return { title, source: field('Source'), protocols: field('Protocols').split(', ') };
+  return {
+    title,
+    source: field('Source'),
+    protocols: field('Protocols')
+      .trim()
+      .split(/\s*,\s*/),
+  };
 }
 
 function invalid(name: string, why: string): CodedError {

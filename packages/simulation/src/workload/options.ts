@@ -1,6 +1,6 @@
 /** The options of `simulateCluster`, and their checks. */
+
 import {
-  algorithms,
   defaultTuning,
   type EpochOrder,
   type ReplicaTuning,
@@ -8,6 +8,7 @@ import {
   type StateMachineDefinition,
 } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
+import { algorithmSource } from '../algorithms.ts';
 import type { Calmable } from '../circumstances.ts';
 import { type StrikeKind, strikeKinds } from '../fault-plan.ts';
 
@@ -17,8 +18,8 @@ export type AnyDefinition = StateMachineDefinition<any, any, any, any>;
 /** Equal options and an equal workload give equal runs, on every machine. */
 export interface ClusterSimulationOptions<D extends AnyDefinition = StateMachineDefinition> {
   readonly seed: number;
-  /** `raft`, the default, or `multi-paxos`. */
-  readonly algorithm?: string;
+  /** `raft`, the default, `multi-paxos`, or the path or URL of a protocol's module. */
+  readonly algorithm?: string | URL;
   /** Members, 1 to 7, named `a`, `b`, `c` and so on; default 3. */
   readonly nodes?: number;
   /** What `propose` and `query` of the cluster talk to. */
@@ -64,11 +65,10 @@ export const workloadStrikeKinds: readonly StrikeKind[] = strikeKinds.filter(
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkOptions(options: ClusterSimulationOptions<AnyDefinition>): void {
-  const { seed, algorithm, faults = true, tuning = {}, virtualMsMax } = options;
+  const { seed, faults = true, tuning = {}, virtualMsMax } = options;
   checkAmong('options', Object.keys(options), optionNames);
   checkAmong('tuning', Object.keys(tuning), Object.keys(defaultTuning));
   if (!Number.isSafeInteger(seed)) throw optionInvalid('seed', seed, 'a whole number');
-  if (algorithm !== undefined) checkAmong('algorithm', [algorithm], algorithms);
   if (Array.isArray(faults)) checkAmong('faults', faults, workloadStrikeKinds);
   else if (typeof faults !== 'boolean')
     throw optionInvalid('faults', faults, 'true, false or a list of kinds');
@@ -93,12 +93,18 @@ export function checkAmong(option: string, values: readonly string[], allowed: r
     if (!allowed.includes(value)) throw optionInvalid(option, value, allowed.join(', '));
 }
 
-/** A simulation loads no modules. @throws CodedError ERR_OPTION_INVALID */
-export function checkAlgorithm(order: EpochOrder): void {
-  if (order?.algorithm !== undefined) checkAmong('algorithm', [String(order.algorithm)], algorithms);
+/** The order with a path turned into a URL, as a cluster takes it. @throws CodedError ERR_OPTION_INVALID */
+export function withAlgorithmSource(order: EpochOrder): EpochOrder {
+  return order?.algorithm === undefined
+    ? order
+    : { ...order, algorithm: algorithmSource('algorithm', order.algorithm) };
 }
 
 function checkDefinition(option: string, definition: AnyDefinition): void {
   if (typeof definition?.create !== 'function')
-    throw optionInvalid(option, definition, 'what defineStateMachine returns; a simulation loads no modules');
+    throw optionInvalid(
+      option,
+      definition,
+      'what defineStateMachine returns; a simulation loads no state machine from a URL',
+    );
 }

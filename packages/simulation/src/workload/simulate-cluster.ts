@@ -1,6 +1,8 @@
 /** Runs any workload against any state machine, in virtual time and under the faults of a seed. */
+
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { messageOf, optionInvalid } from '@quorate/core';
+import { loadAlgorithm } from '../algorithms.ts';
 import type { StrikeCounts } from '../fault-injector.ts';
 import type { FaultCounts } from '../simulated-cluster.ts';
 import type { NetworkCounts } from '../simulated-network.ts';
@@ -44,7 +46,7 @@ export class SimulationFailure extends Error {
  * and I/O do not run meanwhile.
  *
  * @throws SimulationFailure
- * @throws CodedError ERR_OPTION_INVALID
+ * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
  */
 export async function simulateCluster<Value, D extends AnyDefinition = StateMachineDefinition>(
   options: ClusterSimulationOptions<D>,
@@ -52,6 +54,7 @@ export async function simulateCluster<Value, D extends AnyDefinition = StateMach
 ): Promise<ClusterSimulationResult<Value>> {
   checkOptions(options);
   if (typeof workload !== 'function') throw optionInvalid('workload', workload, 'an async function');
+  const { name } = await loadAlgorithm(options.algorithm ?? 'raft');
   const run = new WorkloadRun(options);
   const { time, trace } = run;
   try {
@@ -77,7 +80,7 @@ export async function simulateCluster<Value, D extends AnyDefinition = StateMach
       trace: trace.text(),
     };
   } catch (error) {
-    const where = `${run.algorithm}, seed ${options.seed}, at ${Math.round(time.nowMs)} ms`;
+    const where = `${name}, seed ${options.seed}, at ${Math.round(time.nowMs)} ms`;
     throw new SimulationFailure(`${where}: ${messageOf(error)}`, error, trace.text());
   }
 }

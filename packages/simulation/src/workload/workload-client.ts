@@ -30,7 +30,7 @@ import {
 import { type Clock, type NodeId, optionInvalid } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import type { ClientNode } from '../simulated-cluster.ts';
-import { type AnyDefinition, checkAlgorithm } from './options.ts';
+import { type AnyDefinition, withAlgorithmSource } from './options.ts';
 import type { WorkloadRun } from './workload-run.ts';
 
 type GroupCalls<D extends AnyDefinition> = Pick<
@@ -180,8 +180,8 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
             this.#named.placementOf(number),
           );
         },
-        reconfigure: async (order, options = {}) => {
-          checkAlgorithm(order);
+        reconfigure: async (given, options = {}) => {
+          const order = withAlgorithmSource(given);
           return this.#named.placementOf(number) === undefined
             ? this.#run.app.orders.reconfigureGroup(number, order, options)
             : this.#named.placed.reconfigure(number, order, options);

@@ -2,7 +2,7 @@
 import type { ChangeOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
 import type { Random } from '@quorate/core';
 import { appName } from '../simulated-app.ts';
-import { type AnyDefinition, checkAlgorithm, checkAmong, checkRelease } from './options.ts';
+import { type AnyDefinition, checkAmong, checkRelease, withAlgorithmSource } from './options.ts';
 import type { Release } from './releases.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import { WorkloadClient } from './workload-client.ts';
@@ -56,10 +56,9 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
     return this.#run.waitFor(() => cluster.leader(group === undefined ? 0 : namedGroups.get(group)));
   }
 
-  /** As `Cluster.reconfigure`, with the built-in algorithms. */
+  /** As `Cluster.reconfigure`; the algorithm may also be a path. */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
-    checkAlgorithm(order);
-    return this.#run.app.orders.reconfigure(order, options);
+    return this.#run.app.orders.reconfigure(withAlgorithmSource(order), options);
   }
 
   /** As `Cluster.replace`. */

@@ -1,9 +1,9 @@
 /** The parts of one run of `simulateCluster`: the cluster, its clients, the faults of the seed and the checks. */
+
 import { setMaxListeners } from 'node:events';
 import {
   defaultTuning,
   type HandOverStep,
-  loadProtocol,
   type ReplicaTuning,
   type ServiceActorDefinition,
 } from '@quorate/consensus';
@@ -17,6 +17,7 @@ import {
   type Random,
   seededRandom,
 } from '@quorate/core';
+import { algorithmSource, loadSimulatedProtocol } from '../algorithms.ts';
 import { calmable, calmNetwork, drawCircumstances } from '../circumstances.ts';
 import { FaultInjector } from '../fault-injector.ts';
 import { drawFaultPlan, type StrikeKind } from '../fault-plan.ts';
@@ -71,14 +72,9 @@ export class WorkloadRun {
   #failure: string | undefined;
 
   constructor(options: ClusterSimulationOptions<AnyDefinition>) {
-    const {
-      seed,
-      algorithm = 'raft',
-      nodes = 3,
-      faults = true,
-      calm = faults === false ? calmable : [],
-    } = options;
+    const { seed, nodes = 3, faults = true, calm = faults === false ? calmable : [] } = options;
     const { time } = this;
+    const algorithm = algorithmSource('algorithm', options.algorithm ?? 'raft');
     this.algorithm = algorithm;
     this.random = seededRandom(seed);
     this.trace = new Trace(options.keepTrace ?? false);
@@ -111,7 +107,7 @@ export class WorkloadRun {
       replica: {
         machine: options.stateMachine,
         tuning: this.#tuning,
-        loadProtocol: async (name) => this.#leaseTime.observeStamps(await loadProtocol(name)),
+        loadProtocol: async (name) => this.#leaseTime.observeStamps(await loadSimulatedProtocol(time, name)),
         onOpened: (opened) => {
           const { node } = opened.replica.status();
           this.#leaseTime.observeState(opened, clockRateOf(node));

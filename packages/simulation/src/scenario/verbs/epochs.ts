@@ -1,5 +1,7 @@
 /** Verbs that change the epoch: other members, another algorithm, a member on a new disk. */
+
 import { CodedError, invariant, type NodeId } from '@quorate/core';
+import { algorithmSource } from '../../algorithms.ts';
 import { SimulatedDisk } from '../../simulated-disk.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';
 import { durationMs, type Verb, verb, wholeNumber } from '../verb.ts';
@@ -79,7 +81,7 @@ export const epochVerbs: readonly Verb[] = [
     runner.begin(change(runner, { members: sorted(NODES) }, durationMs(TIME)));
   }),
   verb('change algorithm to ALGORITHM', (runner, { ALGORITHM }) =>
-    runner.finish(change(runner, { algorithm: ALGORITHM })),
+    runner.finish(change(runner, { algorithm: algorithmSource('algorithm', ALGORITHM) })),
   ),
   verb('replace NODE', (runner, { NODE }) => replace(runner, NODE)),
   verb('replace NODE within TIME', (runner, { NODE, TIME }) => replace(runner, NODE, durationMs(TIME))),

@@ -2,8 +2,10 @@
  * Verbs of orders that an app carries out one after the other: `Cluster.reconfigure`, `Cluster.replace` and
  * `faults.restart`. The verbs of `epochs.ts` ask the leader directly, without an app.
  */
+
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError, type NodeId } from '@quorate/core';
+import { algorithmSource } from '../../algorithms.ts';
 import type { SimulatedApp } from '../../simulated-app.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';
 import { durationMs, type Verb, verb } from '../verb.ts';
@@ -48,7 +50,7 @@ export const orderVerbs: readonly Verb[] = [
   verb('order algorithm ALGORITHM within TIME', (runner, { ALGORITHM, TIME }) =>
     runner.finish(
       give(runner, `algorithm ${ALGORITHM}`, TIME, (app, options) =>
-        app.orders.reconfigure({ algorithm: ALGORITHM }, options),
+        app.orders.reconfigure({ algorithm: algorithmSource('algorithm', ALGORITHM) }, options),
       ),
     ),
   ),

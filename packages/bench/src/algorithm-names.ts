@@ -1,0 +1,29 @@
+/**
+ * What results call an algorithm. Options and plans hold what a cluster is given, which for a protocol of your own is
+ * the URL of its module. Results hold the protocol's name, so that they can be compared between machines.
+ */
+import { optionInvalid, printable } from '@quorate/core';
+import { loadAlgorithm } from '@quorate/simulation';
+
+/** Like the modules themselves, their names are loaded once in a process. */
+const names = new Map<string, string>();
+
+/**
+ * Loads the protocols, so that a wrong path is reported before anything is measured.
+ * @throws CodedError `ERR_MODULE_INVALID`; `ERR_OPTION_INVALID` if two have the same name
+ */
+export async function loadAlgorithmNames(sources: readonly string[]): Promise<void> {
+  for (const [at, source] of sources.entries()) {
+    const name = printable((await loadAlgorithm(source)).name);
+    names.set(source, name);
+    const other = sources.slice(0, at).find((one) => one !== source && names.get(one) === name);
+    if (other === undefined) continue;
+    const allowed = `protocols with different names; this one and ${other} are both named ${name}`;
+    throw optionInvalid('--algorithm', source, allowed);
+  }
+}
+
+/** The name of a built-in algorithm, or of one that {@link loadAlgorithmNames} has loaded. */
+export function algorithmName(source: string): string {
+  return names.get(source) ?? source;
+}

@@ -1,0 +1,62 @@
+/** The algorithm of a simulation: a built-in name, or the module of a protocol by its path or URL. */
+import { pathToFileURL } from 'node:url';
+import { algorithms, loadProtocol, type Protocol } from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
+import type { VirtualTime } from './virtual-time.ts';
+
+/** An algorithm that has been found and loaded. */
+export interface Algorithm {
+  /** What reports call it: the `name` of its protocol. */
+  readonly name: string;
+  /** What a cluster is given: the name of a built-in algorithm, or else the URL of the module. */
+  readonly source: string;
+}
+
+const looksLikePath = /[/\\]|\.[mc]?[jt]sx?$/;
+const loadingMsMax = 30_000;
+
+export function isBuiltIn(algorithm: string): boolean {
+  return algorithms.some((name) => name === algorithm);
+}
+
+/**
+ * Turns a built-in name, a path or a `file:` URL into what `Cluster.start` takes. A relative path starts at the working
+ * directory.
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function algorithmSource(option: string, algorithm: string | URL): string {
+  const text: unknown = algorithm instanceof URL ? algorithm.href : algorithm;
+  if (typeof text === 'string') {
+    if (isBuiltIn(text)) return text;
+    if (text.startsWith('file:') && URL.canParse(text)) return new URL(text).href;
+    if (looksLikePath.test(text) && !text.includes('://')) return pathToFileURL(text).href;
+  }
+  throw optionInvalid(
+    option,
+    text,
+    `${algorithms.join(', ')}, or the path or file: URL of a protocol's module`,
+  );
+}
+
+/**
+ * Loads the protocol that a built-in name, a path or a `file:` URL stands for.
+ * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
+ */
+export async function loadAlgorithm(algorithm: string | URL): Promise<Algorithm> {
+  const source = algorithmSource('algorithm', algorithm);
+  const { name } = await loadProtocol(source, { withinMs: loadingMsMax });
+  // A cluster does not need the name, so a protocol in JavaScript may have none.
+  return {
+    source,
+    name: typeof name === 'string' && name !== '' ? name : source.slice(source.lastIndexOf('/') + 1),
+  };
+}
+
+/** An import takes real time. Virtual time stands still meanwhile, or the run would depend on how long it took. */
+export function loadSimulatedProtocol(
+  time: VirtualTime,
+  source: string,
+): Promise<Protocol<unknown, unknown>> {
+  if (isBuiltIn(source)) return loadProtocol(source);
+  return time.standStillFor(() => loadProtocol(source, { withinMs: loadingMsMax }));
+}
