@@ -46,6 +46,8 @@ const needingIsolation = filesWhere((text) =>
   /take-out\.ts|uncaught-errors\.ts|\bvi\.|memoryUsage|expose.gc|mock\.timers|process\.(on|chdir)/.test(text),
 );
 
+const setupFiles = ['build/fixed-seed.js'];
+
 const skipped = ['**/node_modules/**', '**/dist/**', ...filteredOut()];
 
 function onSources(
@@ -60,6 +62,7 @@ function onSources(
       include,
       exclude: ['**/*.{threads,etcd,nats,install}.test.ts', ...exclude, ...skipped],
       isolate,
+      setupFiles,
       testTimeout: 180_000,
       hookTimeout: 60_000,
       maxWorkers: '100%',
@@ -83,6 +86,7 @@ const selfContained = defineConfig({
           name: 'threads',
           include: ['packages/*/test/**/*.threads.test.ts', '{examples,install}/**/*.threads.test.ts'],
           exclude: skipped,
+          setupFiles,
           testTimeout: 60_000,
           hookTimeout: 60_000,
           pool: 'forks',

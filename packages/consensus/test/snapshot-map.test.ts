@@ -3,8 +3,6 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SnapshotMap } from '../src/snapshot-map.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 async function restored(chunks: AsyncIterable<Uint8Array>): Promise<[string, unknown][]> {
   const map = new SnapshotMap<string, unknown>();
   map.set('from before', 1);

@@ -5,8 +5,6 @@ import { type DeadLetter, defineActor, type OverflowPolicy } from '../src/index.
 import { Mailbox } from '../src/mailbox.ts';
 import { nodes } from './nodes.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 /** The same rules on a plain array. */
 class NaiveMailbox {
   letters: number[] = [];

@@ -2,8 +2,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ConfigurationSet } from '../src/configuration-set.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 test('a set of rows holds each row once, like a set of texts', () => {
   const row = fc.tuple(fc.integer({ min: -2, max: 30 }), fc.constantFrom(0, 1, -1, 0x7fff_ffff), fc.nat(5));
   fc.assert(

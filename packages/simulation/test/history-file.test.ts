@@ -18,8 +18,6 @@ import {
 } from '../src/index.ts';
 import { arbitraryHistory } from './history-twin.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const invokeRead = '{"process":0,"type":"invoke","f":"read"}';
 const invokeWrite = '{"process":0,"type":"invoke","f":"write","key":"k","value":3}';
 

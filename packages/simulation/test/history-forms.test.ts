@@ -14,8 +14,6 @@ import {
   readHistoryFile,
 } from '../src/index.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const lines = [
   '{"process":0,"type":"invoke","f":"append","key":"größe \\"]},{\\\\","value":"жук;"}',
   '{"process":1,"type":"invoke","f":"read","key":"größe \\"]},{\\\\"}',

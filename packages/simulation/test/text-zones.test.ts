@@ -14,8 +14,6 @@ import { TextZones } from '../src/text-zones.ts';
 import { constrains } from '../src/unknown-outcome.ts';
 import { arbitraryHistory } from './history-twin.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 function build(events: readonly HistoryEvent[]): History {
   const builder = new HistoryBuilder();
   for (const event of events) builder.add(event);

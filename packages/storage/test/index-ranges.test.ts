@@ -3,8 +3,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IndexRanges } from '../src/index-ranges.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 test('it has the same content as a plain set after any changes', () => {
   const step = fc.record({ add: fc.boolean(), first: fc.integer({ min: 1, max: 40 }), length: fc.nat(12) });
   fc.assert(

@@ -12,8 +12,6 @@ import {
 } from '../src/index.ts';
 import { arbitraryRecord, describeRecovered, entriesRecord, permitted, promiseClock } from './log-twin.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const pieceBytes = 1024 * 1024;
 
 function open(options: Pick<WriteAheadLogOptions, 'fileSystem'> & Partial<WriteAheadLogOptions>) {

@@ -10,8 +10,6 @@ import {
 } from '../../src/limit/batch.ts';
 import { durableOnQuorum, LimitFollower, LimitLeader } from '../../src/limit/replica.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const commands = ['0000000000000001', '0001000000000002'];
 
 function startLeader(mode: LimitMode = 'decoded') {

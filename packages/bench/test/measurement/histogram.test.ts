@@ -2,8 +2,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LatencyHistogram } from '../../src/measurement/histogram.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 test('nothing recorded has no percentile', () => {
   const histogram = new LatencyHistogram();
   expect(histogram.summary()).toEqual({ p50: null, p90: null, p99: null, p999: null, max: null });

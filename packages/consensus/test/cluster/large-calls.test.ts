@@ -5,8 +5,6 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { ReplicaMessage } from '../../src/replica/message.ts';
 import { outcomeOf, type Question, SessionByHand } from './session-by-hand.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 let hand: SessionByHand;
 
 beforeEach(() => {

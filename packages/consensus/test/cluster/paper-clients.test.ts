@@ -4,8 +4,6 @@ import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { SessionByHand } from './session-by-hand.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 let hand: SessionByHand;
 
 beforeEach(() => {

@@ -5,8 +5,6 @@ import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
 import { decodeMessage, encodeMessage } from '../../src/multi-paxos/message-codec.ts';
 import { accept, accepted, ballot, bytes, entry, heartbeat, prepare, slot } from './member.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const own = ballot(4, 1);
 
 const messages: readonly MultiPaxosMessage[] = [

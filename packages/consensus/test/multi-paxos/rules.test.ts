@@ -20,8 +20,6 @@ import { ReportedValues } from '../../src/multi-paxos/value-adoption.ts';
 import type { Entry } from '../../src/protocol.ts';
 import { ballot, entry, slot, textOf } from './member.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const anyBallot = fc
   .tuple(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 0, max: 4 }))
   .map(([round, ordinal]) => ballot(round, ordinal));

@@ -4,8 +4,6 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isMajority, majorityReached, majoritySize } from '../../src/quorum/majority.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const sizes = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 const membersOf = (count: number): NodeId[] => Array.from({ length: count }, (_, at) => `n${at}` as NodeId);
 

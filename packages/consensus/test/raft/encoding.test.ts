@@ -6,8 +6,6 @@ import type { RaftMessage } from '../../src/raft/message.ts';
 import { decodeMessage, encodeMessage } from '../../src/raft/message-codec.ts';
 import { appendOf, type Untyped } from './lone-server.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const messages: readonly Untyped<RaftMessage>[] = [
   { type: 'pre-vote-request', term: 3, lastIndex: 7, lastTerm: 2 },
   { type: 'pre-vote-reply', term: 3, granted: true },

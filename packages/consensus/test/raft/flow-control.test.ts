@@ -7,8 +7,6 @@ import { InFlight } from '../../src/raft/in-flight.ts';
 import type { Append } from '../../src/raft/message.ts';
 import { LoneServer } from './lone-server.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 describe('what is under way', () => {
   test('is the same as a list of appends, tried at random', () => {
     const step = fc.oneof(

@@ -9,8 +9,6 @@ import { decodeHardState } from '../../src/raft/hard-state.ts';
 import type { RaftMessage } from '../../src/raft/message.ts';
 import { appendOf, LoneServer, type Untyped } from './lone-server.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 /** What is on the disk of a server, write by write; from it the server can be started again. */
 class Disk {
   term = 0;

@@ -8,8 +8,6 @@ import { type LogPosition, RaftLog, type Term } from '../../src/raft/log.ts';
 import { checkTransition, type RoleEvent, type RoleName, roleTable } from '../../src/raft/role-table.ts';
 import { entriesOf, entryOf } from './lone-server.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const at = (index: number, term: number): LogPosition => ({ index: index as LogIndex, term: term as Term });
 const beforeFirst = at(0, 0);
 const ascending = (terms: number[]): number[] => [...terms].sort((a, b) => a - b);

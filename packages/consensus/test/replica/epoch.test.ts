@@ -21,8 +21,6 @@ import {
 } from '../../src/replica/epoch.ts';
 import { firstEpoch } from './first-epoch.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const node = (name: string): NodeId => name as NodeId;
 const at = (index: number): LogIndex => index as LogIndex;
 const second: Epoch = { ...firstEpoch, number: 2, base: at(7), designatedLeader: node('a') };

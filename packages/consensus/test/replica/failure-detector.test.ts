@@ -4,8 +4,6 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FailureDetector } from '../../src/replica/failure-detector.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const [b, c] = ['b', 'c'] as [NodeId, NodeId];
 
 function watchOver(...peers: NodeId[]): FailureDetector {

@@ -3,8 +3,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HandledRequests } from '../../src/replica/clients.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 test('the second copy of a request is not handled, that of another client is', () => {
   const handled = new HandledRequests();
   expect(handled.isFirst('app/client', 1)).toBe(true);

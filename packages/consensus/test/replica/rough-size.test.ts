@@ -4,8 +4,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fittingCount, roughBytes } from '../../src/replica/outcomes.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const value = fc.anything({
   maxDepth: 4,
   withNullPrototype: false,

@@ -4,8 +4,6 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SessionTable } from '../../src/replica/session-table.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const limits = { sessionsMax: 3, idleMsMax: 1_000, windowBatchesMax: 8, resultBytesMax: 64 };
 const results = encodeValue([[1], null]);
 

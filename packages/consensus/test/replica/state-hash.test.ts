@@ -5,8 +5,6 @@ import type { Applied } from '../../src/replica/outcomes.ts';
 import type { BatchHeader } from '../../src/replica/payload.ts';
 import { StateHash } from '../../src/replica/state-hash.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 const header: BatchHeader = { session: 3, batch: 8, acknowledgedBelow: 2 };
 const batch = (results: Uint8Array | undefined, of = header): Applied => ({
   type: 'batch',

@@ -12,8 +12,6 @@ import { type Invariant, invariants } from './invariants.ts';
 import { happen, schedule } from './schedule.ts';
 import { World } from './world.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 type History = Parameters<Invariant>[0];
 type Member = History['members'][number];
 

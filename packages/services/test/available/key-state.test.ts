@@ -11,8 +11,6 @@ import {
 } from '../../src/available/key-state.ts';
 import type { Dot } from '../../src/available/version-vector.ts';
 
-fc.configureGlobal({ seed: 1 });
-
 /** Every put and delete that a node has heard of, with all that its author had heard of when it read. */
 type Twin = ReadonlyMap<string, { readonly isPut: boolean; readonly history: ReadonlySet<string> }>;
 
