@@ -22,7 +22,7 @@ export { blockActor } from './files/block-actor.ts';
 export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';
 export type { FileInfo } from './files/file-info.ts';
-export { Files, filesGroupName } from './files/files.ts';
+export { Files } from './files/files.ts';
 export type {
   CheckOptions,
   FileData,
@@ -33,6 +33,7 @@ export type {
   RmOptions,
   WriteFileOptions,
 } from './files/options.ts';
+export { filesGroupName } from './files/upkeep.ts';
 export type { Entry } from './kv/entry.ts';
 export {
   type DeleteOptions,

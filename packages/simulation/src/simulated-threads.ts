@@ -19,6 +19,8 @@ export class SimulatedThreads {
   };
   readonly #restarting = new Map<NodeId, Promise<void>>();
   readonly #removing = new Set<NodeId>();
+  /** How often each node was removed. A start that a removal has overtaken fails, even if the node was added again. */
+  readonly #removals = new Map<NodeId, number>();
   #isEnded = false;
 
   constructor(parts: { cluster: SimulatedCluster; time: VirtualTime; random: Random }) {
@@ -73,6 +75,7 @@ export class SimulatedThreads {
   async removeNode(name: string): Promise<void> {
     const node = name as NodeId;
     this.#removing.add(node);
+    this.#removals.set(node, (this.#removals.get(node) ?? 0) + 1);
     try {
       await this.kill(node);
       this.#parts.cluster.dismiss(node);
@@ -83,8 +86,9 @@ export class SimulatedThreads {
 
   async #begin(node: NodeId): Promise<void> {
     const { cluster, random } = this.#parts;
+    const removals = this.#removals.get(node);
     await this.#passes(random.next() * beginsMsMax);
-    if (this.#removing.has(node) || !cluster.members.includes(node))
+    if (this.#removing.has(node) || this.#removals.get(node) !== removals || !cluster.members.includes(node))
       throw new CodedError('ERR_STOPPED', `node ${node} was removed`, { node });
     cluster.begin(node);
   }

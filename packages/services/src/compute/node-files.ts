@@ -1,4 +1,4 @@
-/** Reads files of the store for the tasks of one node. It is no `Files`, which would also repair and collect blocks. */
+/** Reads files of the store for the tasks of one node. */
 import { type ServiceContext, serviceActorsOf } from '@quorate/consensus';
 import { Call } from '../client/call.ts';
 import { Lifetime } from '../client/lifetime.ts';
@@ -7,7 +7,7 @@ import { BlockClient } from '../files/block-client.ts';
 import { blockActorName } from '../files/block-message.ts';
 import { type ByteRange, Download, type DownloadParts } from '../files/download.ts';
 import { FileTree } from '../files/file-tree.ts';
-import { filesGroupName } from '../files/files.ts';
+import { filesGroupName } from '../files/upkeep.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 

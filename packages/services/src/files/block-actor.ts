@@ -33,7 +33,7 @@ function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
     case 'verify':
       return keeper.verify(checked(message.name));
     case 'copy':
-      return keeper.copy(checked(message.name), message.sources);
+      return keeper.copy(checked(message.name), message.sources, message.marks);
     case 'list':
       return keeper.list(message.from);
     case 'probe':
@@ -42,12 +42,14 @@ function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
       return keeper.poll(message.scrubEveryMs);
     case 'changed':
       return keeper.noteChange();
+    case 'leave':
+      return keeper.leave();
     case 'begin':
       return keeper.begin(message.token);
     case 'remove':
       return keeper.remove(message.round, message.uploads, message.names.map(checked));
     case 'settle':
-      return keeper.settle(message.round, message.view);
+      return keeper.settle(message.round, message.settled);
     default:
       return assertNever(message, 'message');
   }

@@ -7,6 +7,7 @@ import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
 import { askBlocks, type BlockActors, type BlockMessage } from './block-message.ts';
 import { blockNameOf } from './manifest.ts';
 import { Turns } from './turns.ts';
+import { areSameTargets, type Targets, type WriteFence } from './write-fence.ts';
 
 /** Of all uploads of a client together, and likewise of its readers. */
 const blocksAtOnce = 16;
@@ -21,6 +22,13 @@ const probeEveryMs = 250;
 const searchMsMax = 10_000;
 
 type Put = Extract<BlockMessage, { type: 'put' }>;
+
+export interface BlockWrite {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+  readonly mark: number;
+  readonly replicas: number;
+}
 
 interface PutProgress {
   readonly holders: Set<string>;
@@ -47,11 +55,17 @@ export class BlockClient {
 
   /**
    * Resolves when the block is durable on a majority of its replicas, and on the others unless they are slow.
+   * @returns the nodes among which it has these copies
    * @throws CodedError ERR_DISK_FULL, ERR_DISK_FAILED if the disks that refuse leave no majority
    */
-  put(name: string, bytes: Uint8Array, mark: number, replicas: number, call: Call): Promise<void> {
-    const message = { type: 'put', name, bytes, mark } as const;
-    return this.#writes.run(() => this.#put(message, replicas, call), call.signal);
+  put(write: BlockWrite, fence: WriteFence, call: Call): Promise<Targets> {
+    return this.#writes.run(async () => {
+      if (fence.isDue) await fence.refresh(call);
+      for (;;) {
+        const { targets } = fence;
+        if (await this.#put(write, targets, fence, call)) return targets;
+      }
+    }, call.signal);
   }
 
   /** The verified bytes. @throws CodedError ERR_DATA_LOST */
@@ -59,7 +73,7 @@ export class BlockClient {
     return this.#reads.run(() => this.#get(name, call), call.signal);
   }
 
-  /** Tells the nodes that there may be garbage, so that any client which is open collects it. */
+  /** Tells the nodes that there may be garbage, so that the controller collects it. */
   noteChange(): void {
     for (const node of this.#actors.nodes) this.#notify(node, { type: 'changed' });
   }
@@ -68,20 +82,33 @@ export class BlockClient {
     return (await blockNameOf(bytes, this.#clock)) === name;
   }
 
-  async #put(message: Put, replicas: number, call: Call): Promise<void> {
+  /** @returns false if the targets have changed meanwhile */
+  async #put(
+    { replicas, ...block }: BlockWrite,
+    among: Targets,
+    fence: WriteFence,
+    call: Call,
+  ): Promise<boolean> {
+    const message = { type: 'put', ...block } as const;
     const holders = new Set<string>();
     const refusals = new Map<string, unknown>();
     for (let attempt = 0; ; attempt++) {
       call.throwIfAborted();
-      const nodes = this.#orderFor(message.name);
-      const wanted = Math.min(replicas, nodes.length);
+      const nodes = this.#orderFor(message.name, among.nodes);
+      const wanted = Math.max(1, Math.min(replicas, nodes.length));
       const majority = majoritySize(wanted);
       const others = nodes.filter((node) => !holders.has(node) && !refusals.has(node));
       const sound = others.filter((node) => !this.#suspects.has(node));
-      if (holders.size >= wanted || (holders.size >= majority && (sound.length === 0 || attempt > 1))) return;
-      if (holders.size + others.length < majority) throw [...refusals.values()][0];
+      if (holders.size >= wanted || (holders.size >= majority && (sound.length === 0 || attempt > 1)))
+        return true;
+      if (refusals.size > 0 && holders.size + others.length < majority) throw [...refusals.values()][0];
       const needsSuspects = holders.size + sound.length < majority;
-      if (needsSuspects && attempt > 0) await pause(this.#clock, retryAfterMs, call.signal);
+      if (needsSuspects && attempt > 0) {
+        await pause(this.#clock, retryAfterMs, call.signal);
+        // The nodes may have failed because they are leaving.
+        await fence.refresh(call);
+      }
+      if (!areSameTargets(among, fence.targets)) return false;
       const targets = needsSuspects ? others : sound.slice(0, wanted - holders.size);
       await this.#send(message, targets, { holders, refusals, majority, attempt }, call);
     }
@@ -119,7 +146,7 @@ export class BlockClient {
     const lacking = new Set<string>();
     for (let attempt = 0; ; attempt++) {
       const failures = new Map<string, unknown>();
-      for (const node of this.#orderFor(name)) {
+      for (const node of this.#orderFor(name, this.#actors.nodes)) {
         const options = { timeoutMs: timeoutMsOf(attempt), signal: call.signal };
         const bytes = await askBlocks(this.#actors, node, { type: 'get', name }, options).catch(
           (error: unknown) => {
@@ -149,8 +176,8 @@ export class BlockClient {
   }
 
   /** The suspects last. Those are probed, without a block that would pile up in front of a node that hangs. */
-  #orderFor(name: string): string[] {
-    const nodes = rendezvousOrder(name, this.#actors.nodes);
+  #orderFor(name: string, among: readonly string[]): string[] {
+    const nodes = rendezvousOrder(name, among);
     const suspects = nodes.filter((node) => this.#suspects.has(node));
     for (const node of suspects) {
       if (this.#clock.nowMs() < (this.#suspects.get(node) ?? 0)) continue;

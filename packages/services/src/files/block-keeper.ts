@@ -8,6 +8,7 @@ import {
   type BlockPage,
   type OpenUploads,
   type RoundId,
+  type Settled,
 } from './block-message.ts';
 import { blockNameOf } from './manifest.ts';
 import { RemovalGuard } from './removal-guard.ts';
@@ -25,7 +26,8 @@ export class BlockKeeper {
   /** They stay on the disk until a good copy replaces them. */
   readonly #damaged = new Set<string>();
   #hasChanged = true;
-  #settledView: string | null = null;
+  #settled: Settled | null = null;
+  #isLeaving = false;
   #isStopped = false;
 
   constructor(context: ServiceContext<BlockMessage, unknown>) {
@@ -38,6 +40,8 @@ export class BlockKeeper {
 
   put(name: string, bytes: Uint8Array, mark: number): Promise<null> {
     return this.#inTurn(name, async (lane) => {
+      // The fence keeps a manifest from relying on this copy. Rejecting it lets the upload use another node right away.
+      if (this.#isLeaving) throw new CodedError('ERR_OVERLOADED', 'the node is handing over its blocks', {});
       const staged = lane.stage(bytes);
       if ((await blockNameOf(staged, this.#context.clock)) !== name)
         throw new CodedError('ERR_FRAME_INVALID', `block ${name} has arrived with other bytes`, { name });
@@ -69,8 +73,9 @@ export class BlockKeeper {
     });
   }
 
-  async copy(name: string, sources: readonly string[]): Promise<boolean> {
+  async copy(name: string, sources: readonly string[], marks: readonly number[]): Promise<boolean> {
     const { peers, clock } = this.#context;
+    for (const mark of marks) this.#guard.mark(name, mark);
     for (const source of sources) {
       const bytes = await askBlocks(
         peers,
@@ -108,10 +113,10 @@ export class BlockKeeper {
     return null;
   }
 
-  async poll(scrubEveryMs: number): Promise<string | null> {
+  async poll(scrubEveryMs: number): Promise<Settled | null> {
     await this.#disk.requireWorking();
     void this.#scrubber.goOn(scrubEveryMs);
-    return this.#hasChanged ? null : this.#settledView;
+    return this.#hasChanged ? null : this.#settled;
   }
 
   noteChange(): null {
@@ -119,10 +124,16 @@ export class BlockKeeper {
     return null;
   }
 
+  leave(): null {
+    this.#isLeaving = true;
+    return this.noteChange();
+  }
+
   begin(token: number): string {
     const life = this.#guard.begin(token);
     this.#hasChanged = false;
-    this.#settledView = null;
+    this.#settled = null;
+    this.#isLeaving = false;
     return life;
   }
 
@@ -143,9 +154,9 @@ export class BlockKeeper {
     return kept;
   }
 
-  settle(round: RoundId, view: string): null {
+  settle(round: RoundId, settled: Settled): null {
     this.#guard.requireLatest(round);
-    this.#settledView = view;
+    this.#settled = settled;
     return null;
   }
 

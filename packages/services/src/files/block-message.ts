@@ -27,6 +27,14 @@ export interface BlockPage {
   readonly next: string | null;
 }
 
+/** What a round has left, if no further one is needed. */
+export interface Settled {
+  /** The nodes as the round saw them. */
+  readonly view: string;
+  /** Which blocks lack copies, as a sentence. */
+  readonly problem: string | null;
+}
+
 interface Exchanges {
   /** Answered when the block is durable. */
   put: [{ name: string; bytes: Uint8Array; mark: number }, null];
@@ -34,24 +42,26 @@ interface Exchanges {
   get: [{ name: string }, Uint8Array | null];
   /** Whether an intact copy is durable here. */
   verify: [{ name: string }, boolean];
-  /** Fetches the block from another node. False if none of them gave an intact copy. */
-  copy: [{ name: string; sources: readonly string[] }, boolean];
+  /** Fetches the block from another node. False if none of them gave an intact copy. `marks` protect it as in `put`. */
+  copy: [{ name: string; sources: readonly string[]; marks: readonly number[] }, boolean];
   list: [{ from: string }, BlockPage];
   /** Answered only if the disk answers. */
   probe: [object, null];
   /**
-   * Lets the scrubber go on. Answered only if the disk works, with the `view` of the last round if nothing has changed
+   * Lets the scrubber go on. Answered only if the disk works, with what the last round has left if nothing has changed
    * since it began.
    */
-  poll: [{ scrubEveryMs: number }, string | null];
+  poll: [{ scrubEveryMs: number }, Settled | null];
   /** Some blocks may be needed no more. */
   changed: [object, null];
+  /** The node is handing over its blocks, and rejects `put` until a round begins on it. */
+  leave: [object, null];
   /** Ends all rounds with a lower token. The answer is the life. */
   begin: [{ token: number }, string];
   /** The answer is the names that stay, because an upload or a backup may need them or the disk has failed. */
   remove: [{ round: RoundId; uploads: OpenUploads; names: readonly string[] }, readonly string[]];
-  /** The round has left nothing to do while the nodes are as `view` says. */
-  settle: [{ round: RoundId; view: string }, null];
+  /** The round has left nothing to do while the nodes stay as they are. */
+  settle: [{ round: RoundId; settled: Settled }, null];
 }
 
 export type BlockMessage = {

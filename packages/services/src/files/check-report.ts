@@ -1,4 +1,4 @@
-/** What `check` tells. */
+/** What `check` and `health()` report about the blocks. */
 
 /** A block with fewer intact copies than its files ask for. */
 export interface LackingBlock {
@@ -34,4 +34,19 @@ export interface CheckProgress {
   readonly phase: 'verify' | 'repair';
   readonly done: number;
   readonly total: number;
+}
+
+const pathsNamedMax = 5;
+
+export function namedPaths(paths: readonly string[]): string {
+  const named = paths.slice(0, pathsNamedMax).map((path) => JSON.stringify(path));
+  return named.join(', ') + (paths.length > named.length ? ` and ${paths.length - named.length} more` : '');
+}
+
+/** A sentence for `health()`, or null if no block lacks a copy. */
+export function problemOf(lacking: readonly LackingBlock[]): string | null {
+  if (lacking.length === 0) return null;
+  const counted = lacking.length === 1 ? '1 block of a file lacks' : `${lacking.length} blocks of files lack`;
+  const gone = new Set(lacking.flatMap(({ copies, paths }) => (copies === 0 ? paths : [])));
+  return `${counted} copies${gone.size === 0 ? '' : `; no member that answers has all of ${namedPaths([...gone])}`}`;
 }

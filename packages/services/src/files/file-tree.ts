@@ -17,6 +17,8 @@ import { parentOf, rootPath } from '../names/path.ts';
 import { sizeOf } from '../value.ts';
 import { FileInfo, type StoredFile } from './file-info.ts';
 import { decodeManifest, encodeManifest, keyPrefix, type Manifest } from './manifest.ts';
+import { isFenced } from './stored-blocks.ts';
+import { fenceKey } from './write-fence.ts';
 
 /** Of a directory that is renamed, which is one command. */
 const renamedFilesMax = 5_000;
@@ -60,14 +62,16 @@ export class FileTree {
   async write(
     path: string,
     manifest: Manifest,
-    { ifRevision, ...held }: Conditions,
+    { ifRevision, fenceRevision, ...held }: Conditions & { readonly fenceRevision?: number },
     call: Call,
   ): Promise<FileInfo> {
     const { keys, ranges } = roomFor(path);
     const expected = ifRevision === undefined ? [] : [[keyOf(path), ifRevision] as const];
-    const reads = { keys: [...keys, ...expected], ranges };
+    const fence = fenceRevision === undefined ? [] : [[fenceKey, fenceRevision] as const];
+    const reads = { keys: [...keys, ...expected, ...fence], ranges };
     const revision = await this.#commit(reads, [[keyOf(path), encodeManifest(manifest)]], held, call).catch(
       (error: unknown) => {
+        if (isFenced(error)) throw error;
         throw noRoomFor(path, error) ?? (isConflict(error) ? otherRevision(path, error.details) : error);
       },
     );

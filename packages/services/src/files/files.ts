@@ -1,17 +1,21 @@
 /** The file store as the app uses it. */
 import type { Readable, Writable } from 'node:stream';
-import { type ActorSource, type CallOptions, registerNeededFiles, timeoutMsOf } from '@quorate/consensus';
+import {
+  type ActorSource,
+  type CallOptions,
+  registerNeededFiles,
+  registerService,
+  timeoutMsOf,
+} from '@quorate/consensus';
 import { callApart } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
-import { ServiceGroup } from '../client/service-group.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFlag, checkFunction, invalid } from '../limits.ts';
 import { checkPath, rootPath } from '../names/path.ts';
 import { BlockClient } from './block-client.ts';
-import { type BlockActors, type BlockMessage, blockActorName } from './block-message.ts';
 import type { CheckReport } from './check-report.ts';
 import { Download, type DownloadParts } from './download.ts';
 import type { FileInfo } from './file-info.ts';
@@ -34,18 +38,18 @@ import {
   settingsOf,
   type WriteFileOptions,
 } from './options.ts';
-import { Repairer } from './repairer.ts';
+import type { Repairer } from './repairer.ts';
 import { pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Turns } from './turns.ts';
+import { type FileStore, filesGroupName, openFileStore, startUpkeep } from './upkeep.ts';
 import { Upload, type UploadParts } from './upload.ts';
 import { UploadLeases } from './upload-leases.ts';
+import { WriteFence } from './write-fence.ts';
 
-/** The group that has the manifests. It runs the state machine of the services, on all members. */
-export const filesGroupName = 'quorate-files';
-
-// At the import, so that it holds for the backups of a process that has not opened the store.
+// At the import, so that backups and repairs also work in a process that has not opened the store.
 registerNeededFiles(filesGroupName, neededBlocks);
+registerService(filesGroupName, startUpkeep);
 
 const readFileBytesMax = 2 ** 31 - 1;
 
@@ -66,29 +70,21 @@ const allowed = {
  */
 export class Files implements AsyncDisposable {
   readonly #lifetime: Lifetime;
-  readonly #parts: UploadParts & DownloadParts & IdleLimits;
+  readonly #parts: UploadParts & DownloadParts & IdleLimits & FilesSettings;
   readonly #repairer: Repairer;
   /** By path. Appends of one client take turns, since all but one would have to begin again. */
   readonly #appends = new Map<string, Turns>();
 
-  /** A cluster has one store. Blocks are repaired and collected while at least one `Files` is open. */
+  /** A cluster has one store. It repairs and collects the blocks in the background, also while no `Files` is open. */
   static async open(cluster: ActorSource, options: FilesOptions = {}): Promise<Files> {
     using call = openingCall(cluster, options, allowed.open);
     const settings = settingsOf(options);
-    const module = new URL('./block-actor.js', import.meta.url);
-    const [group, actors] = await Promise.all([
-      ServiceGroup.open(cluster, filesGroupName, call.remaining()),
-      cluster.spawn<BlockMessage>(blockActorName, module, call.remaining()),
-    ]);
-    return new Files(cluster, group, actors, settings);
+    const store = await openFileStore(cluster, call);
+    store.background.tune(options);
+    return new Files(store, settings);
   }
 
-  private constructor(
-    cluster: ActorSource,
-    group: ServiceGroup,
-    actors: BlockActors,
-    settings: FilesSettings,
-  ) {
+  private constructor({ group, actors, repairer }: FileStore, settings: FilesSettings) {
     const { clock } = group;
     this.#lifetime = new Lifetime(group, 'Files');
     const background = this.#lifetime.call({});
@@ -102,10 +98,10 @@ export class Files implements AsyncDisposable {
       leases,
       tree: new FileTree(group),
       blocks: new BlockClient(actors, clock, background.signal),
+      fence: new WriteFence(group, actors),
       uploadLeases: new UploadLeases(this.#lifetime, leases, settings.ttlMs),
     };
-    this.#repairer = new Repairer({ ...settings, cluster, group, actors, leases });
-    void this.#repairer.keepRepaired(background);
+    this.#repairer = repairer;
   }
 
   /**
@@ -240,10 +236,12 @@ export class Files implements AsyncDisposable {
     checkFunction('onProgress', onProgress);
     using call = this.#lifetime.call(options);
     await this.#parts.uploadLeases.endUnused(call);
-    return await this.#repairer.check(repair, (progress) => callApart(onProgress, progress), call);
+    const { lostAfterMs, scrubEveryMs, ttlMs } = this.#parts;
+    const terms = { lostAfterMs, scrubEveryMs, ttlMs, repairs: repair };
+    return await this.#repairer.check(terms, (progress) => callApart(onProgress, progress), call);
   }
 
-  /** Ends the calls and streams of this object with `ERR_STOPPED`, and its repairs. */
+  /** Ends the calls and streams of this object with `ERR_STOPPED`. */
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();

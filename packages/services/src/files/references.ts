@@ -10,6 +10,7 @@ import type { StoredValue } from '../value.ts';
 import type { OpenUploads } from './block-message.ts';
 import { blocksOf, decodeManifest, keyPrefix } from './manifest.ts';
 import { breaksFor } from './turns.ts';
+import { decodeFence, fenceKey } from './write-fence.ts';
 
 export interface NeededBlock {
   /** The most that a file or reader asks for. */
@@ -22,6 +23,8 @@ export interface References {
   readonly files: number;
   readonly blocks: ReadonlyMap<string, NeededBlock>;
   readonly uploads: OpenUploads;
+  /** Whether a hand-over has set the fence for writers. */
+  readonly isFenced: boolean;
 }
 
 type Entries = Map<string, readonly [revision: number, value: StoredValue]>;
@@ -60,6 +63,8 @@ export class ReferenceReader {
     const blocks = new Map<string, NeededBlock>();
     const marks: number[] = [];
     const takeBreak = breaksFor(this.#group.clock);
+    const fence = entries.get(fenceKey);
+    entries.delete(fenceKey);
     let files = 0;
     for (const [key, [written, value]] of entries) {
       if (key.startsWith(keyPrefix.upload)) {
@@ -77,7 +82,12 @@ export class ReferenceReader {
         await takeBreak();
       }
     }
-    return { files, blocks, uploads: { revision, marks } };
+    return {
+      files,
+      blocks,
+      uploads: { revision, marks },
+      isFenced: fence !== undefined && decodeFence(fence[1]) !== null,
+    };
   }
 
   #ask<Answer>(query: Query, call: Call): Promise<Answer> {

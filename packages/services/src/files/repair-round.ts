@@ -6,8 +6,8 @@
  */
 import type { Clock } from '@quorate/core';
 import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
-import type { RoundId } from './block-message.ts';
-import type { CheckProgress, CheckReport, LackingBlock } from './check-report.ts';
+import type { RoundId, Settled } from './block-message.ts';
+import { type CheckProgress, type CheckReport, type LackingBlock, problemOf } from './check-report.ts';
 import type { NodeSurvey } from './node-survey.ts';
 import type { References } from './references.ts';
 import { breaksFor, forEachAtOnce } from './turns.ts';
@@ -26,10 +26,10 @@ export interface RoundParts {
 }
 
 export class RepairRound {
+  readonly references: References;
   readonly #parts: RoundParts;
   readonly #survey: NodeSurvey;
   readonly #ids: ReadonlyMap<string, RoundId>;
-  readonly #references: References;
   /** By node. */
   readonly #unneeded = new Map<string, string[]>();
   /** Nodes that could not write a copy, which are not given another in this round. */
@@ -55,14 +55,19 @@ export class RepairRound {
     this.#parts = parts;
     this.#survey = parts.survey;
     this.#ids = ids;
-    this.#references = references;
+    this.references = references;
     for (const copies of parts.survey.copies.values())
       for (const isIntact of copies.values()) if (!isIntact) this.#counts.damaged += 1;
   }
 
   /** How many files and blocks the round had to look at. */
   get entries(): number {
-    return this.#references.files + this.#survey.copies.size;
+    return this.references.files + this.#survey.copies.size;
+  }
+
+  /** Whether everything that the round has attempted so far has succeeded. */
+  get isComplete(): boolean {
+    return this.#isComplete && !this.#survey.hasFailures;
   }
 
   /** @param untilMs after this time no further block is begun */
@@ -78,8 +83,24 @@ export class RepairRound {
       onProgress({ phase: 'repair', done: ++done, total: misplaced.length });
     });
     for (const name of this.#survey.copies.keys())
-      if (!this.#references.blocks.has(name)) this.#discard(name, this.#survey.holdersOf(name));
+      if (!this.references.blocks.has(name)) this.#discard(name, this.#survey.holdersOf(name));
     await Promise.all([...this.#ids].map(([node, round]) => this.#remove(node, round)));
+  }
+
+  /**
+   * Brings a block onto its first `replicas` nodes, and removes nothing.
+   * @param marks of the uploads that may need the block
+   * @returns whether a member has a copy that was verified in this round
+   */
+  async secure(name: string, replicas: number, marks: readonly number[] = []): Promise<boolean> {
+    const verified = new Set<string>();
+    // Each turn of the loop finds an intact copy, or rules out one that was taken for intact.
+    for (;;) {
+      await this.#fill(name, replicas, verified, marks);
+      const [holder] = this.#survey.intactHoldersOf(name);
+      if (verified.size > 0 || holder === undefined) return verified.size > 0;
+      if (await this.verify(name, holder)) return true;
+    }
   }
 
   /**
@@ -98,13 +119,18 @@ export class RepairRound {
   }
 
   /** A node that cannot take the block is passed over; one that is away is not. @returns those that have it */
-  async #fill(name: string, replicas: number, verified: Set<string>): Promise<string[]> {
+  async #fill(
+    name: string,
+    replicas: number,
+    verified: Set<string>,
+    marks: readonly number[] = [],
+  ): Promise<string[]> {
     const kept: string[] = [];
     let away = 0;
     for (const node of rendezvousOrder(name, this.#parts.placed)) {
       if (kept.length + away === replicas) break;
       if (this.#survey.intactHoldersOf(name).includes(node)) kept.push(node);
-      else if (await this.#copy(name, node)) {
+      else if (await this.#copy(name, node, marks)) {
         kept.push(node);
         verified.add(node);
       } else if (!this.#survey.reachable.has(node)) away += 1;
@@ -120,18 +146,26 @@ export class RepairRound {
   }
 
   /** Tells the nodes if no further round is needed. An open upload or reader may leave garbage without telling them. */
-  async settle(view: string): Promise<void> {
-    const { blocks, uploads } = this.#references;
-    if (!this.#isComplete || this.#survey.hasFailures || uploads.marks.length > 0) return;
+  async settle(settled: Settled): Promise<void> {
+    const { blocks, uploads } = this.references;
+    if (!this.isComplete || uploads.marks.length > 0) return;
     for (const { paths } of blocks.values()) if (paths.length === 0) return;
     await Promise.all(
-      [...this.#ids].map(([node, round]) => this.#survey.ask(node, { type: 'settle', round, view })),
+      [...this.#ids].map(([node, round]) => this.#survey.ask(node, { type: 'settle', round, settled })),
     );
   }
 
-  async report(): Promise<CheckReport> {
+  /** For `health()`. A cluster with fewer members than `replicas` cannot have more copies, so that is no problem. */
+  async problem(): Promise<string | null> {
+    const { length } = this.#parts.members;
+    return problemOf(
+      (await this.#lacking()).filter(({ copies, paths }) => copies < length && paths.length > 0),
+    );
+  }
+
+  async #lacking(): Promise<LackingBlock[]> {
     const survey = this.#survey;
-    const { files, blocks } = this.#references;
+    const { blocks } = this.references;
     const takeBreak = breaksFor(this.#parts.clock);
     const lacking: LackingBlock[] = [];
     for (const [block, { replicas, paths }] of blocks) {
@@ -139,7 +173,14 @@ export class RepairRound {
       if (copies < replicas) lacking.push({ block, copies, missing: replicas - copies, paths });
       await takeBreak();
     }
-    lacking.sort((one, other) => one.copies - other.copies);
+    return lacking.sort((one, other) => one.copies - other.copies);
+  }
+
+  async report(): Promise<CheckReport> {
+    const survey = this.#survey;
+    const { files, blocks } = this.references;
+    const lacking = await this.#lacking();
+    const takeBreak = breaksFor(this.#parts.clock);
     let excess = 0;
     for (const name of survey.copies.keys()) {
       excess += Math.max(0, survey.holdersOf(name).length - (blocks.get(name)?.replicas ?? 0));
@@ -154,23 +195,24 @@ export class RepairRound {
     const survey = this.#survey;
     const takeBreak = breaksFor(this.#parts.clock);
     const misplaced: { name: string; replicas: number; copies: number }[] = [];
-    for (const [name, { replicas }] of this.#references.blocks) {
+    for (const [name, { replicas }] of this.references.blocks) {
       const intact = survey.intactHoldersOf(name);
       const wanted = rendezvousOrder(name, this.#parts.placed)
         .slice(0, replicas)
         .filter((node) => survey.reachable.has(node));
       const isInPlace =
         wanted.every((node) => intact.includes(node)) && survey.holdersOf(name).length <= replicas;
-      if (!isInPlace && intact.length > 0) misplaced.push({ name, replicas, copies: intact.length });
+      if (!isInPlace && survey.sourcesOf(name).length > 0)
+        misplaced.push({ name, replicas, copies: intact.length });
       await takeBreak();
     }
     return misplaced.sort((one, other) => one.copies - other.copies);
   }
 
-  async #copy(name: string, node: string): Promise<boolean> {
-    const sources = rendezvousOrder(name, this.#survey.intactHoldersOf(name));
+  async #copy(name: string, node: string, marks: readonly number[]): Promise<boolean> {
+    const sources = this.#survey.sourcesOf(name);
     if (sources.length === 0 || this.#refusing.has(node)) return false;
-    const isCopied = await this.#survey.ask(node, { type: 'copy', name, sources });
+    const isCopied = await this.#survey.ask(node, { type: 'copy', name, sources, marks });
     if (isCopied === undefined) this.#refusing.add(node);
     if (isCopied === false) this.#isComplete = false;
     if (isCopied !== true) return false;
@@ -189,7 +231,7 @@ export class RepairRound {
 
   /** Asks at least once, so that the node can forget the marks of uploads that have ended. */
   async #remove(node: string, round: RoundId): Promise<void> {
-    const { uploads } = this.#references;
+    const { uploads } = this.references;
     const all = this.#unneeded.get(node) ?? [];
     for (let at = 0; at === 0 || at < all.length; at += removalsAtOnce) {
       const names = all.slice(at, at + removalsAtOnce);

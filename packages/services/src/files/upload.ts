@@ -2,19 +2,18 @@
 import { type Clock, CodedError, hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
-import type { BlockClient } from './block-client.ts';
 import type { FileInfo, StoredFile } from './file-info.ts';
 import { type FileTree, otherRevision } from './file-tree.ts';
 import { type Block, blockNameOf, blocksOf, checkBlockCount, manifestOf } from './manifest.ts';
+import { StoredBlocks, type StoredBlocksParts } from './stored-blocks.ts';
 import { UploadHold, type UploadHoldParts } from './upload-hold.ts';
 
 /** Of one upload or reader. It bounds their memory. */
 export const blocksUnderWayMax = 4;
 
-export interface UploadParts extends UploadHoldParts {
+export interface UploadParts extends UploadHoldParts, StoredBlocksParts {
   readonly clock: Clock;
   readonly tree: FileTree;
-  readonly blocks: BlockClient;
   readonly blockBytes: number;
 }
 
@@ -23,6 +22,7 @@ export class Upload implements Disposable {
   readonly #parts: UploadParts;
   readonly #call: Call;
   readonly #hold: UploadHold;
+  readonly #blocks: StoredBlocks;
   /** In the order of the file. */
   readonly #stored: Block[] = [];
   readonly #underWay: Promise<Block>[] = [];
@@ -36,6 +36,7 @@ export class Upload implements Disposable {
     this.#parts = parts;
     this.#call = call;
     this.#hold = new UploadHold(parts, call);
+    this.#blocks = new StoredBlocks(parts, call);
     call.lateError = () =>
       new CodedError('ERR_ASK_TIMEOUT', 'the file was not written in time, and is as it was', {});
   }
@@ -142,10 +143,10 @@ export class Upload implements Disposable {
   }
 
   #store(bytes: Uint8Array, replicas: number): Promise<Block> {
-    const { clock, blocks } = this.#parts;
+    const { clock } = this.#parts;
     return this.#hold.store(async (mark) => {
       const name = await blockNameOf(bytes, clock);
-      await blocks.put(name, bytes, mark, replicas, this.#call);
+      await this.#blocks.put({ name, bytes, mark, replicas });
       return { name, size: bytes.length };
     });
   }
@@ -158,10 +159,17 @@ export class Upload implements Disposable {
     ifRevision: number | undefined,
   ): Promise<FileInfo> {
     const { tree, clock } = this.#parts;
-    const conditions = conditionsOf({ ifRevision, lease: this.#hold.lease?.keeper });
-    const info = await tree.write(path, manifestOf(blocks, replicas, clock.wallMs()), conditions, this.#call);
-    // The nodes that were given a block know it already.
-    if (this.#hold.lease === undefined) this.#parts.blocks.noteChange();
+    const { lease } = this.#hold;
+    const conditions = conditionsOf({ ifRevision, lease: lease?.keeper });
+    const manifest = manifestOf(blocks, replicas, clock.wallMs());
+    if (lease !== undefined) {
+      return this.#blocks.commit(blocks, { mark: lease.mark, replicas }, (fenceRevision) =>
+        tree.write(path, manifest, { ...conditions, fenceRevision }, this.#call),
+      );
+    }
+    const info = await tree.write(path, manifest, conditions, this.#call);
+    // No block was stored, so the nodes have not heard of this change, which may have left garbage.
+    this.#parts.blocks.noteChange();
     return info;
   }
 }

@@ -22,6 +22,7 @@ import type { RebalanceProgress } from '../shard/rebalancer.ts';
 import { hashedPartOf } from '../shard/shard-of.ts';
 import { type ShardStatus, statusOfShards } from '../shard/shard-status.ts';
 import { Shards } from '../shard/shards.ts';
+import { lostAfterMsDefault, shardUpkeepOf } from '../shard/upkeep.ts';
 import { Recovery } from '../transactions/recovery.ts';
 import { transact } from '../transactions/transact.ts';
 import type { Transaction } from '../transactions/transaction.ts';
@@ -92,10 +93,12 @@ export class Kv implements AsyncDisposable {
   /** A cluster has one store, which its first opening makes. */
   static async open(cluster: GroupSource, options: KvOptions = {}): Promise<Kv> {
     using call = openingCall(cluster, options, allowed.open);
-    const { lostAfterMs = 30_000 } = options;
+    const { lostAfterMs = lostAfterMsDefault } = options;
     checkLayout(options);
     checkWhole('lostAfterMs', lostAfterMs, 1_000, 7 * 24 * 3_600_000);
-    return new Kv(await Shards.open(cluster, await openRoot(cluster, call), options, call), lostAfterMs);
+    const shards = await Shards.open(cluster, await openRoot(cluster, call), options, call);
+    shardUpkeepOf(shards.root).tune(options);
+    return new Kv(shards, lostAfterMs);
   }
 
   private constructor(shards: Shards, lostAfterMs: number) {
@@ -110,7 +113,6 @@ export class Kv implements AsyncDisposable {
     this.#keys = new KeyCalls(this.#lifetime, shards, this.#recovery);
     // An earlier process may have ended in the middle of a transaction.
     for (const shard of shards.under('')) this.#recovery.sweepSoon(shard);
-    void shards.rebalancer?.keepReplicated(lostAfterMs, background);
   }
 
   async get<T = unknown>(key: string, options: ReadOptions = noOptions): Promise<Entry<T> | undefined> {

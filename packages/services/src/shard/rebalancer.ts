@@ -35,7 +35,7 @@ const stuckAfterMs = 30_000;
 /** A move is given up when a node that it needs has been silent for so long. */
 const abandonAfterMs = 2_000;
 const retryAfterMs = 250;
-const checksPerLoss = 6;
+export const checksPerLoss = 6;
 
 export class Rebalancer {
   readonly #cluster: GroupSource;
@@ -107,7 +107,6 @@ export class Rebalancer {
       const lostInMs = members.map(({ silentForMs }) => lostAfterMs + 1 - silentForMs);
       return Math.min(everyMs, ...lostInMs.filter((ms) => ms > 0));
     };
-    await pause(this.#cluster.clock, everyMs, call.signal);
     while (!call.signal.aborted) {
       // What fails is tried again at the next check, and `kv.shards()` shows it meanwhile.
       const nextInMs = await this.#inTurn(call, repair).catch(() => everyMs);

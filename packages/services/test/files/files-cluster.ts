@@ -113,6 +113,9 @@ export function observed(
         get nodes() {
           return actors.nodes;
         },
+        get voters() {
+          return actors.voters;
+        },
         at: (node) => ({
           address: actors.at(node).address,
           tell: (message) => actors.at(node).tell(message),

@@ -1,0 +1,48 @@
+/** Replaces the copies of shards on lost nodes. The controller of a cluster runs it, whether or not a `Kv` is open. */
+import { type ControlledService, type GroupSource, registerService } from '@quorate/consensus';
+import { pause } from '../client/abort.ts';
+import { Call } from '../client/call.ts';
+import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
+import { TunedWork } from '../client/tuned-work.ts';
+import { checksPerLoss } from './rebalancer.ts';
+import { Shards } from './shards.ts';
+
+export const lostAfterMsDefault = 30_000;
+
+/** By root group. */
+const works = new WeakMap<ServiceGroup, TunedWork<{ lostAfterMs: number }>>();
+
+// The first shard exists only after the layout was fixed, so the controller never fixes one.
+registerService(`${servicesGroupName}-0`, start);
+
+export function shardUpkeepOf(root: ServiceGroup): TunedWork<{ lostAfterMs: number }> {
+  const work = works.get(root) ?? new TunedWork({ lostAfterMs: lostAfterMsDefault });
+  works.set(root, work);
+  return work;
+}
+
+async function start(cluster: GroupSource, signal: AbortSignal): Promise<ControlledService> {
+  const { clock } = cluster;
+  using opening = new Call(clock, { signal });
+  const root = await ServiceGroup.open(cluster, servicesGroupName, {
+    ...opening.remaining(),
+    waitForLeader: false,
+  });
+  void shardUpkeepOf(root).run(clock, signal, async ({ lostAfterMs }, call) => {
+    // The pause comes first, because the app may still be creating the other shards.
+    await pause(clock, lostAfterMs / checksPerLoss, call.signal);
+    const shards = Shards.of(root) ?? (await openShards(cluster, root, call));
+    await shards?.rebalancer?.keepReplicated(lostAfterMs, call);
+  });
+  return {};
+}
+
+/** A failure is retried after the next pause. */
+async function openShards(
+  cluster: GroupSource,
+  root: ServiceGroup,
+  outer: Call,
+): Promise<Shards | undefined> {
+  using call = new Call(cluster.clock, { signal: outer.signal });
+  return await Shards.open(cluster, root, {}, call).catch(() => undefined);
+}

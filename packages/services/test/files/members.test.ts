@@ -1,0 +1,190 @@
+// @module-tag slow
+/** Files while the members change, step by step. `changing-members.test.ts` does the same at random and under faults. */
+import type { ChangeProgress } from '@quorate/consensus';
+import { expect, test } from 'vitest';
+import { Files, type FilesOptions } from '../../src/index.ts';
+import { codeOf } from '../calm-cluster.ts';
+import { range } from '../contract/steps.ts';
+import { Hold } from '../intercept.ts';
+import { blockBytes, contentOf, copiesOn, eventually, observed, untilExactly } from './files-cluster.ts';
+import { runInSimulation, type SimulatedFilesCluster, type SimulationOptions } from './in-simulation.ts';
+
+const contents = range(12).map((at) => contentOf(`file ${at}`, 2 * blockBytes));
+const film = contentOf('film', 16 * blockBytes);
+
+async function writeAll(files: Files): Promise<void> {
+  for (const [at, content] of contents.entries()) await files.writeFile(`/${at}`, content);
+}
+
+async function expectAll(files: Files): Promise<void> {
+  for (const [at, content] of contents.entries()) expect(await files.readFile(`/${at}`)).toEqual(content);
+}
+
+function withStore(
+  options: FilesOptions,
+  run: (files: Files, cluster: SimulatedFilesCluster) => Promise<void>,
+): () => Promise<void> {
+  return () =>
+    runInSimulation({ nodes: 3 }, async (cluster) => {
+      await using files = await Files.open(cluster.simulated, { blockBytes, ...options });
+      await writeAll(files);
+      await run(files, cluster);
+    });
+}
+
+for (const replicas of [1, 3]) {
+  test(
+    `with ${replicas} replicas, a move to other members takes all files along and reports its progress`,
+    withStore({ replicas }, async (files, cluster) => {
+      const progress: ChangeProgress[] = [];
+      await cluster.simulated.reconfigure(
+        { members: ['d', 'e', 'f'] },
+        { onProgress: (one) => progress.push(one) },
+      );
+      expect(new Set((await copiesOn(cluster, ['d', 'e', 'f'])).values())).toEqual(new Set([replicas]));
+      await expectAll(files);
+      expect(progress).toContainEqual({ phase: 'copy', name: 'quorate-files', done: 24, total: 24 });
+      expect([...new Set(progress.map(({ phase }) => phase))]).toEqual(['copy', 'catch-up', 'leave']);
+    }),
+  );
+
+  test(
+    `with ${replicas} replicas, all nodes can be replaced in a row during an upload`,
+    withStore({ replicas }, async (files, cluster) => {
+      async function* source(): AsyncGenerator<Uint8Array> {
+        yield film.subarray(0, 12 * blockBytes);
+        await cluster.simulated.sleep(100);
+        for (const node of ['a', 'b', 'c']) await cluster.simulated.replace(node);
+        yield film.subarray(12 * blockBytes);
+      }
+      await files.writeFile('/film', source());
+      expect((await files.check({ repair: false })).lacking).toEqual([]);
+      expect(await files.readFile('/film')).toEqual(film);
+      await expectAll(files);
+    }),
+  );
+}
+
+test(
+  'a manifest that is in flight during the hand-over does not commit with its blocks on the node that was wiped',
+  withStore({ replicas: 1 }, async (files, { simulated, addClient }) => {
+    const hold = new Hold();
+    const before = (command: unknown) =>
+      JSON.stringify(command).includes('file:/film') ? hold.pass() : undefined;
+    await using other = await Files.open(observed(addClient(), { before }), { blockBytes, replicas: 1 });
+    const written = other.writeFile('/film', film);
+    await hold.reached;
+    await simulated.replace('a');
+    hold.release();
+    await written;
+    await simulated.replace('b');
+    expect(await files.readFile('/film')).toEqual(film);
+  }),
+);
+
+test(
+  'blocks are not stored on nodes that are still joining',
+  withStore({}, async (files, cluster) => {
+    const { simulated } = cluster;
+    const joiners = ['d', 'e', 'f', 'g'];
+    const change = codeOf(
+      simulated.reconfigure({ members: ['a', 'b', 'c', ...joiners] }, { stallTimeoutMs: 5_000 }),
+    );
+    const cutOff = new Set<string>();
+    while (cutOff.size < joiners.length) {
+      for (const to of joiners.filter((node) => simulated.nodes.includes(node) && !cutOff.has(node))) {
+        for (const from of ['a', 'b', 'c']) await simulated.faults.link({ from, to, partitioned: true });
+        cutOff.add(to);
+      }
+      await simulated.sleep(0.01);
+    }
+    await simulated.sleep(1_000);
+    await files.writeFile('/film', film);
+    expect((await copiesOn(cluster, joiners)).size).toBe(0);
+    expect(await change).toBe('ERR_NO_QUORUM');
+    expect(await files.readFile('/film')).toEqual(film);
+  }),
+);
+
+test(
+  'a live node that cannot hand over its last copies stays, unless the change is forced',
+  withStore({ replicas: 1 }, async (files, { simulated }) => {
+    simulated.faults.disk('c', { fail: { errno: 'EIO', on: ['read'] } });
+    const rejected = { code: 'ERR_DATA_LOST', details: { option: 'force', nodes: ['c'] } };
+    await expect(simulated.replace('c')).rejects.toMatchObject(rejected);
+    await expect(simulated.reconfigure({ members: ['a', 'b', 'd'] })).rejects.toMatchObject(rejected);
+    expect(simulated.nodes).toEqual(['a', 'b', 'c']);
+    await simulated.faults.heal();
+    await files.check();
+    await expectAll(files);
+    await simulated.faults.pause('c');
+    await expect(simulated.reconfigure({ members: ['a', 'b'] })).rejects.toMatchObject(rejected);
+    await simulated.reconfigure({ members: ['a', 'b'] }, { force: true });
+    expect((await files.check()).lacking).not.toEqual([]);
+  }),
+);
+
+test(
+  'a node whose only copies the others cannot store stays, and accepts blocks again',
+  withStore({ replicas: 1 }, async (files, cluster) => {
+    const { simulated } = cluster;
+    for (const node of ['a', 'b']) simulated.faults.disk(node, { fail: { errno: 'ENOSPC', on: ['rename'] } });
+    expect(await codeOf(simulated.replace('c'))).toBe('ERR_DATA_LOST');
+    await files.writeFile('/film', film, { timeoutMs: 10_000 });
+    await expectAll(files);
+  }),
+);
+
+test(
+  'a node that is down with the last copies on its disk is restarted to hand them over',
+  withStore({ replicas: 1 }, async (files, { simulated }) => {
+    await simulated.faults.kill('c');
+    await simulated.replace('c');
+    await expectAll(files);
+  }),
+);
+
+test(
+  'a node that is down is removed without waiting for it if the others have its blocks',
+  withStore({}, async (_, cluster) => {
+    await cluster.faults.kill('c');
+    await cluster.simulated.sleep(1_000);
+    await cluster.simulated.reconfigure({ members: ['a', 'b', 'd'] }, { timeoutMs: 3_000 });
+    expect([...(await copiesOn(cluster, ['d'])).values()]).toEqual(range(24).map(() => 1));
+  }),
+);
+
+test('a change that keeps making progress has no deadline', () => {
+  let beforeOpen = async (): Promise<void> => undefined;
+  const spoilDisk: SimulationOptions['spoilDisk'] = (disk) => ({
+    ...disk,
+    open: (...given) => beforeOpen().then(() => disk.open(...given)),
+  });
+  return runInSimulation({ nodes: 3, spoilDisk }, async ({ simulated }) => {
+    const files = await Files.open(simulated, { blockBytes });
+    await writeAll(files);
+    beforeOpen = () => simulated.sleep(400);
+    const beganMs = simulated.clock.nowMs();
+    await simulated.reconfigure({ members: ['d', 'e', 'f'] }, { stallTimeoutMs: 5_000 });
+    expect(simulated.clock.nowMs() - beganMs).toBeGreaterThan(10_000);
+    await expectAll(files);
+  });
+});
+
+test(
+  'blocks are repaired and collected while no Files is open',
+  withStore({}, async (files, cluster) => {
+    await files.writeFile('/film', film);
+    await files.rm('/film');
+    await files.close();
+    await cluster.simulated.reconfigure({ members: ['a', 'b', 'c', 'd'] });
+    await cluster.faults.kill('a');
+    await eventually(
+      cluster.clock,
+      'the copies of the lost node were not made again',
+      async () => [...(await copiesOn(cluster, ['b', 'c', 'd'])).values()].every((copies) => copies === 3),
+      60_000,
+    );
+    await untilExactly(cluster, contents, ['b', 'c', 'd']);
+  }),
+);
