@@ -8,7 +8,6 @@ import { algorithms, type ChangeOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import type { WorkloadCluster } from '@quorate/simulation';
 import { describe, expect, test } from 'vitest';
-import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { first, second } from '../../../simulation/test/journal-versions.ts';
 import { Files, serviceStateMachines } from '../../src/index.ts';
@@ -114,23 +113,7 @@ describe.each(algorithms)('%s', (algorithm) => {
   );
 });
 
-const plantedBugs: readonly (readonly [bug: string, seed: number, removal: Removal])[] = [
-  [
-    'nodes leave without a hand-over',
-    1,
-    doesNothing('services/src/files/block-hand-over.ts#BlockHandOver#run'),
-  ],
-  [
-    'blocks are stored on nodes without a vote',
-    1,
-    method(
-      'services/src/files/block-client.ts#BlockClient#put',
-      (put) => (self, write, fence, call) => put.call(self, write, fence, call),
-    ),
-  ],
-];
-
-test.each(plantedBugs.slice(0, 1))('red when %s', async (_, seed, removal) => {
-  await takeOut([removal]);
-  await expect(play({ seed }).finally(putAllBack)).rejects.toThrow(/was lost/);
+test('red when nodes leave without a hand-over', async () => {
+  await takeOut([doesNothing('services/src/files/block-hand-over.ts#BlockHandOver#run')]);
+  await expect(play({ seed: 1 }).finally(putAllBack)).rejects.toThrow(/was lost/);
 });

@@ -6,7 +6,15 @@ import { Files, type FilesOptions } from '../../src/index.ts';
 import { codeOf } from '../calm-cluster.ts';
 import { range } from '../contract/steps.ts';
 import { Hold } from '../intercept.ts';
-import { blockBytes, contentOf, copiesOn, eventually, observed, untilExactly } from './files-cluster.ts';
+import {
+  blockBytes,
+  blockNamesOf,
+  contentOf,
+  copiesOn,
+  eventually,
+  observed,
+  untilExactly,
+} from './files-cluster.ts';
 import { runInSimulation, type SimulatedFilesCluster, type SimulationOptions } from './in-simulation.ts';
 
 const contents = range(12).map((at) => contentOf(`file ${at}`, 2 * blockBytes));
@@ -66,19 +74,20 @@ for (const replicas of [1, 3]) {
 }
 
 test(
-  'a manifest that is in flight during the hand-over does not commit with its blocks on the node that was wiped',
-  withStore({ replicas: 1 }, async (files, { simulated, addClient }) => {
+  'a manifest that is in flight during a change commits only when the new members have its copies',
+  withStore({}, async (_, cluster) => {
     const hold = new Hold();
     const before = (command: unknown) =>
       JSON.stringify(command).includes('file:/film') ? hold.pass() : undefined;
-    await using other = await Files.open(observed(addClient(), { before }), { blockBytes, replicas: 1 });
+    // This client has not heard of the change when it sends its manifest, so only the fence can stop that.
+    await using other = await Files.open(observed(cluster.addClient(), { before }), { blockBytes });
     const written = other.writeFile('/film', film);
     await hold.reached;
-    await simulated.replace('a');
+    await cluster.simulated.reconfigure({ members: ['d', 'e', 'f'] });
     hold.release();
     await written;
-    await simulated.replace('b');
-    expect(await files.readFile('/film')).toEqual(film);
+    const copies = await copiesOn(cluster, ['d', 'e', 'f']);
+    expect(blockNamesOf(film).map((name) => copies.get(name))).toEqual(range(16).map(() => 3));
   }),
 );
 
