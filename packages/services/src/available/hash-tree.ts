@@ -1,6 +1,6 @@
-/** The keys of one node, under a hash tree of two levels that each change updates in constant time. */
+/** States by key, under a hash tree of two levels that each change updates in constant time. */
 import { createHash } from 'node:crypto';
-import { type KeyState, merge, neverWritten } from './key-state.ts';
+import { type KeyState, neverWritten } from './key-state.ts';
 
 /** The root has so many branches, and each branch so many leaves. */
 export const fanOut = 128;
@@ -34,9 +34,13 @@ export class HashTree {
     return this.#leaves.slice(branch * fanOut, (branch + 1) * fanOut);
   }
 
-  /** In the order of their arrival. Keys never go, so a position stays valid. */
+  keys(): IterableIterator<string> {
+    return this.#states.keys();
+  }
+
+  /** Sorted, so that a listing can continue after a key while others are added and removed. */
   keysOf(leaf: number): readonly string[] {
-    return this.#keysByLeaf.get(leaf) ?? [];
+    return this.#keysByLeaf.get(leaf)?.toSorted() ?? [];
   }
 
   stateOf(key: string): KeyState {
@@ -47,22 +51,30 @@ export class HashTree {
     return this.#states.get(key)?.hash ?? 0;
   }
 
-  merge(key: string, other: KeyState): void {
-    this.set(key, merge(this.stateOf(key), other));
-  }
-
   set(key: string, state: KeyState): void {
-    const [seen, siblings] = state;
-    // Deleting what was never written needs no tombstone.
-    if (seen.length === 0) return;
+    const [seen, siblings, unconfirmed] = state;
     const former = this.#states.get(key);
     const leaf = former?.leaf ?? this.#place(key);
     // A dot stands for its value, so large values cost nothing here.
-    const hash = hashOfText(JSON.stringify([key, seen, siblings.map(([dot]) => dot)]));
+    const hash = hashOfText(JSON.stringify([key, seen, siblings.map(([dot]) => dot), unconfirmed]));
     this.#states.set(key, { leaf, state, hash });
-    const change = hashLimit + hash - (former?.hash ?? 0);
-    addTo(this.#leaves, leaf, change);
-    addTo(this.#branches, Math.floor(leaf / fanOut), change);
+    this.#add(leaf, hash - (former?.hash ?? 0));
+  }
+
+  delete(key: string): void {
+    const former = this.#states.get(key);
+    if (former === undefined) return;
+    const { leaf, hash } = former;
+    const others = this.#keysByLeaf.get(leaf)?.filter((other) => other !== key) ?? [];
+    if (others.length === 0) this.#keysByLeaf.delete(leaf);
+    else this.#keysByLeaf.set(leaf, others);
+    this.#states.delete(key);
+    this.#add(leaf, -hash);
+  }
+
+  #add(leaf: number, change: number): void {
+    addTo(this.#leaves, leaf, hashLimit + change);
+    addTo(this.#branches, Math.floor(leaf / fanOut), hashLimit + change);
   }
 
   #place(key: string): number {

@@ -1,35 +1,57 @@
 /** What a node knows of one key, and how two such states merge: dotted version vectors [DottedVersions]. Pure. */
 import { type StoredValue, sizeOf } from '../value.ts';
-import { compareDots, type Dot, includes, union, type VersionVector, without } from './version-vector.ts';
+import {
+  compareDots,
+  type Dot,
+  includes,
+  union,
+  type VersionVector,
+  vectorOf,
+  without,
+} from './version-vector.ts';
 
 /** A value that nothing has replaced. Its time only orders the values of a read. */
 export type Sibling = readonly [dot: Dot, timeMs: number, value: StoredValue];
 
 /**
  * A write that is in `seen` and not among the siblings was replaced or deleted; without siblings the state is a
- * tombstone. Siblings are sorted, newest first.
+ * tombstone. Siblings are sorted, newest first. `unconfirmed` is the part of `seen` that is known only from the versions
+ * of clients: a version can be forged, so these dots may belong to other keys.
  */
-export type KeyState = readonly [seen: VersionVector, siblings: readonly Sibling[]];
+export type KeyState = readonly [
+  seen: VersionVector,
+  siblings: readonly Sibling[],
+  unconfirmed: VersionVector,
+];
 
-export const neverWritten: KeyState = [[], []];
+const none: VersionVector = [];
+
+export const neverWritten: KeyState = [none, [], none];
 
 /** A put is a state of its own, so merging it twice, or at two nodes, is the same as once. */
 export function putOf(replaced: VersionVector, sibling: Sibling): KeyState {
-  const [[writer, counter]] = sibling;
-  return [union(replaced, [[writer, counter, counter]]), [sibling]];
+  return [union(replaced, vectorOf([sibling[0]])), [sibling], replaced];
 }
 
 export function deleteOf(replaced: VersionVector): KeyState {
-  return [replaced, []];
+  return [replaced, [], replaced];
 }
 
 /** A value stays unless one side has seen it and no longer has it. Commutative, associative and idempotent. */
-export function merge([seen, siblings]: KeyState, [otherSeen, others]: KeyState): KeyState {
+export function merge(
+  [seen, siblings, unconfirmed]: KeyState,
+  [otherSeen, others, otherUnconfirmed]: KeyState,
+): KeyState {
   const kept = siblings.filter(
     ([dot]) => !includes(otherSeen, dot) || others.some(([other]) => compareDots(dot, other) === 0),
   );
   const added = others.filter(([dot]) => !includes(seen, dot));
-  return [union(seen, otherSeen), [...kept, ...added].sort(newestFirst)];
+  const open = union(
+    without(unconfirmed, without(otherSeen, otherUnconfirmed)),
+    without(otherUnconfirmed, without(seen, unconfirmed)),
+  );
+  // Nearly all states have no unconfirmed dots, and sharing the empty vector saves memory.
+  return [union(seen, otherSeen), [...kept, ...added].sort(newestFirst), open.length === 0 ? none : open];
 }
 
 /**
@@ -37,7 +59,7 @@ export function merge([seen, siblings]: KeyState, [otherSeen, others]: KeyState)
  * reached. The other values are left out of the vector too, or they would count as replaced.
  */
 export function partOf(
-  [seen, siblings]: KeyState,
+  [seen, siblings, unconfirmed]: KeyState,
   known: VersionVector,
   bytesMax: number,
 ): { readonly part: KeyState; readonly isComplete: boolean } {
@@ -56,7 +78,7 @@ export function partOf(
       isComplete = false;
     }
   }
-  return { part: [without(seen, omitted), sent], isComplete };
+  return { part: [without(seen, vectorOf(omitted)), sent, unconfirmed], isComplete };
 }
 
 export function bytesOf(siblings: readonly Sibling[]): number {

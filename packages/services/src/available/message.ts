@@ -14,6 +14,7 @@ import { nameBytesMax } from '../limits.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
 import { fanOut, leafCount } from './hash-tree.ts';
 import type { KeyState } from './key-state.ts';
+import { type Table, tables } from './store.ts';
 import { type DotRange, union, type VersionVector } from './version-vector.ts';
 
 /** The most keys that one message of anti-entropy names. */
@@ -43,7 +44,17 @@ const storedValue: Schema<StoredValue> = (value, path) => {
   throw schemaViolation(path, 'a scalar or bytes', value);
 };
 
-const keyState: Schema<KeyState> = tuple(versionVector, list(tuple(dot, finite, storedValue), anyLength));
+const keyState: Schema<KeyState> = tuple(
+  versionVector,
+  list(tuple(dot, finite, storedValue), anyLength),
+  versionVector,
+);
+
+const table: Schema<Table> = (value, path) => {
+  const found = tables.find((name) => name === value);
+  if (found === undefined) throw schemaViolation(path, tables.join(' or '), value);
+  return found;
+};
 
 function request<const Kind extends string, const Fields extends readonly Schema<unknown>[]>(
   kind: Kind,
@@ -63,12 +74,12 @@ const requests = {
   /** A write that a peer has taken. */
   copy: request('copy', key, keyState),
   /** With the asker's root. */
-  branches: request('branches', hash),
-  leaves: request('leaves', list(integer(0, fanOut - 1), fanOut)),
-  /** The keys of these leaves, without so many of the first leaf. */
-  keys: request('keys', list(integer(0, leafCount - 1), pageKeysMax), integer()),
+  branches: request('branches', table, hash),
+  leaves: request('leaves', table, list(integer(0, fanOut - 1), fanOut)),
+  /** The keys of these leaves, those of the first leaf only after the given one. */
+  keys: request('keys', table, list(integer(0, leafCount - 1), pageKeysMax), key),
   /** For each key, what the asker has seen. */
-  states: request('states', list(tuple(key, versionVector), pageKeysMax)),
+  states: request('states', table, list(tuple(key, versionVector), pageKeysMax)),
 };
 
 export type Request = ReturnType<(typeof requests)[keyof typeof requests]>;
@@ -91,8 +102,8 @@ export const answers = {
   /** Nothing if the roots are equal. */
   branches: optional(list(hash, fanOut)),
   leaves: list(list(hash, fanOut), fanOut),
-  /** Keys with their hashes, how many leaves are finished, and how many keys of the next. */
-  keys: tuple(list(tuple(key, hash), pageKeysMax), integer(), integer()),
+  /** Keys with their hashes, how many leaves are finished, and the last listed key of the next, which is empty if there is none. */
+  keys: tuple(list(tuple(key, hash), pageKeysMax), integer(), key),
   /** States, and how many of the keys are finished. */
   states: tuple(list(tuple(key, keyState), pageKeysMax), integer()),
 };

@@ -1,7 +1,7 @@
 /** The answers to a peer that pulls, in pieces that keep messages small and the node's thread free. */
-import type { HashTree } from './hash-tree.ts';
 import { bytesOf, partOf } from './key-state.ts';
 import { type Answer, pageKeysMax } from './message.ts';
+import type { Store, Table } from './store.ts';
 import type { VersionVector } from './version-vector.ts';
 
 /** A page ends with the value that reaches this. */
@@ -10,26 +10,35 @@ const pageBytesMax = 2 ** 20;
 /** What a range or a sibling counts beside the value, so that many small ones end a page too. */
 const itemBytes = 512;
 
-export function pageOfKeys(tree: HashTree, leaves: readonly number[], skipped: number): Answer<'keys'> {
+export function pageOfKeys(
+  store: Store,
+  table: Table,
+  leaves: readonly number[],
+  after: string,
+): Answer<'keys'> {
+  const tree = store.tree(table);
   const page: Answer<'keys'>[0] = [];
   for (const [at, leaf] of leaves.entries()) {
-    const keys = tree.keysOf(leaf);
-    const start = at === 0 ? skipped : 0;
-    const end = start + pageKeysMax - page.length;
-    for (const key of keys.slice(start, end)) page.push([key, tree.hashOf(key)]);
-    if (end < keys.length) return [page, at, end];
+    let last = at === 0 ? after : '';
+    for (const key of tree.keysOf(leaf)) {
+      if (key <= last) continue;
+      if (page.length === pageKeysMax) return [page, at, last];
+      page.push([key, tree.hashOf(key)]);
+      last = key;
+    }
   }
-  return [page, leaves.length, 0];
+  return [page, leaves.length, ''];
 }
 
 export function pageOfStates(
-  tree: HashTree,
+  store: Store,
+  table: Table,
   wanted: readonly (readonly [key: string, known: VersionVector])[],
 ): Answer<'states'> {
   const page: Answer<'states'>[0] = [];
   let bytesLeft = pageBytesMax;
   for (const [key, known] of wanted) {
-    const { part, isComplete } = partOf(tree.stateOf(key), known, bytesLeft);
+    const { part, isComplete } = partOf(store.stateOf(table, key), known, bytesLeft);
     page.push([key, part]);
     if (!isComplete) return [page, page.length - 1];
     const [seen, siblings] = part;

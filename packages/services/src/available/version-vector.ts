@@ -1,6 +1,6 @@
-/** Version vectors that may have gaps: exact sets of the writes of one key. Pure. */
+/** Version vectors that may have gaps: exact sets of writes. Pure. */
 
-/** Names one write of a key. A writer is a node from its start to its end; it counts for each key from 1. */
+/** Names one put. No two puts share a dot, even if their keys differ; `writer.ts` assigns them. */
 export type Dot = readonly [writer: string, counter: number];
 
 /** The dots of a writer from `first` to `last`, both included. */
@@ -10,7 +10,8 @@ export type DotRange = readonly [writer: string, first: number, last: number];
 export type VersionVector = readonly DotRange[];
 
 export function includes(vector: VersionVector, [writer, counter]: Dot): boolean {
-  return vector.some(([own, first, last]) => own === writer && first <= counter && counter <= last);
+  const range = vector[firstReaching(vector, writer, counter)];
+  return range?.[0] === writer && range[1] <= counter;
 }
 
 /** The ranges may come in any order. */
@@ -25,19 +26,39 @@ export function union(some: readonly DotRange[], others: readonly DotRange[]): V
   return joined;
 }
 
-export function without(vector: VersionVector, dots: readonly Dot[]): VersionVector {
-  const sorted = dots.toSorted(compareDots);
+export function without(vector: VersionVector, removed: VersionVector): VersionVector {
   const rest: DotRange[] = [];
   for (const [writer, first, last] of vector) {
     let next = first;
-    for (const [own, counter] of sorted) {
-      if (own !== writer || counter < next || counter > last) continue;
-      if (counter > next) rest.push([writer, next, counter - 1]);
-      next = counter + 1;
+    for (let at = firstReaching(removed, writer, first); next <= last; at++) {
+      const range = removed[at];
+      if (range?.[0] !== writer || range[1] > last) break;
+      if (range[1] > next) rest.push([writer, next, range[1] - 1]);
+      next = range[2] + 1;
     }
     if (next <= last) rest.push([writer, next, last]);
   }
   return rest;
+}
+
+export function vectorOf(dots: readonly Dot[]): VersionVector {
+  return union(
+    dots.map(([writer, counter]) => [writer, counter, counter]),
+    [],
+  );
+}
+
+/** The index of the first range that does not end before this dot. */
+function firstReaching(vector: VersionVector, writer: string, counter: number): number {
+  let [low, high] = [0, vector.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const range = vector[middle];
+    if (range !== undefined && (range[0] === writer ? range[2] < counter : range[0] < writer))
+      low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function compareDots(one: Dot | DotRange, other: Dot | DotRange): number {

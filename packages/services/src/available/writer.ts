@@ -1,4 +1,9 @@
-/** Gives each put its dot and its time, before the value is sent. */
+/**
+ * Gives each put its dot and its time, before the value is sent.
+ *
+ * The dots are laid out so that two kinds of sets have few ranges. A key that is rewritten gets a block of counters, which
+ * keeps its version short. Keys get their counters one after the other, which keeps the dots of dropped tombstones short.
+ */
 import { createHash } from 'node:crypto';
 import { type ActorContext, CodedError } from '@quorate/core';
 import { bytesOf, type KeyState } from './key-state.ts';
@@ -11,6 +16,19 @@ const siblingBytesMax = 8 * 2 ** 20;
 /** At least so many reservations are remembered. One that is forgotten and asked for again only leaves a gap. */
 const rememberedMin = 4_096;
 
+/** The first put of a key takes a single counter, because most short-lived keys have no second one. */
+const blockSize = 2 ** 20;
+
+/**
+ * A node writes under several names in turn. The dropped dots of a name are merged and sent as a whole, and each live
+ * value leaves a gap in them, so one name for all keys would make that slow.
+ */
+const lanes = 1_024;
+const blocksPerTurn = 256;
+
+/** The counters of a key that are still unused; none if `next` is above `last`. */
+type Block = readonly [writer: string, next: number, last: number];
+
 export interface PlannedPut {
   readonly key: string;
   /** The same in each attempt. */
@@ -22,7 +40,10 @@ export interface PlannedPut {
 export class Writer {
   readonly #context: ActorContext;
   readonly #name: string;
-  readonly #lastDots = new Map<string, Dot>();
+  readonly #blocks = new Map<string, Block>();
+  /** The name and the highest assigned counter of each lane. */
+  readonly #lanes: Dot[] = [];
+  #blockCount = 0;
   #recent = new Map<string, Answer<'reserve'>>();
   #older = new Map<string, Answer<'reserve'>>();
   #renamings = 0;
@@ -46,18 +67,32 @@ export class Writer {
     if (known !== undefined) return known;
     requireRoom(put, state);
     const [seen, [newest]] = state;
-    const [writer, counter] = this.#lastDots.get(put.key) ?? [this.name(), 0];
-    let dot: Dot = [writer, counter + 1];
+    let [writer, next, last] = this.#blocks.get(put.key) ?? this.#newBlock(1);
+    if (next > last) [writer, next, last] = this.#newBlock(blockSize);
     // A version that someone made up may hold dots of the future, and a put with one of them would count as replaced.
-    while (includes(seen, dot) || includes(put.replaced, dot))
-      dot = [`${this.name()}.${++this.#renamings}`, 1];
-    this.#lastDots.set(put.key, dot);
+    while (includes(seen, [writer, next]) || includes(put.replaced, [writer, next]))
+      [writer, next, last] = [`${this.name()}+${++this.#renamings}`, 1, blockSize];
+    this.#blocks.set(put.key, [writer, next + 1, last]);
     // Later than the values that are here, whatever the clocks of their writers said.
     const timeMs = Math.max(Math.floor(this.#context.clock.wallMs()), (newest?.[1] ?? 0) + 1);
-    const reserved: Answer<'reserve'> = [[...dot], timeMs];
+    const reserved: Answer<'reserve'> = [[writer, next], timeMs];
     if (this.#recent.size === rememberedMin) [this.#older, this.#recent] = [this.#recent, new Map()];
     this.#recent.set(put.id, reserved);
     return reserved;
+  }
+
+  /** Forgets a key. Returns the dots of its block that will now never be used. */
+  release(key: string): VersionVector {
+    const block = this.#blocks.get(key);
+    this.#blocks.delete(key);
+    return block === undefined || block[1] > block[2] ? [] : [block];
+  }
+
+  #newBlock(size: number): Block {
+    const lane = Math.floor(this.#blockCount++ / blocksPerTurn) % lanes;
+    const [writer, counter] = this.#lanes[lane] ?? [`${this.name()}.${lane}`, 0];
+    this.#lanes[lane] = [writer, counter + size];
+    return [writer, counter + 1, counter + size];
   }
 }
 

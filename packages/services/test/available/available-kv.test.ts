@@ -203,7 +203,7 @@ test('two nodes that have started together do not take what the other has for ev
     expect((await available.get('key', { node: 'a' })).values).toEqual(['kept']);
   }));
 
-test('equal nodes exchange one hash a second, and a blank one is filled in small messages', () =>
+test('equal nodes exchange two hashes a second, and a blank one is filled in small messages', () =>
   simulated(async ({ cluster, available }) => {
     const keys = range(3_000).map((at) => `key/${at}`);
     await Promise.all(keys.map((key) => available.put(key, key)));
@@ -211,7 +211,7 @@ test('equal nodes exchange one hash a second, and a blank one is filled in small
     await available.sync();
     const receive = watchRequests();
     await cluster.sleep(10_000);
-    expect(receive.mock.calls.map(([[kind]]) => kind)).toEqual(range(60).map(() => 'branches'));
+    expect(receive.mock.calls.map(([[kind]]) => kind)).toEqual(range(120).map(() => 'branches'));
     expect(new Set(receive.mock.results.map(({ value }) => value))).toEqual(new Set([null]));
 
     await cluster.faults.restart('c');

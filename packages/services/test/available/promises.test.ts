@@ -68,8 +68,8 @@ const plantedBugs: Record<string, [promise: keyof typeof promises, plant: Remova
     method(
       `${folder}/hash-tree.ts#HashTree#set`,
       (set) =>
-        (self, key, [seen, siblings]) =>
-          set.call(self, key, [seen, siblings.slice(0, 1)]),
+        (self, key, [seen, siblings, unconfirmed]) =>
+          set.call(self, key, [seen, siblings.slice(0, 1), unconfirmed]),
     ),
     /values of rivals: expected \[ '\w+' \] to deeply equal \[ 'book', 'pen' \]/,
   ],
