@@ -1,11 +1,11 @@
 /** The actor of `AvailableKv` on each node: a copy of all keys in memory, which answers without asking anybody. */
 import { defineServiceActor, type ServiceActorDefinition, type ServiceContext } from '@quorate/consensus';
-import { type ActorRef, assertNever, nodeOf } from '@quorate/core';
+import { type ActorRef, nodeOf } from '@quorate/core';
 import { AntiEntropy, comparePeriodMs } from './anti-entropy.ts';
 import { type KeyState, partOf } from './key-state.ts';
-import { anyRequest, type Request } from './message.ts';
-import { pageOfKeys, pageOfStates } from './pages.ts';
-import { Store } from './store.ts';
+import { type Answer, anyRequest, type Request } from './message.ts';
+import { answerTransfer } from './pages.ts';
+import { Store, tables } from './store.ts';
 import { Writer } from './writer.ts';
 
 /** A read ends with the value that reaches this. Only values written side by side can be more. */
@@ -19,6 +19,8 @@ export class AvailableNode {
   readonly #store = new Store();
   readonly #writer: Writer;
   readonly #antiEntropy: AntiEntropy;
+  /** Whether each seal is in force. Removed ones are remembered, because a `seal` may arrive after its `unseal`. */
+  readonly #seals = new Map<string, boolean>();
 
   constructor(context: ServiceContext<Request>) {
     this.#context = context;
@@ -46,7 +48,8 @@ export class AvailableNode {
         );
       }
       case 'write': {
-        const [, key, state] = request;
+        const [, key, state, isVoter] = request;
+        if (!this.#takesWrites(isVoter)) return null;
         store.merge('keys', key, state);
         this.#antiEntropy.spread(key, state);
         return true;
@@ -55,21 +58,37 @@ export class AvailableNode {
         return store.merge('keys', request[1], request[2]);
       case 'progress':
         return [this.#writer.name(), ...this.#antiEntropy.progress(request[1])];
-      case 'branches':
-        return request[2] === store.tree(request[1]).root() ? null : store.tree(request[1]).branchHashes();
-      case 'leaves':
-        return request[2].map((branch) => store.tree(request[1]).leafHashes(branch));
-      case 'keys':
-        return pageOfKeys(store, request[1], request[2], request[3]);
-      case 'states':
-        return pageOfStates(store, request[1], request[2]);
+      case 'status':
+        return this.#status();
+      case 'begin':
+        return this.#antiEntropy.markFilled();
+      case 'seal':
+        if (!this.#seals.has(request[1])) this.#seals.set(request[1], true);
+        return this.#status();
+      case 'unseal':
+        this.#seals.set(request[1], false);
+        return this.#status();
       default:
-        return assertNever(request, 'request');
+        return answerTransfer(store, request);
     }
   }
 
   stopped(): void {
     this.#antiEntropy.stop();
+  }
+
+  /**
+   * A joining node takes none, because it is stopped without a hand-over if its change fails. A member that has lost its
+   * vote with its disk takes them, because it may be the only node that is left.
+   */
+  #takesWrites(isVoter: boolean): boolean {
+    const { node, peers } = this.#context;
+    return (isVoter || peers.nodes.includes(node)) && ![...this.#seals.values()].includes(true);
+  }
+
+  #status(): Answer<'status'> {
+    const isEmpty = tables.every((table) => this.#store.tree(table).root() === 0);
+    return [this.#writer.name(), this.#antiEntropy.isFilled, isEmpty];
   }
 
   #dropTombstones(): void {

@@ -2,9 +2,9 @@
 import type { ServiceContext } from '@quorate/consensus';
 import { hasCode, messageOf, type Schema } from '@quorate/core';
 import type { KeyState } from './key-state.ts';
-import type { Request } from './message.ts';
-import { type Ask, pullAll, pullKey } from './pull.ts';
+import { answers, type Request } from './message.ts';
 import type { Store } from './store.ts';
+import { type Ask, fetchKey, local, transfer } from './transfer.ts';
 import { isUnanswered } from './unanswered.ts';
 
 export const comparePeriodMs = 1_000;
@@ -23,6 +23,7 @@ export class AntiEntropy {
   readonly #finished = new Map<string, { readonly number: number; readonly changes: number }>();
   readonly #silent = new Set<string>();
   #pulls = 0;
+  #isFilled = false;
   #isStopped = false;
 
   constructor(context: ServiceContext<Request>, store: Store) {
@@ -56,6 +57,18 @@ export class AntiEntropy {
     );
   }
 
+  /**
+   * Whether this node has what was written before it started: it has run since the store began, or has pulled from a
+   * filled node, or from all of its peers.
+   */
+  get isFilled(): boolean {
+    return this.#isFilled;
+  }
+
+  markFilled(): void {
+    this.#isFilled = true;
+  }
+
   /** Sends a write to the peers once. Not to silent ones: what is sent to a paused node piles up in memory. */
   spread(key: string, state: KeyState): void {
     for (const peer of this.#peers)
@@ -68,7 +81,7 @@ export class AntiEntropy {
       if (this.#pulling.has(peer)) continue;
       const pull = { number: ++this.#pulls, changes: this.#store.changes };
       this.#pulling.add(peer);
-      void pullAll(this.#store, this.#asking(peer, attemptsMs))
+      void this.#pull(peer)
         .then(() => this.#finished.set(peer, pull))
         .catch((error) => {
           if (hasCode(error, 'ERR_ASK_TIMEOUT')) this.#silent.add(peer);
@@ -90,11 +103,18 @@ export class AntiEntropy {
 
   /** Pulls one key from those of the peers that answer soon. */
   async fetch(key: string, peers: readonly string[]): Promise<void> {
-    await Promise.allSettled(peers.map((peer) => pullKey(this.#store, key, this.#asking(peer, [fetchMs]))));
+    await Promise.allSettled(peers.map((peer) => fetchKey(this.#asking(peer, [fetchMs]), this.#store, key)));
   }
 
   stop(): void {
     this.#isStopped = true;
+  }
+
+  async #pull(peer: string): Promise<void> {
+    const willFill = this.#isFilled || (await this.#ask(peer, ['status'], answers.status, attemptsMs))[1];
+    await transfer(this.#asking(peer, attemptsMs), local(this.#store));
+    if (willFill || this.#peers.every((other) => other === peer || this.#finished.has(other)))
+      this.markFilled();
   }
 
   #asking(peer: string, timeoutsMs: readonly number[]): Ask {

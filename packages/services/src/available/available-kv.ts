@@ -1,11 +1,12 @@
 /** The store that answers without a quorum, as the app uses it. */
-import type { ActorSource, CallOptions } from '@quorate/consensus';
+import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
 import { CodedError, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { checkName, invalid } from '../limits.ts';
 import { fromStored, sizeOf, toStored } from '../value.ts';
 import { availableActorName } from './actor.ts';
+import { handOver } from './hand-over.ts';
 import { deleteOf, type KeyState, putOf } from './key-state.ts';
 import { answers, type Request } from './message.ts';
 import { NodeCalls } from './node-calls.ts';
@@ -37,6 +38,20 @@ const allowed = { plain: optionNames(), read: optionNames('node'), write: option
 
 const actorModule = new URL('./actor.js', import.meta.url);
 
+/** The clusters in which this process has opened the store, by their signal `stopped`. */
+const begun = new WeakSet<AbortSignal>();
+
+async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<ServiceActors<Request>> {
+  const spawning: Promise<ServiceActors<Request>> = cluster.spawn<Request>(availableActorName, actorModule, {
+    ...options,
+    handOver: async (step: HandOver) => handOver(cluster, await spawning, step),
+  });
+  const actors = await spawning;
+  if (!begun.has(cluster.stopped)) for (const node of actors.nodes) actors.at(node).tell(['begin']);
+  begun.add(cluster.stopped);
+  return actors;
+}
+
 /**
  * Keys and values as in `Kv`, in the memory of every node and without consensus: one living node is enough. Beside their
  * own errors, all calls throw `ERR_OPTION_INVALID` before anything is sent, `ERR_ASK_TIMEOUT` if no node answers in time,
@@ -51,7 +66,7 @@ export class AvailableKv implements AsyncDisposable {
     using call = openingCall(cluster, options, allowed.plain);
     if (typeof cluster.spawn !== 'function') throw invalid('cluster', cluster, 'one that has `spawn`');
     call.lateError = () => new CodedError('ERR_ASK_TIMEOUT', 'no node started the store in time', {});
-    const actors = await call.step((step) => cluster.spawn<Request>(availableActorName, actorModule, step));
+    const actors = await call.step((step) => spawnStore(cluster, step));
     return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), new NodeCalls(actors, cluster.clock));
   }
 
@@ -139,7 +154,12 @@ export class AvailableKv implements AsyncDisposable {
       const state = await prepare();
       call.throwIfAborted();
       isSent = true;
-      await this.#calls.ask(call, node, ['write', key, state], answers.write);
+      await this.#calls.ask(
+        call,
+        node,
+        (asked) => ['write', key, state, this.#calls.isVoter(asked)],
+        answers.write,
+      );
     };
     try {
       await this.#calls.inTurn(call, node, requests, bytes);

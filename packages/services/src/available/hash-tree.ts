@@ -23,7 +23,7 @@ export class HashTree {
   readonly #branches = new Array<number>(fanOut).fill(0);
 
   root(): number {
-    return this.#branches.reduce((sum, hash) => (sum + hash) % hashLimit);
+    return rootOf(this.#branches);
   }
 
   branchHashes(): number[] {
@@ -84,6 +84,10 @@ export class HashTree {
     else keys.push(key);
     return leaf;
   }
+}
+
+export function rootOf(branches: readonly number[]): number {
+  return branches.reduce((sum, hash) => (sum + hash) % hashLimit, 0);
 }
 
 function addTo(hashes: number[], at: number, change: number): void {

@@ -37,25 +37,29 @@ export function deleteOf(replaced: VersionVector): KeyState {
   return [replaced, [], replaced];
 }
 
+/** The dots whose puts have reached a node. */
+export function confirmedOf([seen, , unconfirmed]: KeyState): VersionVector {
+  return unconfirmed.length === 0 ? seen : without(seen, unconfirmed);
+}
+
 /** A value stays unless one side has seen it and no longer has it. Commutative, associative and idempotent. */
-export function merge(
-  [seen, siblings, unconfirmed]: KeyState,
-  [otherSeen, others, otherUnconfirmed]: KeyState,
-): KeyState {
+export function merge(state: KeyState, otherState: KeyState): KeyState {
+  const [seen, siblings, unconfirmed] = state;
+  const [otherSeen, others, otherUnconfirmed] = otherState;
   const kept = siblings.filter(
     ([dot]) => !includes(otherSeen, dot) || others.some(([other]) => compareDots(dot, other) === 0),
   );
   const added = others.filter(([dot]) => !includes(seen, dot));
   const open = union(
-    without(unconfirmed, without(otherSeen, otherUnconfirmed)),
-    without(otherUnconfirmed, without(seen, unconfirmed)),
+    without(unconfirmed, confirmedOf(otherState)),
+    without(otherUnconfirmed, confirmedOf(state)),
   );
   // Nearly all states have no unconfirmed dots, and sharing the empty vector saves memory.
   return [union(seen, otherSeen), [...kept, ...added].sort(newestFirst), open.length === 0 ? none : open];
 }
 
 /**
- * The part of a state for someone who has seen `known`: the newest values that are new to them, until `bytesMax` is
+ * The part of a state for a node that has confirmed `known`: the newest values that are new to it, until `bytesMax` is
  * reached. The other values are left out of the vector too, or they would count as replaced.
  */
 export function partOf(

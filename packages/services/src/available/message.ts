@@ -56,6 +56,11 @@ const table: Schema<Table> = (value, path) => {
   return found;
 };
 
+const keyHashes = list(tuple(key, hash), pageKeysMax);
+/** For each key, the dots that the target of a transfer has confirmed. */
+const wantedKeys = list(tuple(key, versionVector), pageKeysMax);
+const keyStates = list(tuple(key, keyState), pageKeysMax);
+
 function request<const Kind extends string, const Fields extends readonly Schema<unknown>[]>(
   kind: Kind,
   ...fields: Fields
@@ -68,21 +73,36 @@ const requests = {
   seen: request('seen', key),
   /** A dot for a put: its id, what it replaces, and the size of its value. */
   reserve: request('reserve', key, name, versionVector, integer()),
-  write: request('write', key, keyState),
+  /** With whether the client knows the node as a voter. */
+  write: request('write', key, keyState, flag),
   /** How far the node is with pulling from these nodes. */
   progress: request('progress', list(name, anyLength)),
   /** A write that a peer has taken. */
   copy: request('copy', key, keyState),
+  status: request('status'),
+  /** The store has just begun, so there is nothing that this node could have missed. */
+  begin: request('begin'),
+  /** The node takes no writes until the seal with this id is removed. Both are answered as `status`. */
+  seal: request('seal', name),
+  unseal: request('unseal', name),
   /** With the asker's root. */
   branches: request('branches', table, hash),
   leaves: request('leaves', table, list(integer(0, fanOut - 1), fanOut)),
   /** The keys of these leaves, those of the first leaf only after the given one. */
   keys: request('keys', table, list(integer(0, leafCount - 1), pageKeysMax), key),
-  /** For each key, what the asker has seen. */
-  states: request('states', table, list(tuple(key, versionVector), pageKeysMax)),
+  /** Which of these keys have a different hash at the node. */
+  wanted: request('wanted', table, keyHashes),
+  states: request('states', table, wantedKeys),
+  merge: request('merge', table, keyStates),
 };
 
 export type Request = ReturnType<(typeof requests)[keyof typeof requests]>;
+
+/** The requests that need only the store. */
+export type TransferRequest = Extract<
+  Request,
+  readonly ['branches' | 'leaves' | 'keys' | 'wanted' | 'states' | 'merge', ...unknown[]]
+>;
 
 const requestsByKind = new Map<unknown, Schema<Request>>(Object.entries(requests));
 
@@ -96,16 +116,21 @@ export const answers = {
   get: keyState,
   seen: versionVector,
   reserve: tuple(dot, finite),
-  write: flag,
+  /** Nothing if the node takes no writes. */
+  write: optional(flag),
+  /** The writer, whether the node is filled (see `AntiEntropy.isFilled`), and whether it has no data. */
+  status: tuple(name, flag, flag),
   /** The writer, the number of its latest pull, and the lowest number among its latest finished pulls from each node. */
   progress: tuple(name, integer(), integer()),
   /** Nothing if the roots are equal. */
   branches: optional(list(hash, fanOut)),
   leaves: list(list(hash, fanOut), fanOut),
   /** Keys with their hashes, how many leaves are finished, and the last listed key of the next, which is empty if there is none. */
-  keys: tuple(list(tuple(key, hash), pageKeysMax), integer(), key),
+  keys: tuple(keyHashes, integer(), key),
+  wanted: wantedKeys,
   /** States, and how many of the keys are finished. */
-  states: tuple(list(tuple(key, keyState), pageKeysMax), integer()),
+  states: tuple(keyStates, integer()),
+  merge: flag,
 };
 
 export type Answer<Kind extends keyof typeof answers> = ReturnType<(typeof answers)[Kind]>;

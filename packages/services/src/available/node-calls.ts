@@ -30,6 +30,10 @@ export class NodeCalls {
     return this.#actors.nodes;
   }
 
+  isVoter(node: string): boolean {
+    return this.#actors.voters.includes(node);
+  }
+
   /** Runs the requests of one call when its turn has come. @throws CodedError ERR_OPTION_INVALID */
   inTurn<T>(call: Call, node: string | undefined, requests: () => Promise<T>, valueBytes = 0): Promise<T> {
     if (node !== undefined && !this.nodes.includes(node)) throw invalid('node', node, this.nodes.join(', '));
@@ -43,7 +47,12 @@ export class NodeCalls {
   }
 
   /** The first answer counts, also one that comes after the next attempt has begun. */
-  ask<T>(call: Call, node: string | undefined, request: Request, answer: Schema<T>): Promise<T> {
+  ask<T>(
+    call: Call,
+    node: string | undefined,
+    request: Request | ((asked: string) => Request),
+    answer: Schema<T | undefined>,
+  ): Promise<T> {
     return new Promise((resolve, reject) => {
       let isSettled = false;
       const fail = (error: unknown): void => {
@@ -51,7 +60,12 @@ export class NodeCalls {
         reject(error);
       };
       const attempt = async (asked: string): Promise<void> => {
-        const answered = await this.askOnce(call, asked, request, answer);
+        const answered = await this.askOnce(
+          call,
+          asked,
+          typeof request === 'function' ? request(asked) : request,
+          answer,
+        );
         if (answered === undefined || isSettled) return;
         isSettled = true;
         if (node === undefined) this.#preferred = asked;
@@ -91,6 +105,7 @@ export class NodeCalls {
   #preferredFirst(): string[] {
     const { nodes } = this;
     const at = Math.max(0, nodes.indexOf(this.#preferred ?? ''));
-    return [...nodes.slice(at), ...nodes.slice(0, at)];
+    const rotated = [...nodes.slice(at), ...nodes.slice(0, at)];
+    return rotated.sort((one, other) => Number(this.isVoter(other)) - Number(this.isVoter(one)));
   }
 }

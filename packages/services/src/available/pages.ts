@@ -1,6 +1,7 @@
-/** The answers to a peer that pulls, in pieces that keep messages small and the node's thread free. */
-import { bytesOf, partOf } from './key-state.ts';
-import { type Answer, pageKeysMax } from './message.ts';
+/** What a store answers during a transfer, in pieces that keep messages small and the node's thread free. */
+import { assertNever } from '@quorate/core';
+import { bytesOf, confirmedOf, partOf } from './key-state.ts';
+import { type Answer, pageKeysMax, type TransferRequest } from './message.ts';
 import type { Store, Table } from './store.ts';
 import type { VersionVector } from './version-vector.ts';
 
@@ -9,6 +10,31 @@ const pageBytesMax = 2 ** 20;
 
 /** What a range or a sibling counts beside the value, so that many small ones end a page too. */
 const itemBytes = 512;
+
+export function answerTransfer(store: Store, request: TransferRequest): unknown {
+  const [, table] = request;
+  const tree = store.tree(table);
+  switch (request[0]) {
+    case 'branches':
+      return request[2] === tree.root() ? null : tree.branchHashes();
+    case 'leaves':
+      return request[2].map((branch) => tree.leafHashes(branch));
+    case 'keys':
+      return pageOfKeys(store, table, request[2], request[3]);
+    case 'wanted':
+      // What is known only saves sending values, and dropped dots have none.
+      return request[2]
+        .filter(([key, hash]) => hash !== tree.hashOf(key))
+        .map(([key]) => [key, table === 'keys' ? confirmedOf(store.stateOf(table, key)) : []]);
+    case 'states':
+      return pageOfStates(store, table, request[2]);
+    case 'merge':
+      for (const [key, state] of request[2]) store.merge(table, key, state);
+      return true;
+    default:
+      return assertNever(request, 'request');
+  }
+}
 
 export function pageOfKeys(
   store: Store,
@@ -30,7 +56,7 @@ export function pageOfKeys(
   return [page, leaves.length, ''];
 }
 
-export function pageOfStates(
+function pageOfStates(
   store: Store,
   table: Table,
   wanted: readonly (readonly [key: string, known: VersionVector])[],

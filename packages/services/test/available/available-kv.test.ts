@@ -184,7 +184,7 @@ test('large puts go a few at a time, and an answer that is slower than an attemp
 
 test('a node that has just started asks its peers for a key that is read', () =>
   simulated(async ({ cluster, available }) => {
-    await available.put('key', 'kept');
+    await available.put('key', 'kept', { node: 'b' });
     await cluster.faults.partition([['b', 'c']]);
     await cluster.faults.restart('a');
     await cluster.sleep(1_100);

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
+  confirmedOf,
   deleteOf,
   type KeyState,
   merge,
@@ -99,7 +100,7 @@ test('a state that arrives in parts of one value gives the same as the whole', (
       const whole = merge(y, z);
       let pulled = x;
       for (let isComplete = false; !isComplete; ) {
-        const next = partOf(whole, pulled[0], 1);
+        const next = partOf(whole, confirmedOf(pulled), 1);
         expect(next.part[1].length).toBeLessThan(2);
         pulled = merge(pulled, next.part);
         isComplete = next.isComplete;

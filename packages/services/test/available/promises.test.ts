@@ -121,7 +121,11 @@ const plantedBugs: Record<string, [promise: keyof typeof promises, plant: Remova
     method(receive, (sound) => (self, request, from) => {
       if (request[0] !== 'write') return sound.call(self, request, from);
       const [, key, [seen, [[, timeMs, value]]]] = request;
-      return sound.call(self, ['write', key, putOf(seen, [['attempt', ++attempts], timeMs, value])], from);
+      return sound.call(
+        self,
+        ['write', key, putOf(seen, [['attempt', ++attempts], timeMs, value]), true],
+        from,
+      );
     }),
     /values of retried: expected \[ 'next', 'once' \]/,
   ],

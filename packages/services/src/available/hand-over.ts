@@ -1,0 +1,146 @@
+/**
+ * Moves the keys off the nodes that leave. The app's thread relays them, so it does not matter whether the nodes reach
+ * each other, or whom each of them takes for a member.
+ */
+import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
+import { pause } from '../client/abort.ts';
+import type { Request } from './message.ts';
+import { type NodeStatus, Nodes, patienceMs } from './nodes.ts';
+import { nextPutId } from './put-id.ts';
+import { type Ask, transfer } from './transfer.ts';
+
+type Source = Pick<ActorSource, 'clock' | 'stopped'>;
+
+/** How long a node that the hand-over can do without may be silent. */
+const graceMs = 1_000;
+/** After this, a silent node that is about to be stopped is treated as crashed. */
+const silentLeaverMs = 3_000;
+const resealMs = 100;
+const attemptsMax = 3;
+
+/** @throws CodedError ERR_DATA_LOST */
+export async function handOver(
+  cluster: Source,
+  actors: ServiceActors<Request>,
+  step: HandOver,
+): Promise<void> {
+  const nodes = new Nodes(actors, cluster.clock, step.signal);
+  const relay = new Relay(nodes, step);
+  if (step.phase === 'fill') return relay.fill();
+  const leaving = step.leaving.filter((node) => !step.lost.includes(node));
+  let rollCall: Request = ['status'];
+  if (step.phase === 'leave') {
+    const id = nextPutId(cluster.clock);
+    rollCall = ['seal', id];
+    // It rejects only when the cluster stops.
+    for (const node of step.leaving)
+      keepSealed(cluster, actors, { node, id }, step.signal).catch(() => undefined);
+  }
+  for (let attempt = 1; ; attempt++) {
+    const problem = await relay.drain(leaving, rollCall, attempt > 1);
+    if (problem === undefined) return;
+    if (attempt === attemptsMax) throw new CodedError('ERR_DATA_LOST', problem, { nodes: leaving });
+  }
+}
+
+/** The seal is repeated because a node forgets it when it restarts. It does not expire, so no timer can end it early. */
+async function keepSealed(
+  { clock, stopped }: Source,
+  actors: ServiceActors<Request>,
+  { node, id }: { node: string; id: string },
+  until: AbortSignal,
+): Promise<void> {
+  while (!until.aborted && !stopped.aborted) {
+    actors.at(node).tell(['seal', id]);
+    await pause(clock, resealMs, until);
+  }
+  const nodes = new Nodes(actors, clock, stopped);
+  while (actors.nodes.includes(node))
+    if ((await nodes.statusOf(node, graceMs, ['unseal', id])) !== undefined) return;
+}
+
+type Answering = readonly [node: string, status: NodeStatus];
+
+class Relay {
+  readonly #nodes: Nodes;
+  readonly #step: HandOver;
+  /** Pages that were copied and transfers that have ended. The number of pages is not known in advance. */
+  #done = 0;
+  #transfersLeft = 0;
+
+  constructor(nodes: Nodes, step: HandOver) {
+    this.#nodes = nodes;
+    this.#step = step;
+  }
+
+  /**
+   * Copies the keys of each leaving node to every member that answers.
+   * @returns why the nodes cannot leave yet, or undefined if they can
+   */
+  async drain(
+    leaving: readonly string[],
+    rollCall: Request,
+    isPatient: boolean,
+  ): Promise<string | undefined> {
+    const nodes = this.#nodes;
+    const leaverMs = this.#step.phase === 'leave' ? silentLeaverMs : graceMs;
+    const sources: Answering[] = [];
+    const silent: string[] = [];
+    const call = async (node: string): Promise<void> => {
+      if (await nodes.isDown(node)) return;
+      const status = await nodes.statusOf(node, isPatient ? patienceMs : leaverMs, rollCall);
+      if (status === undefined) silent.push(node);
+      else sources.push([node, status]);
+    };
+    await Promise.all(leaving.map(call));
+    if (silent.length === 0 && sources.every(([, { isEmpty }]) => isEmpty)) return undefined;
+
+    const targets = [...(await nodes.answering(this.#step.members, isPatient ? patienceMs : graceMs))];
+    if (silent.length > 0 && ![...sources, ...targets].some(([, { isFilled }]) => isFilled))
+      return `no answer from ${silent.sort().join(', ')}, and no other node has received the older keys since it started`;
+    const stuck = await this.#copy(sources, targets);
+    return stuck.length === 0 ? undefined : `no remaining member has taken the keys of ${stuck.join(', ')}`;
+  }
+
+  /** Anti-entropy completes whatever this leaves. */
+  async fill(): Promise<void> {
+    const members = [...(await this.#nodes.answering(this.#step.members, graceMs))];
+    const filled = members.filter(([, { isFilled }]) => isFilled);
+    const blank = members.filter(([, { isFilled }]) => !isFilled);
+    await this.#copy(filled.slice(0, 1), blank);
+  }
+
+  /** @returns the sources whose keys have reached no target */
+  async #copy(sources: readonly Answering[], targets: readonly Answering[]): Promise<string[]> {
+    const holders = sources.filter(([, { isEmpty }]) => !isEmpty);
+    const stuck = new Set(holders.map(([node]) => node));
+    this.#transfersLeft = holders.length * targets.length;
+    const copyTo = async (target: Answering): Promise<void> => {
+      for (const source of holders) if (await this.#transfer(source, target)) stuck.delete(source[0]);
+    };
+    await Promise.all(targets.map(copyTo));
+    return [...stuck];
+  }
+
+  async #transfer(from: Answering, to: Answering): Promise<boolean> {
+    const nodes = this.#nodes;
+    let isRead = false;
+    const isWritten = await nodes.withStore(...to, async (target) => {
+      const counting: Ask = async (request, answer) => {
+        const answered = await target(request, answer);
+        if (request[0] === 'merge' || request[0] === 'wanted') this.#advance();
+        return answered;
+      };
+      isRead = await nodes.withStore(...from, (source) => transfer(source, counting));
+    });
+    this.#transfersLeft--;
+    this.#advance();
+    return isRead && isWritten;
+  }
+
+  #advance(): void {
+    this.#done++;
+    this.#step.onProgress(this.#done, this.#done + this.#transfersLeft);
+  }
+}
