@@ -97,7 +97,8 @@ export interface StateMachine<Command, Query, Result, Answer, Context = ApplyCon
    * The state as of now: a MessagePack value, encoded before the next command is applied, or bytes. What would not come
    * back as it was is not saved: `undefined` for the whole, an array with holes, a getter, an object of a class or without
    * a prototype. Then the log is kept, and a `warning` names the place. A `Buffer` comes back as a `Uint8Array`, -0 as 0,
-   * and an object that stands in two places as two.
+   * and an object that stands in two places as two. The log is also kept if the snapshot is `null`, or does not bring
+   * the state back on a second instance.
    */
   snapshot(): unknown | SnapshotBytes;
   /** Replaces the state by what `snapshot` gave: the value, or the bytes as an async iterable. */

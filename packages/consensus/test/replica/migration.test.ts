@@ -62,6 +62,23 @@ test.each<[object, RegExp]>([
   expect(() => defineStateMachine(options as StateMachineOptions, counter(1))).toThrow(message);
 });
 
+test.each<[string, number, object, RegExp]>([
+  ['omits what the digest covers', 1, { snapshot: () => 0 }, /version 1: .* digest\(\) gives another/],
+  ['omits what the digest covers', 2, { snapshot: () => 0 }, /version 2: .* digest\(\) gives another/],
+  ['omits what the digest covers', 3, { snapshot: () => 0 }, /version 3: .* digest\(\) gives another/],
+  ['is null', 3, { snapshot: () => null }, /version 3: .* returned null/],
+])('an upgrade fails if the snapshot %s in version %i of 3', async (_, flawed, flaws, message) => {
+  const code = (version: number) => counter(version, version === flawed ? flaws : {});
+  const one = defineStateMachine({ version: 1 }, code(1));
+  const two = defineStateMachine({ version: 2, previous: one }, code(2));
+  const state = begunUnder(defineStateMachine({ version: 3, previous: two }, code(3)));
+  await expect(state.tryMigration(3, systemClock)).rejects.toMatchObject({
+    code: 'ERR_MODULE_INVALID',
+    message: expect.stringMatching(message),
+  });
+  expect([state.version, state.ask(null)]).toEqual([1, 1]);
+});
+
 test('without migrate the state is taken over as it is', async () => {
   const state = begunUnder(defineStateMachine({ version: 2, previous }, counter(100)));
   apply(state, stop);

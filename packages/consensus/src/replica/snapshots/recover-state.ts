@@ -114,10 +114,7 @@ async function replayFirstWhole(logs: Route['logs'], found: RecoveryParts): Prom
     // Data of an unknown version or format is not damaged, and must not be overwritten.
     if (replayed === undefined && hasCode(errors.at(-1), 'ERR_FOREIGN_DATA')) break;
     if (replayed === undefined) continue;
-    if (replayed.rebuilt === undefined) return replayed;
-    // Only now, for the mark may have shown that the state is another one than the damaged file held.
-    await commitSnapshot(replayed.rebuilt);
-    warn('the newest snapshot was damaged, and was built anew from the one before and the log', errors[0]);
+    if (base !== newest) await replaceDamaged(replayed, errors[0], found);
     return replayed;
   }
   const error = mostTelling(errors, found);
@@ -130,6 +127,22 @@ async function replayFirstWhole(logs: Route['logs'], found: RecoveryParts): Prom
   await new Promise<void>((resolve) => log.append([record], resolve));
   warn(`the log of group ${group} could not be replayed, so an untried snapshot was used instead`, error);
   return replayed;
+}
+
+/** To be called after the replay, because the mark may show that the state is another one than the damaged file held. */
+async function replaceDamaged(
+  { state, restoredFrom, rebuilt }: Replayed,
+  damage: unknown,
+  { group, snapshots, warn }: RecoveryParts,
+): Promise<void> {
+  if (rebuilt !== undefined) {
+    await commitSnapshot(rebuilt);
+    warn('the newest snapshot was damaged, and was built anew from the one before and the log', damage);
+    if (state.trials.failure === undefined) return;
+  }
+  // Its checksums may be intact, but a peer that received it would drop its own log for it.
+  const file = snapshots.latest(group);
+  if (file !== undefined && file.index === restoredFrom?.index) await snapshots.foundDamaged(file);
 }
 
 /** Collects the errors after which another route may succeed, and throws the others. */

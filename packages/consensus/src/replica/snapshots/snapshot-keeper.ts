@@ -212,13 +212,20 @@ export class SnapshotKeeper {
     if (failure !== undefined && failure !== this.#toldFailure) {
       this.#toldFailure = failure;
       warn(`the log of group ${group} is not compacted`, failure);
-      // Neither a peer nor a later start may use the file.
-      void this.#removeUnnamed(this.#options.snapshots.latest(group));
+      this.#withdraw();
     }
     if (this.#untried === undefined || !isTrusted) return;
     const { place, version } = this.#untried;
     this.#untried = undefined;
     if (version === state.version) this.#name(place);
+  }
+
+  /** No peer may get the newest own file: it would drop its log for it. */
+  #withdraw(): void {
+    const { group, snapshots } = this.#options;
+    const file = snapshots.latest(group);
+    const isNamed = file?.index === this.#begunAt && file.index === this.#countsFrom?.index;
+    void (isNamed ? this.#warnUnlessRemoved(snapshots.foundDamaged(file)) : this.#removeUnnamed(file));
   }
 
   /** Removes a file of the own state that the log does not name. One of a later state was received, and is kept. */

@@ -28,7 +28,7 @@ type Machine = Pick<StateMachine<unknown, unknown, unknown, unknown>, 'snapshot'
  */
 export function takeSnapshotOf(machine: Machine, isUnchanged: () => boolean): StateSnapshot {
   const saved = called(() => machine.snapshot());
-  if (saved === undefined) throw notSaved('', 'nothing was returned; a state that is empty is null');
+  if (saved === undefined) throw notSaved('', 'nothing was returned; return {} for no state');
   if (!isSnapshotBytes(saved)) {
     const encoded = slices(encodeSavedValue(saved));
     return { asBytes: false, isFixed: true, [Symbol.asyncIterator]: () => encoded };
