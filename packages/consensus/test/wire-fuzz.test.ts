@@ -126,6 +126,7 @@ const replicaMessages: Samples<ReplicaMessage> = {
   transfer: [{ request: 5, to: 'b' }],
   reconfigure: [{ request: 6, withinMs: 5_000, change }],
   'ask-versions': [{ group: 0 }],
+  'ask-state': [{ group: 0, epoch: 1, above: 7 }],
   versions: [{ group: 0, versions: [1, 2], level: 2 }],
   propose: [{ request: 7, payload, version: 2 }],
   read: [{ request: 8, consistency: 'session', isLocal: true, atLeast: 70, queries: payload }],

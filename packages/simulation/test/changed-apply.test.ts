@@ -15,7 +15,7 @@ const tenfoldAt =
 
 describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
   test.each(['results', 'digest'] as const)(
-    'a change that shows in the %s opens no node, and the old code finds 1,550',
+    'a change that shows in the %s lets no node serve, and the old code finds 1,550',
     async (shows) => {
       const run = restartableCluster(algorithm, { snapshotEveryBytes: 1_000 });
       await run.start({ shows });
@@ -23,6 +23,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       run.kill();
       const snapshots = names.map(run.snapshotsOf);
       await run.start({ shows, adds: tenfold });
+      await run.pass(2_000);
       expect(names.map((node) => run.failures.get(node))).toEqual([changed, changed, changed]);
       expect(run.sums()).toEqual([undefined, undefined, undefined]);
       expect(names.map(run.snapshotsOf)).toEqual(snapshots);

@@ -10,7 +10,7 @@ import { VirtualTime } from '../src/virtual-time.ts';
 export const names = ['a', 'b', 'c'] as NodeId[];
 export const [a, b, c] = names as [NodeId, NodeId, NodeId];
 
-export interface Code {
+export interface Code extends Pick<OpenNodeOptions, 'levelMax' | 'nodeVersion' | 'acceptReplayedState'> {
   /** What a command adds. */
   readonly adds?: (command: number, on: { readonly node: NodeId; readonly position: number }) => number;
   /** Where the sum shows; default: in the results. */
@@ -86,12 +86,15 @@ export function restartableCluster(algorithm: string, setup: Setup = {}) {
     cluster,
     failures,
     pass,
+    finish,
     /** Resolves when the nodes have opened or failed to. */
     async start(given: Code, nodes = names): Promise<void> {
       code = given;
       failures.clear();
       for (const node of nodes) cluster.begin(node);
-      await finish(Promise.allSettled(nodes.map((node) => cluster.node(node).open())));
+      const { levelMax, nodeVersion, acceptReplayedState } = given;
+      const told = { diskId: undefined, levelMax, nodeVersion, acceptReplayedState };
+      await finish(Promise.allSettled(nodes.map((node) => cluster.node(node).open(told))));
     },
     kill(nodes = names): void {
       for (const node of nodes) cluster.kill(node);
@@ -101,7 +104,12 @@ export function restartableCluster(algorithm: string, setup: Setup = {}) {
       const session = (await cluster.addClient('client' as NodeId, group)).session();
       for (let at = 0; at < count; at++) await finish(session.propose(amount, { timeoutMs: 5_000 }));
     },
-    sums: (group = 0): unknown[] => names.map((node) => cluster.node(node).openedOf(group)?.state.ask(null)),
+    /** Undefined for a replica that would answer no query. */
+    sums: (group = 0): unknown[] =>
+      names.map((node) => {
+        const opened = cluster.node(node).openedOf(group);
+        return opened?.replica.repair.isInDoubt === false ? opened.state.ask(null) : undefined;
+      }),
     snapshotsOf: (node: NodeId): string[] =>
       cluster
         .node(node)

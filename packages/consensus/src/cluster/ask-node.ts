@@ -2,7 +2,7 @@
 import { type ActorSystem, hasCode, type NodeId, onAbort, systemClock } from '@quorate/core';
 import { nodeActorName } from '../replica/open-node.ts';
 
-interface Asking {
+export interface Asking {
   readonly system: Pick<ActorSystem, 'local'>;
   readonly retryAfterMs: number;
   readonly stopped: AbortSignal;
@@ -32,7 +32,8 @@ export async function askNode(
   }
 }
 
-function pause(delayMs: number, stopped: AbortSignal): Promise<void> {
+/** Ends early when `stopped` is aborted. */
+export function pause(delayMs: number, stopped: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       timer.cancel();

@@ -23,6 +23,7 @@ import type { GroupId, NamedGroup, WantedGroup } from '../replica/group-catalog.
 import type { EpochChange, MemberStatus, ReplicaStatus } from '../replica/message.ts';
 import { decodeClientMessage, encodeReplicaMessage, noQueries } from '../replica/message-codec.ts';
 import { encodeCreateGroup, encodeRemoveGroup } from '../replica/payload.ts';
+import { acceptOption } from '../replica/state-marks.ts';
 import { type ClientRequest, ClientRequests } from './client-requests.ts';
 import { type Elected, LeaderView, type PresentEpoch } from './leader-view.ts';
 import { Session } from './session.ts';
@@ -551,7 +552,9 @@ export class Client {
     const first = failed[0]?.failure;
     if (first === undefined || nodes.length - failed.length >= majoritySize(nodes.length)) return undefined;
     const names = failed.map(({ node }) => node).join(', ');
-    return new CodedError(first.code, `no quorum: ${names} failed: ${first.message}`, { nodes: names });
+    // A status carries no details, but the message names the option wherever that is a way out.
+    const details = { nodes: names, ...(first.message.includes(acceptOption) && { option: acceptOption }) };
+    return new CodedError(first.code, `no quorum: ${names} failed: ${first.message}`, details);
   }
 
   #replica(node: NodeId): ActorRef {

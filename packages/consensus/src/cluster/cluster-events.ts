@@ -17,7 +17,10 @@ export interface ClusterEvents {
   'node-down': [{ readonly node: string; readonly reason: string; readonly error: string | undefined }];
   /** A node's thread was started. */
   'node-up': [{ readonly node: string }];
-  /** A replica stopped for good because its disk failed or its state cannot be trusted; the others go on. */
+  /**
+   * A replica has stopped because its disk failed or its state cannot be trusted; the others continue. That is permanent,
+   * except for a mismatch at a start, which is repaired automatically.
+   */
   'node-failed': [{ readonly node: string; readonly code: ErrorCode; readonly message: string } & OfGroup];
   /** A node that has died is not restarted any more; `faults.restart` or `replace` can still bring it back. */
   'node-given-up': [{ readonly node: string; readonly attempts: number; readonly message: string }];

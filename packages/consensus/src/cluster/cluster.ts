@@ -22,6 +22,7 @@ import { nodeFileSystem } from '@quorate/storage';
 import { majoritySize } from '../quorum/majority.ts';
 import type { MemberStatus } from '../replica/message.ts';
 import { nodeActorName } from '../replica/open-node.ts';
+import { isMismatch } from '../replica/state-marks.ts';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf, StateMachineDefinition } from '../state-machine.ts';
 import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
@@ -55,6 +56,7 @@ import { SavingControl, settleMsOf } from './saving-control.ts';
 import type { ActorSource, ServiceActors, SpawnServiceOptions } from './service-actor.ts';
 import { ServiceSpawner } from './service-spawner.ts';
 import type { Session } from './session.ts';
+import { StartDoubts } from './start-doubts.ts';
 import { openedInTime, requireOpened } from './start-timeout.ts';
 import type { CallOptions } from './waiting-call.ts';
 
@@ -92,6 +94,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly #services: ServiceSpawner;
   readonly #controller: Controller;
   readonly #saving: SavingControl;
+  readonly #doubts: StartDoubts;
   readonly #stopped = new AbortController();
   readonly #record: ClusterRecord;
   readonly #lifecycle: NodeLifecycle;
@@ -140,6 +143,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     });
     const isServing = (node: NodeId): boolean => this.#lifecycle.isServing(node);
     this.#saving = new SavingControl({ ...asking, isServing, options: parts.options });
+    this.#doubts = new StartDoubts({ ...asking, isOpen: (node) => this.#lifecycle.isOpen(node) });
     this.#named = new NamedGroups({
       client: (group) => this.#clients.of(group),
       machines: this.#modules,
@@ -219,7 +223,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * - `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: this happened to so many nodes that no majority is left.
    *   `ERR_DISK_FAILED` also when no majority has opened its disks in time; it names the nodes that have not.
    * - `ERR_STATE_DIVERGED`: the log gives other results than it gave before, as when `apply` was changed and `version`
-   *   was not. The data is untouched.
+   *   was not. The data is untouched, and `details.option` names the option that accepts the new results. If a majority
+   *   of the nodes has no such mismatch, the start succeeds, and the others are repaired from them.
    * - `ERR_STOPPED`: a node's thread ended during the start. `ERR_THREAD_REFUSED`: the process may not start threads.
    */
   static async start<D extends AnyDefinition = StateMachineDefinition>(
@@ -259,6 +264,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       const failures = await started.#openNodes();
       started.#version = await started.#modules.versionAtStart(checked);
       started.#saving.started();
+      if (checked.acceptReplayedState)
+        failures.push(await started.#doubts.awaitAcceptance(checked.startTimeoutMs));
       // A node that could not be opened has its own warning in `failures`.
       const said = early
         .filter(({ node }) => started.#lifecycle.failureOf(node as NodeId) === undefined)
@@ -608,6 +615,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
         stateMachines: this.#modules.supplied,
         services: this.#services.spawned,
         isStarting: this.#saving.isStarting,
+        acceptReplayedState: options.acceptReplayedState,
         loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
       },
       mailbox: { capacity: 1_000_000 },
@@ -627,7 +635,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     );
     const openings = nodes.map((node) => ({
       node,
-      opened: this.#lifecycle.open(node),
+      opened: this.#lifecycle.open(node).then(() => this.#doubts.requireMatch(node)),
       isMember: identity.members.includes(node),
     }));
     const outcomes = await openedInTime(openings, needed, { slowMs: slowDiskMs, limitMs }, systemClock);
@@ -639,9 +647,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     const unopened = openings.flatMap(({ node, opened }, at) => {
       const outcome = outcomes[at];
       if (outcome?.status === 'fulfilled') return [];
-      if (outcome?.status === 'rejected') return [cannotServe(node, outcome.reason)];
+      // A replica that is left out for a mismatch has its own warning.
+      if (outcome?.status === 'rejected')
+        return isMismatch(outcome.reason) ? [] : [cannotServe(node, outcome.reason)];
       opened.catch((error) => {
-        if (this.#stopping !== undefined) return;
+        if (this.#stopping !== undefined || isMismatch(error)) return;
         this.#emit('warning', { message: cannotServe(node, error) });
       });
       return [`node ${node} has not opened its disk in ${slowDiskMs} ms: the others serve without it`];

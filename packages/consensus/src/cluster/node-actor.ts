@@ -31,6 +31,7 @@ import { ProtocolCode } from './protocol-code.ts';
 import { asServiceActor } from './service-actor.ts';
 import { ServiceHost } from './service-host.ts';
 import type { SpawnMessage } from './service-spawner.ts';
+import { type DoubtsMessage, doubtsOf } from './start-doubts.ts';
 
 /** What the app's thread gives to a node's actor, as a structured clone. */
 export interface NodeArgument {
@@ -48,6 +49,8 @@ export interface NodeArgument {
   readonly loadUntilMs?: number;
   /** Whether the start of the cluster may still fail. Default false. */
   readonly isStarting?: boolean;
+  /** As the option. Default false. */
+  readonly acceptReplayedState?: boolean;
   readonly groups: number;
   readonly countFrom?: number | undefined;
   /** The epoch in which a blank node begins. */
@@ -93,6 +96,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     loadMachine: (key) => machines.load(key),
     groups: argument.groups,
     countFrom: argument.countFrom,
+    nodeVersion: process.version,
+    acceptReplayedState: argument.acceptReplayedState,
     epoch: argument.epoch,
     joins: argument.joins,
     loadProtocol: (algorithm) => {
@@ -140,6 +145,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       if (!from.address.startsWith('app/'))
         throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
       if (message.type === 'spawn-service') return spawn(message);
+      if (message.type === 'report-doubts') return doubtsOf(reporter.replicas);
       if (message.type === 'cluster-started' || message.type === 'cluster-stops')
         return saving.receive(message);
       if (message.type !== 'disk-conditions') return machines.receive(message);
@@ -169,12 +175,13 @@ function asksForReport(message: unknown): message is ReportMessage {
 
 function isOfApp(
   message: unknown,
-): message is DiskFaultMessage | MachineMessage | SpawnMessage | SavingMessage {
+): message is DiskFaultMessage | MachineMessage | SpawnMessage | SavingMessage | DoubtsMessage {
   const type = (message as { readonly type?: unknown } | null | undefined)?.type;
   return (
     type === 'disk-conditions' ||
     type === 'cluster-started' ||
     type === 'cluster-stops' ||
+    type === 'report-doubts' ||
     type === 'try-machine' ||
     type === 'supply-machine' ||
     type === 'spawn-service'

@@ -75,6 +75,10 @@ export class NodeReporter {
     this.#syncs.record(this.#clock.nowMs(), durationMs, 1);
   }
 
+  get replicas(): Iterable<OpenedReplica> {
+    return this.#replicas.values();
+  }
+
   answer({ type }: ReportMessage): NodeMetrics | NodeRoles {
     return type === 'report-metrics' ? this.#metrics() : this.#roles();
   }

@@ -79,6 +79,12 @@ export interface ClusterOptions {
   readonly stopTimeoutMs?: number;
   /** Whether and when a node whose thread has died is started again; in memory it is replaced. Default true. */
   readonly restart?: boolean | RestartOptions;
+  /**
+   * The way out of `ERR_STATE_DIVERGED` at a start: accepts the state that the log gives now, although it gave other
+   * results before. One replica of each group keeps its state, and the others copy it. It turns off the check that
+   * notices a changed `apply`, so set it for one start only. Default false.
+   */
+  readonly acceptReplayedState?: boolean;
   /** Gets a line for each event, such as a pino logger. Default: nothing is logged. */
   readonly log?: ClusterLogger;
 }
@@ -100,6 +106,7 @@ export interface CheckedOptions {
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
   readonly restart: Required<RestartOptions> | undefined;
+  readonly acceptReplayedState: boolean;
   readonly log: ClusterLogger | undefined;
 }
 
@@ -120,6 +127,7 @@ const optionNames = new Set([
   'startTimeoutMs',
   'stopTimeoutMs',
   'restart',
+  'acceptReplayedState',
   'log',
 ]);
 
@@ -151,6 +159,7 @@ export function checkOptions(
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
     restart: checkRestart(options.restart),
+    acceptReplayedState: checkFlag('acceptReplayedState', options.acceptReplayedState, false),
     log: checkLogger(options.log),
   };
 }

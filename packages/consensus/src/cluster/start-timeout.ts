@@ -3,6 +3,7 @@
  * other nodes from serving nor block the app for ever.
  */
 import { atDeadline, type Clock, CodedError, type ErrorCode, hasCode, type Timer } from '@quorate/core';
+import { isMismatch } from '../replica/state-marks.ts';
 
 /** A node that is opening. */
 export interface Opening {
@@ -59,8 +60,13 @@ export function openedInTime(
   });
 }
 
-/** Failures of a single disk, which a quorum can do without. Any other failure concerns all nodes. */
-const ofOneDisk: readonly ErrorCode[] = ['ERR_LOG_CORRUPT', 'ERR_DISK_FULL', 'ERR_DISK_FAILED'];
+/** Failures of the data of a single node, which a quorum can do without. Any other failure concerns all nodes. */
+const ofOneDisk: readonly ErrorCode[] = [
+  'ERR_LOG_CORRUPT',
+  'ERR_DISK_FULL',
+  'ERR_DISK_FAILED',
+  'ERR_STATE_DIVERGED',
+];
 
 /**
  * Decides whether a start succeeds: enough members have opened, and the other failures concern single disks.
@@ -80,7 +86,8 @@ export function requireOpened(
   const ofAll = reasons.find((reason) => !ofOneDisk.some((code) => hasCode(reason, code)));
   if (ofAll !== undefined) throw ofAll;
   if (membersOpened(openings, outcomes) >= needed) return;
-  if (reasons.length > 0 && membersLeft(openings, outcomes) < needed) throw reasons[0];
+  if (reasons.length > 0 && membersLeft(openings, outcomes) < needed)
+    throw reasons.find(isMismatch) ?? reasons[0];
   const nodes = openings.filter(({ isMember }, at) => isMember && outcomes[at] === undefined);
   const names = nodes.map(({ node }) => node).join(', ');
   // A thread in an endless loop looks the same from here as one that waits for its disk.

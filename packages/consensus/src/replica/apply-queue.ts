@@ -2,7 +2,8 @@
  * The apply queue: puts committed entries and installed snapshots into the state, in order, and answers the clients.
  *
  * Applying is cut into slices, so that messages and heartbeats get their turn however much is committed at once. While a
- * snapshot is being restored, or the state migrated to another version, it may not be read.
+ * snapshot is being restored, or the state migrated to another version, it may not be read. The same holds for a state
+ * that is in doubt after a start.
  */
 import { type Clock, invariant } from '@quorate/core';
 import type { Entry } from '../protocol.ts';
@@ -24,6 +25,8 @@ type Work =
 export interface ApplyQueueParts {
   readonly clock: Clock;
   readonly state: ReplicatedState;
+  /** Whether nothing is applied until `resume`, or until a snapshot replaces the state. Default false. */
+  readonly isSuspended?: boolean;
   readonly divergence: Pick<DivergenceWatch, 'applied'>;
   readonly keeper: Pick<SnapshotKeeper, 'applied'>;
   /** Whoever waits for an entry is answered when it is applied. */
@@ -43,13 +46,14 @@ export class ApplyQueue {
   readonly #parts: ApplyQueueParts;
   readonly #work: Work[] = [];
   #waitingBytes = 0;
-  #activity: 'idle' | 'scheduled' | 'restoring' | 'stopped' = 'idle';
+  #activity: 'idle' | 'scheduled' | 'restoring' | 'suspended' | 'stopped';
   #holds = 0;
   /** The start has applied the log up to here, and a protocol may commit those entries once more. */
   #replayedIndex: number;
 
   constructor(parts: ApplyQueueParts) {
     this.#parts = parts;
+    this.#activity = parts.isSuspended === true ? 'suspended' : 'idle';
     this.#replayedIndex = parts.state.appliedIndex;
   }
 
@@ -77,9 +81,29 @@ export class ApplyQueue {
    */
   install(snapshot: SnapshotPlace, installed: () => void = () => undefined): void {
     this.#clear();
+    this.#installFirst(snapshot, installed);
+  }
+
+  /** As `install`, for a snapshot of entries that are committed here. Those after it stay in the queue. */
+  installCommitted(snapshot: SnapshotPlace, installed: () => void): void {
+    const later = this.#work.flatMap((work) => (work.type === 'entries' ? work.entries : []));
+    const entries = later.filter(({ index }) => index > snapshot.index);
+    this.#clear();
+    for (const { payload } of entries) this.#waitingBytes += payload.byteLength;
+    this.#work.push({ type: 'entries', entries, epoch: snapshot.epoch });
+    this.#installFirst(snapshot, installed);
+  }
+
+  #installFirst(snapshot: SnapshotPlace, installed: () => void): void {
+    if (this.#activity === 'suspended') this.#activity = 'idle';
     this.#replayedIndex = 0;
-    this.#work.push({ type: 'install', snapshot, installed });
+    this.#work.unshift({ type: 'install', snapshot, installed });
     this.#slice();
+  }
+
+  /** The state that was in doubt is accepted as it is. */
+  resume(): void {
+    this.#resumeFrom('suspended');
   }
 
   /** What waits is not applied any more. */
@@ -168,7 +192,7 @@ export class ApplyQueue {
     );
   }
 
-  #resumeFrom(activity: 'scheduled' | 'restoring'): void {
+  #resumeFrom(activity: 'scheduled' | 'restoring' | 'suspended'): void {
     if (this.#activity !== activity) return;
     this.#activity = 'idle';
     this.#goOn();

@@ -8,6 +8,7 @@ import { CodedError, type NodeId } from '@quorate/core';
 import type { LogIndex } from '../protocol.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import { type DivergenceVerdict, isCheckpoint, judgeDivergence, type StateReport } from './state-hash.ts';
+import { acceptOption } from './state-marks.ts';
 
 export interface DivergenceWatchOptions {
   readonly self: NodeId;
@@ -177,7 +178,8 @@ export class DivergenceWatch {
       `the state machine of ${self} is not deterministic, or the replicas have different histories: at index ` +
         `${index} they came to different states (${told.join(', ')}), and ${why}. If apply() was changed, raise the ` +
         'version. If folders were put back to an old copy, a node that was not has the newer history: keep its ' +
-        'folder. replace() gives a node the state of the others',
+        `folder. replace() gives a node the state of the others. If no majority agrees, a start with ${acceptOption}: ` +
+        'true gives all replicas the state of one',
       { index, reports },
     );
   }

@@ -42,6 +42,7 @@ const kinds = {
   'watch-status': 6,
   'ask-versions': 40,
   versions: 41,
+  'ask-state': 42,
   learning: 7,
   'epoch-passed': 8,
   'left-behind': 9,
@@ -79,6 +80,8 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
     case 'left-behind':
     case 'invite':
       return [kind, message.group, message.epoch];
+    case 'ask-state':
+      return [kind, message.group, message.epoch, message.above];
     case 'read-index':
       return [kind, message.group, message.epoch, message.read];
     case 'read-index-reply':
@@ -219,6 +222,7 @@ const disks = list(tuple(node, text(64)), membersMax);
 const fields = {
   protocol: tuple(count, count, count, anything),
   inEpoch: tuple(count, count, count),
+  askState: tuple(count, count, count, count),
   readIndex: tuple(count, count, count, count),
   readIndexReply: tuple(count, count, count, count, optional(index)),
   stateHash: tuple(count, count, index, hashValueSchema, optional(node), count, reign),
@@ -289,6 +293,10 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
     case kinds['left-behind']: {
       const [, group, epoch] = fields.inEpoch(wire, at);
       return { type: 'left-behind', group, epoch };
+    }
+    case kinds['ask-state']: {
+      const [, group, epoch, above] = fields.askState(wire, at);
+      return { type: 'ask-state', group, epoch, above };
     }
     case kinds['read-index']: {
       const [, group, epoch, read] = fields.readIndex(wire, at);

@@ -60,6 +60,8 @@ export type ReplicaMessage =
   | { readonly type: 'epoch-passed'; readonly group: number; readonly epoch: number }
   /** The sender is still in `epoch`, has heard of a later one, and needs a snapshot to get there. */
   | { readonly type: 'left-behind'; readonly group: number; readonly epoch: number }
+  /** From a replica whose state is in doubt: it asks the leader for a snapshot beyond the index `above`. */
+  | { readonly type: 'ask-state'; readonly group: number; readonly epoch: number; readonly above: number }
   /** The sender's client asks for the index from which on a linearizable read may be served there. */
   | { readonly type: 'read-index'; readonly group: number; readonly epoch: number; readonly read: number }
   /** `index` undefined: this replica cannot say, it does not lead. */

@@ -79,9 +79,13 @@ export interface OpenNodeOptions {
    * Default: the newest.
    */
   readonly levelMax?: number | undefined;
+  /** The version of Node, which marks record so that the error of a mismatch can name it. Default: none. */
+  readonly nodeVersion?: string | undefined;
+  /** As the option of `Cluster.start`. Default false. */
+  readonly acceptReplayedState?: boolean | undefined;
   /** Default: marks and snapshots are always allowed. */
   readonly saving?: Saving;
-  /** Called when a replica stops for good because of `error`. */
+  /** Called when a replica stops permanently, or is left out at its start until it is repaired, because of `error`. */
   readonly onFailure?: (error: unknown) => void;
   /** Lets a checker look inside; called for each numbered group when all are open, and later for each named one. */
   readonly onOpened?: (opened: OpenedReplica) => void;
@@ -130,8 +134,19 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     host?.replicaFailed();
     options.onFailure?.(error);
   };
-  const { countFrom, saving, levelMax } = options;
-  const shared = { store, loadProtocol, tuning, sessionLimits, failed, countFrom, saving, levelMax };
+  const { countFrom, saving, levelMax, nodeVersion, acceptReplayedState } = options;
+  const shared = {
+    store,
+    loadProtocol,
+    tuning,
+    sessionLimits,
+    failed,
+    countFrom,
+    saving,
+    levelMax,
+    nodeVersion,
+    acceptReplayedState,
+  };
   const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;

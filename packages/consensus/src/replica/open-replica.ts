@@ -8,6 +8,7 @@ import {
   type ActorContext,
   type ActorRef,
   type Address,
+  type CodedError,
   invariant,
   messageOf,
   type NodeId,
@@ -35,8 +36,9 @@ import type { EpochChange } from './message.ts';
 import { Replica, type ReplicaExtras } from './replica.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import { defaultSessionLimits, type SessionLimits } from './session-table.ts';
-import { recoverState } from './snapshots/recover-state.ts';
+import { type Recovery, recoverState } from './snapshots/recover-state.ts';
 import type { Saving } from './state-checks.ts';
+import { isMismatch } from './state-marks.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
 /** The epoch that a blank log begins with; later starts find theirs in the epoch record. */
@@ -51,10 +53,12 @@ export interface SharedReplicaOptions {
   readonly sessionLimits: SessionLimits | undefined;
   /** As the option of `openNode`. */
   readonly countFrom?: number | undefined;
-  /** As the option of `openNode`. */
+  /** These three as the options of `openNode`. */
   readonly levelMax?: number | undefined;
+  readonly nodeVersion?: string | undefined;
+  readonly acceptReplayedState?: boolean | undefined;
   readonly saving: Saving | undefined;
-  /** Called when the replica stops for good because of `error`. */
+  /** Called when the replica stops permanently, or is left out at its start, because of `error`. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -115,7 +119,7 @@ export async function openReplica(
   const protocol = await protocolFor(epoch, votingRole);
   if (found === undefined) await written(log, epochLogRecord(group, epochRecord));
 
-  const { state, restoredFrom, standsAt, replayedBytes, recovered } = await recoverState({
+  const { state, restoredFrom, standsAt, replayedBytes, recovered, mismatch } = await recoverOrDoubt({
     node,
     clock,
     group,
@@ -126,6 +130,7 @@ export async function openReplica(
     sessionLimits: options.sessionLimits ?? defaultSessionLimits,
     countFrom: options.countFrom,
     snapshotEveryBytes: tuning.snapshotEveryBytes,
+    nodeVersion: options.nodeVersion,
     warn,
   });
   // The app has added a state machine. This is recorded only now that it is known to work, for it cannot be taken back.
@@ -145,6 +150,9 @@ export async function openReplica(
   const protocolState = begun(epoch.algorithm, () =>
     startProtocol({ epoch, protocol, recovered: { ...recovered, hardState }, isAppointed, ...firstTurn }),
   );
+  const mayAccept = options.acceptReplayedState === true && !isBlank && state.hasMachine;
+  // The rest of the log may give other results each time. That must not keep the others from getting a snapshot.
+  if (mayAccept) state.trials.dropComparison();
   const replica = new Replica({
     node,
     group,
@@ -158,6 +166,8 @@ export async function openReplica(
     replayedBytes,
     saving: options.saving,
     levelMax: options.levelMax,
+    nodeVersion: options.nodeVersion,
+    doubt: mismatch !== undefined || mayAccept ? { mismatch, mayAccept } : undefined,
     tuning,
     mailboxDepth: () => context.mailboxDepth(),
     peer: peersOf(context, group),
@@ -188,6 +198,10 @@ export async function openReplica(
       ),
     tryAlgorithm: (change) => tryToBegin(context, options, change),
   });
+  if (mismatch !== undefined && !mayAccept) {
+    warn(`group ${group} is left out here until it has been repaired with the state of its leader`, mismatch);
+    options.failed(mismatch);
+  }
   const tellOfThrow = tellingOfThrows(clock, (line) => context.log.warn(line));
   state.listenToThrows((method, error) => {
     // Every replica applies the command and gets the same error, so only the leader reports it.
@@ -206,6 +220,18 @@ export async function openReplica(
       return replica.run.protocolState;
     },
   };
+}
+
+/** If no replay matches the mark, the replica still opens, on a state that `state-repair.ts` replaces or accepts. */
+async function recoverOrDoubt(
+  parts: Parameters<typeof recoverState>[0],
+): Promise<Recovery & { readonly mismatch?: CodedError }> {
+  try {
+    return await recoverState(parts);
+  } catch (error) {
+    if (!isMismatch(error)) throw error;
+    return { ...(await recoverState({ ...parts, isInDoubt: true })), mismatch: error };
+  }
 }
 
 /** Starts a protocol, which may be the app's own. @throws CodedError ERR_MODULE_INVALID */

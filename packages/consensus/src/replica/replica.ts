@@ -45,6 +45,7 @@ import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
 import { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import { restoreSnapshot, type SnapshotPlace } from './snapshots/state-file.ts';
 import { type Saving, StateChecks } from './state-checks.ts';
+import { type Doubt, StateRepair } from './state-repair.ts';
 import type { ReplicaTuning } from './tuning.ts';
 import { Upgrade } from './upgrade.ts';
 import { VersionGate } from './version-gate.ts';
@@ -79,8 +80,11 @@ export interface ReplicaParts extends ReplicaExtras {
   /** Payload bytes in the state that the snapshot does not hold. Default 0. */
   readonly replayedBytes?: number;
   readonly saving?: Saving | undefined;
-  /** As the option of `openNode`. */
+  /** These two as the options of `openNode`. */
   readonly levelMax?: number | undefined;
+  readonly nodeVersion?: string | undefined;
+  /** Set if the state may not be used as it is. */
+  readonly doubt?: Doubt | undefined;
   readonly tuning: ReplicaTuning;
   readonly mailboxDepth: () => number;
   /** The replica of this group on another node. */
@@ -113,6 +117,7 @@ export class Replica implements EpochsReplica {
   readonly reads: Reads;
   readonly reconfiguration: Reconfiguration;
   readonly exchange: SnapshotExchange;
+  readonly repair: StateRepair;
   #leads = false;
   #failure: { readonly code: ErrorCode; readonly message: string } | undefined;
   #isStopped = false;
@@ -138,10 +143,14 @@ export class Replica implements EpochsReplica {
       state,
       epochs,
       saving,
+      nodeVersion: parts.nodeVersion,
       reportEveryMs,
       warn,
       replica: this,
     });
+    const revokeMarks = (): void => this.#checks.revokeMarks();
+    const repair = new StateRepair({ ...parts, epochs, revokeMarks, replica: this });
+    this.repair = repair;
     this.#keeper = new SnapshotKeeper({
       group,
       state,
@@ -149,7 +158,11 @@ export class Replica implements EpochsReplica {
       log,
       countsFrom: parts.restoredFrom,
       standsAt,
-      saving,
+      saving: {
+        get allowsSnapshots() {
+          return !repair.isInDoubt && saving?.allowsSnapshots !== false;
+        },
+      },
       everyBytes: tuning.snapshotEveryBytes,
       clock,
       pauseMs: 4 * electionTimeoutMs[1],
@@ -163,6 +176,7 @@ export class Replica implements EpochsReplica {
     this.applyQueue = new ApplyQueue({
       clock,
       state,
+      isSuspended: repair.isInDoubt,
       divergence: this.#checks.divergence,
       keeper: this.#keeper,
       clients: this.#clients,
@@ -174,6 +188,7 @@ export class Replica implements EpochsReplica {
       snapshots,
       keeper: this.#keeper,
       epochs,
+      repair,
       firstTransfer: random.below(2 ** 32) * 2 ** 20,
       chunkBytes: tuning.snapshotChunkBytes,
       retryAfterMs: 4 * tuning.heartbeatMs,
@@ -240,13 +255,18 @@ export class Replica implements EpochsReplica {
   /** Whether the replica has nothing to do until a message comes, so that it needs no ticks. */
   get isIdle(): boolean {
     const isAwaited = this.exchange.isSending || this.reconfiguration.isWaiting || !this.reads.isIdle;
-    return this.#isStopped || (!isAwaited && this.#epochs.isIdle && this.#upgrade.isIdle);
+    if (this.#isStopped || this.repair.isInDoubt) return this.#isStopped;
+    return !isAwaited && this.#epochs.isIdle && this.#upgrade.isIdle;
   }
 
   /** Whether the replica has a vote and knows no leader. */
   get isLeaderless(): boolean {
     const { votingRole } = this.#epochs.run;
-    return !this.#isStopped && votingRole === 'voter' && this.#status().leader === undefined;
+    return this.#takesPart && votingRole === 'voter' && this.#status().leader === undefined;
+  }
+
+  get #takesPart(): boolean {
+    return !this.#isStopped && this.repair.leftOutFor === undefined;
   }
 
   get #isElsewhere(): boolean {
@@ -276,21 +296,29 @@ export class Replica implements EpochsReplica {
       // A second copy is dropped without an answer, even by a stopped replica: a refusal would be wrong if the first copy
       // takes effect.
       if ('request' in message && !this.#handled.isFirst(from.address, message.request)) return;
-      if (this.#isStopped) answerAsStopped(message, from, this.#watchers);
-      else this.#dispatch(message, from, fromNode);
+      if (this.#takesPart || this.#helpsRepair(message)) this.#dispatch(message, from, fromNode);
+      else answerAsStopped(message, from, this.#watchers);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       this.#parts.warn(`a message from ${from.address} was refused`, error);
     }
   }
 
+  /** A replica that is left out takes only snapshots, and news of later epochs, whose members it has to ask for one. */
+  #helpsRepair(message: ReplicaMessage): boolean {
+    if (this.#isStopped) return false;
+    const isOfLaterEpoch = 'epoch' in message && message.epoch > this.#epochs.run.epoch.number;
+    return isOfLaterEpoch || message.type === 'snapshot-offer' || message.type === 'snapshot-chunk';
+  }
+
   /** Time has passed. The protocol, which may stand for election then, is told only if `mayElect`. */
   tick(mayElect: boolean): void {
     if (this.#isStopped) return;
-    this.#epochs.tick(mayElect);
+    this.#epochs.tick(mayElect && (this.repair.mayElect || this.#leads));
+    this.repair.tick();
     this.exchange.tick();
     this.reconfiguration.tick();
-    this.#upgrade.tick();
+    if (!this.repair.isInDoubt) this.#upgrade.tick();
     this.reads.tick();
     this.#waitingReads.tick();
     this.#checks.tick(this.isIdle);
@@ -303,22 +331,24 @@ export class Replica implements EpochsReplica {
 
   /** The thread of `peer` has ended. */
   peerDown(peer: NodeId): void {
-    this.#epochs.peerDown(peer);
+    if (this.#takesPart) this.#epochs.peerDown(peer);
   }
 
   /** The node of `peer` has been silent for an election timeout, or the replica there has stopped for good. */
   peerSilent(peer: NodeId): void {
-    if (!this.#isStopped) this.#epochs.peerSilent(peer);
+    if (this.#takesPart) this.#epochs.peerSilent(peer);
   }
 
   status(): ReplicaStatus {
     const { node, state } = this.#parts;
     const { role, reign, commitIndex } = this.#status();
     const { number, algorithm, acceptQuorum, members } = this.#epochs.run.epoch;
+    const { leftOutFor } = this.repair;
+    const failure = this.#failure ?? (leftOutFor && { code: leftOutFor.code, message: leftOutFor.message });
     return {
       node,
-      role: this.#failure === undefined ? role : 'failed',
-      leader: this.#failure === undefined ? this.#epochs.run.knownLeader : undefined,
+      role: failure === undefined ? role : 'failed',
+      leader: failure === undefined ? this.#epochs.run.knownLeader : undefined,
       epoch: number,
       algorithm,
       acceptQuorum,
@@ -328,7 +358,7 @@ export class Replica implements EpochsReplica {
       appliedIndex: state.appliedIndex,
       position: state.position,
       mailboxDepth: this.#parts.mailboxDepth(),
-      failure: this.#failure,
+      failure,
     };
   }
 
@@ -401,20 +431,22 @@ export class Replica implements EpochsReplica {
   // --- messages ---------------------------------------------------------------------------------
 
   #dispatch(message: ReplicaMessage, from: ActorRef, fromNode: NodeId): void {
-    const { group, tuning } = this.#parts;
+    const { group } = this.#parts;
     if ('group' in message && message.group !== group) return;
     switch (message.type) {
       case 'protocol':
-        if (!mayListen(this.unappliedBytes, tuning.uncommittedBytesMax)) return;
+        if (!this.#mayListen) return;
         return this.#epochs.receive(fromNode, message.epoch, message.wire);
       case 'learning':
-        if (!mayListen(this.unappliedBytes, tuning.uncommittedBytesMax)) return;
+        if (!this.#mayListen) return;
         return this.#epochs.receiveLearning(fromNode, message.epoch, message.wire);
       case 'epoch-passed':
       case 'invite':
         return this.#epochs.epochPassed(fromNode, message.epoch);
       case 'left-behind':
         return this.#epochs.leftBehind(fromNode, message.epoch);
+      case 'ask-state':
+        return this.repair.asked(fromNode, message);
       case 'read-index':
         return this.reads.readForPeer(fromNode, message);
       case 'read-index-reply':
@@ -456,6 +488,11 @@ export class Replica implements EpochsReplica {
       default:
         return assertNever(message, 'replica message');
     }
+  }
+
+  /** While the state is in doubt nothing is applied, and only the protocol can end that. */
+  get #mayListen(): boolean {
+    return this.repair.isInDoubt || mayListen(this.unappliedBytes, this.#parts.tuning.uncommittedBytesMax);
   }
 
   #read(asker: Asker, message: ReplicaMessage & { type: 'read' }): void {
@@ -569,6 +606,7 @@ export class Replica implements EpochsReplica {
 
   restore(snapshot: SnapshotPlace): Promise<void> {
     const { group, snapshots, state } = this.#parts;
+    this.repair.replaced();
     return restoreSnapshot(snapshots, { group, ...snapshot }, state);
   }
 
@@ -638,12 +676,24 @@ export class Replica implements EpochsReplica {
     this.applyQueue.install(place, () => this.#followRestored());
   }
 
+  /** The protocol has no use for a snapshot of entries that it has committed, but a state that is in doubt has. */
+  repairWith({ epoch, last }: SnapshotOffer): void {
+    if (this.#isStopped) return;
+    const { group, log } = this.#parts;
+    const place = { epoch, ...last };
+    this.#keeper.countsFrom(place);
+    log.append([{ type: 'snapshot', group, ...place, replaces: 'prefix' }], () => this.#keeper.prune(place));
+    this.compacted(place);
+    this.applyQueue.installCommitted(place, () => this.#followRestored());
+  }
+
   // --- other replicas ---------------------------------------------------------------------------
 
   /** Another replica has reported its state hash. */
   #compare(from: NodeId, report: ReplicaMessage & { type: 'state-hash' }): void {
     try {
       this.#checks.heard(from, report);
+      this.repair.heardOfSoundState(from);
     } catch (error) {
       // The error says that this replica's state is wrong, and not the message.
       this.fail(error);

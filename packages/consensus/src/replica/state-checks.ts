@@ -28,6 +28,8 @@ export interface StateChecksParts {
   readonly state: ReplicatedState;
   readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
   readonly saving: Saving | undefined;
+  /** As the option of `openNode`. */
+  readonly nodeVersion?: string | undefined;
   /** An entry of a group that is not idle waits at most so long to be reported. */
   readonly reportEveryMs: number;
   readonly warn: (message: string) => void;
@@ -57,7 +59,7 @@ export class StateChecks {
 
   constructor(parts: StateChecksParts) {
     this.#parts = parts;
-    const { node, group, clock, log, state, epochs, saving, replica } = parts;
+    const { node, group, clock, log, state, epochs, saving, nodeVersion, replica } = parts;
     this.divergence = new DivergenceWatch({
       self: node,
       state,
@@ -67,7 +69,7 @@ export class StateChecks {
       },
     });
     const mayMark = (): boolean => this.isSound && saving?.allowsMarks !== false;
-    this.#marks = new StateMarks({ group, clock, log, state, mayMark });
+    this.#marks = new StateMarks({ group, clock, log, state, nodeVersion, mayMark });
   }
 
   /** Whether the state is whole and nothing speaks against it, so that it may be saved. */
@@ -155,6 +157,11 @@ export class StateChecks {
     if (this.#wasSound !== undefined) return;
     this.#wasSound = isOrderly && this.isSound;
     if (this.#wasSound) this.#marks.markLast();
-    if (this.divergence.hasDiverged) this.#marks.revoke(this.#parts.epochs.run.epoch.number);
+    if (this.divergence.hasDiverged) this.revokeMarks();
+  }
+
+  /** The next start is not to compare its replay with the marks so far. */
+  revokeMarks(): void {
+    this.#marks.revoke(this.#parts.epochs.run.epoch.number);
   }
 }

@@ -2,9 +2,10 @@
  * Marks: the state hash and the applied index, written into the replica's own log with a sync that happens anyway. After a
  * restart the log is applied up to the latest mark, and another hash there shows that `apply` has changed.
  *
- * The latest mark is enough, because the hash covers all results before it.
+ * The latest mark is enough, because the hash covers all results before it. Behind the hash, a mark names the version of
+ * Node that wrote it, for the error.
  */
-import { type Clock, CodedError, type NodeId } from '@quorate/core';
+import { type Clock, CodedError, hasCode, type NodeId } from '@quorate/core';
 import type { LateRecord, RecoveredLog, StateHashRecord, WriteAheadLog } from '@quorate/storage';
 import type { ReplicatedState } from './replicated-state.ts';
 import { checkpointEntries } from './state-hash.ts';
@@ -14,9 +15,14 @@ export interface StateMarksParts {
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly log: WriteAheadLog;
   readonly state: ReplicatedState;
+  readonly nodeVersion?: string | undefined;
   /** Whether the state is whole, and nothing speaks against it. */
   readonly mayMark: () => boolean;
 }
+
+/** The option of `Cluster.start` that starts a group whose replicas do not compute the state that they had. */
+export const acceptOption = 'acceptReplayedState';
+const hashBytes = 8;
 
 /** A `digest` that has taken so long, so many times in a row, is called only as often as replicas compare. */
 const slowHashMs = 0.2;
@@ -50,7 +56,7 @@ export class StateMarks {
   }
 
   readonly #mark: LateRecord = (isLast) => {
-    const { group, clock, log, state, mayMark } = this.#parts;
+    const { group, clock, log, state, nodeVersion = '', mayMark } = this.#parts;
     const { appliedIndex: index, epoch } = state;
     // At a STOP the state belongs to two epochs. Without a machine there is no digest yet, and the app may add one.
     if (index <= Math.max(this.#markedIndex, epoch.base) || !state.hasMachine || !mayMark()) return undefined;
@@ -60,7 +66,7 @@ export class StateMarks {
       return undefined;
     }
     const beganMs = clock.nowMs();
-    const hash = Buffer.from(state.stateHash(), 'hex');
+    const hash = Buffer.concat([Buffer.from(state.stateHash(), 'hex'), Buffer.from(nodeVersion)]);
     this.#slowHashes = clock.nowMs() - beganMs > slowHashMs ? this.#slowHashes + 1 : 0;
     this.#markedIndex = index;
     return { type: 'state-hash', group, epoch: epoch.number, index, hash };
@@ -79,22 +85,44 @@ export function latestMark(logs: Iterable<RecoveredLog>): StateHashRecord | unde
   return snapshot.index + held.length >= mark.index ? mark : undefined;
 }
 
-/**
- * @param replay the state is at the index of the mark, and was restored at `from`
- * @throws CodedError ERR_STATE_DIVERGED
- */
+export interface Replay {
+  readonly node: NodeId;
+  /** At the index of the mark. */
+  readonly state: ReplicatedState;
+  /** The index of the snapshot that it began with. */
+  readonly from: number;
+  readonly nodeVersion?: string | undefined;
+}
+
+/** @throws CodedError ERR_STATE_DIVERGED */
 export function requireMarkedState(
   { group, index, hash }: StateHashRecord,
-  { node, state, from }: { readonly node: NodeId; readonly state: ReplicatedState; readonly from: number },
+  { node, state, from, nodeVersion }: Replay,
 ): void {
-  const [expected, found] = [Buffer.from(hash).toString('hex'), state.stateHash()];
+  const bytes = Buffer.from(hash);
+  const [expected, found] = [bytes.toString('hex', 0, hashBytes), state.stateHash()];
   if (found === expected) return;
+  const writtenBy = bytes.toString('utf8', hashBytes) || undefined;
+  const isOtherNode = writtenBy !== undefined && nodeVersion !== undefined && writtenBy !== nodeVersion;
+  const ofNode = isOtherNode
+    ? `The version of Node has changed from ${writtenBy} to ${nodeVersion}, which can change what apply() computes. `
+    : '';
+  const ofUnknownNode = writtenBy === undefined ? ', or the version of Node has changed' : '';
   throw new CodedError(
     'ERR_STATE_DIVERGED',
     `the state machine has changed, and its version has not: on ${node}, entries ${from + 1} to ${index} of group ` +
       `${group} give other results or another digest() than when they were first applied. The data is untouched. ` +
-      'Start the old code again, or raise the version and give the old definition as `previous`. If the code is the ' +
-      'same, apply() is not deterministic, or restore() does not bring back all of the state',
-    { node, group, from, index, expected, found },
+      `${ofNode}Start the old code again, or raise the version and give the old definition as \`previous\`. If the code is ` +
+      `the same, apply() is not deterministic, or restore() does not bring back all of the state${ofUnknownNode}. ` +
+      `To continue with the state that the log gives now, start once with ${acceptOption}: true`,
+    {
+      ...{ node, group, from, index, expected, found, option: acceptOption },
+      ...(isOtherNode && { nodeVersion, previousNodeVersion: writtenBy }),
+    },
   );
+}
+
+/** Whether this is the error of `requireMarkedState`. */
+export function isMismatch(error: unknown): error is CodedError {
+  return hasCode(error, 'ERR_STATE_DIVERGED') && (error as CodedError).details['option'] === acceptOption;
 }

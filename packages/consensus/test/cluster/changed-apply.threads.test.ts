@@ -89,3 +89,48 @@ test('two nodes that are put back to an old copy are noticed, though the cluster
   });
   expect(outcome).toMatch(/put back to an old copy|^caught up$/);
 });
+
+/** Three nodes that have marked 150, and were killed. */
+async function crashedAt150(): Promise<string> {
+  const directory = temporaryDirectory();
+  const cluster = await start(directory, '');
+  const named = await cluster.openGroup<Balance>('named', { stateMachine: machineUrl('balance'), ...call });
+  for (const group of [cluster, named]) for (let at = 0; at < 3; at++) await group.propose(50, call);
+  // The marks of these commands are written with the commits of the next ones.
+  for (let round = 0; round < 3; round++) {
+    for (const group of [cluster, named]) {
+      await group.propose(0, call);
+      await Promise.all(nodes.map((node) => group.query(null, { ...call, node })));
+    }
+  }
+  await crash(cluster);
+  return directory;
+}
+
+const withOption = { ...changed, details: { option: 'acceptReplayedState' } };
+
+test('one node that mismatches does not block the start, and is repaired', async () => {
+  const directory = await crashedAt150();
+  const cluster = await start(directory, `factor=10&only=${join(temporaryDirectory(), 'first')}`);
+  const warnings: string[] = [];
+  cluster.on('warning', ({ message }) => warnings.push(message));
+  await eventually('the repair', () => warnings.some((line) => line.includes('group 0 was repaired')));
+  expect(warnings.filter((line) => line.includes('group 0 is left out'))).toHaveLength(1);
+  await eventually('all nodes serve', async () => (await cluster.health()).status === 'ok');
+  expect(await balancesOf(cluster)).toEqual([150, 150, 150]);
+});
+
+test('the option that the error names is needed for one start only, also by a named group', async () => {
+  const directory = await crashedAt150();
+  const tenfold = { stateMachine: new URL('?factor=10', machineUrl('balance')), ...call };
+  await expect(start(directory, 'factor=10')).rejects.toMatchObject(withOption);
+  const old = await start(directory, '');
+  await expect(old.openGroup('named', tenfold)).rejects.toMatchObject(withOption);
+  await crash(old);
+
+  const stateMachines = { named: tenfold.stateMachine };
+  await crash(await start(directory, 'factor=10', { acceptReplayedState: true, stateMachines }));
+  const cluster = await start(directory, 'factor=10');
+  const named = await cluster.openGroup<Balance>('named', tenfold);
+  expect([await balancesOf(cluster), await named.query(null, call)]).toEqual([[1_500, 1_500, 1_500], 1_500]);
+});

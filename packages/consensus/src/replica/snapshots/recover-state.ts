@@ -22,7 +22,7 @@ import { versionMissing, versionsOf } from '../machine-versions.ts';
 import { weightOf } from '../payload.ts';
 import { ReplicatedState } from '../replicated-state.ts';
 import type { SessionLimits } from '../session-table.ts';
-import { latestMark, requireMarkedState } from '../state-marks.ts';
+import { isMismatch, latestMark, requireMarkedState } from '../state-marks.ts';
 import { basesOf, commitSnapshot, draftSnapshot, restoreSnapshot, type SnapshotPlace } from './state-file.ts';
 import { type SliceClock, TimeSlices } from './time-slices.ts';
 
@@ -54,6 +54,10 @@ export interface RecoveryParts {
   readonly countFrom?: number | undefined;
   /** As the option. A replay of so many bytes is enough for a trial. Default: none is. */
   readonly snapshotEveryBytes?: number;
+  /** As the option of `openNode`. */
+  readonly nodeVersion?: string | undefined;
+  /** Set if the replay is known not to match the mark. Then it is not checked, and no snapshot is made of it. */
+  readonly isInDoubt?: boolean;
   readonly warn: (message: string, error: unknown) => void;
 }
 
@@ -165,7 +169,8 @@ function mostTelling(errors: readonly unknown[], { machine, epochRecord }: Recov
   );
   const isAboutCode = (error: unknown): boolean =>
     !hasCode(error, 'ERR_LOG_CORRUPT') && !(hasPresent && hasCode(error, 'ERR_FOREIGN_DATA'));
-  return errors.find(isAboutCode) ?? errors[0];
+  // A mismatch comes first, because the replica has a way out of that.
+  return errors.find(isMismatch) ?? errors.find(isAboutCode) ?? errors[0];
 }
 
 /**
@@ -185,7 +190,7 @@ function untriedSnapshot(
 
 async function replay(route: Route, found: RecoveryParts): Promise<Replayed> {
   const { base, newest, logs, mark } = route;
-  const { node, clock, epochRecord, snapshotEveryBytes = Number.POSITIVE_INFINITY } = found;
+  const { node, clock, epochRecord, nodeVersion, snapshotEveryBytes = Number.POSITIVE_INFINITY } = found;
   const state = await restored(route, found);
   const stretches = stretchesUpTo(epochRecord, logs, newest, mark);
   const replayedBytes = weightAbove(newest?.index ?? 0, stretches);
@@ -202,9 +207,10 @@ async function replay(route: Route, found: RecoveryParts): Promise<Replayed> {
         state.apply(entry);
         if (state.isMigrating) await state.migrate();
         standsAt = { epoch, index: entry.index, reign: entry.reign };
-        if (mark !== undefined && isSamePlace(standsAt, mark))
-          requireMarkedState(mark, { node, state, from: base?.index ?? 0 });
         if (slices.isOver) await slices.pause();
+        if (found.isInDoubt === true) continue;
+        if (mark !== undefined && isSamePlace(standsAt, mark))
+          requireMarkedState(mark, { node, state, from: base?.index ?? 0, nodeVersion });
         if (newest !== undefined && isSamePlace(standsAt, newest))
           rebuilt = await rebuild(newest, state, found);
         if (entry.index < trialAt || state.version === triedVersion || state.trials.isTrusted) continue;

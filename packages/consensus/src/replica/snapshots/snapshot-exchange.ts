@@ -10,6 +10,7 @@ import type { ProtocolStatus, Reign } from '../../protocol.ts';
 import type { Epoch } from '../epoch.ts';
 import type { Epochs } from '../epochs.ts';
 import type { ReplicaMessage, SnapshotOffer } from '../message.ts';
+import type { StateRepair } from '../state-repair.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts';
 
@@ -19,6 +20,7 @@ export interface SnapshotExchangeParts {
   readonly snapshots: SnapshotStore;
   readonly keeper: SnapshotKeeper;
   readonly epochs: Epochs;
+  readonly repair: Pick<StateRepair, 'wants' | 'sendsFrom'>;
   /** See `SnapshotSenderOptions`. */
   readonly firstTransfer: number;
   readonly chunkBytes: number;
@@ -27,6 +29,8 @@ export interface SnapshotExchangeParts {
     send(to: NodeId, message: ReplicaMessage): void;
     /** Replaces the state by a received snapshot of a later epoch. */
     skipTo(offer: SnapshotOffer): void;
+    /** Replaces a state that is in doubt by a received snapshot of entries that are committed here. */
+    repairWith(offer: SnapshotOffer): void;
   };
   readonly warn: (message: string, error: unknown) => void;
 }
@@ -35,8 +39,8 @@ export class SnapshotExchange {
   readonly #parts: SnapshotExchangeParts;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
-  /** Peers that wait for a newer snapshot than there is, with the epoch that each is in. */
-  readonly #waiting = new Map<NodeId, number>();
+  /** Peers that wait for a newer snapshot than there is, with the arguments of `sendTo`. */
+  readonly #waiting = new Map<NodeId, readonly [epochOfPeer: number, atLeast: number]>();
 
   constructor(parts: SnapshotExchangeParts) {
     this.#parts = parts;
@@ -68,12 +72,16 @@ export class SnapshotExchange {
     });
   }
 
-  /** Sends the newest snapshot if that helps `to`. If not, a new one is taken, and sent when it is there. */
-  sendTo(to: NodeId, epochOfPeer: number): void {
-    const { group, snapshots, keeper } = this.#parts;
+  /**
+   * Sends the newest snapshot if that helps `to`. If not, a new one is taken, and sent when it is there.
+   * @param atLeast the lowest index that helps
+   */
+  sendTo(to: NodeId, epochOfPeer: number, atLeast = 0): void {
+    const { group, snapshots, keeper, repair } = this.#parts;
     const newest = snapshots.latest(group);
-    if (newest !== undefined && this.#helps(newest, epochOfPeer)) return this.#sender.start(to);
-    this.#waiting.set(to, epochOfPeer);
+    const isNewEnough = newest !== undefined && newest.index >= Math.max(atLeast, repair.sendsFrom);
+    if (isNewEnough && this.#helps(newest, epochOfPeer)) return this.#sender.start(to);
+    this.#waiting.set(to, [epochOfPeer, atLeast]);
     keeper.want();
     this.#parts.epochs.snapshotSent(to, false);
   }
@@ -82,13 +90,18 @@ export class SnapshotExchange {
   taken(): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
-    for (const [to, epochOfPeer] of waiting) this.sendTo(to, epochOfPeer);
+    for (const [to, wanted] of waiting) this.sendTo(to, ...wanted);
   }
 
   offered(from: NodeId, offer: SnapshotOffer): void {
     const { run, isMoving } = this.#parts.epochs;
     if (isMoving || offer.brings < run.epoch.number) return;
-    if (offer.brings > run.epoch.number || offer.last.index > run.status().commitIndex)
+    const { index } = offer.last;
+    if (
+      offer.brings > run.epoch.number ||
+      index > run.status().commitIndex ||
+      this.#parts.repair.wants(index)
+    )
       return this.#receiver.offered(from, offer);
     // All of it is committed here already, so there is nothing to transfer.
     this.#received(from, offer);
@@ -140,6 +153,8 @@ export class SnapshotExchange {
     const leadsHere = offer.epoch < run.epoch.number && last.index > run.status().commitIndex;
     if (offer.brings > run.epoch.number || leadsHere) return this.#parts.replica.skipTo(offer);
     if (offer.epoch < run.epoch.number) return;
+    if (last.index <= run.status().commitIndex && this.#parts.repair.wants(last.index))
+      return this.#parts.replica.repairWith(offer);
     run.input({ type: 'snapshot-received', from, reign, leads, last });
   }
 }

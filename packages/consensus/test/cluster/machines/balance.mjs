@@ -1,11 +1,22 @@
 /**
  * Adds up amounts. Its URL says how, always under version 1.
- * `factor`: what an amount is multiplied by. `from`: the position from which on that is done.
+ * `factor`: what an amount is multiplied by. `from`: the position from which on that is done. `only`: only the
+ * thread that creates this file multiplies.
  */
+import { closeSync, openSync } from 'node:fs';
 import { defineStateMachine } from '@quorate/consensus';
 
 const asked = new URL(import.meta.url).searchParams;
-const [factor, from] = [Number(asked.get('factor') ?? 1), Number(asked.get('from') ?? 0)];
+const [factor, from] = [isChanged() ? Number(asked.get('factor') ?? 1) : 1, Number(asked.get('from') ?? 0)];
+
+function isChanged() {
+  try {
+    if (asked.has('only')) closeSync(openSync(asked.get('only'), 'wx'));
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 export default defineStateMachine({ version: 1 }, () => {
   let balance = 0;

@@ -1,0 +1,71 @@
+/** What a start needs to know of replicas whose state is in doubt: see `replica/state-repair.ts`. */
+import { type ErrorData, errorFromData, errorToData, type NodeId } from '@quorate/core';
+import type { OpenedReplica } from '../replica/open-replica.ts';
+import { acceptOption } from '../replica/state-marks.ts';
+import { groupsMax } from '../replica/tuning.ts';
+import { type Asking, askNode, pause } from './ask-node.ts';
+
+export interface DoubtsMessage {
+  readonly type: 'report-doubts';
+}
+
+interface Doubts {
+  /** Why a numbered group is left out on the node. That of a named group is reported by `openGroup`. */
+  readonly mismatch: ErrorData | undefined;
+  readonly isAnyInDoubt: boolean;
+}
+
+interface StartDoubtsParts extends Asking {
+  readonly nodes: () => readonly NodeId[];
+  readonly isOpen: (node: NodeId) => boolean;
+}
+
+const pollMs = 20;
+
+/** The answer of a node. */
+export function doubtsOf(opened: Iterable<OpenedReplica>): Doubts {
+  const running = [...opened].filter(({ replica }) => !replica.hasFailed);
+  const mismatch = running
+    .map(({ group, replica }) => (group < groupsMax ? replica.repair.leftOutFor : undefined))
+    .find((error) => error !== undefined);
+  return {
+    mismatch: mismatch && errorToData(mismatch),
+    isAnyInDoubt: running.some(({ replica }) => replica.repair.isInDoubt),
+  };
+}
+
+/** Asks open nodes. One that ends meanwhile counts as having no doubts, because it has events of its own. */
+export class StartDoubts {
+  readonly #parts: StartDoubtsParts;
+
+  constructor(parts: StartDoubtsParts) {
+    this.#parts = parts;
+  }
+
+  /** @throws CodedError ERR_STATE_DIVERGED when the node cannot count for the majority of the start */
+  async requireMatch(node: NodeId): Promise<void> {
+    const mismatch = (await this.#ask(node))?.mismatch;
+    if (mismatch !== undefined) throw errorFromData(mismatch);
+  }
+
+  /**
+   * Waits until the open replicas have the accepted state, so that the next start needs no option.
+   * @returns the warning for the app
+   */
+  async awaitAcceptance(timeoutMs: number): Promise<string> {
+    const { stopped, nodes, isOpen } = this.#parts;
+    const over = AbortSignal.any([stopped, AbortSignal.timeout(timeoutMs)]);
+    for (const node of nodes().filter(isOpen))
+      while (!over.aborted && (await this.#ask(node, over))?.isAnyInDoubt === true) await pause(pollMs, over);
+    const when = over.aborted
+      ? `not all replicas had the accepted state after ${timeoutMs} ms. Once they have, `
+      : '';
+    return `${acceptOption} is set: ${when}remove it, or a changed apply() goes unnoticed`;
+  }
+
+  async #ask(node: NodeId, stopped = this.#parts.stopped): Promise<Doubts | undefined> {
+    const message: DoubtsMessage = { type: 'report-doubts' };
+    const answer = askNode({ ...this.#parts, stopped }, node, message, () => this.#parts.isOpen(node));
+    return (await answer.catch(() => undefined)) as Doubts | undefined;
+  }
+}
