@@ -13,6 +13,7 @@ import { totalBytes } from './disk-operation.ts';
 import type { DiskCallError, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
 import { GradualRemoval } from './gradual-removal.ts';
 import { SharedWrite } from './shared-write.ts';
+import { spaceOf } from './system-calls.ts';
 
 const { port, doorbell, writeMemory } = workerData as DiskThreadData;
 const sharedWrite = new SharedWrite(writeMemory);
@@ -63,6 +64,8 @@ function perform(request: DiskRequest): unknown {
       return removal.remove(request[1]);
     case 'removeDirectory':
       return fs.rmdirSync(request[1]);
+    case 'space':
+      return spaceOf(fs.statfsSync(request[1]));
     default:
       request satisfies never;
       throw new Error('no such call of a disk');

@@ -3,6 +3,7 @@
  * are arrays and plain values, because a port carries those for a third of the cost of objects.
  */
 import type { MessagePort } from 'node:worker_threads';
+import type { DiskSpace } from './file-system.ts';
 import type { SystemCalls } from './system-calls.ts';
 
 /** A call by its name, with arguments that structured clone can copy. */
@@ -10,7 +11,7 @@ export type DiskRequest = {
   [Name in keyof SystemCalls]: readonly [name: Name, ...values: Parameters<SystemCalls[Name]>];
 }[keyof SystemCalls];
 
-export type DiskResult = number | boolean | readonly string[] | undefined;
+export type DiskResult = number | boolean | readonly string[] | DiskSpace | undefined;
 
 export interface DiskCallError {
   readonly code: string;

@@ -144,6 +144,7 @@ function callsBy(ask: Ask, writeDurably: SystemCalls['writeDurably']): SystemCal
     rename: (from, to) => ask('rename', from, to),
     remove: (path) => ask('remove', path),
     removeDirectory: (path) => ask('removeDirectory', path),
+    space: (path) => ask('space', path),
   };
 }
 

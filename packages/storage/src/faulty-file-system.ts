@@ -77,6 +77,7 @@ export function faultyFileSystem(inner: FileSystem, options: FaultyOptions): Fau
     rename: (from, to) => through('rename', from, () => inner.rename(from, to)),
     remove: (path) => through('remove', path, () => inner.remove(path)),
     syncDirectory: (directory) => through('sync-directory', directory, () => inner.syncDirectory(directory)),
+    space: inner.space?.bind(inner),
     set: (conditions) => faults.set(conditions),
     get counts() {
       return faults.counts;

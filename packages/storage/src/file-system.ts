@@ -63,4 +63,18 @@ export interface FileSystem {
   remove(path: string): Promise<void>;
   /** Resolves when created, renamed and removed names in `directory` survive a power failure. */
   syncDirectory(directory: string): Promise<void>;
+  /** The space of the disk that holds `path`. A disk without a fixed size does not have this call. */
+  readonly space?: ((path: string) => Promise<DiskSpace>) | undefined;
+}
+
+/** The size of a disk, and how much of it an unprivileged process can still use. */
+export interface DiskSpace {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+}
+
+/** Undefined if the disk does not tell: some file systems report a size of 0, or an error. */
+export async function knownSpace(fileSystem: FileSystem, path: string): Promise<DiskSpace | undefined> {
+  const space = await fileSystem.space?.(path).catch(() => undefined);
+  return space?.totalBytes === 0 ? undefined : space;
 }

@@ -11,6 +11,7 @@ export {
 export { type DirectoryLock, type DirectoryLockOptions, lockDirectory } from './directory-lock.ts';
 export { asDiskError, diskError, errnoOf } from './disk-error.ts';
 export type { DiskOperation, DiskOperationKind } from './disk-operation.ts';
+export { DiskReserve } from './disk-reserve.ts';
 export { type DiskThread, startDiskThread } from './disk-thread.ts';
 export {
   type DiskConditions,
@@ -20,7 +21,14 @@ export {
   type FaultyOptions,
   faultyFileSystem,
 } from './faulty-file-system.ts';
-export { type File, type FileSystem, type OpenMode, sectorBytes, writeDurably } from './file-system.ts';
+export {
+  type DiskSpace,
+  type File,
+  type FileSystem,
+  type OpenMode,
+  sectorBytes,
+  writeDurably,
+} from './file-system.ts';
 export { entryRanges, type SegmentFrame } from './frame-decoding.ts';
 export {
   inspectLock,

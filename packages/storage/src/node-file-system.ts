@@ -190,5 +190,6 @@ export function nodeFileSystem(calls: SystemCalls = poolCalls): FileSystem {
       }
     },
     syncDirectory,
+    space: (path) => coded('space', path, calls.space(path)),
   };
 }

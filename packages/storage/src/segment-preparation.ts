@@ -6,12 +6,17 @@
  * and are spread over many of them by the growth of the log.
  */
 import { type DiskRoom, isDiskFull } from './disk-room.ts';
+import { knownSpace } from './file-system.ts';
 import { createSegment, extendSegment, type Segment, type SegmentPlace, segmentPath } from './segment.ts';
 
 /** Small enough that syncing it takes hardly longer than syncing a commit. */
 const pieceBytes = 256 * 1024;
 /** A commit makes about so many times its bytes due. After a large one they share a sync, or they would fall behind. */
 const duePerCommitByte = 3;
+/** Zeroes take at most this share of the free space. Other nodes on the same disk need the rest to form a quorum. */
+const shareOfFreeSpace = 1 / 8;
+/** What a segment gets beyond its first commit, however small its share is. */
+const spareBytes = 64 * 1024;
 
 export class SegmentPreparation {
   readonly #place: SegmentPlace;
@@ -86,7 +91,9 @@ export class SegmentPreparation {
         if (this.#isBackgroundOver) return;
         const bytes = Math.min(this.#dueBytes - sizeBytes, duePerCommitByte * this.#commitBytes);
         const pieces = Math.max(1, Math.floor(bytes / pieceBytes));
-        await extendSegment(this.#segment, Math.min(sizeBytes + pieces * pieceBytes, this.#sizeBytes));
+        const wantedBytes = Math.min(sizeBytes + pieces * pieceBytes, this.#sizeBytes);
+        if (wantedBytes > (await this.#shareBytes())) return;
+        await extendSegment(this.#segment, wantedBytes);
       } catch (error) {
         if (!isDiskFull(error)) throw error;
         // There may be room again when the log has grown by another piece, or needs the segment.
@@ -113,8 +120,9 @@ export class SegmentPreparation {
   async #fill(neededBytes: number): Promise<Segment> {
     this.#segment ??= await this.#begin();
     const segment = this.#segment;
+    const allowedBytes = Math.max(neededBytes + spareBytes, await this.#shareBytes());
     try {
-      await extendSegment(segment, Math.max(neededBytes, this.#sizeBytes));
+      await extendSegment(segment, Math.max(neededBytes, Math.min(this.#sizeBytes, allowedBytes)));
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       // The part that fitted the disk may be enough. It is written again, because no sync has covered it.
@@ -122,6 +130,12 @@ export class SegmentPreparation {
       if (segment.sizeBytes < neededBytes) throw error;
     }
     return segment;
+  }
+
+  async #shareBytes(): Promise<number> {
+    const space = await knownSpace(this.#place.fileSystem, this.#place.directory);
+    if (space === undefined) return Number.POSITIVE_INFINITY;
+    return Math.floor((space.freeBytes * shareOfFreeSpace) / spareBytes) * spareBytes;
   }
 
   async #due(doneBytes: number): Promise<void> {

@@ -6,6 +6,7 @@
  */
 import fs from 'node:fs';
 import { totalBytes } from './disk-operation.ts';
+import type { DiskSpace } from './file-system.ts';
 
 export interface SystemCalls {
   open(path: string, flags: string): Promise<number>;
@@ -26,6 +27,11 @@ export interface SystemCalls {
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
   removeDirectory(path: string): Promise<void>;
+  space(path: string): Promise<DiskSpace>;
+}
+
+export function spaceOf({ bsize, blocks, bavail }: fs.StatsFs): DiskSpace {
+  return { totalBytes: bsize * blocks, freeBytes: bsize * bavail };
 }
 
 function call<T>(
@@ -73,4 +79,5 @@ export const poolCalls: SystemCalls = {
   rename: (from, to) => run((done) => fs.rename(from, to, done)),
   remove: (path) => run((done) => fs.unlink(path, done)),
   removeDirectory: (path) => run((done) => fs.rmdir(path, done)),
+  space: async (path) => spaceOf(await call<fs.StatsFs>((done) => fs.statfs(path, done))),
 };

@@ -89,6 +89,7 @@ export function tracingFileSystem(
       traced({ kind: 'rename', path: from, bytes: 0 }, { to }, () => inner.rename(from, to)),
     remove: (path) => plain('remove', path, () => inner.remove(path)),
     syncDirectory: (directory) => plain('sync-directory', directory, () => inner.syncDirectory(directory)),
+    space: inner.space?.bind(inner),
   };
 }
 

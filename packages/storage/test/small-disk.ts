@@ -43,6 +43,11 @@ export function smallDisk(memory: MemoryFileSystem, errno: 'ENOSPC' | 'EDQUOT' =
       requireNames('sync-directory', directory);
       await memory.syncDirectory(directory);
     },
+    space: async () => ({
+      // A quota does not show in the space that the system reports.
+      totalBytes: errno === 'ENOSPC' && Number.isFinite(disk.roomBytes) ? disk.roomBytes : 0,
+      freeBytes: disk.roomBytes - usedBytes(),
+    }),
     list: (directory) => memory.list(directory),
     makeDirectory: (directory) => memory.makeDirectory(directory),
     rename: (from, to) => memory.rename(from, to),

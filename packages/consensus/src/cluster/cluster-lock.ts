@@ -3,8 +3,8 @@
  */
 import { fsyncSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { type ActorSystem, CodedError, inTime, type NodeId, systemClock } from '@quorate/core';
-import { lockDirectory, nodeFileSystem } from '@quorate/storage';
+import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
+import { DiskReserve, lockDirectory, nodeFileSystem } from '@quorate/storage';
 import {
   type ClusterIdentity,
   nodesOf,
@@ -39,7 +39,13 @@ export async function lockStorage(options: CheckedOptions, wanted: ClusterIdenti
     return realpath(path);
   };
   const directory = await placeOf(storage.directory);
-  const lock = await lockDirectory(directory, { takeOverLock });
+  const lock = await lockDirectory(directory, { takeOverLock }).catch(async (error: unknown) => {
+    if (!hasCode(error, 'ERR_DISK_FULL')) throw error;
+    // A reserve holds no data, so it is safe to shrink one without the lock.
+    for (const name of await fileSystem.list(directory))
+      await new DiskReserve(fileSystem, `${directory}/${name}`).release();
+    return lockDirectory(directory, { takeOverLock });
+  });
   try {
     const { identity, isNew } = await openClusterDirectory(fileSystem, directory, wanted);
     const isDifferent =

@@ -12,6 +12,7 @@ import {
 } from '@quorate/core';
 import {
   type DiskConditions,
+  DiskReserve,
   type DiskThread,
   type FileSystem,
   faultyFileSystem,
@@ -83,6 +84,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const loadOptions = (): LoadOptions => (isOpen ? {} : { withinMs: loadUntilMs - context.clock.wallMs() });
   const machines = new NodeMachines(argument.stateMachines);
   const directory = argument.directory ?? `/${context.node}`;
+  // A start writes to the log, and no file can be removed from a full disk until it has succeeded.
+  await new DiskReserve(disk, directory).release();
   let first: OpenedReplica | undefined;
   const reporter = new NodeReporter(context.clock, argument.countFrom);
   const { isStarting = false } = argument;

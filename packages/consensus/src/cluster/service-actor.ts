@@ -6,7 +6,7 @@ import {
   type Behavior,
   moduleInvalid,
 } from '@quorate/core';
-import type { FileSystem } from '@quorate/storage';
+import type { DiskReserve, FileSystem } from '@quorate/storage';
 import type { GroupSource } from './group-source.ts';
 import type { HandOverStep } from './hand-over.ts';
 import type { CallOptions } from './waiting-call.ts';
@@ -30,6 +30,8 @@ export interface ServiceContext<M = unknown, R = unknown> extends ActorContext {
   readonly fileSystem: FileSystem;
   /** The folder of this actor on that disk. The actor makes it when it needs it. */
   readonly directory: string;
+  /** The room that is kept for the log on that disk. An actor that stores much data asks it before each write. */
+  readonly diskReserve: Pick<DiskReserve, 'requireRoom' | 'fill' | 'release'>;
   /**
    * Whether a backup is under way. It copies the folder some time after the moment of its state, so meanwhile the actor
    * must not remove or change a file that a group may have named.

@@ -1,6 +1,6 @@
 /** Runs the service actors of one node, as children of the node's actor. `service-spawner.ts` is the app's side. */
 import { type ActorContext, defineActor, type RestartPolicy } from '@quorate/core';
-import type { FileSystem } from '@quorate/storage';
+import { DiskReserve, type FileSystem } from '@quorate/storage';
 import { NodeGroups, type NodeGroupsParts } from './node-groups.ts';
 import { type ServiceActorDefinition, serviceActorName, serviceActorsOf } from './service-actor.ts';
 
@@ -20,12 +20,14 @@ const mailbox = { capacity: 100_000 };
 export class ServiceHost {
   readonly #context: ActorContext;
   readonly #parts: ServiceHostParts;
+  readonly #diskReserve: DiskReserve;
   readonly #groups: NodeGroups;
   readonly #names = new Set<string>();
 
   constructor(context: ActorContext, parts: ServiceHostParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#diskReserve = new DiskReserve(parts.fileSystem, parts.directory);
     this.#groups = new NodeGroups(context, parts);
   }
 
@@ -40,6 +42,7 @@ export class ServiceHost {
           ...own,
           fileSystem,
           directory: `${directory}/services/${name}`,
+          diskReserve: this.#diskReserve,
           isBackingUp,
           peers: serviceActorsOf(name, members, own.actor),
           cluster: this.#groups,

@@ -41,7 +41,7 @@ function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
     case 'poll':
       return keeper.poll(message.scrubEveryMs);
     case 'changed':
-      return keeper.noteChange();
+      return keeper.expectRemoval();
     case 'leave':
       return keeper.leave();
     case 'begin':

@@ -12,6 +12,7 @@ import {
 } from './block-message.ts';
 import { blockNameOf } from './manifest.ts';
 import { RemovalGuard } from './removal-guard.ts';
+import { RemovalRoom } from './removal-room.ts';
 import { Scrubber } from './scrubber.ts';
 
 const pageNamesMin = 4_096;
@@ -22,6 +23,7 @@ export class BlockKeeper {
   readonly #context: ServiceContext<BlockMessage, unknown>;
   readonly #disk: BlockDisk;
   readonly #guard: RemovalGuard;
+  readonly #removalRoom: RemovalRoom;
   readonly #scrubber: Scrubber;
   /** They stay on the disk until a good copy replaces them. */
   readonly #damaged = new Set<string>();
@@ -35,6 +37,7 @@ export class BlockKeeper {
     this.#context = context;
     this.#disk = new BlockDisk(fileSystem, directory);
     this.#guard = new RemovalGuard(`${random.next()} ${clock.nowMs()}`);
+    this.#removalRoom = new RemovalRoom(context.diskReserve, clock);
     this.#scrubber = new Scrubber(clock, (folder) => this.#scrub(folder));
   }
 
@@ -114,9 +117,15 @@ export class BlockKeeper {
   }
 
   async poll(scrubEveryMs: number): Promise<Settled | null> {
+    void this.#context.diskReserve.fill().catch(() => undefined);
     await this.#disk.requireWorking();
     void this.#scrubber.goOn(scrubEveryMs);
     return this.#hasChanged ? null : this.#settled;
+  }
+
+  expectRemoval(): null {
+    this.#removalRoom.begin();
+    return this.noteChange();
   }
 
   noteChange(): null {
@@ -141,6 +150,7 @@ export class BlockKeeper {
   async remove(round: RoundId, uploads: OpenUploads, names: readonly string[]): Promise<string[]> {
     this.#guard.requireLatest(round);
     this.#guard.noteEnded(uploads);
+    this.#removalRoom.end();
     const kept: string[] = [];
     await this.#inFewTurns(names, async (lane, name) => {
       // A later round may have counted on this copy since.
@@ -163,10 +173,12 @@ export class BlockKeeper {
   /** The next life must not meet a write or a removal of this one. */
   stop(): Promise<void> {
     this.#isStopped = true;
+    this.#removalRoom.end();
     return this.#disk.drained();
   }
 
   async #write(lane: Lane, name: string, staged: Uint8Array): Promise<void> {
+    await this.#context.diskReserve.requireRoom(staged.length);
     await lane.write(name, staged);
     this.#damaged.delete(name);
   }

@@ -1,6 +1,8 @@
 /** Runs a test of the files on a simulated cluster of four nodes. */
+import { posix } from 'node:path';
 import { defineServiceActor, type ServiceContext } from '@quorate/consensus';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
+import { DiskReserve } from '@quorate/storage';
 import type { BlockMessage } from '../../src/files/block-message.ts';
 import { blockActor, blockActorName, Files, serviceStateMachines } from '../../src/index.ts';
 import { blockBytes, type FilesCluster } from './files-cluster.ts';
@@ -23,7 +25,9 @@ export async function runInSimulation(
   const disks = new Map<string, Disk>();
   const actor = defineServiceActor<BlockMessage, unknown>((context) => {
     disks.set(context.node, context);
-    return blockActor.factory({ ...context, fileSystem: spoilDisk(context.fileSystem, context.node) });
+    const fileSystem = spoilDisk(context.fileSystem, context.node);
+    const diskReserve = new DiskReserve(fileSystem, posix.join(context.directory, '../..'));
+    return blockActor.factory({ ...context, fileSystem, diskReserve });
   });
   const parts = { stateMachines: serviceStateMachines, actors: { [blockActorName]: actor } };
   await simulateCluster({ seed: 1, nodes: 4, faults: false, ...parts, ...options }, (simulated) => {
