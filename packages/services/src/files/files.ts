@@ -52,6 +52,7 @@ registerNeededFiles(filesGroupName, neededBlocks);
 registerService(filesGroupName, startUpkeep);
 
 const readFileBytesMax = 2 ** 31 - 1;
+const slowRemovalMs = 500;
 
 const allowed = {
   open: optionNames('replicas', 'blockBytes', 'lostAfterMs', 'scrubEveryMs', 'ttlMs', 'idleTimeoutMs'),
@@ -224,7 +225,10 @@ export class Files implements AsyncDisposable {
     checkFlag('recursive', recursive);
     checkFlag('force', force);
     using call = this.#lifetime.call(options);
-    if (await this.#parts.tree.remove(path, recursive, call)) this.#parts.blocks.noteChange();
+    const { tree, blocks, clock } = this.#parts;
+    // The log may be waiting for room, which the nodes release when they hear of a removal.
+    const timer = clock.after(slowRemovalMs, () => blocks.noteChange());
+    if (await tree.remove(path, recursive, call).finally(() => timer.cancel())) blocks.noteChange();
     else if (!force) throw notFound(path);
   }
 
