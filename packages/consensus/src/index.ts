@@ -11,6 +11,7 @@ export type {
   RestoreProgress,
 } from './cluster/backup/options.ts';
 export type { RestoreSummary } from './cluster/backup/restore.ts';
+export type { MemorySaving, ServiceMemory } from './cluster/backup/service-memories.ts';
 export type { ChangeOptions, ChangeProgress } from './cluster/change-options.ts';
 export { Client, type ClientOptions } from './cluster/client.ts';
 export { Cluster } from './cluster/cluster.ts';

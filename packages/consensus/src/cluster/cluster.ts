@@ -28,6 +28,7 @@ import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
 import type { BackupOptions, RestoreOptions } from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
+import { ServiceMemories } from './backup/service-memories.ts';
 import type { ChangeOptions } from './change-options.ts';
 import type { Client } from './client.ts';
 import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
@@ -92,6 +93,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly #modules: MachineModules;
   readonly #named: NamedGroups;
   readonly #services: ServiceSpawner;
+  readonly #memories: ServiceMemories;
   readonly #controller: Controller;
   readonly #saving: SavingControl;
   readonly #doubts: StartDoubts;
@@ -137,8 +139,10 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       stopped: this.stopped,
     };
     this.#modules = new MachineModules({ ...asking, modules: parts.options.stateMachines });
+    this.#memories = new ServiceMemories(onDisk);
     this.#services = new ServiceSpawner({
       ...asking,
+      memories: this.#memories,
       voters: () => votersOf(this.#clients.of(0), this.#record.identity.members),
     });
     const isServing = (node: NodeId): boolean => this.#lifecycle.isServing(node);
@@ -531,6 +535,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       clock: systemClock,
       stopped: this.stopped,
       nonce: randomUUID,
+      memories: () => this.#memories.sources(),
       named: this.#named,
       client: (group: number) => this.#clients.of(group),
       nodes: () => this.#lifecycle.nodes,

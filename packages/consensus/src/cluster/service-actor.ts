@@ -7,6 +7,7 @@ import {
   moduleInvalid,
 } from '@quorate/core';
 import type { DiskReserve, FileSystem } from '@quorate/storage';
+import type { ServiceMemory } from './backup/service-memories.ts';
 import type { GroupSource } from './group-source.ts';
 import type { HandOverStep } from './hand-over.ts';
 import type { CallOptions } from './waiting-call.ts';
@@ -76,6 +77,8 @@ export interface SpawnServiceOptions extends CallOptions {
    * and `replace` wait for it. The latest one that was given for a name is used.
    */
   readonly handOver?: HandOverStep | undefined;
+  /** Makes what the actors keep in memory part of backups. After a restore, `spawn` resolves once it has been loaded. */
+  readonly memory?: ServiceMemory | undefined;
 }
 
 /** A `Cluster`, or a simulated one, for libraries that run code on the nodes. */

@@ -15,6 +15,7 @@ import {
 } from '@quorate/core';
 import { AdminOperations } from './admin-operation.ts';
 import { askNode } from './ask-node.ts';
+import type { ServiceMemories } from './backup/service-memories.ts';
 import type { HandOverStep } from './hand-over.ts';
 import { checkModule } from './options.ts';
 import { type ServiceActors, type SpawnServiceOptions, serviceActorsOf } from './service-actor.ts';
@@ -32,6 +33,7 @@ export interface ServiceSpawnerParts {
   readonly system: Pick<ActorSystem, 'local' | 'isUp'>;
   readonly nodes: () => readonly NodeId[];
   readonly voters: () => readonly NodeId[];
+  readonly memories: ServiceMemories;
   readonly retryAfterMs: number;
   readonly stopped: AbortSignal;
 }
@@ -57,7 +59,7 @@ export class ServiceSpawner {
 
   /** See `Cluster.spawn`. */
   async spawn<M, R>(name: string, module: URL, options: SpawnServiceOptions): Promise<ServiceActors<M, R>> {
-    const { system, nodes, voters, stopped } = this.#parts;
+    const { system, nodes, voters, memories, stopped } = this.#parts;
     const { href } = checkModule('module', module);
     const { argument, callOptions } = checkSpawn(name, options);
     stopped.throwIfAborted();
@@ -66,11 +68,21 @@ export class ServiceSpawner {
       throw optionInvalid('name', name, 'one that was not spawned with another module or argument');
     const late = (): CodedError =>
       new CodedError('ERR_ASK_TIMEOUT', `no node started ${name} in time`, { name });
-    await this.#operations.atOnce(callOptions, (operation) =>
-      operation.wait(() => this.#tellNodes(message), late),
-    );
+    const loadsLate = (): CodedError =>
+      new CodedError('ERR_ASK_TIMEOUT', `the restored data of ${name} was not loaded in time`, { name });
+    const actors = serviceActorsOf(name, nodes, (address) => system.local.ref<M, R>(address), voters);
+    const { memory } = options;
+    await this.#operations.atOnce(callOptions, async (operation) => {
+      await operation.wait(() => this.#tellNodes(message), late);
+      if (memory === undefined) return;
+      const check = (): void => {
+        stopped.throwIfAborted();
+        operation.check();
+      };
+      await operation.wait(() => memories.attach(name, memory, actors as ServiceActors, check), loadsLate);
+    });
     if (options.handOver !== undefined) this.handOvers.set(name, options.handOver);
-    return serviceActorsOf(name, nodes, (address) => system.local.ref<M, R>(address), voters);
+    return actors;
   }
 
   /** A node that is down gets the actor when it starts. */
@@ -101,10 +113,12 @@ export function checkSpawn(
   // The name is that of a folder too, which some file systems find in any case.
   if (typeof name !== 'string' || !/^[a-z0-9-]{1,64}$/.test(name))
     throw optionInvalid('name', name, '1 to 64 small letters, digits and dashes');
-  timeoutMsOf(options, ['argument', 'handOver', 'timeoutMs', 'signal']);
-  const { argument = null, handOver, ...callOptions } = options;
+  timeoutMsOf(options, ['argument', 'handOver', 'memory', 'timeoutMs', 'signal']);
+  const { argument = null, handOver, memory, ...callOptions } = options;
   if (handOver !== undefined && typeof handOver !== 'function')
     throw optionInvalid('handOver', handOver, 'a function');
+  if (memory !== undefined && (typeof memory?.save !== 'function' || typeof memory.load !== 'function'))
+    throw optionInvalid('memory', memory, 'an object with the methods save and load');
   requireEncodable(argument, valueLimits);
   const encoded = encodeWithin({ ...valueLimits, bytesMax: messageBytesMax }, argument);
   return { argument: decodeValue(encoded), callOptions };

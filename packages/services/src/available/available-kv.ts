@@ -6,6 +6,7 @@ import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { checkName, invalid } from '../limits.ts';
 import { fromStored, sizeOf, toStored } from '../value.ts';
 import { availableActorName } from './actor.ts';
+import { memoryOf } from './backup.ts';
 import { handOver } from './hand-over.ts';
 import { deleteOf, type KeyState, putOf } from './key-state.ts';
 import { answers, type Request } from './message.ts';
@@ -44,6 +45,7 @@ const begun = new WeakSet<AbortSignal>();
 async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<ServiceActors<Request>> {
   const spawning: Promise<ServiceActors<Request>> = cluster.spawn<Request>(availableActorName, actorModule, {
     ...options,
+    memory: memoryOf(cluster),
     handOver: async (step: HandOver) => handOver(cluster, await spawning, step),
   });
   const actors = await spawning;
@@ -61,11 +63,16 @@ export class AvailableKv implements AsyncDisposable {
   readonly #lifetime: Lifetime<ActorSource>;
   readonly #calls: NodeCalls;
 
-  /** A cluster has one such store, which lasts until the cluster stops. */
+  /** A cluster has one such store, which lasts until the cluster stops. The first call after a restore loads its keys. */
   static async open(cluster: ActorSource, options: CallOptions = {}): Promise<AvailableKv> {
     using call = openingCall(cluster, options, allowed.plain);
     if (typeof cluster.spawn !== 'function') throw invalid('cluster', cluster, 'one that has `spawn`');
-    call.lateError = () => new CodedError('ERR_ASK_TIMEOUT', 'no node started the store in time', {});
+    call.lateError = () =>
+      new CodedError(
+        'ERR_ASK_TIMEOUT',
+        'no node started the store in time, or its restored keys are still being loaded',
+        {},
+      );
     const actors = await call.step((step) => spawnStore(cluster, step));
     return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), new NodeCalls(actors, cluster.clock));
   }

@@ -21,7 +21,7 @@ import { type DotRange, union, type VersionVector } from './version-vector.ts';
 export const pageKeysMax = 256;
 
 const anyLength = Number.MAX_SAFE_INTEGER;
-const key = text(nameBytesMax);
+export const key = text(nameBytesMax);
 const name = text(256);
 const hash = integer();
 const dot = tuple(name, integer(1));
@@ -44,11 +44,9 @@ const storedValue: Schema<StoredValue> = (value, path) => {
   throw schemaViolation(path, 'a scalar or bytes', value);
 };
 
-const keyState: Schema<KeyState> = tuple(
-  versionVector,
-  list(tuple(dot, finite, storedValue), anyLength),
-  versionVector,
-);
+export const sibling = tuple(dot, finite, storedValue);
+
+const keyState: Schema<KeyState> = tuple(versionVector, list(sibling, anyLength), versionVector);
 
 const table: Schema<Table> = (value, path) => {
   const found = tables.find((name) => name === value);

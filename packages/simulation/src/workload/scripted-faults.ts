@@ -21,6 +21,7 @@ export class ScriptedFaults {
     const known = this.#known(name);
     const client = clients.get(known);
     this.#run.handOvers.delete(name);
+    this.#run.memories.delete(name);
     if (client !== undefined) return client.clock.end();
     this.#begin(`down ${name}`, () => injector.bringDown(known, () => cluster.kill(known)));
   }

@@ -119,7 +119,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     _module: URL,
     options: SpawnServiceOptions = {},
   ): Promise<ServiceActors<M, R>> {
-    const { cluster, actors } = this.#run;
+    const { cluster, actors, memories } = this.#run;
     const { argument } = checkSpawn(name, options);
     const definition = actors.get(name);
     if (definition === undefined) throw optionInvalid('name', name, 'a key of the option actors');
@@ -128,17 +128,26 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     const first = cluster.clientOf(this.#node, 0);
     if (options.handOver !== undefined) this.#handOvers.set(name, options.handOver);
     cluster.spawn(name, { definition, argument });
-    return serviceActorsOf(
+    const spawned = serviceActorsOf(
       name,
       () => cluster.members,
       (address) => this.#node.runtime.ref<M, R>(address),
       () => votersOf(first, this.#run.app.orders.identity.members),
     );
+    const { memory } = options;
+    if (memory !== undefined) {
+      const own = new Map(memories.get(this.name));
+      memories.set(
+        this.name,
+        own.set(name, (saving) => memory.save(spawned as ServiceActors, saving)),
+      );
+    }
+    return spawned;
   }
 
   /** As `Cluster.backup`, into a folder of `fileSystem`, such as a `MemoryFileSystem`: no real disk answers here. */
   backup(fileSystem: FileSystem, folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
-    const { cluster } = this.#run;
+    const { cluster, memories } = this.#run;
     const { clock, random, runtime } = this.#node;
     const parts = {
       clusterId: cluster.clusterId,
@@ -147,6 +156,8 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
       clock,
       stopped: this.stopped,
       nonce: () => `${random.next()} ${random.next()}`,
+      memories: async () =>
+        new Map([...memories.values(), memories.get(this.name) ?? []].flatMap((saves) => [...saves])),
       named: this.#named,
       client: (group: number) => cluster.clientOf(this.#node, group),
       nodes: () => cluster.members,

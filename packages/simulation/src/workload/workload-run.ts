@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import {
   defaultTuning,
   type HandOverStep,
+  type MemorySaving,
   type ReplicaTuning,
   type ServiceActorDefinition,
 } from '@quorate/consensus';
@@ -59,6 +60,11 @@ export class WorkloadRun {
   readonly namedGroups = new Map<string, number>();
   /** The hand-over steps that each client has, in the order in which the clients were added. The app is the first. */
   readonly handOvers = new Map<string, ClientHandOvers>();
+  /** How each client saves the memory of the actors that it has spawned, by the names of the client and the actor. */
+  readonly memories = new Map<
+    string,
+    ReadonlyMap<string, (saving: MemorySaving) => AsyncIterable<Uint8Array>>
+  >();
   /** The numbers of all groups, also of removed ones. */
   readonly #groups = new Set([0]);
   readonly #clientNames: NodeId[] = [];

@@ -1,16 +1,17 @@
 /** A backup from its beginning to its end: attempts of a cut and a copy, until one of them is whole. */
-import { abortReasonOf, CodedError, hasCode, messageOf } from '@quorate/core';
+import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import { holdMsMax } from '../../replica/backup/message.ts';
 import type { AdminOperation } from '../admin-operation.ts';
 import { callTimeoutMsMax, timeoutMsOf } from '../waiting-call.ts';
 import { Attempt } from './attempt.ts';
 import { BackupFolder } from './backup-folder.ts';
-import { copyFiles, copyGroups } from './copy.ts';
+import { copyFiles, copyGroups, copyMemories } from './copy.ts';
 import { type CutParts, takeCut } from './cut.ts';
 import { type BackupSummary, checkMembers, type Manifest, summaryOf } from './manifest.ts';
 import { requireNeededFiles } from './needed-files.ts';
 import { type BackupOptions, type BackupProgress, checkPath, checkProgressListener } from './options.ts';
+import type { MemorySources } from './service-memories.ts';
 
 /** What a backup needs of its client. Exported for simulators; apps use a `Cluster`. */
 export interface BackupParts extends CutParts {
@@ -18,6 +19,8 @@ export interface BackupParts extends CutParts {
   /** Where the folder is. */
   readonly fileSystem: FileSystem;
   readonly stopped: AbortSignal;
+  /** What service actors keep in memory. Default: nothing. */
+  readonly memories?: () => Promise<MemorySources>;
 }
 
 const optionNames = ['timeoutMs', 'signal', 'onProgress'];
@@ -64,6 +67,8 @@ class Backup {
   #progress: BackupProgress = { phase: 'cut', attempt: 0, bytes: 0 };
   /** Of the latest attempt that has failed. */
   #failure: unknown;
+  /** Set while needed files are lacking that one of these nodes may have. */
+  #lack: { readonly error: unknown; readonly nodes: readonly NodeId[] } | undefined;
 
   constructor(parts: BackupParts, options: BackupOptions) {
     this.#parts = parts;
@@ -95,7 +100,11 @@ class Backup {
         return await this.#cutAndCopy(attempt, folder, operation);
       } catch (error) {
         operation.check();
-        if (!passingCodes.some((code) => hasCode(error, code))) throw error;
+        const mayPass =
+          error === this.#lack?.error
+            ? number < attemptsMax
+            : passingCodes.some((code) => hasCode(error, code));
+        if (!mayPass) throw error;
         this.#failure = error;
       } finally {
         attempt.end();
@@ -111,6 +120,10 @@ class Backup {
     const cut = await takeCut(this.#parts, attempt, operation);
     // Nodes in memory may have names that no restore could give a folder.
     checkMembers(cut.members);
+    // The copy is not worth repeating until one of the nodes is back.
+    if (this.#lack?.nodes.every((node) => cut.members.includes(node) && !attempt.present.has(node)) === true)
+      throw this.#lack.error;
+    this.#lack = undefined;
     const timeMs = Math.floor(clock.wallMs());
     const onBytes = (bytes: number): void => this.#report({ bytes: this.#progress.bytes + bytes });
     const copy = { attempt, folder, named, onBytes };
@@ -121,8 +134,16 @@ class Backup {
     const manifest = { clusterId, timeMs, members: cut.members, groups, ...(await copyFiles(copy, cut)) };
     // Once it is given up, all nodes count as missing.
     operation.check();
-    await requireNeededFiles(manifest, folder);
-    return manifest;
+    await requireNeededFiles(manifest, folder).catch((error: unknown) => {
+      if (hasCode(error, 'ERR_DATA_LOST') && manifest.missingNodes.length > 0)
+        this.#lack = { error, nodes: manifest.missingNodes };
+      throw error;
+    });
+    const missing = new Set<string>(manifest.missingNodes);
+    const saving = { signal: operation.signal, onMissing: (node: string) => void missing.add(node) };
+    const memories = await copyMemories(copy, (await this.#parts.memories?.()) ?? new Map(), saving);
+    operation.check();
+    return { ...manifest, memories, missingNodes: cut.members.filter((node) => missing.has(node)) };
   }
 
   #report(change: Partial<BackupProgress>): void {
@@ -130,7 +151,7 @@ class Backup {
     this.#tell(this.#progress);
   }
 
-  #givenUp(): CodedError {
+  #givenUp(): unknown {
     const { signal } = this.#options;
     if (signal?.aborted === true)
       return new CodedError(
@@ -141,6 +162,7 @@ class Backup {
       );
     if (this.#parts.stopped.aborted)
       return new CodedError('ERR_STOPPED', 'no backup was made: the cluster has stopped', {});
+    if (this.#lack !== undefined) return this.#lack.error;
     if (this.#progress.phase !== 'cut')
       return new CodedError('ERR_ASK_TIMEOUT', 'no backup was made: the copy took longer than timeoutMs', {});
     return this.#noCut('the groups were not seen in one state within timeoutMs');

@@ -9,6 +9,7 @@ import {
   namesIn,
   notEmpty,
   pathOf,
+  syncParents,
   writeChunks,
 } from './content.ts';
 import { contentLines, type Manifest, manifestName, sealOf } from './manifest.ts';
@@ -73,6 +74,7 @@ export class BackupFolder {
     await this.#contents.close();
     await this.#fileSystem.syncDirectory(this.#data);
     await this.#fileSystem.syncDirectory(this.#folder);
+    await syncParents(this.#fileSystem, this.#folder);
     await writeSealed(
       this.#fileSystem,
       { directory: this.#folder, name: manifestName },

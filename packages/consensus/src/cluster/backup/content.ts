@@ -1,6 +1,7 @@
 /** The states and files in a backup: each is a file in `data`, named by its SHA-256, so equal ones are stored once. */
 import { createHash } from 'node:crypto';
-import { CodedError } from '@quorate/core';
+import { dirname } from 'node:path';
+import { CodedError, hasCode } from '@quorate/core';
 import { errnoOf, type File, type FileSystem } from '@quorate/storage';
 
 export const contentsName = 'contents.jsonl';
@@ -69,6 +70,18 @@ export async function verifyContent(fileSystem: FileSystem, folder: string, cont
 /** The names in a folder, without the one that a file system keeps in its root. */
 export async function namesIn(fileSystem: FileSystem, folder: string): Promise<readonly string[]> {
   return (await fileSystem.list(folder)).filter((name) => name !== 'lost+found');
+}
+
+/**
+ * Makes the path to a folder durable, which the caller may just have created without a sync. A folder that cannot be opened
+ * or synced at all, such as one without read permission, is skipped.
+ */
+export async function syncParents(fileSystem: FileSystem, folder: string): Promise<void> {
+  for (let child = folder; child !== dirname(child); child = dirname(child)) {
+    await fileSystem.syncDirectory(dirname(child)).catch((error: unknown) => {
+      if (errnoOf(error) === 'EIO' || hasCode(error, 'ERR_DISK_FULL')) throw error;
+    });
+  }
 }
 
 export function notEmpty(folder: string, found: string, what: string): CodedError {

@@ -1,4 +1,4 @@
-/** Copies the snapshots of a cut, and the files of the service actors, from the nodes into the folder of a backup. */
+/** Copies the snapshots of a cut, and the files and memories of the service actors, from the nodes into the folder of a backup. */
 import type { NodeId } from '@quorate/core';
 import { type Part, tryAgain } from '../../replica/backup/message.ts';
 import { eachOf, failureIn } from '../each-of.ts';
@@ -6,7 +6,8 @@ import type { NamedGroups } from '../named-groups.ts';
 import type { Attempt } from './attempt.ts';
 import type { BackupFolder } from './backup-folder.ts';
 import type { Cut } from './cut.ts';
-import type { BackupFile, BackupGroup } from './manifest.ts';
+import type { BackupFile, BackupGroup, BackupMemory } from './manifest.ts';
+import type { MemorySaving, MemorySources } from './service-memories.ts';
 
 export interface CopyParts {
   readonly attempt: Attempt;
@@ -82,4 +83,20 @@ export async function copyFiles(
   const failure = failureIn(await eachOf(present, present.length, copyFrom));
   if (failure !== undefined) throw failure.reason;
   return { files, missingNodes: members.filter((node) => missing.has(node)) };
+}
+
+export async function copyMemories(
+  { folder, onBytes }: CopyParts,
+  sources: MemorySources,
+  saving: MemorySaving,
+): Promise<BackupMemory[]> {
+  async function* counted(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
+      onBytes(chunk.byteLength);
+      yield chunk;
+    }
+  }
+  const memories: BackupMemory[] = [];
+  for (const [name, save] of sources) memories.push({ name, ...(await folder.add(counted(save(saving)))) });
+  return memories;
 }

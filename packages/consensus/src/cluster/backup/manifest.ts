@@ -1,5 +1,5 @@
 /**
- * What a backup says of itself: `contents.jsonl`, with a line for each group and file, and `backup.json`, which is
+ * What a backup says of itself: `contents.jsonl`, with a line for each group, file and memory, and `backup.json`, which is
  * written last and has the checksum of those lines. `packages/storage/FORMAT.md` describes both.
  */
 import { dirname } from 'node:path/posix';
@@ -13,7 +13,8 @@ import { checkNodes } from '../options.ts';
 import { backupDamaged, type Content, checkedChunks, contentsName } from './content.ts';
 
 export const manifestName = 'backup.json';
-const format = 1;
+/** Format 1 differs only in having no memories. */
+const format = 2;
 /** The latest time that a `Date` holds. */
 const timeMsMax = 8.64e15;
 
@@ -35,6 +36,11 @@ export interface BackupFile extends Content {
   readonly path: string;
 }
 
+/** What the service actors of one name keep in memory. */
+export interface BackupMemory extends Content {
+  readonly name: string;
+}
+
 export interface Manifest {
   readonly clusterId: string;
   /** The moment of the cut, in milliseconds since 1970. */
@@ -44,6 +50,7 @@ export interface Manifest {
   /** By ascending number. */
   readonly groups: readonly BackupGroup[];
   readonly files: readonly BackupFile[];
+  readonly memories: readonly BackupMemory[];
 }
 
 /** What a backup holds. */
@@ -53,13 +60,13 @@ export interface BackupSummary {
   /** The moment of its state, in milliseconds since 1970. */
   readonly timeMs: number;
   readonly members: readonly string[];
-  /** Members that were down, or could not read their disk: the files of their service actors are lacking. */
+  /** Members that were down, or could not read their disk: what only their service actors have is lacking. */
   readonly missingNodes: readonly string[];
   /** Numbered and named ones. */
   readonly groups: number;
   /** Of service actors, counted on each node. */
   readonly files: number;
-  /** Of the states and files; equal ones count once. */
+  /** Of the states, files and memories; equal ones count once. */
   readonly bytes: number;
 }
 
@@ -70,14 +77,17 @@ export function summaryOf(manifest: Manifest): BackupSummary {
 }
 
 /** Each once. */
-export function contentsOf({ groups, files }: Manifest): readonly Content[] {
-  return [...new Map([...groups, ...files].map((content) => [content.sha256, content])).values()];
+export function contentsOf({ groups, files, memories }: Manifest): readonly Content[] {
+  return [
+    ...new Map([...groups, ...files, ...memories].map((content) => [content.sha256, content])).values(),
+  ];
 }
 
-export function* contentLines({ groups, files }: Manifest): Generator<Uint8Array> {
+export function* contentLines({ groups, files, memories }: Manifest): Generator<Uint8Array> {
   const line = (value: object): Uint8Array => Buffer.from(`${JSON.stringify(value)}\n`);
   for (const group of groups) yield line({ type: 'group', ...group, epoch: encodeNextEpoch(group.epoch) });
   for (const file of files) yield line({ type: 'file', ...file });
+  for (const memory of memories) yield line({ type: 'memory', ...memory });
 }
 
 /** The content of `backup.json`. */
@@ -106,8 +116,8 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
       },
     );
   }
-  if (seal['format'] !== format) {
-    const line = `${path} has format ${String(seal['format'])}, this build reads ${format}`;
+  if (seal['format'] !== format && seal['format'] !== 1) {
+    const line = `${path} has format ${String(seal['format'])}, this build reads up to ${format}`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { path, found: seal['format'], expected: format });
   }
   try {
@@ -115,10 +125,12 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
     checkMembers(members);
     const groups: BackupGroup[] = [];
     const files: BackupFile[] = [];
+    const memories: BackupMemory[] = [];
     const chunks = checkedChunks(fileSystem, `${folder}/${contentsName}`, contentOf(seal['contents']));
     for (const line of await linesOf(chunks)) {
       const row: Row = JSON.parse(line);
       if (row['type'] === 'group') groups.push(groupOf(row));
+      else if (row['type'] === 'memory') memories.push(memoryOf(row, memories));
       else files.push(fileOf(row, members));
     }
     const numbered = groups.filter(({ number }) => number < groupsMax);
@@ -134,6 +146,7 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
       missingNodes: membersSchema(seal['missingNodes'], 'missingNodes'),
       groups,
       files,
+      memories,
     };
   } catch (error) {
     const isInvalid = hasCode(error, 'ERR_FRAME_INVALID') || hasCode(error, 'ERR_OPTION_INVALID');
@@ -188,6 +201,14 @@ function groupOf(row: Row): BackupGroup {
     epoch: decodeNextEpoch(row['epoch'], 'epoch'),
     foundingVersion: integer()(row['foundingVersion'], 'foundingVersion'),
   };
+}
+
+function memoryOf(row: Row, earlier: readonly BackupMemory[]): BackupMemory {
+  const name = text(64)(row['name'], 'name');
+  // A restore makes it part of the name of a file.
+  if (!/^[a-z0-9-]+$/.test(name)) throw new Error(`${JSON.stringify(name)} is no name of a service actor`);
+  if (earlier.some((other) => other.name === name)) throw new Error(`the memory of ${name} is there twice`);
+  return { ...contentOf(row), name };
 }
 
 function fileOf(row: Row, members: readonly NodeId[]): BackupFile {

@@ -29,7 +29,10 @@ export function registerNeededFiles(group: string, neededBy: NeededFiles): void 
 }
 
 /** @throws CodedError ERR_DATA_LOST */
-export async function requireNeededFiles(manifest: Manifest, folder: BackupFolder): Promise<void> {
+export async function requireNeededFiles(
+  manifest: Omit<Manifest, 'memories'>,
+  folder: BackupFolder,
+): Promise<void> {
   const held = new Set(manifest.files.map(({ path, sha256 }) => `${sha256} ${path}`));
   const lost = new Set<string>();
   for (const group of manifest.groups) {
@@ -51,7 +54,9 @@ export async function requireNeededFiles(manifest: Manifest, folder: BackupFolde
   const named = paths.slice(0, namedMax).map((path) => JSON.stringify(path));
   const others = paths.length > namedMax ? ` and ${paths.length - namedMax} more` : '';
   const advice =
-    missingNodes.length > 0 ? `bring back ${missingNodes.join(', ')}, or remove them` : 'remove them';
+    missingNodes.length > 0
+      ? `bring back ${missingNodes.join(', ')}, which may have them intact, and retry`
+      : 'every node was read, so write them again or remove them';
   const line = `no backup was made: no node gave an intact copy of the files ${named.join(', ')}${others}; ${advice}`;
   throw new CodedError('ERR_DATA_LOST', line, { paths, missingNodes });
 }

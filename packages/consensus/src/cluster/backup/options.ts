@@ -5,7 +5,7 @@ import type { CallOptions } from '../waiting-call.ts';
 
 /** How far a backup is. */
 export interface BackupProgress {
-  /** `cut`: it looks for one state of all groups. Then it copies their states, and the files of the service actors. */
+  /** `cut`: it looks for one state of all groups. Then it copies their states, and the data of the service actors. */
   readonly phase: 'cut' | 'groups' | 'files';
   /** 1 for the first. Each attempt begins anew. */
   readonly attempt: number;

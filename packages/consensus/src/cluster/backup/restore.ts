@@ -28,11 +28,20 @@ import {
 } from '../cluster-directory.ts';
 import { eachOf, failureIn } from '../each-of.ts';
 import { timeoutMsOf } from '../waiting-call.ts';
-import { type Content, checkedChunks, namesIn, notEmpty, pathOf, writeChunks } from './content.ts';
+import {
+  type Content,
+  checkedChunks,
+  namesIn,
+  notEmpty,
+  pathOf,
+  syncParents,
+  writeChunks,
+} from './content.ts';
 import { countFromOf } from './count-from.ts';
 import { type BackupFile, type BackupSummary, readManifest, summaryOf } from './manifest.ts';
 import { checkPath, checkProgressListener, type RestoreOptions } from './options.ts';
 import { type RestoredGroup, restoredGroups } from './restored-groups.ts';
+import { isMemoryFile, memoryFileName } from './service-memories.ts';
 
 /** The cluster that a restore has made. */
 export interface RestoreSummary {
@@ -72,12 +81,12 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
     groups: groups.filter(({ epoch }) => epoch.members.includes(node)),
     files: manifest.files.filter((file) => file.node === node),
   }));
-  const totalBytes = nodes
-    .flatMap((node) => [
-      ...node.groups.flatMap(({ saved, snapshot }) => (snapshot ? [saved] : [])),
-      ...node.files,
-    ])
-    .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const memories = manifest.memories.map((saved) => ({ ...saved, path: memoryFileName(saved.name, saved) }));
+  const contents: Content[] = nodes.flatMap((node) => [
+    ...node.groups.flatMap(({ saved, snapshot }) => (snapshot ? [saved] : [])),
+    ...node.files,
+  ]);
+  const totalBytes = [...contents, ...memories].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   let bytes = 0;
   async function* read(content: Content): AsyncGenerator<Uint8Array> {
     for await (const chunk of checkedChunks(fileSystem, pathOf(source, content), content)) {
@@ -97,6 +106,8 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
         await eachOf(nodes, nodes.length, (node) => writeNode(fileSystem, node, read)),
       );
       if (failure !== undefined) throw failure.reason;
+      await writeFiles(fileSystem, directory, memories, read);
+      await syncParents(fileSystem, directory);
       requireWanted(signal);
     } catch (error) {
       // The caller has to see why the restore failed. What could not be removed is visibly unfinished.
@@ -136,15 +147,15 @@ function identityOf(groups: readonly RestoredGroup[], countFrom: number): Cluste
 async function removeUnfinished(fileSystem: FileSystem, directory: string): Promise<void> {
   const names = await namesIn(fileSystem, directory);
   const marker = `${directory}/${restoringName}`;
-  const nodes: readonly string[] = names.includes(restoringName)
-    ? (await readIdentity(fileSystem, marker)).members
+  const written: readonly string[] = names.includes(restoringName)
+    ? [...(await readIdentity(fileSystem, marker)).members, ...names.filter(isMemoryFile)]
     : [];
   const others = names.filter((name) => !name.startsWith('lock.') && !name.startsWith(restoringName));
-  const found = others.includes(identityName) ? identityName : others.find((name) => !nodes.includes(name));
+  const found = others.includes(identityName) ? identityName : others.find((name) => !written.includes(name));
   if (found !== undefined) throw notEmpty(directory, found, 'a restore');
-  for (const node of others) {
-    await rm(`${directory}/${node}`, { recursive: true }).catch((error: unknown) => {
-      throw asDiskError(error, 'remove', `${directory}/${node}`);
+  for (const name of others) {
+    await rm(`${directory}/${name}`, { recursive: true }).catch((error: unknown) => {
+      throw asDiskError(error, 'remove', `${directory}/${name}`);
     });
   }
   await fileSystem.syncDirectory(directory);
@@ -188,7 +199,7 @@ async function writeLog(fileSystem: FileSystem, { directory, diskId, groups }: R
 async function writeFiles(
   fileSystem: FileSystem,
   root: string,
-  files: readonly BackupFile[],
+  files: readonly Omit<BackupFile, 'node'>[],
   read: Read,
 ): Promise<void> {
   const folders = new Set(files.map(({ path }) => dirname(`${root}/${path}`)));
