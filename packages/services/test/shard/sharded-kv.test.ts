@@ -400,3 +400,14 @@ test(
     expect(await copiesOnD()).toBe(6);
   }),
 );
+
+test(
+  'the copies of a lost node are replaced although no Kv is open',
+  onFourNodes(async (cluster) => {
+    await (await Kv.open(cluster, { shards: 8, lostAfterMs: 1_000 })).close();
+    await cluster.faults.isolate('d');
+    await cluster.sleep(15_000);
+    const shards = await (await Kv.open(cluster)).shards();
+    expect(shards.flatMap(({ members }) => members)).not.toContain('d');
+  }),
+);

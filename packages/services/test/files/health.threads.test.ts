@@ -1,0 +1,37 @@
+// @module-tag slow
+/** What the controller does for a store that this process has not opened. */
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
+import { Files } from '@quorate/services';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { blockBytes, blockNamesOf, contentOf } from './files-cluster.ts';
+
+test('after a start, blocks are repaired and health() names the file that is lost, although no Files is open', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-files-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const start = () => Cluster.start({ nodes: 3, segmentBytes: 2 ** 20, storage: { directory } });
+  const [kept, lost] = [contentOf('kept', blockBytes), contentOf('lost', blockBytes)];
+  const folderOf = (node: string, content: Buffer): string =>
+    join(directory, node, 'services/quorate-blocks', String(blockNamesOf(content)[0]).slice(0, 2));
+  {
+    await using cluster = await start();
+    await using files = await Files.open(cluster, { timeoutMs: 60_000 });
+    await files.writeFile('/kept', kept);
+    await files.writeFile('/lost', lost);
+    await files.check();
+  }
+  await rm(folderOf('a', kept), { recursive: true });
+  for (const node of ['a', 'b', 'c']) await rm(folderOf(node, lost), { recursive: true });
+
+  await using cluster = await start();
+  const soon = { timeout: 30_000, interval: 200 };
+  await vi.waitFor(async () => expect(await readdir(folderOf('a', kept))).toEqual(blockNamesOf(kept)), soon);
+  const problems = ['1 block of a file lacks copies; no member that answers has all of "/lost"'];
+  await vi.waitFor(async () => expect(await cluster.health()).toEqual({ status: 'degraded', problems }), soon);
+
+  await using files = await Files.open(cluster);
+  await files.rm('/lost');
+  await vi.waitFor(async () => expect(await cluster.health()).toEqual({ status: 'ok', problems: [] }), soon);
+});
