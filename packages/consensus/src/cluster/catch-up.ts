@@ -38,6 +38,7 @@ export async function requestEpoch(change: EpochChange, parts: CatchUpParts): Pr
 /** The best that a joiner has reported so far. Only a new best is progress, so one that never catches up times out. */
 interface Best {
   lag: number;
+  snapshotBytes: number;
 }
 
 class JoinerWatch implements Disposable {
@@ -49,7 +50,7 @@ class JoinerWatch implements Disposable {
   constructor(joiners: readonly NodeId[], parts: CatchUpParts, clock: Clock) {
     this.#parts = parts;
     this.#clock = clock;
-    this.#best = new Map(joiners.map((node) => [node, { lag: this.#lagOf(node) }]));
+    this.#best = new Map(joiners.map((node) => [node, { lag: this.#lagOf(node), snapshotBytes: 0 }]));
     if (joiners.length > 0) this.#lookLater();
   }
 
@@ -81,8 +82,10 @@ class JoinerWatch implements Disposable {
     let hasAdvanced = false;
     for (const [node, best] of this.#best) {
       const lag = this.#lagOf(node);
-      hasAdvanced ||= lag < best.lag;
+      const snapshotBytes = this.#parts.client.statuses.get(node)?.snapshotBytes ?? 0;
+      hasAdvanced ||= lag < best.lag || snapshotBytes > best.snapshotBytes;
       best.lag = Math.min(best.lag, lag);
+      best.snapshotBytes = Math.max(best.snapshotBytes, snapshotBytes);
     }
     if (hasAdvanced) this.#report(Math.max(...Array.from(this.#best.keys(), (node) => this.#lagOf(node))));
   }

@@ -197,6 +197,7 @@ export function encodeClientMessage(message: ClientMessage): unknown[] {
         told.position,
         told.mailboxDepth,
         failure === undefined ? null : [failure.code, encodableText(failure.message, messageLengthMax)],
+        told.snapshotBytes ?? null,
       ];
     }
     default:
@@ -271,6 +272,7 @@ const fields = {
     count,
     count,
     optional(tuple(code, text(messageLengthMax))),
+    optional(count),
   ),
 };
 
@@ -474,6 +476,7 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
         position,
         mailboxDepth,
         failed,
+        snapshotBytes,
       ] = fields.status(wire, at);
       const failure = failed === undefined ? undefined : { code: failed[0], message: failed[1] };
       const status: ReplicaStatus = {
@@ -490,6 +493,7 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
         position,
         mailboxDepth,
         failure,
+        ...(snapshotBytes === undefined ? {} : { snapshotBytes }),
       };
       return { type: 'status', status };
     }

@@ -167,6 +167,8 @@ export interface ReplicaStatus {
   readonly position: number;
   /** Messages that wait for this replica. */
   readonly mailboxDepth: number;
+  /** How much of a snapshot it has received, while it is receiving one. */
+  readonly snapshotBytes?: number | undefined;
   /** Why it failed, when it did. */
   readonly failure: { readonly code: ErrorCode; readonly message: string } | undefined;
 }

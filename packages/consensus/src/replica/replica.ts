@@ -358,6 +358,7 @@ export class Replica implements EpochsReplica {
       appliedIndex: state.appliedIndex,
       position: state.position,
       mailboxDepth: this.#parts.mailboxDepth(),
+      snapshotBytes: this.exchange.receivedBytes,
       failure,
     };
   }

@@ -57,7 +57,10 @@ test('a step that rejects or stalls keeps the nodes, unless the change is forced
     if (phase === 'leave') throw new Error('not yet');
   };
   await expect(cluster.reconfigure(withoutA)).rejects.toMatchObject({ code: 'ERR_OUTCOME_UNKNOWN' });
-  expect([cluster.status().members, actors.nodes.toSorted()]).toEqual([withoutA.members, ['a', 'b', 'c', 'd']]);
+  expect([cluster.status().members, actors.nodes.toSorted()]).toEqual([
+    withoutA.members,
+    ['a', 'b', 'c', 'd'],
+  ]);
 
   step = ({ phase }) => (phase === 'leave' ? new Promise(() => undefined) : Promise.resolve());
   await cluster.reconfigure(withoutA, { force: true, stallTimeoutMs: 6_000 });
@@ -76,7 +79,11 @@ test('wrong options are rejected before anything changes', async () => {
 });
 
 test('the controller runs a service while its group exists, also one that is registered after the start', async () => {
-  const options = { nodes: 1, storage: { directory: temporaryDirectory() }, stateMachines: { ledger: ledgerUrl } };
+  const options = {
+    nodes: 1,
+    storage: { directory: temporaryDirectory() },
+    stateMachines: { ledger: ledgerUrl },
+  };
   const first = await Cluster.start(options);
   await first.openGroup('controlled', { stateMachine: 'ledger', ...patient }).finally(() => first.stop());
 

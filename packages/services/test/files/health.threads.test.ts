@@ -29,7 +29,10 @@ test('after a start, blocks are repaired and health() names the file that is los
   const soon = { timeout: 30_000, interval: 200 };
   await vi.waitFor(async () => expect(await readdir(folderOf('a', kept))).toEqual(blockNamesOf(kept)), soon);
   const problems = ['1 block of a file lacks copies; no member that answers has all of "/lost"'];
-  await vi.waitFor(async () => expect(await cluster.health()).toEqual({ status: 'degraded', problems }), soon);
+  await vi.waitFor(
+    async () => expect(await cluster.health()).toEqual({ status: 'degraded', problems }),
+    soon,
+  );
 
   await using files = await Files.open(cluster);
   await files.rm('/lost');

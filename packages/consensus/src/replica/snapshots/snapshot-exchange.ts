@@ -117,6 +117,10 @@ export class SnapshotExchange {
     this.#sender.progress(from, transfer, nextOffset);
   }
 
+  get receivedBytes(): number | undefined {
+    return this.#receiver.receivedBytes;
+  }
+
   get isSending(): boolean {
     return this.#sender.isSending;
   }

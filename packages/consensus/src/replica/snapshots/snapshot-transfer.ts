@@ -254,6 +254,11 @@ export class SnapshotReceiver {
     this.#options = options;
   }
 
+  /** Of the snapshot that is being received, if there is one. */
+  get receivedBytes(): number | undefined {
+    return this.#reception?.nextOffset;
+  }
+
   offered(from: NodeId, offer: SnapshotOffer): void {
     if (this.#isBusy) return;
     const current = this.#reception;
