@@ -6,7 +6,10 @@ import { buffer } from 'node:stream/consumers';
 import { finished, pipeline } from 'node:stream/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { ServiceGroup } from '../../src/client/service-group.ts';
+import { filesGroupName } from '../../src/files/upkeep.ts';
 import { Files } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
 import { codeOf } from '../calm-cluster.ts';
@@ -57,6 +60,29 @@ test(
     hold.release();
     await finished(upload.end());
     expect(await files.readFile('/file')).toEqual(head);
+  }),
+);
+
+test(
+  'a checkpoint whose answer is lost is applied once, and the upload continues',
+  withFiles(async (files, cluster) => {
+    const group = await ServiceGroup.open(cluster.simulated, filesGroupName, {});
+    let commits = 0;
+    const client = observed(cluster.addClient(), {
+      async before(command) {
+        if (command[0] !== commandKind.commit || ++commits > 1) return;
+        await group.propose(command, {});
+        throw new CodedError('ERR_OUTCOME_UNKNOWN', 'the answer was lost', {});
+      },
+    });
+    await using writer = await Files.open(client, { blockBytes });
+    const upload = writer.createWriteStream('/file');
+    const written = finished(upload);
+    upload.write(head);
+    await cluster.simulated.sleep(11_000);
+    upload.end(garbage);
+    await written;
+    expect([commits, await files.readFile('/file')]).toEqual([4, Buffer.concat([head, garbage])]);
   }),
 );
 
