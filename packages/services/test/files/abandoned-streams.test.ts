@@ -44,6 +44,8 @@ test.for(['share its lease', 'lose their marks in a restart'])(
 test(
   'a block that is in flight when a checkpoint is due stays protected',
   withFiles(async (files, cluster) => {
+    // A node removes nothing while a mark from before its first round is open.
+    await files.check();
     const hold = new Hold();
     let puts = 0;
     const client = observed(cluster.addClient(), {
