@@ -56,7 +56,7 @@ export async function runAttempt(
   try {
     const result = toStored(await task.run(fromStored(input), context));
     // The puts that follow such a read would be lost, while the earlier ones were written.
-    if (unanswered.reads > 0)
+    if (unanswered.reads > 0 && puts.size > 0)
       return ['fail', failureOf('the task returned while readFile was in flight: await every read')];
     return ['complete', result, [...puts]];
   } catch (error) {

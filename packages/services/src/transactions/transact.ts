@@ -2,7 +2,7 @@
  * Runs a transaction optimistically: its reads are checked when its writes are applied, and a conflict runs it again.
  * Within one shard that is one command; over several it is two-phase commit.
  */
-import { type Clock, CodedError, hasCode, messageOf, type Random } from '@quorate/core';
+import { CodedError, hasCode, messageOf, type Random } from '@quorate/core';
 import { pause } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
 import { heldLease, leaseIn } from '../lease/held-lease.ts';
@@ -45,7 +45,7 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
       call.lateError = unanswered;
       if (outcome.status === 'fulfilled') {
         // Callbacks of reads that were answered may still be queued, and may write or read on.
-        if (!attempt.isReading) await endOfTurn(shards.root.clock);
+        if (!attempt.isReading) await endOfTurn(shards);
         if (attempt.isReading) {
           attempt.end(false, undefined);
           throw readNotAwaited();
@@ -82,20 +82,20 @@ function backOff(
   return pause(shards.root.clock, pauseMs, call.signal);
 }
 
-/** By clock, the end of the current turn. Transactions share it, so that their commits still share a command. */
-const turnEnds = new WeakMap<Clock, Promise<void>>();
+/** The end of the current turn. The transactions of a store share it, so that their commits still share a command. */
+const turnEnds = new WeakMap<Shards, Promise<void>>();
 
 /** Resolves when all promise callbacks have run that are queued now, or that these queue in turn. */
-function endOfTurn(clock: Clock): Promise<void> {
-  let end = turnEnds.get(clock);
+function endOfTurn(shards: Shards): Promise<void> {
+  let end = turnEnds.get(shards);
   if (end === undefined) {
     end = new Promise((resolve) =>
-      clock.defer(() => {
-        turnEnds.delete(clock);
+      shards.root.clock.defer(() => {
+        turnEnds.delete(shards);
         resolve();
       }),
     );
-    turnEnds.set(clock, end);
+    turnEnds.set(shards, end);
   }
   return end;
 }
