@@ -259,7 +259,7 @@ function encodeTogether(
 
 function encodeBounded(value: readonly unknown[], limits: ValueLimits): Uint8Array | undefined {
   try {
-    const encoded = encodeWithin(limits, value);
+    const encoded = encodeWithin({ ...limits, bytesMax: outcomesBytesMax }, value);
     return encoded.byteLength <= outcomesBytesMax ? encoded : undefined;
   } catch {
     return undefined;
