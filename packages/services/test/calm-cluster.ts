@@ -9,10 +9,10 @@ export interface Opened {
   readonly names: Names;
 }
 
-export function onCalmCluster(run: (opened: Opened) => Promise<void>): () => Promise<unknown> {
+export function onCalmCluster(run: (opened: Opened) => Promise<void>): () => Promise<void> {
   const tuning = { snapshotEveryBytes: 2 ** 28, segmentBytes: 2 ** 24 };
-  return () =>
-    simulateCluster(
+  return async () => {
+    await simulateCluster(
       { seed: 1, faults: false, stateMachines: serviceStateMachines, tuning },
       async (cluster) => {
         await using kv = await Kv.open(cluster);
@@ -21,6 +21,7 @@ export function onCalmCluster(run: (opened: Opened) => Promise<void>): () => Pro
         await run({ cluster, kv, locks, names });
       },
     );
+  };
 }
 
 /** The code with which the call fails; undefined if it does not. */

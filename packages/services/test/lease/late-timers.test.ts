@@ -56,17 +56,23 @@ test(
   }),
 );
 
-test.each([1, 4])('the signal of a lease aborts before a watch sees its key go, with %i shards', (shards) =>
-  simulateCluster({ seed: 1, faults: false, stateMachines: serviceStateMachines }, async (cluster) => {
-    const { client, stopTimers } = withLateTimers(cluster);
-    const kv = await Kv.open(client, { shards });
-    const lease = await kv.lease(short);
-    const { signal } = lease;
-    await kv.put('a', 1, { lease });
-    const changes = kv.watch('a');
-    stopTimers();
-    expect([await take(changes, 1), signal.aborted]).toMatchObject([[{ type: 'delete' }], true]);
-  }),
+test.each([1, 4])(
+  'the signal of a lease aborts before a watch sees its key go, with %i shards',
+  async (shards) => {
+    await simulateCluster(
+      { seed: 1, faults: false, stateMachines: serviceStateMachines },
+      async (cluster) => {
+        const { client, stopTimers } = withLateTimers(cluster);
+        const kv = await Kv.open(client, { shards });
+        const lease = await kv.lease(short);
+        const { signal } = lease;
+        await kv.put('a', 1, { lease });
+        const changes = kv.watch('a');
+        stopTimers();
+        expect([await take(changes, 1), signal.aborted]).toMatchObject([[{ type: 'delete' }], true]);
+      },
+    );
+  },
 );
 
 test(

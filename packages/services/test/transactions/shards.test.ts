@@ -8,13 +8,14 @@ import { codeOf, take } from '../calm-cluster.ts';
 import { range } from '../contract/steps.ts';
 import { Hold, intercepted, keyIn } from '../intercept.ts';
 
-function onShards(run: (kv: Kv, cluster: WorkloadCluster) => Promise<void>): () => Promise<unknown> {
+function onShards(run: (kv: Kv, cluster: WorkloadCluster) => Promise<void>): () => Promise<void> {
   const tuning = { snapshotEveryBytes: 2 ** 28, segmentBytes: 2 ** 24 };
-  return () =>
-    simulateCluster(
+  return async () => {
+    await simulateCluster(
       { seed: 1, faults: false, stateMachines: serviceStateMachines, tuning },
       async (cluster) => run(await Kv.open(cluster, { shards: 3, replicas: 1 }), cluster),
     );
+  };
 }
 
 test.each([
