@@ -196,7 +196,7 @@ describe('quorate-bench check', () => {
       [registerFile, '--model', 'cas-register', '--json', '/absent/result.json'],
       /--json.*absent/,
     ],
-    ['a model without the words', [lostAppendFile, '--model', 'cas-register'], /line 1: .*append/],
+    ['a model without the words', [lostAppendFile, '--model', 'cas-register'], /line 3: .*append/],
   ])('exits with 2 and one line that says why: %s', (_, args, reason) => {
     const { status, stderr } = run('check', ...args);
     expect(status).toBe(2);

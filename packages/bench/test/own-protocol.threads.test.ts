@@ -7,7 +7,7 @@ import { startBench, temporaryDirectory } from './start-bench.ts';
 
 /** Raft under another name. */
 function ownProtocol(name = 'mine'): string {
-  const path = join(temporaryDirectory(), 'protocol.mjs');
+  const path = join(temporaryDirectory(), 'a-name-that-makes-the-url-longer-than-a-line-protocol.mjs');
   const source = `import { raft } from '${new URL('../../consensus/dist/index.js', import.meta.url)}';
     export default { ...raft, name: ${JSON.stringify(name)} };`;
   writeFileSync(path, source);
@@ -57,7 +57,9 @@ test('the command that repeats a failed seed has the module, and the name is esc
   );
   expect(exit.status).toBe(1);
   expect(stdout).toMatch(/^mi\\u001b\[2Jne: /);
-  expect(stdout).toContain(`file://${path}`);
+  expect(stdout.replaceAll(/ \\\n */g, ' ')).toContain(
+    `quorate-bench sim --algorithm file://${path} --seeds 1 `,
+  );
 });
 
 test.each([

@@ -1,6 +1,8 @@
 /** Checks a simulated cluster after every step: the safety properties of each group and epoch. Also records who led when. */
+
 import type { OpenedReplica, Reign } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
+import { isBuiltIn } from './algorithms.ts';
 import { EpochInvariants, type EpochNodeView } from './epoch-invariants.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -115,7 +117,9 @@ function viewOf(
   const { promisedReign, votedFor, entriesAbove } = inspection;
   // The state may belong to a later epoch already. Then all that is known to be committed in this one is applied.
   const isPast = state.epoch.number > epoch.number;
-  const appliedIndex = isPast ? Math.min(state.appliedIndex, commitIndex) : state.appliedIndex;
+  // A protocol of your own may ignore `RecoveredState.appliedIndex`. After a start its state is then ahead of it.
+  const mayBeAhead = isPast || (state.appliedIndex > commitIndex && !isBuiltIn(epoch.algorithm));
+  const appliedIndex = mayBeAhead ? Math.min(state.appliedIndex, commitIndex) : state.appliedIndex;
   const isPresent = run === replica.run;
   // Named one by one: this runs at every step, and copying whole objects is many times slower.
   return {

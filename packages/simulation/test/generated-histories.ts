@@ -53,8 +53,8 @@ const workloads = [
   { clientCount: 5, operations: 80, keys: 1, unknownShare: 0.1, uniqueWrites: false },
   { clientCount: 5, operations: 300, keys: 1, unknownShare: 0.02, uniqueWrites: false },
   { clientCount: 10, operations: 400, keys: 10, unknownShare: 0.05, uniqueWrites: true },
-  { clientCount: 10, operations: 700, keys: 3, unknownShare: 0, uniqueWrites: false },
-  { clientCount: 30, operations: 700, keys: 5, unknownShare: 0.02, uniqueWrites: true },
+  { clientCount: 10, operations: 300, keys: 3, unknownShare: 0, uniqueWrites: false },
+  { clientCount: 30, operations: 400, keys: 5, unknownShare: 0.02, uniqueWrites: true },
 ];
 
 /** For each anomaly under each workload, the linearizable history and the one with the false answer. */

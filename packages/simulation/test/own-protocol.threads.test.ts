@@ -72,6 +72,21 @@ test('a workload changes to it, and the run does not depend on how long the impo
   expect(await run()).toEqual(first);
 });
 
+test('it may ignore what was applied before a restart, as the example protocol does', async () => {
+  const algorithm = new URL('../../../examples/dist/third-protocol/fixed-leader.js', import.meta.url);
+  const { value } = await simulateCluster(
+    { seed: 1, algorithm, stateMachine, faults: false },
+    async (cluster) => {
+      for (let count = 0; count < 5; count++) await cluster.propose(1);
+      await cluster.sleep(3_000);
+      await cluster.faults.kill('b');
+      await cluster.faults.restart('b');
+      return cluster.propose(1);
+    },
+  );
+  expect(value).toBe(6);
+});
+
 test('a workload starts on it, and a failure has its name', async () => {
   const algorithm = pathToFileURL(ownProtocol('first.mjs'));
   const run = simulateCluster({ seed: 1, algorithm, stateMachine, faults: false }, async (cluster) => {

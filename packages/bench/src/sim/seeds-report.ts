@@ -76,7 +76,9 @@ function describeShrunk({ shrunk }: SeedsResult): readonly string[] {
 function repeatCommand(options: SimulationOptions): string {
   const { algorithm, seed, operations, nodes, strikes, calm, leaderChanges, plantedBug } = options;
   const parts = [
-    `quorate-bench sim --algorithm ${shellWord(algorithm)} --seeds 1 --seed ${seed}`,
+    'quorate-bench sim --algorithm',
+    shellWord(algorithm),
+    `--seeds 1 --seed ${seed}`,
     ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
     ...(strikes === undefined ? [] : [`--strikes ${strikes.length === 0 ? 'none' : strikes.join(',')}`]),
     ...(calm === undefined || calm.length === 0 ? [] : [`--calm ${calm.join(',')}`]),

@@ -7,6 +7,9 @@ import { wordsOf } from '../report/words.ts';
 
 export const terminalWidth = 80;
 
+/** Ends a line of a command that continues on the next one. Breaking such a line again would split the command. */
+const goesOn = ' \\';
+
 export function print(text: string): void {
   console.log(wrapped(text));
 }
@@ -29,7 +32,7 @@ export function wrapped(text: string): string {
   return printableLines(text)
     .split('\n')
     .flatMap((line) => {
-      if (line.length <= terminalWidth) return line;
+      if (line.length <= terminalWidth || line.endsWith(goesOn)) return line;
       const indent = ' '.repeat(line.length - line.trimStart().length + 2);
       // An item of a list such as `3 nodes · disk` stays on one line if it can.
       const items = line.split(/(?<= ·)(?= )/);
@@ -46,7 +49,6 @@ export function wrapped(text: string): string {
 
 /** A command over as many lines as it needs, which a shell reads as one. */
 export function wrappedCommand(parts: readonly string[], indent: string): string {
-  const goesOn = ' \\';
   const pieces = parts.map((part, at) => (at === 0 ? `${indent}${part}` : ` ${part}`));
   return filled(pieces, `${indent}  `, terminalWidth - goesOn.length).join(`${goesOn}\n`);
 }

@@ -1,5 +1,5 @@
 /** The one way in which the commands print a table. */
-import { printable } from '@quorate/core';
+import { printableLines } from '@quorate/core';
 import Table from 'cli-table3';
 import { terminalWidth } from './lines.ts';
 
@@ -32,6 +32,6 @@ function drawn<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): stri
     colAligns: columns.map(({ align }) => align),
     style: { head: [], border: [], compact: true },
   });
-  for (const row of rows) table.push(columns.map(({ cell }) => printable(cell(row))));
+  for (const row of rows) table.push(columns.map(({ cell }) => printableLines(cell(row))));
   return table.toString();
 }
