@@ -113,7 +113,7 @@ test('an upgraded cluster is shown in the epoch of its nodes, which cluster.json
 test.each(['raft', 'multi-paxos'])('logs with marks are shown, %s', (algorithm) => {
   expect(inspect(copyOf(`consensus/test/cluster/stored-data/marks/${algorithm}`, algorithm))).toEqual({
     status: 0,
-    text: expect.stringMatching(new RegExp(`Node c, a member.* 0 2 ${algorithm} 1 108 .*No damage`)),
+    text: expect.stringMatching(new RegExp(`Node c, a member.* 0 2 ${algorithm} 1 1 108 .*No damage`)),
   });
 });
 

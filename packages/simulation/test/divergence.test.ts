@@ -187,10 +187,10 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     ['returns the wall clock', ({ wallMs }) => summing(() => wallMs())],
     ['returns a random number', ({ random }) => summing(() => random.next())],
     [
-      'throws a text with the wall clock in it',
+      'throws a code with the wall clock in it',
       ({ wallMs }) =>
         summing((sum) => {
-          throw new Error(`no ${sum} at ${wallMs()}`);
+          throw Object.assign(new Error('no'), { code: `${sum} at ${wallMs()}` });
         }),
     ],
     ['remembers the wall clock, and tells nobody', ({ wallMs }) => remembering(wallMs, true)],

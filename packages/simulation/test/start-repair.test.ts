@@ -95,6 +95,20 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectSound(run, { adds: byNode }, sum as number);
   });
 
+  test('the others do not get an earlier snapshot of the accepted state, and replay the rest', async () => {
+    const run = restartableCluster(algorithm, { snapshotEveryBytes: 500 });
+    await run.start({ shows: 'digest' });
+    await run.add(80, 1);
+    await run.pass(1_100);
+    run.kill();
+    const adds: Code['adds'] = (command, on) => (on.position < 80 ? command : names.indexOf(on.node) + 2);
+    await run.start({ shows: 'digest', adds, ...accept });
+    await run.pass(4_000);
+    const [sum] = run.sums();
+    expect([81, 82, 83]).toContain(sum);
+    expect([run.failures.size, run.sums()]).toEqual([0, [sum, sum, sum]]);
+  });
+
   test('replicas that stopped because no hash had a majority end in one state', async () => {
     const run = restartableCluster(algorithm);
     await run.start({ adds: byNode });

@@ -5,6 +5,7 @@ import type { Manifest } from '../../src/cluster/backup/manifest.ts';
 import { restoredGroups } from '../../src/cluster/backup/restored-groups.ts';
 import type { Entry, LogIndex } from '../../src/protocol.ts';
 import { recoverEpochRecord } from '../../src/replica/epoch.ts';
+import { newestLevel } from '../../src/replica/level.ts';
 import { firstEpochRecord } from '../../src/replica/open-replica.ts';
 import { encodeOpen, encodeStop } from '../../src/replica/payload.ts';
 import { ReplicatedState } from '../../src/replica/replicated-state.ts';
@@ -95,4 +96,12 @@ test('a restored group keeps the version in force, and the one with which it beg
     epoch: { number: 5, base: 10, machineVersion: 3, hashNamesOpener: true },
     machineVersion: 2,
   });
+});
+
+test('a backup at a level of a later release is not restored', async () => {
+  const place = { number: 0, name: undefined, isPlaced: false, index: 9 as LogIndex, position: 5 };
+  const later = { ...epoch, level: newestLevel + 1 };
+  const groups = [{ ...place, epoch: later, foundingVersion: 1, sha256: '', sizeBytes: 0 }];
+  const manifest: Manifest = { clusterId: '', timeMs: 0, members, missingNodes: [], groups, files: [] };
+  await expect(restoredGroups(manifest, new Map())).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA' });
 });
