@@ -58,7 +58,7 @@ test(
     await cluster.simulated.sleep(4_700);
     upload.write(head.subarray(blockBytes));
     await cluster.simulated.sleep(500);
-    await files.check();
+    expect(await files.check()).toMatchObject({ removed: 0 });
     hold.release();
     await finished(upload.end());
     expect(await files.readFile('/file')).toEqual(head);
