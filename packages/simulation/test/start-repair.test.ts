@@ -98,12 +98,14 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
   test('the others do not get an earlier snapshot of the accepted state, and replay the rest', async () => {
     const run = restartableCluster(algorithm, { snapshotEveryBytes: 500 });
     await run.start({ shows: 'digest' });
-    await run.add(80, 1);
+    await run.add(5, 1);
+    run.kill([c]);
+    await run.add(75, 1);
     await run.pass(1_100);
-    run.kill();
+    run.kill([a, b]);
     const adds: Code['adds'] = (command, on) => (on.position < 80 ? command : names.indexOf(on.node) + 2);
     await run.start({ shows: 'digest', adds, ...accept });
-    await run.pass(4_000);
+    await run.pass(5_000);
     const [sum] = run.sums();
     expect([81, 82, 83]).toContain(sum);
     expect([run.failures.size, run.sums()]).toEqual([0, [sum, sum, sum]]);

@@ -227,7 +227,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'a frame counts if its checksum fits; every frame counts',
     removals: [rule('storage/src/frame.ts#isFrameIntact', () => () => true)],
-    red: /\+ a stops: ERR_STATE_DIVERGED/,
+    red: /(log matching|state machine safety).* stops: ERR_STATE_DIVERGED/,
   },
   {
     scenario: '39-disk-full',
