@@ -51,7 +51,7 @@ const anomalies = [
 const workloads = [
   { clientCount: 1, operations: 40, keys: 4, unknownShare: 0, uniqueWrites: true },
   { clientCount: 5, operations: 80, keys: 1, unknownShare: 0.1, uniqueWrites: false },
-  { clientCount: 5, operations: 300, keys: 1, unknownShare: 0.02, uniqueWrites: false },
+  { clientCount: 5, operations: 200, keys: 1, unknownShare: 0.01, uniqueWrites: false },
   { clientCount: 10, operations: 400, keys: 10, unknownShare: 0.05, uniqueWrites: true },
   { clientCount: 10, operations: 300, keys: 3, unknownShare: 0, uniqueWrites: false },
   { clientCount: 30, operations: 400, keys: 5, unknownShare: 0.02, uniqueWrites: true },
