@@ -11,7 +11,6 @@ export type {
   RestoreProgress,
 } from './cluster/backup/options.ts';
 export type { RestoreSummary } from './cluster/backup/restore.ts';
-export type { MemorySaving, ServiceMemory } from './cluster/backup/service-memories.ts';
 export type { ChangeOptions, ChangeProgress } from './cluster/change-options.ts';
 export { Client, type ClientOptions } from './cluster/client.ts';
 export { Cluster } from './cluster/cluster.ts';
@@ -44,9 +43,11 @@ export type { RestartOptions } from './cluster/restart-options.ts';
 export {
   type ActorSource,
   defineServiceActor,
+  type MemorySaving,
   type ServiceActorDefinition,
   type ServiceActors,
   type ServiceContext,
+  type ServiceMemory,
   type SpawnServiceOptions,
   serviceActorsOf,
 } from './cluster/service-actor.ts';

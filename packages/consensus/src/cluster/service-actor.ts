@@ -7,7 +7,6 @@ import {
   moduleInvalid,
 } from '@quorate/core';
 import type { DiskReserve, FileSystem } from '@quorate/storage';
-import type { ServiceMemory } from './backup/service-memories.ts';
 import type { GroupSource } from './group-source.ts';
 import type { HandOverStep } from './hand-over.ts';
 import type { CallOptions } from './waiting-call.ts';
@@ -66,6 +65,22 @@ export function asServiceActor(exported: unknown, module: string): ServiceActorD
   const definition = exported as ServiceActorDefinition | undefined;
   if (definition?.[definitionMark] === true) return definition;
   throw moduleInvalid(module, 'has no default export made by defineServiceActor');
+}
+
+/** One attempt of a backup, as the `save` of a service sees it. */
+export interface MemorySaving {
+  /** Aborts when the backup is cancelled. */
+  readonly signal: AbortSignal;
+  /** Reports a node whose data could not be read. It is listed in the backup's `missingNodes`. */
+  onMissing(node: string): void;
+}
+
+/** How the data that the actors of one name keep in memory is backed up. Both methods run in the caller's thread. */
+export interface ServiceMemory {
+  /** Yields the data of all nodes as one stream. `ERR_ASK_TIMEOUT` and `ERR_CONFLICT` make the backup retry. */
+  save(actors: ServiceActors, saving: MemorySaving): AsyncIterable<Uint8Array>;
+  /** Gives the saved bytes to the actors of a restored cluster. It is called again if it fails or the process ends. */
+  load(actors: ServiceActors, saved: AsyncIterable<Uint8Array>): Promise<void>;
 }
 
 /** The options of `spawn`. */

@@ -88,7 +88,15 @@ test('a restored group keeps the version in force, and the one with which it beg
   const inForce = { ...epoch, number: 4, machineVersion: 3, hashNamesOpener: true };
   const place = { number: 0, name: undefined, isPlaced: false, index: 9 as LogIndex, position: 5 };
   const groups = [{ ...place, epoch: inForce, foundingVersion: 2, sha256: '', sizeBytes: 0 }];
-  const manifest: Manifest = { clusterId: '', timeMs: 0, members, missingNodes: [], groups, files: [] };
+  const manifest: Manifest = {
+    clusterId: '',
+    timeMs: 0,
+    members,
+    missingNodes: [],
+    groups,
+    files: [],
+    memories: [],
+  };
   const [restored] = await restoredGroups(manifest, new Map(members.map((node) => [node, 'disk'])));
   const [record] = restored?.records ?? [];
   const hardState = record?.type === 'hard-state' ? record.state : undefined;

@@ -1,9 +1,10 @@
 // @module-tag slow
 /** Changes of members lose no acknowledged key of `AvailableKv`. On simulated clusters. */
+
+import { AvailableKv, availableActorName } from '@quorate/services';
 import type { WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { AvailableNode } from '../../src/available/actor.ts';
-import { AvailableKv, availableActorName } from '../../src/index.ts';
 import { codeOf } from '../calm-cluster.ts';
 import { range } from '../contract/steps.ts';
 import { simulated } from './in-simulation.ts';
@@ -104,14 +105,14 @@ test('a node with the last copy stays if no member takes it, and takes writes ag
     expect(await valuesAt(available, 'key', ['a'])).toEqual([[]]);
   }));
 
-test.each(['kill', 'isolate'] as const)('a node can be removed after faults.%s', (fault) =>
-  simulated(async ({ cluster, available }) => {
+test.each(['kill', 'isolate'] as const)('a node can be removed after faults.%s', async (fault) => {
+  await simulated(async ({ cluster, available }) => {
     await cluster.faults[fault]('c');
     await available.put('key', 1);
     await cluster.reconfigure({ members: ['a', 'b'] });
     expect(await valuesAt(available, 'key', ['a', 'b'])).toEqual([[1], [1]]);
-  }),
-);
+  });
+});
 
 test('a silent node stays if all others have restarted without getting its keys', () =>
   simulated(async ({ cluster, available }) => {

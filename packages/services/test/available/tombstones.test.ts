@@ -1,8 +1,9 @@
 /** Tombstones are dropped, and what they deleted stays deleted. On simulated clusters. */
+
+import { type AvailableKv, availableActorName } from '@quorate/services';
 import type { WorkloadCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';
 import { parseVersion, versionOf } from '../../src/available/version.ts';
-import { type AvailableKv, availableActorName } from '../../src/index.ts';
 import { simulated } from './in-simulation.ts';
 import { abc, openWatched, patient, valuesAt } from './promises.ts';
 

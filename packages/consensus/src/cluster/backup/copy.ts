@@ -3,11 +3,12 @@ import type { NodeId } from '@quorate/core';
 import { type Part, tryAgain } from '../../replica/backup/message.ts';
 import { eachOf, failureIn } from '../each-of.ts';
 import type { NamedGroups } from '../named-groups.ts';
+import type { MemorySaving } from '../service-actor.ts';
 import type { Attempt } from './attempt.ts';
 import type { BackupFolder } from './backup-folder.ts';
 import type { Cut } from './cut.ts';
 import type { BackupFile, BackupGroup, BackupMemory } from './manifest.ts';
-import type { MemorySaving, MemorySources } from './service-memories.ts';
+import type { MemorySources } from './service-memories.ts';
 
 export interface CopyParts {
   readonly attempt: Attempt;

@@ -7,24 +7,8 @@
  */
 import type { FileSystem } from '@quorate/storage';
 import { tryAgain } from '../../replica/backup/message.ts';
-import type { ServiceActors } from '../service-actor.ts';
+import type { MemorySaving, ServiceActors, ServiceMemory } from '../service-actor.ts';
 import { type Content, checkedChunks } from './content.ts';
-
-/** One attempt of a backup, as the `save` of a service sees it. */
-export interface MemorySaving {
-  /** Aborts when the backup is cancelled. */
-  readonly signal: AbortSignal;
-  /** Reports a node whose data could not be read. It is listed in the backup's `missingNodes`. */
-  onMissing(node: string): void;
-}
-
-/** How the data that the actors of one name keep in memory is backed up. Both methods run in the caller's thread. */
-export interface ServiceMemory {
-  /** Yields the data of all nodes as one stream. `ERR_ASK_TIMEOUT` and `ERR_CONFLICT` make the backup retry. */
-  save(actors: ServiceActors, saving: MemorySaving): AsyncIterable<Uint8Array>;
-  /** Gives the saved bytes to the actors of a restored cluster. It is called again if it fails or the process ends. */
-  load(actors: ServiceActors, saved: AsyncIterable<Uint8Array>): Promise<void>;
-}
 
 /** By the name of the actor. */
 export type MemorySources = ReadonlyMap<string, (saving: MemorySaving) => AsyncIterable<Uint8Array>>;
