@@ -110,6 +110,14 @@ test('a backup at a level of a later release is not restored', async () => {
   const place = { number: 0, name: undefined, isPlaced: false, index: 9 as LogIndex, position: 5 };
   const later = { ...epoch, level: newestLevel + 1 };
   const groups = [{ ...place, epoch: later, foundingVersion: 1, sha256: '', sizeBytes: 0 }];
-  const manifest: Manifest = { clusterId: '', timeMs: 0, members, missingNodes: [], groups, files: [] };
+  const manifest: Manifest = {
+    clusterId: '',
+    timeMs: 0,
+    members,
+    missingNodes: [],
+    groups,
+    files: [],
+    memories: [],
+  };
   await expect(restoredGroups(manifest, new Map())).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA' });
 });
