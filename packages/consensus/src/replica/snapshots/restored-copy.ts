@@ -1,13 +1,13 @@
 /** Restores a snapshot into a second instance of the state machine while the snapshot is being read, and compares the two. */
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError, decodeValue, encodeValue, hasCode, messageOf, stateLimits } from '@quorate/core';
-import type { ReplicatedState } from '../replicated-state.ts';
 import { bodyOf } from './state-bytes.ts';
 import type { TimeSlices } from './time-slices.ts';
+import type { TriedState } from './tried-state.ts';
 
 export interface RestoredCopyParts {
   /** A blank state, which receives the snapshot. */
-  readonly copy: ReplicatedState;
+  readonly copy: TriedState;
   /** Whether the machine gave a stream, and not a value. */
   readonly asBytes: boolean;
   /** Whether `null` is a plausible snapshot. After commands it usually means that `snapshot` is not implemented yet. */

@@ -8,10 +8,10 @@ import type { Entry } from '../../protocol.ts';
 import type { Digest } from '../../state-machine.ts';
 import type { Applied, Outcomes } from '../outcomes.ts';
 import { decodePayload } from '../payload.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 import { isCheckpoint } from '../state-hash.ts';
 import { trialFailed } from './restored-copy.ts';
 import type { TimeSlices } from './time-slices.ts';
+import type { TriedState } from './tried-state.ts';
 
 /** The comparison ends after so many commands or entries, or so many bytes of them and their results. */
 export const comparedCommandsMax = 10_000;
@@ -27,18 +27,18 @@ interface Step {
 }
 
 export class ResultComparison {
-  readonly #live: ReplicatedState;
+  readonly #live: TriedState;
   readonly #fromPosition: number;
   /** What the live state has applied while the copy was being restored. */
   #waiting: Step[] = [];
-  #copy: ReplicatedState | undefined;
+  #copy: TriedState | undefined;
   #commands = 0;
   #entries = 0;
   #bytes = 0;
   #failure: CodedError | undefined;
 
   /** To be created at the moment of the snapshot. */
-  constructor(live: ReplicatedState) {
+  constructor(live: TriedState) {
     this.#live = live;
     this.#fromPosition = live.position;
   }
@@ -77,7 +77,7 @@ export class ResultComparison {
   }
 
   /** Brings the restored copy up to the live state, which may go on meanwhile. */
-  async catchUp(copy: ReplicatedState, slices: TimeSlices): Promise<void> {
+  async catchUp(copy: TriedState, slices: TimeSlices): Promise<void> {
     for (const step of this.#waiting) {
       this.#compare(copy, step);
       if (slices.isOver) await slices.pause();
@@ -86,7 +86,7 @@ export class ResultComparison {
     this.#copy = copy;
   }
 
-  #compare(copy: ReplicatedState, { entry, results, digest }: Step): void {
+  #compare(copy: TriedState, { entry, results, digest }: Step): void {
     if (this.#failure !== undefined) return;
     const { position } = copy;
     const found = resultsIn(copy.apply(entry));

@@ -8,12 +8,12 @@
 import type { CodedError } from '@quorate/core';
 import type { Entry } from '../../protocol.ts';
 import type { Applied } from '../outcomes.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 import { restoringInto } from './restored-copy.ts';
 import { ResultComparison } from './result-comparison.ts';
 import type { SharedStateDetector } from './shared-state.ts';
 import type { StateSnapshot } from './state-bytes.ts';
 import { type SliceClock, TimeSlices } from './time-slices.ts';
+import type { TriedState } from './tried-state.ts';
 
 /** Smaller snapshots are always tried. Once a larger one has matched, the version is not tried again. */
 const smallBytesMax = 4 * 2 ** 20;
@@ -30,7 +30,7 @@ export interface TakeOptions {
 
 /** What is known about the snapshots of one version of the state machine on one replica. */
 export class SnapshotTrials {
-  readonly #state: ReplicatedState;
+  readonly #state: TriedState;
   readonly #detector: SharedStateDetector;
   #comparison: ResultComparison | undefined;
   #failure: CodedError | undefined;
@@ -41,7 +41,7 @@ export class SnapshotTrials {
   #hasMatchedLarge = false;
   #isImpossible = false;
 
-  constructor(state: ReplicatedState, detector: SharedStateDetector) {
+  constructor(state: TriedState, detector: SharedStateDetector) {
     this.#state = state;
     this.#detector = detector;
   }
