@@ -95,7 +95,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectSound(run, { adds: byNode }, sum as number);
   });
 
-  test('the others do not get an earlier snapshot of the accepted state, and replay the rest', async () => {
+  test('the option works when the quorum needs a follower that lacks compacted entries', async () => {
     const run = restartableCluster(algorithm, { snapshotEveryBytes: 500 });
     await run.start({ shows: 'digest' });
     await run.add(5, 1);
@@ -104,11 +104,11 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await run.pass(1_100);
     run.kill([a, b]);
     const adds: Code['adds'] = (command, on) => (on.position < 80 ? command : names.indexOf(on.node) + 2);
-    await run.start({ shows: 'digest', adds, ...accept });
+    await run.start({ shows: 'digest', adds, ...accept }, [b, c]);
     await run.pass(5_000);
-    const [sum] = run.sums();
-    expect([81, 82, 83]).toContain(sum);
-    expect([run.failures.size, run.sums()]).toEqual([0, [sum, sum, sum]]);
+    const [, sum] = run.sums();
+    expect([82, 83]).toContain(sum);
+    expect([run.failures.size, run.sums()]).toEqual([0, [undefined, sum, sum]]);
   });
 
   test('replicas that stopped because no hash had a majority end in one state', async () => {

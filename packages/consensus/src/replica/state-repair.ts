@@ -49,6 +49,8 @@ interface Acceptance {
   /** A new entry. When it is committed, so is everything from before the start. */
   readonly index: number;
   atMs: number;
+  /** The entry was not committed in time: the quorum may need a follower that lacks compacted entries. */
+  isStalled: boolean;
 }
 
 /** For so many election timeouts a replica leaves the lead to one with a better state. */
@@ -86,7 +88,8 @@ export class StateRepair {
 
   /** The lowest index of a snapshot that may be sent. A peer would have to replay entries after an earlier one itself. */
   get sendsFrom(): number {
-    if (this.isInDoubt) return Number.POSITIVE_INFINITY;
+    // A follower that gets an earlier one is no longer in doubt, so this replica hands the lead over and copies its state.
+    if (this.isInDoubt) return this.#acceptance?.isStalled === true ? 0 : Number.POSITIVE_INFINITY;
     const { epoch: accepted = 0, index = 0 } = this.#acceptance ?? {};
     const { number, base } = this.#parts.state.epoch;
     // The entry may have come after a STOP, and then it is never applied.
@@ -145,9 +148,20 @@ export class StateRepair {
     const { reign, lastIndex, commitIndex } = epochs.run.status();
     const epoch = epochs.run.epoch.number;
     if (this.#acceptance?.epoch !== epoch || this.#acceptance.reign !== reign)
-      this.#acceptance = { epoch, reign, index: lastIndex + 1, atMs: clock.nowMs() + this.#yieldMs };
-    const { index, atMs } = this.#acceptance;
+      this.#acceptance = {
+        epoch,
+        reign,
+        index: lastIndex + 1,
+        atMs: clock.nowMs() + this.#yieldMs,
+        isStalled: false,
+      };
+    const acceptance = this.#acceptance;
+    const { index, atMs } = acceptance;
     if (lastIndex < index) this.#proposeNothing();
+    if (commitIndex < index) {
+      acceptance.isStalled ||= clock.nowMs() >= atMs;
+      if (acceptance.isStalled) acceptance.atMs = clock.nowMs() + this.#yieldMs;
+    }
     if (commitIndex < index || clock.nowMs() < atMs) return;
     const mismatch = this.#doubt?.mismatch;
     if (mismatch !== undefined) {
