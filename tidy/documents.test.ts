@@ -135,7 +135,7 @@ test('every error code that is named exists', () => {
 test('every error code has a row that says what to do', () => {
   const codes = [...read('packages/core/src/coded-error.ts').matchAll(/^ {2}(ERR_\w+):/gm)];
   expect(codes.length).toBeGreaterThan(30);
-  const page = read('docs/errors.md');
+  const page = read('docs/reference/errors.md');
   const hasRow = (code: string): boolean => new RegExp(`^\\| \`${code}\` \\| .+ \\| .+ \\|$`, 'm').test(page);
   expect(codes.map(([, code = '']) => code).filter((code) => !hasRow(code))).toEqual([]);
 });
@@ -145,7 +145,7 @@ test('every option of a cluster is on the page of options', () => {
   const [, declared = ''] = source.match(/^export interface ClusterOptions \{([\s\S]*?)^\}/m) ?? [];
   const options = [...declared.matchAll(/^ {2}readonly (\w+)/gm)].map(([, name = '']) => name);
   expect(options.length).toBeGreaterThan(10);
-  expect(options.filter((name) => !spans(read('docs/options.md')).includes(name))).toEqual([]);
+  expect(options.filter((name) => !spans(read('docs/reference/options.md')).includes(name))).toEqual([]);
 });
 
 test('every command line that is given is understood', () => {
@@ -185,7 +185,7 @@ function misunderstood(line: string): string[] {
   return isScenario ? wrong : [...wrong, `${line}: no such scenario`];
 }
 
-const rules = read('docs/RULES.md')
+const rules = read('docs/internals/RULES.md')
   .split('\n')
   .filter((line) => line.startsWith('| ') && !/^\| (rule|property) \|/.test(line));
 

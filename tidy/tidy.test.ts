@@ -224,8 +224,8 @@ describe('files', () => {
 describe('prose', () => {
   const documents = ['README.md', ...filesBelow('docs', '.md')].map(read);
 
-  test('every citation key resolves in docs/REFERENCES.md', () => {
-    const references = readFileSync(join(root, 'docs/REFERENCES.md'), 'utf8');
+  test('every citation key resolves in docs/internals/REFERENCES.md', () => {
+    const references = readFileSync(join(root, 'docs/internals/REFERENCES.md'), 'utf8');
     const keys = new Set([...references.matchAll(/^\| `(\w+)` \|/gm)].map((match) => match[1] as string));
     const cited = [...sources, ...tests, ...documents].flatMap(({ path, text }) =>
       [...text.matchAll(/\[([A-Z][A-Za-z]+)(?: (?:§|fig\.|p\.|ch\.|#)[^\]]*)?\](?!\()/g)]

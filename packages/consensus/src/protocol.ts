@@ -8,7 +8,7 @@
  *
  * The words here are neutral; each protocol keeps its paper's words inside. An *index* is Raft's index
  * and Paxos's slot. A *reign* is the number under which a leader rules: Raft's term, Paxos's ballot.
- * `docs/GLOSSARY.md` maps them.
+ * `docs/reference/GLOSSARY.md` maps them.
  */
 import type { Brand, NodeId } from '@quorate/core';
 import type { LogEntry } from '@quorate/storage';

@@ -1,5 +1,5 @@
 /**
- * The public table of scenarios in `docs/TRACK-RECORD.md`: one row each, from the transcripts themselves, from the
+ * The public table of scenarios in `docs/internals/TRACK-RECORD.md`: one row each, from the transcripts themselves, from the
  * list of guards that are taken out, from the few that are named tests, and from the tests beside them that say in
  * their names which scenario they show.
  */

@@ -6,7 +6,7 @@ import { scenarioNames } from '../src/scenario/catalogue.ts';
 import { plantedGuards } from './guards/planted-guards.ts';
 import { scenarioTable, tableMarks } from './scenario-table.ts';
 
-const path = resolve(import.meta.dirname, '../../../docs/TRACK-RECORD.md');
+const path = resolve(import.meta.dirname, '../../../docs/internals/TRACK-RECORD.md');
 
 test('the track record has the table of scenarios', () => {
   const text = readFileSync(path, 'utf8');

@@ -1,6 +1,6 @@
 /**
  * The guards that only a hand-fed message shows, each with the way to take it out. `hand-fed.test.ts` has the messages;
- * `docs/TRACK-RECORD.md` has a row for each.
+ * `docs/internals/TRACK-RECORD.md` has a row for each.
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: guards of every shape are replaced here

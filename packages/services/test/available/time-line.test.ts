@@ -1,4 +1,4 @@
-/** The time line of docs/consistency.md, step by step. */
+/** The time line of docs/background/consistency.md, step by step. */
 import { algorithms, type Consistency } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { Kv } from '../../src/index.ts';
