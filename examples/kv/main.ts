@@ -6,7 +6,7 @@ await using cluster = await Cluster.start({ nodes: 3, storage: { directory: proc
 await using kv = await Kv.open(cluster);
 await kv.put('config/color', 'green');
 await using lease = await kv.lease({ ttlMs: 5_000 });
-await kv.put('workers/7', { port: 8080 }, { lease }); // gone when this process is
+await kv.put('workers/7', { port: 8080 }, { lease }); // deleted when the lease ends
 for await (const { type, key, value } of kv.watch('workers/', { initial: true })) {
   console.log(type, key, value);
   if (type === 'delete') break;

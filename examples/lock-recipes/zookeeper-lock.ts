@@ -11,9 +11,9 @@ export async function zookeeperLock(kv: Kv, name: string, lease: Lease) {
     for await (const entry of kv.list(`${name}/`, { signal })) {
       if (entry.revision < token && entry.revision > (lower?.revision ?? 0)) lower = entry;
     }
-    lease.signal.throwIfAborted(); // the own key may have gone too
+    lease.signal.throwIfAborted(); // our own key may have been deleted too
     if (lower === undefined) return { token, release: () => kv.delete(key) };
-    // First the watch and then the look, or a deletion in between would be missed.
+    // Start the watch before the read, so that a deletion in between is not missed.
     await using deletion = kv.watch(lower.key, { signal });
     if ((await kv.get(lower.key)) !== undefined) await deletion.next();
   }
