@@ -5,6 +5,7 @@ import {
   encodableText,
   encodeValue,
   encodeWithin,
+  isTooLarge,
   limitsAround,
   messageOf,
   type ValueLimits,
@@ -64,6 +65,7 @@ export type Outcomes = readonly [values: readonly unknown[], failures: readonly 
 /** Outcomes in one message, at most; those of several items aim at far less. */
 export const outcomesBytesMax = 32 * 2 ** 20;
 const partBytes = 4 * 2 ** 20;
+const resultLimits = { ...valueLimits, bytesMax: outcomesBytesMax };
 
 /**
  * Runs each item by itself: what one throws is its outcome, and the next goes on.
@@ -165,10 +167,14 @@ export function applyAll(commands: readonly unknown[], apply: (command: unknown)
     if (typeof result !== 'object' || result === null) return result;
     try {
       // A copy: a machine may return an object that it keeps, and what is applied next must not change this result.
-      const encoded = encodeValue(result);
+      const encoded = encodeWithin(resultLimits, result);
       bytesAtLeast += encoded.byteLength;
       return decodeValue(encoded);
-    } catch {
+    } catch (error) {
+      if (isTooLarge(error) && isEncodable(result)) {
+        bytesAtLeast += error.details.bytes;
+        return oversizedResult();
+      }
       // It becomes a failure below, so later changes to it do not matter.
       return result;
     }
@@ -185,6 +191,23 @@ export function applyAll(commands: readonly unknown[], apply: (command: unknown)
   const compared =
     together.outcomes[1] === null ? encoded : encodeWithCodes(together.outcomes, failures ?? []);
   return { encoded, compared, parts: undefined, carried: encodeCarried(failures ?? []) };
+}
+
+function isEncodable(value: unknown): boolean {
+  try {
+    checkEncodable(value);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+let oversized: Uint8Array | undefined;
+
+/** Takes the place of the copy of a result that is too large to be sent. Its pages are never touched, so it uses no memory. */
+function oversizedResult(): Uint8Array {
+  oversized ??= new Uint8Array(outcomesBytesMax + 1);
+  return oversized;
 }
 
 /** @param thrown the failures that have a code, if any; a result that could not be encoded has none */
