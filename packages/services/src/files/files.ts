@@ -39,7 +39,7 @@ import {
   type WriteFileOptions,
 } from './options.ts';
 import type { Repairer } from './repairer.ts';
-import { pour } from './sources.ts';
+import { noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Turns } from './turns.ts';
 import { type FileStore, filesGroupName, openFileStore, startUpkeep } from './upkeep.ts';
@@ -117,7 +117,9 @@ export class Files implements AsyncDisposable {
     const { call, encoding, ifRevision } = this.#admitWrite(path, options, data);
     using upload = new Upload(this.#parts, call);
     await pour(data, encoding, upload, call, this.#parts);
-    return await upload.replace(path, ifRevision);
+    const info = await upload.replace(path, ifRevision);
+    noteWritten(data);
+    return info;
   }
 
   /** As {@link writeFile}, but adds to the end. Appends at the same time all take effect, each in one piece. */
@@ -132,7 +134,9 @@ export class Files implements AsyncDisposable {
     const turns = this.#appends.get(path) ?? new Turns(1);
     this.#appends.set(path, turns);
     try {
-      return await turns.run(() => upload.append(path, ifRevision), call.signal);
+      const info = await turns.run(() => upload.append(path, ifRevision), call.signal);
+      noteWritten(data);
+      return info;
     } finally {
       if (turns.length === 0) this.#appends.delete(path);
     }

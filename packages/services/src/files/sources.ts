@@ -13,7 +13,10 @@ const allowedData = 'a string, bytes, or a stream or iterable of these';
 
 /** Streams and iterators that a write has taken. They cannot be rewound, so a second write would get only the rest. */
 const taken = new WeakSet<object>();
-/** Async iterables that have given data. Such an object may start again for each write, or may wrap a single stream. */
+/**
+ * Async iterables that have given data to a write which has not succeeded. Such an object may start again for each write,
+ * or may wrap a single stream.
+ */
 const haveGivenData = new WeakSet<object>();
 
 /**
@@ -49,6 +52,11 @@ export async function pour(
     throw error;
   }
   if (seemsConsumed) throw consumedSource();
+}
+
+/** The next write from this source is no retry, so it may be empty, as a queue that was drained is. */
+export function noteWritten(data: FileData): void {
+  if (typeof data === 'object') haveGivenData.delete(data);
 }
 
 /** Whether an earlier write has taken it, or it is a Node stream that has given all its data to another consumer. */

@@ -89,3 +89,26 @@ test(
     expect(await files.readFile('/file', 'utf8')).toBe('aanewnew body');
   }),
 );
+
+test(
+  'a queue that is drained by each write may be empty, unless the write before has failed',
+  withFiles(async (files) => {
+    const lines = ['a'];
+    const queue = {
+      async *[Symbol.asyncIterator]() {
+        yield* lines.splice(0);
+      },
+    };
+    for (const write of ['appendFile', 'writeFile'] as const) {
+      await files[write]('/full', queue);
+      await files[write]('/empty', queue);
+      lines.push('b');
+    }
+    expect([await files.readFile('/full', 'utf8'), await files.readFile('/empty', 'utf8')]).toEqual([
+      'b',
+      '',
+    ]);
+    expect(await codeOf(files.writeFile('/full', queue, { ifRevision: 0 }))).toBe('ERR_CONFLICT');
+    await expect(files.writeFile('/full', queue)).rejects.toMatchObject(consumed);
+  }),
+);
