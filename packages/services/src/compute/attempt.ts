@@ -2,6 +2,7 @@
 import { Readable } from 'node:stream';
 import { timeoutMsOf } from '@quorate/consensus';
 import { CodedError, encodableText, messageOf } from '@quorate/core';
+import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { ByteRange } from '../files/download.ts';
 import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
 import { checkName, invalid } from '../limits.ts';
@@ -30,8 +31,8 @@ export async function runAttempt(
   const puts = new Map<string, StoredValue>();
   let putBytes = 0;
   let hasEnded = false;
-  const unanswered = { reads: 0 };
-  const { readFile, createReadStream } = readingThrough(host, unanswered);
+  const awaitedReads = new AwaitedReads();
+  const { readFile, createReadStream } = readingThrough(host, awaitedReads);
   const context: TaskContext = {
     readFile,
     createReadStream,
@@ -56,7 +57,7 @@ export async function runAttempt(
   try {
     const result = toStored(await task.run(fromStored(input), context));
     // The puts that follow such a read would be lost, while the earlier ones were written.
-    if (unanswered.reads > 0 && puts.size > 0)
+    if (awaitedReads.hasAny && puts.size > 0)
       return ['fail', failureOf('the task returned while readFile was in flight: await every read')];
     return ['complete', result, [...puts]];
   } catch (error) {
@@ -68,20 +69,18 @@ export async function runAttempt(
 
 function readingThrough(
   host: AttemptHost,
-  unanswered: { reads: number },
+  awaitedReads: AwaitedReads,
 ): Pick<TaskContext, 'readFile' | 'createReadStream'> {
   function readFile(path: string): Promise<Buffer>;
   function readFile(path: string, encoding: BufferEncoding): Promise<string>;
-  async function readFile(path: string, given?: BufferEncoding): Promise<Buffer | string> {
+  function readFile(path: string, given?: BufferEncoding): Promise<Buffer | string> {
+    return awaitedReads.track(readWhole(path, given), (content) => content);
+  }
+  async function readWhole(path: string, given?: BufferEncoding): Promise<Buffer | string> {
     checkPath(path);
     const encoding = encodingOf({ encoding: given });
     const pieces: Uint8Array[] = [];
-    unanswered.reads += 1;
-    try {
-      for await (const bytes of host.read(path, {})) pieces.push(bytes);
-    } finally {
-      unanswered.reads -= 1;
-    }
+    for await (const bytes of host.read(path, {})) pieces.push(bytes);
     return encoding === undefined ? Buffer.concat(pieces) : Buffer.concat(pieces).toString(encoding);
   }
   return {

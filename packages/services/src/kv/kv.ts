@@ -186,7 +186,7 @@ export class Kv implements AsyncDisposable {
    * Runs `run` as if nothing else happened meanwhile, with at most 10,000 keys and 16 MiB. After a conflict it is run again,
    * so it should have no other effects. If it throws, nothing is written.
    * @throws CodedError `ERR_CONFLICT` when conflicts lasted until the deadline; `ERR_ASK_TIMEOUT` when `run` did;
-   * `ERR_OPTION_INVALID` if `run` returns while one of its reads is in flight
+   * `ERR_OPTION_INVALID` if `run` writes, and returns while other code still awaits one of its reads
    */
   transact<R>(run: (t: Transaction) => R | Promise<R>, options: GuardOptions = noOptions): Promise<R> {
     // Not async, as `put`.

@@ -45,11 +45,8 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
       call.lateError = unanswered;
       if (outcome.status === 'fulfilled') {
         // Callbacks of reads that were answered may still be queued, and may write or read on.
-        if (!attempt.isReading) await endOfTurn(shards);
-        if (attempt.isReading) {
-          attempt.end(false, undefined);
-          throw readNotAwaited();
-        }
+        if (!attempt.awaitedReads.hasAny) await endOfTurn(shards);
+        if (attempt.awaitedReads.hasAny) await rejectIfWriting(attempt, shards);
       }
       try {
         await finish(parts, attempt, outcome.status === 'fulfilled');
@@ -98,6 +95,20 @@ function endOfTurn(shards: Shards): Promise<void> {
     turnEnds.set(shards, end);
   }
   return end;
+}
+
+/**
+ * For a function that has returned while code awaits one of its reads. That is harmless only if it never writes, as after a
+ * race of reads, so the reads are followed to their end. They end with the call at the latest.
+ */
+async function rejectIfWriting(attempt: Attempt, shards: Shards): Promise<void> {
+  while (!attempt.hasWrites) {
+    if (!attempt.awaitedReads.hasAny) return;
+    await attempt.awaitedReads.answered();
+    await endOfTurn(shards);
+  }
+  attempt.end(false, undefined);
+  throw readNotAwaited();
 }
 
 function readNotAwaited(): CodedError {

@@ -1,5 +1,6 @@
 /** One attempt of a transaction: it notes what was read, and keeps the writes until the end. Nothing is locked. */
 import { CodedError } from '@quorate/core';
+import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
 import type { Receiver } from '../client/outcome.ts';
@@ -51,6 +52,7 @@ const keysMax = 10_000;
 const bytesMax = 16 * 2 ** 20;
 
 export class Attempt implements Transaction {
+  readonly awaitedReads = new AwaitedReads();
   readonly #shards: Shards;
   readonly #recovery: Recovery;
   readonly #call: Call;
@@ -74,6 +76,10 @@ export class Attempt implements Transaction {
     return this.#unanswered > 0;
   }
 
+  get hasWrites(): boolean {
+    return this.#openNotes().writes.length > 0;
+  }
+
   get<T>(key: string): Promise<Entry<T> | undefined> {
     // Not async, because a further promise for each read shows in the throughput.
     try {
@@ -81,7 +87,7 @@ export class Attempt implements Transaction {
       const write = this.#writeOf(use);
       if (write !== undefined) return Promise.resolve(entryIfAny(rowsOf(write)[0] ?? null));
       use.read ??= this.#readKey(key);
-      return use.read.then(entryIfAny<T>);
+      return this.awaitedReads.track(use.read, entryIfAny<T>);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -181,6 +187,7 @@ export class Attempt implements Transaction {
   ): Promise<Page<EntryRow>> {
     this.#openNotes();
     this.#unanswered += 1;
+    this.awaitedReads.add();
     try {
       const page = await this.#recovery.pagePastLocks(shard, prefix, this.#call, () =>
         this.#query<Page<EntryRow>>(shard, ['list', prefix, after, false, divisor]),
@@ -191,6 +198,7 @@ export class Attempt implements Transaction {
       return page;
     } finally {
       this.#unanswered -= 1;
+      this.awaitedReads.remove();
     }
   }
 

@@ -25,7 +25,8 @@ test.each<[string, (t: Transaction) => Promise<unknown>]>([
         code: 'ERR_OPTION_INVALID',
         message: expect.stringContaining('await'),
       });
-      expect([await late, await keysIn(kv)]).toEqual(['ERR_STOPPED', []]);
+      // Without an early write, it is the late one that shows the mistake.
+      expect([await late, await keysIn(kv)]).toEqual([early.length > 0 ? 'ERR_STOPPED' : undefined, []]);
     }
   })(),
 );
@@ -48,5 +49,59 @@ test(
   'its own error reaches the caller even if a read is in flight',
   onCalmCluster(async ({ kv }) => {
     expect(await codeOf(kv.transact((t) => Promise.all([t.get('a'), Promise.reject('mine')])))).toBe('mine');
+  }),
+);
+
+test.each<[string, (t: Transaction) => unknown]>([
+  ['an await', async (t) => t.put('late', await t.get('a'))],
+  ['Promise.all', async (t) => t.put('late', await Promise.all([t.get('a'), t.get('b')]))],
+  ['an await after a catch', async (t) => t.put('late', await t.get('a').catch(() => undefined))],
+  ['a second read', async (t) => t.put('late', [await t.get('a'), await t.get('b')])],
+])('it is rejected if a write waits behind %s', (_, write) =>
+  onCalmCluster(async ({ kv }) => {
+    for (const early of [['early'], []]) {
+      const outcome = kv.transact((t) => {
+        for (const key of early) t.put(key, 1);
+        void codeOf(Promise.resolve(write(t)));
+      });
+      expect([await codeOf(outcome), await keysIn(kv)]).toEqual(['ERR_OPTION_INVALID', []]);
+    }
+  })(),
+);
+
+test(
+  'it is rejected if other work lies between a read and its write',
+  onCalmCluster(async ({ kv }) => {
+    const outcome = kv.transact((t) => {
+      t.put('early', 1);
+      void t.get('a').then(() => new Promise(() => undefined));
+    });
+    expect([await codeOf(outcome), await keysIn(kv)]).toEqual(['ERR_OPTION_INVALID', []]);
+  }),
+);
+
+test(
+  'it may start reads that it turns out not to need',
+  onCalmCluster(async ({ kv }) => {
+    const result = await kv.transact(async (t) => {
+      await t.get('a');
+      const ahead = [t.get('b'), t.get('c').catch(() => undefined)];
+      if (await t.get('a')) return Promise.all(ahead);
+      t.put('missing', true);
+      return 'not needed';
+    });
+    expect([result, await keysIn(kv)]).toEqual(['not needed', ['missing']]);
+  }),
+);
+
+test(
+  'it may race its reads if it writes nothing',
+  onCalmCluster(async ({ kv }) => {
+    await kv.put('a', 1);
+    const first = await kv.transact(async (t) => {
+      await t.get('a');
+      return Promise.any([t.get('a'), t.get('b')]);
+    });
+    expect(first?.value).toBe(1);
   }),
 );
