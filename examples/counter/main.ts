@@ -4,7 +4,7 @@ import type counter from './counter.ts';
 
 await using cluster = await Cluster.start<typeof counter>({
   algorithm: 'raft', // or 'multi-paxos'
-  nodes: 3, // each an actor in a thread of its own
+  nodes: 3, // each runs in its own thread
   stateMachine: new URL('./counter.js', import.meta.url),
   storage: { directory: process.argv[2] ?? './data' },
 });

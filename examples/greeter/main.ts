@@ -1,4 +1,4 @@
-/** Two nodes, one actor, one question: `node examples/dist/greeter/main.js`. */
+/** Starts two nodes and sends messages to an actor: `node examples/dist/greeter/main.js`. */
 import { ActorSystem } from 'quorate/core';
 
 await using system = await ActorSystem.start({ nodes: ['a', 'b'] });

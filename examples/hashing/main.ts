@@ -9,4 +9,4 @@ console.log('shard:', jumpHash('user/42', 64));
 console.log('cache:', rendezvousHash('user/42', ['a', 'b', 'c']));
 const balancer = new Balancer(['a', 'b', 'c'], { policy: 'least-loaded' });
 const node = balancer.pick(); // send the request there
-balancer.done(node); // when it has ended
+balancer.done(node); // when the request has finished

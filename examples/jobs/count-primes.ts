@@ -7,7 +7,7 @@ export default defineTask(({ from, to }: { from: number; to: number }, { progres
     if (isPrime(number)) count += 1;
     if (number % 10_000 === 0) progress((number - from) / (to - from));
   }
-  put(`primes/${from}-${to}`, count); // written once, however often this code runs
+  put(`primes/${from}-${to}`, count); // written once, even if the task is retried
   return count;
 });
 

@@ -10,7 +10,7 @@ console.log(await jobs.run<number>(countPrimes, { from: 0, to: 100 }, { id: 'fir
 const blocks = Array.from({ length: 20 }, (_, at) => ({ from: at * 100_000, to: (at + 1) * 100_000 }));
 let total = 0;
 for await (const count of jobs.map<number>(countPrimes, blocks)) {
-  if (total === 0) await cluster.faults.kill('b'); // its tasks go to the others
+  if (total === 0) await cluster.faults.kill('b'); // its tasks move to other nodes
   total += count;
 }
 console.log(total);

@@ -4,7 +4,7 @@ import type { Kv, Lease } from 'quorate/services';
 
 export async function redisLock(kv: Kv, name: string, lease: Lease) {
   const token = await kv.put(name, null, { ifRevision: 0, lease }).catch(falseOnConflict);
-  if (token === false) return undefined; // held by another: try again later
+  if (token === false) return undefined; // another caller holds it: retry later
   return { token, release: () => kv.delete(name, { ifRevision: token }).catch(falseOnConflict) };
 }
 

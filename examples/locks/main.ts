@@ -7,7 +7,7 @@ const kv = await Kv.open(cluster);
 const locks = await Locks.open(cluster);
 await locks.using('invoices', async (lock) => {
   const next = Number((await kv.get('invoices/last'))?.value ?? 0) + 1;
-  await kv.put('invoices/last', next, { lock }); // refused if the lock was lost meanwhile
+  await kv.put('invoices/last', next, { lock }); // rejected if the lock has been lost
   console.log('invoice', next);
 });
 

@@ -1,4 +1,4 @@
-/** A write-ahead log alone, without actors or protocols: `node examples/dist/log/main.js ./log-data`, twice. */
+/** Uses the write-ahead log directly. Run it twice: `node examples/dist/log/main.js ./log-data`. */
 import { randomUUID } from 'node:crypto';
 import { systemClock } from 'quorate/core';
 import { lockDirectory, nodeFileSystem, openNodeDirectory, WriteAheadLog } from 'quorate/storage';
@@ -9,21 +9,21 @@ const epoch = 1;
 
 const fileSystem = nodeFileSystem();
 await fileSystem.makeDirectory(directory);
-const lock = await lockDirectory(directory); // one process at a time; a killed one lets go
+const lock = await lockDirectory(directory); // one process at a time; released if it is killed
 const disk = await openNodeDirectory({
   fileSystem,
   directory: `${directory}/a`,
   clusterId: 'example',
   node: 'a',
-  diskId: randomUUID(), // what a new directory is given; one that has an id keeps it
+  diskId: randomUUID(), // used for a new directory; an existing one keeps its ID
 });
 const log = await WriteAheadLog.open({
   fileSystem,
   directory: `${directory}/a/log`,
   clock: systemClock,
   diskId: disk.diskId,
-  mustExist: disk.isEstablished, // another's log, or none where one was, is refused
-  onFailure: (error) => console.error(error.code), // once; nothing is acknowledged after it
+  mustExist: disk.isEstablished, // rejects a missing log, or the log of another disk
+  onFailure: (error) => console.error(error.code), // called once; nothing is acknowledged afterwards
 });
 await disk.establish();
 

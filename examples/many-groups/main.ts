@@ -4,7 +4,7 @@ import type counter from '../counter/counter.ts';
 
 await using cluster = await Cluster.start<typeof counter>({
   nodes: 3,
-  groups: 16, // 1 to 4,096, each with a leader of its own; they share threads, log and links
+  groups: 16, // 1 to 4,096, each with its own leader; they share threads, log and links
   stateMachine: new URL('../counter/counter.js', import.meta.url),
   storage: { directory: process.argv[2] ?? './data' },
 });

@@ -4,7 +4,7 @@ import { Names } from 'quorate/services';
 
 await using cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
 await using server = await Names.open(cluster);
-const primary = await server.lock('/billing/primary'); // waits for the current primary to go
+const primary = await server.lock('/billing/primary'); // waits until the current primary is gone
 await server.write('/billing/address', 'https://10.0.0.7:8443', { ephemeral: true, lock: primary });
 
 await using client = await Names.open(cluster);

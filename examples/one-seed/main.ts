@@ -1,4 +1,4 @@
-/** One seed is one run, on every machine: `node examples/dist/one-seed/main.js`. */
+/** The same seed gives the same run on every machine: `node examples/dist/one-seed/main.js`. */
 import { simulate } from 'quorate/simulation';
 
 const { violation, acknowledged, traceChecksum } = await simulate({ algorithm: 'raft', seed: 7 });

@@ -11,15 +11,15 @@ await using cluster = await Cluster.start<typeof counter>({
 await cluster.propose({ add: 1 });
 
 const reads = [
-  await cluster.query('value'), // linearizable: a quorum confirms the leader, nothing is written
-  await cluster.query('value', { node: 'b' }), // linearizable too, out of the state of b
-  await cluster.query('value', { consistency: 'lease' }), // asks nobody while the leader's lease runs
-  await cluster.query('value', { consistency: 'session' }), // what this session has seen and done
-  await cluster.query('value', { consistency: 'eventual', node: 'c' }), // what c has by now
+  await cluster.query('value'), // linearizable: a quorum confirms the leader; nothing is written
+  await cluster.query('value', { node: 'b' }), // also linearizable, served by node b
+  await cluster.query('value', { consistency: 'lease' }), // skips the quorum while the lease is valid
+  await cluster.query('value', { consistency: 'session' }), // sees this session's reads and writes
+  await cluster.query('value', { consistency: 'eventual', node: 'c' }), // may be stale
 ];
 console.log('reads:', reads.join(' '));
 
-const orders = cluster.session('orders-worker-7'); // an identity that outlives the process
+const orders = cluster.session('orders-worker-7'); // an ID that survives a restart
 console.log('as orders-worker-7:', await orders.propose({ add: 1 }));
 
 await cluster.transferLeadership('b');
@@ -31,7 +31,7 @@ console.log(`epoch ${epoch}:`, cluster.status().algorithm);
 epoch = await cluster.reconfigure({ members: ['b', 'c', 'd', 'e', 'f'] });
 console.log(`epoch ${epoch}:`, cluster.status().members.join(' '));
 
-epoch = await cluster.replace('c'); // its disk is gone: it begins blank, learns, and votes again
+epoch = await cluster.replace('c'); // after a lost disk: starts empty, catches up, and votes again
 console.log(`epoch ${epoch}:`, 'c is back');
 
 await cluster.faults.kill(cluster.status().leader ?? 'b');

@@ -5,7 +5,7 @@ export default defineStateMachine({ version: 1 }, () => {
   let state = { entries: 0, winner: 'nobody', sinceMs: 0 };
   return {
     apply(name: string, context) {
-      // Every node runs this: time and chance come from the context.
+      // Every node runs this, so time and randomness must come from the context.
       const wins = context.random() < 1 / ++state.entries;
       if (wins) state = { ...state, winner: name, sinceMs: context.timeMs };
       return state.entries;

@@ -18,11 +18,11 @@ const signals = ['SIGINT', 'SIGTERM'] as const;
 for (const signal of signals) process.on(signal, shutDown);
 
 async function shutDown(signal: string): Promise<void> {
-  // A second signal ends the process at once, which loses nothing that was acknowledged.
+  // A second signal ends the process immediately. No acknowledged write is lost.
   for (const other of signals) process.off(other, shutDown);
   log.info({ signal }, 'shutting down');
   try {
-    await server.close(); // answers the requests under way, which still need the cluster
+    await server.close(); // finishes the requests in flight, which still need the cluster
     await kv.close();
   } finally {
     await cluster.stop();

@@ -6,7 +6,7 @@ await using cluster = await Cluster.start({ nodes: 4, storage: { directory: proc
 await using kv = await Kv.open(cluster, { shards: 64, replicas: 3 });
 await kv.put('account/ann', 25);
 await cluster.reconfigure({ members: ['a', 'b', 'c', 'd', 'e'] });
-await kv.rebalance(); // while it serves
+await kv.rebalance(); // the store keeps serving requests
 const shards = await kv.shards();
 console.log('copies on e:', shards.filter(({ members }) => members.includes('e')).length);
 

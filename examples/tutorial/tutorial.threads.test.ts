@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The programs of the tutorial print what its page shows. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

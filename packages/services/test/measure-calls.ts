@@ -110,7 +110,7 @@ async function report(works: readonly Work[]): Promise<void> {
   for (let round = 0; round < rounds; round++)
     for (const [at, work] of works.entries()) measured[at]?.push(await measure(work, roundMs));
   const [bare = []] = measured;
-  console.log(`${algorithm}, ${callers} callers, medians of ${rounds} rounds; the aim is a share of 0.7`);
+  console.log(`${algorithm}, ${callers} callers, medians of ${rounds} rounds`);
   console.log('| work | log rounds | reads | calls/s | CPU µs | share |\n|---|---|---|---|---|---|');
   for (const [at, work] of works.entries()) {
     const own = measured[at] ?? [];

@@ -60,9 +60,7 @@ try {
       cpuMs.push((user + system) / 1_000);
     }
   }
-  console.log(
-    `${mebibytes} MiB to ${replicas} synced copies, medians of ${rounds} rounds; the aim is a share of 0.7`,
-  );
+  console.log(`${mebibytes} MiB to ${replicas} synced copies, medians of ${rounds} rounds`);
   console.log('| work | MiB/s | CPU ms per MiB | share |\n|---|---|---|---|');
   const plain = works[0]?.seconds ?? [];
   for (const { name, seconds, cpuMs } of works) {
