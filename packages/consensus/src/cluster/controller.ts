@@ -10,6 +10,7 @@ import type { ActorSource } from './service-actor.ts';
 
 /** A service as its controller sees it. */
 export interface ControlledService {
+  /** It has to stop waiting for a silent node by itself, because even a forced change lets it finish. */
   readonly handOver?: HandOverStep;
   /** What is wrong, in sentences for `health()`. It resolves within `timeoutMs`. */
   problems?(timeoutMs: number): Promise<readonly string[]>;
@@ -70,8 +71,10 @@ export class Controller {
   handOvers(): ReadonlyMap<string, HandOverStep> {
     this.update();
     const steps = new Map<string, HandOverStep>();
-    for (const [name, { service }] of this.#running)
-      steps.set(name, async (handOver) => (await service).handOver?.(handOver));
+    for (const [name, { service }] of this.#running) {
+      const step: HandOverStep = async (handOver) => (await service).handOver?.(handOver);
+      steps.set(name, Object.assign(step, { hasOwnTimeouts: true }));
+    }
     return steps;
   }
 

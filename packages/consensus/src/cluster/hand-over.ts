@@ -29,12 +29,19 @@ export interface HandOver {
 }
 
 /** Rejects with `ERR_DATA_LOST` if a node that leaves has the last copy of something and cannot hand it over. */
-export type HandOverStep = (handOver: HandOver) => Promise<void>;
+export interface HandOverStep {
+  (handOver: HandOver): Promise<void>;
+  /**
+   * Set it if the step stops waiting for a silent node by itself. A forced change then lets it finish, so that the data of
+   * the other nodes is still moved. Otherwise a forced change abandons a step that makes no progress.
+   */
+  readonly hasOwnTimeouts?: boolean;
+}
 
 export interface HandOversParts {
   /** By the name of the service, in the order in which they run. */
   readonly steps: (operation: AdminOperation) => Promise<ReadonlyMap<string, HandOverStep>>;
-  readonly lifecycle: Pick<NodeLifecycle, 'isUp' | 'hasLostData' | 'restart'>;
+  readonly lifecycle: Pick<NodeLifecycle, 'isUp' | 'hasLostData' | 'failureOf' | 'restart'>;
   readonly warn: (message: string) => void;
 }
 
@@ -46,7 +53,7 @@ interface Move {
 
 type Phase = Move & Pick<HandOver, 'phase' | 'signal'>;
 
-/** With `force`, a service that makes no progress may use up this share of the time that the change has left. */
+/** With `force`, a step without timeouts of its own that makes no progress may use up this share of the time that the change has left. */
 const forcedPatience = 1 / 3;
 
 /** Runs the hand-over steps of all services for an admin operation. */
@@ -84,7 +91,9 @@ export class HandOvers {
   }
 
   async #runAll(phase: Phase, operation: AdminOperation): Promise<void> {
-    for (const [name, step] of await this.#parts.steps(operation)) {
+    const steps = await this.#parts.steps(operation);
+    if (steps.size > 0 && !operation.isForced) await this.#reopenFailed(phase.leaving, operation);
+    for (const [name, step] of steps) {
       try {
         await this.#run(name, step, phase, operation);
       } catch (error) {
@@ -98,6 +107,19 @@ export class HandOvers {
       }
       operation.advanced();
     }
+  }
+
+  /** An I/O error at a start may have been temporary, so such a disk counts as lost only if it still cannot be opened. */
+  async #reopenFailed(leaving: readonly NodeId[], operation: AdminOperation): Promise<void> {
+    const { lifecycle } = this.#parts;
+    const failed = leaving.filter((node) => lifecycle.failureOf(node)?.code === 'ERR_DISK_FAILED');
+    if (failed.length === 0) return;
+    const line = `${failed.join(', ')} did not open in time for the hand-over. Pass force: true to continue without that data`;
+    await operation.wait(
+      () => Promise.allSettled(failed.map((node) => lifecycle.restart(node))),
+      () => new CodedError('ERR_NO_QUORUM', line, { nodes: failed, option: 'force' }),
+    );
+    operation.advanced();
   }
 
   /** A node that is down may have the last copy on an intact disk, so it is restarted before the step counts as failed. */
@@ -120,22 +142,19 @@ export class HandOvers {
     const { clock } = operation;
     const attempt = new AbortController();
     onAbort(phase.signal, () => attempt.abort(phase.signal.reason));
+    const task = phase.phase === 'fill' ? 'finish' : `hand over the data of ${phase.leaving.join(', ')}`;
     const late = (): CodedError =>
-      new CodedError(
-        'ERR_NO_QUORUM',
-        `${name} did not hand over the data of ${phase.leaving.join(', ')} in time`,
-        {
-          name,
-          nodes: phase.leaving,
-          option: 'force',
-        },
-      );
+      new CodedError('ERR_NO_QUORUM', `${name} did not ${task} in time`, {
+        name,
+        nodes: phase.leaving,
+        option: 'force',
+      });
     const stalled = new Promise<never>((_, reject) => onAbort(attempt.signal, () => reject(late())));
     let isRunning = true;
     let timer: Timer | undefined;
     const renewPatience = (): void => {
       timer?.cancel();
-      if (!operation.isForced) return;
+      if (!operation.isForced || step.hasOwnTimeouts === true) return;
       timer = clock.after(forcedPatience * (operation.deadlineMs - clock.nowMs()), () =>
         attempt.abort(late()),
       );

@@ -75,9 +75,9 @@ export class AntiEntropy {
       if (!this.#silent.has(peer)) this.#context.peers.at(peer).tell(['copy', key, state]);
   }
 
-  /** Begins a pull from each peer from which none is under way. */
-  compare(): void {
-    for (const peer of this.#peers) {
+  /** Begins a pull from each of these nodes, unless one is in flight. */
+  compare(peers: readonly string[] = this.#peers): void {
+    for (const peer of peers) {
       if (this.#pulling.has(peer)) continue;
       const pull = { number: ++this.#pulls, changes: this.#store.changes };
       this.#pulling.add(peer);
@@ -95,10 +95,12 @@ export class AntiEntropy {
   /** The number of the latest pull, and the lowest among the latest finished pulls from each of these nodes. */
   progress(nodes: readonly string[]): [latest: number, finished: number] {
     const others = nodes.filter((node) => node !== this.#context.node);
-    return [
-      this.#pulls,
-      Math.min(this.#pulls + 1, ...others.map((node) => this.#finished.get(node)?.number ?? 0)),
-    ];
+    const latest = this.#pulls;
+    const finished = Math.min(latest + 1, ...others.map((node) => this.#finished.get(node)?.number ?? 0));
+    // An interrupted change leaves nodes running that are not members, and the timer never pulls from those.
+    const peers = this.#peers;
+    this.compare(others.filter((node) => !peers.includes(node)));
+    return [latest, finished];
   }
 
   /** Pulls one key from those of the peers that answer soon. */

@@ -43,10 +43,11 @@ const actorModule = new URL('./actor.js', import.meta.url);
 const begun = new WeakSet<AbortSignal>();
 
 async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<ServiceActors<Request>> {
+  const step = async (phase: HandOver): Promise<void> => handOver(cluster, await spawning, phase);
   const spawning: Promise<ServiceActors<Request>> = cluster.spawn<Request>(availableActorName, actorModule, {
     ...options,
     memory: memoryOf(cluster),
-    handOver: async (step: HandOver) => handOver(cluster, await spawning, step),
+    handOver: Object.assign(step, { hasOwnTimeouts: true }),
   });
   const actors = await spawning;
   if (!begun.has(cluster.stopped)) for (const node of actors.nodes) actors.at(node).tell(['begin']);

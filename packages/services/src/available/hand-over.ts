@@ -41,6 +41,8 @@ export async function handOver(
     const problem = await relay.drain(leaving, rollCall, attempt > 1);
     if (problem === undefined) return;
     if (attempt === attemptsMax) throw new CodedError('ERR_DATA_LOST', problem, { nodes: leaving });
+    // Together the attempts can wait longer than a change may stall, and a forced change needs their verdict.
+    step.onProgress(attempt, attemptsMax);
   }
 }
 

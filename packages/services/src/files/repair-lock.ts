@@ -10,6 +10,9 @@ import { wishOf } from '../lock/lock.ts';
 import { LockRequests } from '../lock/lock-requests.ts';
 import { pollTimeoutMs } from './node-poll.ts';
 
+/** The lock of a process that has died must expire before a change of members that waits for it counts as stalled. */
+const ttlMsMax = 10_000;
+
 /** What the holder of the lock works with. */
 export interface RepairTurn {
   /** The nodes reject the removals of a round with a lower token. */
@@ -49,9 +52,7 @@ export class RepairLock {
     this.#rounds.add(call);
     let keeper: LeaseKeeper | undefined;
     try {
-      keeper = await call.unlessAborted(() =>
-        this.#leases.grant(this.#group, ttlMs, { signal: call.signal }),
-      );
+      keeper = await this.#grant(ttlMs, call);
       const turn = await this.#acquire(keeper, waits, call);
       return turn && (await run(turn));
     } finally {
@@ -73,11 +74,15 @@ export class RepairLock {
 
   /** Takes the lock, and keeps it until `call` is aborted. */
   async hold(ttlMs: number, call: Call): Promise<RepairTurn> {
-    const keeper = await call.unlessAborted(() =>
-      this.#leases.grant(this.#group, ttlMs, { signal: call.signal }),
-    );
+    const keeper = await this.#grant(ttlMs, call);
     whenAborted(call.signal, () => void revoke(keeper));
     return (await this.#acquire(keeper, true, call)) as RepairTurn;
+  }
+
+  #grant(ttlMs: number, call: Call): Promise<LeaseKeeper> {
+    return call.unlessAborted(() =>
+      this.#leases.grant(this.#group, Math.min(ttlMs, ttlMsMax), { signal: call.signal }),
+    );
   }
 
   async #acquire(keeper: LeaseKeeper, waits: boolean, call: Call): Promise<RepairTurn | undefined> {

@@ -126,3 +126,26 @@ test('a silent node stays if all others have restarted without getting its keys'
     await cluster.reconfigure({ members: ['a', 'b'] });
     expect(await valuesAt(available, 'key', ['a', 'b'])).toEqual(range(2).map(() => [1]));
   }));
+
+test('a forced change still moves the keys of the nodes that answer while another is silent', () =>
+  simulated(async ({ cluster, available }) => {
+    loseAntiEntropy();
+    await available.put('key', 1, { node: 'a' });
+    await cluster.faults.pause('c');
+    await codeOf(cluster.reconfigure({ members: def }, { force: true, timeoutMs: 2_900 }));
+    await cluster.reconfigure({ members: def });
+    expect(await lostOf(available, ['key'], def)).toEqual([]);
+  }));
+
+test('sync resolves while an interrupted change has left a former member running', () =>
+  simulated(async ({ cluster, available }) => {
+    await available.put('key', 1);
+    const aborting = new AbortController();
+    const change = cluster.reconfigure(
+      { members: ['b', 'c', 'd'] },
+      { signal: aborting.signal, onProgress: ({ phase }) => phase === 'leave' && aborting.abort() },
+    );
+    expect(await codeOf(change)).toBe('ERR_OUTCOME_UNKNOWN');
+    await available.sync({ timeoutMs: 10_000 });
+    expect(await valuesAt(available, 'key', [...abc, 'd'])).toEqual(range(4).map(() => [1]));
+  }));

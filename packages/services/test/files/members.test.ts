@@ -163,6 +163,50 @@ test(
   }),
 );
 
+test(
+  'a forced change still moves the blocks of the healthy nodes while the disk of another hangs',
+  withStore({}, async (files, { simulated }) => {
+    simulated.faults.disk('c', { hang: true });
+    await simulated.sleep(100);
+    await simulated.reconfigure({ members: ['d', 'e', 'f'] }, { force: true, timeoutMs: 10_000 });
+    await expectAll(files);
+  }),
+);
+
+test(
+  'a change is not blocked by the repair lock of a dead client with a long ttlMs',
+  withStore({}, async (files, cluster) => {
+    await cluster.simulated.sleep(10_000);
+    const hold = new Hold();
+    const client = cluster.addClient();
+    const beforeAsk = ({ type }: { type: string }) => (type === 'begin' ? hold.pass() : undefined);
+    const other = await Files.open(observed(client, { beforeAsk }), { ttlMs: 120_000 });
+    other.check().catch(() => undefined);
+    await hold.reached;
+    await client.kill();
+    await cluster.simulated.reconfigure({ members: ['d', 'e', 'f'] });
+    await expectAll(files);
+  }),
+);
+
+for (const [isHealed, outcome] of [
+  [true, 'hands over its last copies once the disk works again'],
+  [false, 'is removed without force while the disk stays broken'],
+] as const) {
+  test(
+    `a node that could not open its disk ${outcome}`,
+    withStore({ replicas: isHealed ? 1 : 3 }, async (files, { simulated }) => {
+      await simulated.faults.kill('c');
+      simulated.faults.disk('c', { fail: { errno: 'EIO', on: ['open', 'read'] } });
+      simulated.faults.restart('c').catch(() => undefined);
+      await simulated.sleep(1_000);
+      if (isHealed) await simulated.faults.heal();
+      await (isHealed ? simulated.replace('c') : simulated.reconfigure({ members: ['a', 'b', 'd'] }));
+      await expectAll(files);
+    }),
+  );
+}
+
 test('a change that keeps making progress has no deadline', () => {
   let beforeOpen = async (): Promise<void> => undefined;
   const spoilDisk: SimulationOptions['spoilDisk'] = (disk) => ({
