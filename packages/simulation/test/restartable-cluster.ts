@@ -15,9 +15,11 @@ export interface Code extends Pick<OpenNodeOptions, 'levelMax' | 'nodeVersion' |
   readonly adds?: (command: number, on: { readonly node: NodeId; readonly position: number }) => number;
   /** Where the sum shows; default: in the results. */
   readonly shows?: 'results' | 'digest' | 'nowhere';
+  /** What the digest adds to the sum. Default 0. */
+  readonly digestOffset?: (node: NodeId) => number;
 }
 
-function machineOf({ adds = (command) => command, shows = 'results' }: Code, node: NodeId) {
+function machineOf({ adds = (command) => command, shows = 'results', digestOffset }: Code, node: NodeId) {
   return defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => {
     let sum = 0;
     return {
@@ -30,7 +32,7 @@ function machineOf({ adds = (command) => command, shows = 'results' }: Code, nod
       restore: (saved) => {
         sum = saved as number;
       },
-      ...(shows === 'digest' && { digest: () => sum }),
+      ...(shows === 'digest' && { digest: () => sum + (digestOffset?.(node) ?? 0) }),
     };
   });
 }

@@ -95,6 +95,20 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectSound(run, { adds: byNode }, sum as number);
   });
 
+  test('a digest that has changed is accepted by the option, also after the log was compacted', async () => {
+    const run = restartableCluster(algorithm, { snapshotEveryBytes: 500 });
+    await run.start({ shows: 'digest' });
+    await run.add(80, 1);
+    run.kill();
+    const code: Code = { shows: 'digest', digestOffset: () => 1 };
+    await run.start(code);
+    expect(run.failures.get(a)).toMatchObject({ details: { option: 'acceptReplayedState' } });
+    run.kill();
+    await run.start({ ...code, ...accept });
+    await run.pass(4_000);
+    await expectSound(run, code, 80);
+  });
+
   test('the option works when the quorum needs a follower that lacks compacted entries', async () => {
     const run = restartableCluster(algorithm, { snapshotEveryBytes: 500 });
     await run.start({ shows: 'digest' });

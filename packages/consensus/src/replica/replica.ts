@@ -149,7 +149,8 @@ export class Replica implements EpochsReplica {
       replica: this,
     });
     const revokeMarks = (): void => this.#checks.revokeMarks();
-    const repair = new StateRepair({ ...parts, epochs, revokeMarks, replica: this });
+    const saveState = (): void => this.#keeper.want();
+    const repair = new StateRepair({ ...parts, epochs, revokeMarks, saveState, replica: this });
     this.repair = repair;
     this.#keeper = new SnapshotKeeper({
       group,

@@ -5,21 +5,13 @@
  * all of it. Only the origin, which says who computed the state, differs.
  */
 import {
-  anything,
   assertNever,
-  bytes,
   CodedError,
   decodeValue,
   encodeValue,
-  finite,
-  flag,
-  integer,
   invariant,
   type NodeId,
-  optional,
   stateLimits,
-  text,
-  tuple,
 } from '@quorate/core';
 import type { Entry, LogIndex } from '../protocol.ts';
 import {
@@ -34,7 +26,7 @@ import {
 import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
 import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from './epoch.ts';
 import { GroupCatalog } from './group-catalog.ts';
-import { type LeaseStamp, LeaseTime, noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
+import { type LeaseStamp, LeaseTime } from './lease-time.ts';
 import { firstLevel, requireKnownLevel } from './level.ts';
 import { definitionOf, versionsOf } from './machine-versions.ts';
 import { migrated, snapshotLosesState } from './migration.ts';
@@ -51,20 +43,9 @@ import {
   type StateSnapshot,
   takeSnapshotOf,
 } from './snapshots/state-bytes.ts';
+import { failedTrialFormat, formatVersion, isKnownFormat, readHeader } from './snapshots/state-header.ts';
 import type { SliceClock } from './snapshots/time-slices.ts';
-import { type HashValue, hashValueSchema, StateHash, savedStateHashSchema } from './state-hash.ts';
-
-const formatVersion = 6;
-/**
- * The formats that can be read, each with what its header lacks at the end: 3 the origin, 3 to 5 the lease time and
- * the catalog. The sessions of 3 and 4 do not hold the codes and details of errors.
- */
-const lackedByFormat = new Map<unknown, readonly unknown[]>([
-  [3, [null, noLeaseTime, null]],
-  [4, [noLeaseTime, null]],
-  [5, [noLeaseTime, null]],
-  [formatVersion, []],
-]);
+import { type HashValue, StateHash } from './state-hash.ts';
 
 export class ReplicatedState {
   readonly #definition: StateMachineDefinition;
@@ -441,7 +422,7 @@ export class ReplicatedState {
     const changes = this.#changes;
     const body = takeSnapshotOf(this.#machine, () => this.#changes === changes);
     const header = encodeValue([
-      formatVersion,
+      this.#trials.hasFailed ? failedTrialFormat : formatVersion,
       this.#machineVersion,
       this.#appliedIndex,
       this.#context.position,
@@ -462,15 +443,12 @@ export class ReplicatedState {
 
   /**
    * Replaces the whole state by a snapshot.
+   * @param checksDigest false only for a state that is in doubt, and will be replaced or explicitly accepted
    * @throws CodedError ERR_FRAME_INVALID, ERR_FOREIGN_DATA, ERR_STATE_DIVERGED (it gave another state than it was taken of)
    */
-  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async restore(chunks: AsyncIterable<Uint8Array>, checksDigest = true): Promise<void> {
     this.#trials.dropComparison();
     const reader = new SnapshotChunks(chunks);
-    const headerBytes = new DataView((await reader.take(4)).buffer).getUint32(0);
-    if (headerBytes > 2 ** 31) throw new CodedError('ERR_FRAME_INVALID', 'snapshot: header too long', {});
-    const header = decodeValue(await reader.take(headerBytes));
-    const completed = Array.isArray(header) ? [...header, ...(lackedByFormat.get(header[0]) ?? [])] : header;
     const [
       format,
       version,
@@ -486,10 +464,10 @@ export class ReplicatedState {
       origin,
       leaseTime,
       catalog,
-    ] = headerSchema(completed, 'snapshot');
+    ] = await readHeader(reader);
     // No command precedes a snapshot from before the app had a state machine, so the machine stays as it was created.
     const holdsMachine = version !== noMachine.version;
-    if (!lackedByFormat.has(format)) {
+    if (!isKnownFormat(format)) {
       throw new CodedError(
         'ERR_FOREIGN_DATA',
         `snapshot of state machine version ${version}, form ${format}; this is version ${this.#definition.version}, form ${formatVersion}`,
@@ -524,7 +502,7 @@ export class ReplicatedState {
     this.#origin = origin;
     this.#epoch = savedEpoch;
     this.#catalog.restore(catalog);
-    if (holdsMachine) this.#requireStateHash(stateHash);
+    if (holdsMachine && checksDigest) this.#requireStateHash(stateHash);
     this.#raiseCounts(holdsMachine);
     // The snapshot may have been taken between a STOP and its migration.
     this.#noteVersionOfEpoch();
@@ -655,20 +633,3 @@ export class ReplicatedState {
     }
   }
 }
-
-const headerSchema = tuple(
-  integer(),
-  integer(),
-  integer(),
-  integer(),
-  finite,
-  flag,
-  bytes(2 ** 31),
-  anything,
-  integer(),
-  savedStateHashSchema,
-  hashValueSchema,
-  optional(text<NodeId>(128)),
-  savedLeaseTimeSchema,
-  anything,
-);

@@ -99,14 +99,9 @@ export function requireMarkedState(
   { group, index, hash }: StateHashRecord,
   { node, state, from, nodeVersion }: Replay,
 ): void {
-  const bytes = Buffer.from(hash);
-  const [expected, found] = [bytes.toString('hex', 0, hashBytes), state.stateHash()];
+  const [expected, found] = [Buffer.from(hash).toString('hex', 0, hashBytes), state.stateHash()];
   if (found === expected) return;
-  const writtenBy = bytes.toString('utf8', hashBytes) || undefined;
-  const isOtherNode = writtenBy !== undefined && nodeVersion !== undefined && writtenBy !== nodeVersion;
-  const ofNode = isOtherNode
-    ? `The version of Node has changed from ${writtenBy} to ${nodeVersion}, which can change what apply() computes. `
-    : '';
+  const { writtenBy, ofNode, details } = nodeChange(hash, nodeVersion);
   const ofUnknownNode = writtenBy === undefined ? ', or the version of Node has changed' : '';
   throw new CodedError(
     'ERR_STATE_DIVERGED',
@@ -115,14 +110,35 @@ export function requireMarkedState(
       `${ofNode}Start the old code again, or raise the version and give the old definition as \`previous\`. If the code is ` +
       `the same, apply() is not deterministic, or restore() does not bring back all of the state${ofUnknownNode}. ` +
       `To continue with the state that the log gives now, start once with ${acceptOption}: true`,
-    {
-      ...{ node, group, from, index, expected, found, option: acceptOption },
-      ...(isOtherNode && { nodeVersion, previousNodeVersion: writtenBy }),
-    },
+    { node, group, from, index, expected, found, option: acceptOption, ...details },
   );
 }
 
-/** Whether this is the error of `requireMarkedState`. */
+/** Turns the error of a snapshot that no longer gives its digest into a mismatch, which has the same ways out. */
+export function digestMismatch(
+  error: CodedError,
+  mark: StateHashRecord | undefined,
+  nodeVersion: string | undefined,
+): CodedError {
+  const { ofNode, details } = nodeChange(mark?.hash ?? new Uint8Array(0), nodeVersion);
+  return new CodedError(
+    'ERR_STATE_DIVERGED',
+    `${error.message}. The data is untouched. ${ofNode}To continue with the state that restore() gives now, and lose ` +
+      `whatever it omits, start once with ${acceptOption}: true`,
+    { ...error.details, option: acceptOption, ...details },
+  );
+}
+
+/** What an error says about the version of Node that wrote the mark. */
+function nodeChange(hash: Uint8Array, nodeVersion: string | undefined) {
+  const writtenBy = Buffer.from(hash).toString('utf8', hashBytes) || undefined;
+  if (writtenBy === undefined || nodeVersion === undefined || writtenBy === nodeVersion)
+    return { writtenBy, ofNode: '', details: {} };
+  const ofNode = `The version of Node has changed from ${writtenBy} to ${nodeVersion}, which can change what apply() computes. `;
+  return { writtenBy, ofNode, details: { nodeVersion, previousNodeVersion: writtenBy } };
+}
+
+/** Whether this is the error of `requireMarkedState` or `digestMismatch`. */
 export function isMismatch(error: unknown): error is CodedError {
   return hasCode(error, 'ERR_STATE_DIVERGED') && (error as CodedError).details['option'] === acceptOption;
 }

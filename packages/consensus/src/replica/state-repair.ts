@@ -33,6 +33,8 @@ export interface StateRepairParts {
   readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs'>;
   readonly doubt?: Doubt | undefined;
   readonly revokeMarks: () => void;
+  /** Takes a snapshot as soon as possible. */
+  readonly saveState: () => void;
   readonly warn: (message: string, error?: unknown) => void;
   readonly replica: {
     readonly applyQueue: Pick<ApplyQueue, 'resume'>;
@@ -144,7 +146,7 @@ export class StateRepair {
   }
 
   #acceptWhenDue(): void {
-    const { group, clock, epochs, replica, revokeMarks, warn } = this.#parts;
+    const { group, clock, epochs, replica, revokeMarks, saveState, warn } = this.#parts;
     const { reign, lastIndex, commitIndex } = epochs.run.status();
     const epoch = epochs.run.epoch.number;
     if (this.#acceptance?.epoch !== epoch || this.#acceptance.reign !== reign)
@@ -170,5 +172,7 @@ export class StateRepair {
     }
     this.#doubt = undefined;
     replica.applyQueue.resume();
+    // The stored snapshots may be what mismatched, and the next start would fail on them again.
+    if (mismatch !== undefined) saveState();
   }
 }

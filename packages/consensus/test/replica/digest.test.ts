@@ -1,4 +1,5 @@
 /** The digest of a state machine is part of the state hash, whatever it gives; and a snapshot is held to it. */
+import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
@@ -105,6 +106,17 @@ describe('a snapshot', () => {
     const next = entry(3, encodeBatch({ session: 1, batch: 2, acknowledgedBelow: 1 }, [1]));
     for (const each of [state, restored]) each.apply(next);
     expect(restored.stateHash()).toBe(state.stateHash());
+  });
+
+  test('that was stored in format 7 is restored', async () => {
+    const stored =
+      'AAAAWZ4HAQIBzQPowsQYlAGRlwHAoW7NA+gBkZIBxASSkcDAkJCQmAGkcmFmdMCRoWGQwMDDAJLOnBynyM4Bk4Y0sDU2NTg0ZTNjZDM3Y2Y3YTHAkwAAwpLNEACQBQ==';
+    const restored = new ReplicatedState(
+      counting((count) => count),
+      firstEpoch,
+    );
+    await restored.restore(Readable.from([new Uint8Array(Buffer.from(stored, 'base64'))]));
+    expect([restored.appliedIndex, restored.digest]).toEqual([2, 5]);
   });
 
   test('that does not bring back what it was taken of is refused', async () => {

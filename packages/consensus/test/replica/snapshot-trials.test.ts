@@ -316,3 +316,96 @@ test('a machine that keeps its state outside create() is not harmed by a trial, 
   expect([replica.value(), replica.compactedTo]).toEqual([3, [2, 3]]);
   expect(replica.warnings).toEqual([expect.stringContaining('cannot be tried')]);
 });
+
+describe('a snapshot that has failed its trial', () => {
+  /** The second process finds the flaw, and is stopped. */
+  async function stoppedAfterFailure(machine: StateMachineDefinition): Promise<MemoryFileSystem> {
+    const disk = new MemoryFileSystem();
+    const first = await start(disk, machine);
+    await first.propose('tea');
+    first.keeper.want();
+    await first.rest();
+    await first.propose('milk');
+    await first.stop();
+    expect(first.warnings.at(-1)).toContain('is kept');
+    return disk;
+  }
+
+  test.each([0, 2])('does not replace the log when apply changes, after %i idle starts', async (starts) => {
+    const disk = await stoppedAfterFailure(orders({ forgets: true }));
+    for (let at = 0; at < starts; at++) await (await start(disk, orders({ forgets: true }))).stop();
+    await expect(start(disk, orders({ step: 10 }))).rejects.toMatchObject({
+      details: { option: 'acceptReplayedState' },
+    });
+    expect((await start(disk, orders())).value()).toBe(2);
+  });
+
+  test('is not offered to peers after a restart', async () => {
+    const disk = await stoppedAfterFailure(orders({ forgets: true }));
+    expect((await start(disk, orders())).snapshots.latest(0)).toBeUndefined();
+  });
+
+  test('is used if each replay gives another state', async () => {
+    let draws = 0;
+    const drawing = defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => {
+      let ids: number[] = [];
+      return {
+        apply: () => ids[ids.push(++draws) - 1],
+        query: () => ids,
+        snapshot: () => ids,
+        restore(saved) {
+          ids = saved as number[];
+        },
+      };
+    });
+    const disk = await stoppedAfterFailure(drawing);
+    expect((await start(disk, drawing)).value()).toEqual([1, 2]);
+  });
+});
+
+test('the wording of an error does not fail a trial', async () => {
+  let throws = 0;
+  const machine = defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => ({
+    apply() {
+      throw new Error(`rejection ${++throws}`);
+    },
+    query: () => null,
+    snapshot: () => ({}),
+    restore: () => undefined,
+  }));
+  const replica = await start(new MemoryFileSystem(), machine, oneLongItem);
+  await replica.propose(...long(3));
+  expect([replica.compactedTo, replica.warnings]).toEqual([[2, 3], []]);
+});
+
+describe('with a queue outside create()', () => {
+  function queueOfModule(throwsOnce = false): StateMachineDefinition {
+    let queue: unknown[] = [];
+    let mustThrow = throwsOnce;
+    return defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => ({
+      apply: (item) => (item === 'take' ? (queue.shift() ?? null) : void queue.push(item)),
+      query: () => queue.length,
+      snapshot: () => queue,
+      restore(saved) {
+        queue = saved as unknown[];
+        if (!mustThrow) return;
+        mustThrow = false;
+        throw new Error('unreadable');
+      },
+    }));
+  }
+
+  test('no command is applied twice, even if the queue was empty until the trial', async () => {
+    const disk = new MemoryFileSystem();
+    await (await start(disk, queueOfModule())).propose(...Array(5).fill('take'));
+    const replica = await start(disk, queueOfModule());
+    await replica.propose('job');
+    expect(replica.value()).toBe(1);
+  });
+
+  test('a replay after a damaged snapshot begins with an empty queue', async () => {
+    const disk = new MemoryFileSystem();
+    await (await start(disk, queueOfModule(), oneLongItem)).propose(...long(1));
+    expect((await start(disk, queueOfModule(true))).value()).toBe(1);
+  });
+});

@@ -192,7 +192,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     guard: 'position and state are of one moment; the state in a snapshot is one command older',
     removals: [snapshotsLag, noSnapshotTrial],
     // The state hash stands behind it: who restored another state than the snapshot was taken of does not serve.
-    red: /not within \d+ ms: b open/,
+    red: /no node is up/,
   },
   {
     scenario: '36-rotten-snapshot',

@@ -22,8 +22,15 @@ import { versionMissing, versionsOf } from '../machine-versions.ts';
 import { weightOf } from '../payload.ts';
 import { ReplicatedState } from '../replicated-state.ts';
 import type { SessionLimits } from '../session-table.ts';
-import { isMismatch, latestMark, requireMarkedState } from '../state-marks.ts';
-import { basesOf, commitSnapshot, draftSnapshot, restoreSnapshot, type SnapshotPlace } from './state-file.ts';
+import { digestMismatch, isMismatch, latestMark, requireMarkedState } from '../state-marks.ts';
+import {
+  basesOf,
+  commitSnapshot,
+  draftSnapshot,
+  hasFailedTrial,
+  restoreSnapshot,
+  type SnapshotPlace,
+} from './state-file.ts';
 import { type SliceClock, TimeSlices } from './time-slices.ts';
 
 /** With a longer replay, the trial of an untried version begins in its middle, so that the rest is compared. */
@@ -69,6 +76,9 @@ interface Route {
   readonly newest: SnapshotPlace | undefined;
   /** Whether the base was taken and tried here, and nothing has cast doubt on its version. */
   readonly isTried: boolean;
+  /** Whether another route was begun before. */
+  readonly isRetry: boolean;
+  readonly checksDigest: boolean;
   readonly logs: ReadonlyMap<number, RecoveredLog>;
   readonly mark: StateHashRecord | undefined;
 }
@@ -102,35 +112,87 @@ export async function recoverState(found: RecoveryParts): Promise<Recovery> {
   return { state, restoredFrom, standsAt, replayedBytes, recovered };
 }
 
-/** Tries the snapshots that the log names, the newest first, and last an untried one. */
+/** Tries the snapshots that the log names, and last an untried one. */
 async function replayFirstWhole(logs: Route['logs'], found: RecoveryParts): Promise<Replayed> {
-  const { group, epochRecord, log, warn } = found;
-  const bases = basesOf(epochRecord, logs);
-  invariant(bases.length > 0, 'the log says what the state is to be built on');
-  const [newest] = bases;
+  const { group, epochRecord, log, snapshots, isInDoubt, warn } = found;
+  const [newest] = basesOf(epochRecord, logs);
   const mark = latestMark(logs.values());
-  const errors: unknown[] = [];
-  for (const base of bases) {
-    const held = base === newest ? logs : byEpoch(await log.recoverHeld(group));
-    // A snapshot that came from a peer or a backup has no older base.
-    const isTried = bases.length > 1 && errors.every((error) => hasCode(error, 'ERR_LOG_CORRUPT'));
-    const replayed = await replay({ base, newest, isTried, logs: held, mark }, found).catch(notedIn(errors));
-    // Data of an unknown version or format is not damaged, and must not be overwritten.
-    if (replayed === undefined && hasCode(errors.at(-1), 'ERR_FOREIGN_DATA')) break;
-    if (replayed === undefined) continue;
-    if (base !== newest) await replaceDamaged(replayed, errors[0], found);
-    return replayed;
-  }
-  const error = mostTelling(errors, found);
   const untried = untriedSnapshot(newest, mark, found);
-  if (untried === undefined) throw error;
-  const route = { base: untried, newest: untried, isTried: false, logs, mark };
+  const errors: unknown[] = [];
+  let named = await replayNamed(logs, found, errors);
+  if (isInDoubt === true) named ??= await replayNamed(logs, found, errors, false);
+  const hasFailed =
+    untried !== undefined && (await hasFailedTrial(snapshots, { group, ...untried }).catch(notedIn([])));
+  if (named !== undefined) {
+    if (hasFailed !== true) return named;
+    named.state.trials.failedEarlier();
+    // A peer must not get this file. In doubt the start may yet fail, and has to leave the data as it is.
+    if (isInDoubt !== true) await snapshots.remove({ group, ...untried });
+    return named;
+  }
+  const error = mostTelling(errors, mark, found);
+  if (untried === undefined || isInDoubt === true) throw error;
+  // A failed trial means that the file lacks state, unless `apply` is to blame: then only the file has the state.
+  if (hasFailed === true && !(await replaysDifferently(logs, found, errors))) throw error;
+  const route = {
+    base: untried,
+    newest: untried,
+    isTried: false,
+    isRetry: true,
+    checksDigest: true,
+    logs,
+    mark,
+  };
   const replayed = await replay(route, found).catch(notedIn([]));
   if (replayed === undefined) throw error;
   const record = { type: 'snapshot', group, ...untried, replaces: 'earlier-snapshot' } as const;
   await new Promise<void>((resolve) => log.append([record], resolve));
   warn(`the log of group ${group} could not be replayed, so an untried snapshot was used instead`, error);
   return replayed;
+}
+
+/**
+ * Tries the snapshots that the log names, the newest first.
+ * @param errors of the routes so far; those of this call are added
+ */
+async function replayNamed(
+  logs: Route['logs'],
+  found: RecoveryParts,
+  errors: unknown[],
+  checksDigest = true,
+): Promise<Replayed | undefined> {
+  const { group, epochRecord, log } = found;
+  const bases = basesOf(epochRecord, logs);
+  invariant(bases.length > 0, 'the log says what the state is to be built on');
+  const [newest] = bases;
+  const mark = latestMark(logs.values());
+  for (const base of bases) {
+    const held = base === newest ? logs : byEpoch(await log.recoverHeld(group));
+    // A snapshot that came from a peer or a backup has no older base.
+    const isTried = bases.length > 1 && errors.every((error) => hasCode(error, 'ERR_LOG_CORRUPT'));
+    const isRetry = errors.length > 0 || found.isInDoubt === true;
+    const route = { base, newest, isTried, isRetry, checksDigest, logs: held, mark };
+    const replayed = await replay(route, found).catch(notedIn(errors));
+    // Data of an unknown version or format is not damaged, and must not be overwritten.
+    if (replayed === undefined && hasCode(errors.at(-1), 'ERR_FOREIGN_DATA')) break;
+    if (replayed === undefined) continue;
+    if (base !== newest) await replaceDamaged(replayed, errors[0], found);
+    return replayed;
+  }
+  return undefined;
+}
+
+/** Whether a second replay leads to other hashes than those in the `errors` of the first. */
+async function replaysDifferently(
+  logs: Route['logs'],
+  found: RecoveryParts,
+  errors: readonly unknown[],
+): Promise<boolean> {
+  const hashesIn = (of: readonly unknown[]): string =>
+    of.flatMap((error) => (isMismatch(error) ? [error.details['found']] : [])).join();
+  const both = [...errors];
+  await replayNamed(logs, found, both);
+  return hashesIn(both.slice(errors.length)) !== hashesIn(errors);
 }
 
 /** To be called after the replay, because the mark may show that the state is another one than the damaged file held. */
@@ -162,7 +224,11 @@ function isOfDisk(error: unknown): boolean {
 }
 
 /** The error of the newest snapshot, unless only its bytes are damaged and the code does not fit the rest either. */
-function mostTelling(errors: readonly unknown[], { machine, epochRecord }: RecoveryParts): unknown {
+function mostTelling(
+  errors: readonly unknown[],
+  mark: Route['mark'],
+  { machine, epochRecord, nodeVersion }: RecoveryParts,
+): unknown {
   // What is older than a damaged snapshot may be of a version that the module has dropped since.
   const hasPresent = versionsOf(machine).includes(
     epochRecord.epoch.machineVersion ?? epochRecord.machineVersion,
@@ -170,7 +236,9 @@ function mostTelling(errors: readonly unknown[], { machine, epochRecord }: Recov
   const isAboutCode = (error: unknown): boolean =>
     !hasCode(error, 'ERR_LOG_CORRUPT') && !(hasPresent && hasCode(error, 'ERR_FOREIGN_DATA'));
   // A mismatch comes first, because the replica has a way out of that.
-  return errors.find(isMismatch) ?? errors.find(isAboutCode) ?? errors[0];
+  const error = errors.find(isMismatch) ?? errors.find(isAboutCode) ?? errors[0];
+  const isOfDigest = hasCode(error, 'ERR_STATE_DIVERGED') && !isMismatch(error);
+  return isOfDigest ? digestMismatch(error as CodedError, mark, nodeVersion) : error;
 }
 
 /**
@@ -228,12 +296,16 @@ async function replay(route: Route, found: RecoveryParts): Promise<Replayed> {
   return { state, restoredFrom: newest, standsAt, replayedBytes, rebuilt };
 }
 
-async function restored({ base, isTried }: Route, found: RecoveryParts): Promise<ReplicatedState> {
+async function restored(
+  { base, isTried, isRetry, checksDigest }: Route,
+  found: RecoveryParts,
+): Promise<ReplicatedState> {
   const { node, group, epochRecord, snapshots, machine, sessionLimits } = found;
   const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
   const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion);
+  if (base === undefined && isRetry) await state.trials.resetSharedState();
   if (found.countFrom !== undefined) state.countFrom(found.countFrom);
-  if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state);
+  if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state, checksDigest);
   if (!state.versions.includes(state.version)) throw versionMissing(machine, state.version);
   if (base !== undefined && isTried && !state.isSnapshotOutdated)
     state.trials.triedEarlier(snapshots.latest(group)?.sizeBytes ?? 0);

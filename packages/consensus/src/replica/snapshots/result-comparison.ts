@@ -18,10 +18,16 @@ export const comparedCommandsMax = 10_000;
 const comparedBytesMax = 64 * 2 ** 20;
 const shownLengthMax = 100;
 
+/** Only `compared` has to be equal: as for the state hash, the message of an error does not count. */
+interface Results {
+  readonly encoded: Uint8Array;
+  readonly compared: Uint8Array;
+}
+
 /** An entry, and what it came to on the live state. */
 interface Step {
   readonly entry: Entry;
-  readonly results: Uint8Array | undefined;
+  readonly results: Results | undefined;
   /** Undefined between checkpoints, because a digest may be slow. */
   readonly digest: Digest | null | undefined;
 }
@@ -70,7 +76,7 @@ export class ResultComparison {
     const results = resultsIn(applied);
     this.#commands = this.#live.position - this.#fromPosition;
     this.#entries += 1;
-    this.#bytes += entry.payload.byteLength + (results?.byteLength ?? 0);
+    this.#bytes += entry.payload.byteLength + (results?.encoded.byteLength ?? 0);
     const step = { entry, results, digest: isCheckpoint(entry.index) ? this.#live.digest : undefined };
     if (this.#copy === undefined) this.#waiting.push(step);
     else this.#compare(this.#copy, step);
@@ -90,29 +96,35 @@ export class ResultComparison {
     if (this.#failure !== undefined) return;
     const { position } = copy;
     const found = resultsIn(copy.apply(entry));
-    if (results !== undefined && found !== undefined && Buffer.compare(results, found) !== 0)
+    if (
+      results !== undefined &&
+      found !== undefined &&
+      Buffer.compare(results.compared, found.compared) !== 0
+    )
       this.#failure = trialFailed(firstDifference(entry, position, results, found));
     else if (digest !== undefined && !isDeepStrictEqual(digest, copy.digest))
       this.#failure = trialFailed(`after command ${copy.position}, digest() differs on the restored copy`);
   }
 }
 
-function resultsIn(applied: Applied): Uint8Array | undefined {
-  return applied.type === 'batch' ? applied.results : undefined;
+function resultsIn(applied: Applied): Results | undefined {
+  if (applied.type !== 'batch') return undefined;
+  const { results: encoded, compared } = applied;
+  return encoded && compared && { encoded, compared };
 }
 
 /** @param position of the last command before the entry */
-function firstDifference(entry: Entry, position: number, live: Uint8Array, copy: Uint8Array): string {
+function firstDifference(entry: Entry, position: number, live: Results, copy: Results): string {
   const payload = decodePayload(entry.payload);
   const commands = payload.type === 'batch' ? payload.commands : [];
-  const [expected, found] = [outcomesIn(live), outcomesIn(copy)];
+  const [expected, found] = [outcomesIn(live.compared), outcomesIn(copy.compared)];
   const at = Math.max(
     0,
     commands.findIndex((_, one) => !isDeepStrictEqual(expected[one], found[one])),
   );
   return (
-    `command ${position + at + 1} (${shown(commands[at])}) gave ${shown(expected[at])}, ` +
-    `but ${shown(found[at])} on the restored copy (or apply() is not deterministic)`
+    `command ${position + at + 1} (${shown(commands[at])}) gave ${shown(outcomesIn(live.encoded)[at])}, ` +
+    `but ${shown(outcomesIn(copy.encoded)[at])} on the restored copy (or apply() is not deterministic)`
   );
 }
 

@@ -40,6 +40,9 @@ export class SnapshotTrials {
   #hasCompared = false;
   #hasMatchedLarge = false;
   #isImpossible = false;
+  #hasFailedEarlier = false;
+  /** Whether the compared snapshot equals that of a blank state, so that it has not shown whether the state is shared. */
+  #looksBlank = false;
 
   constructor(state: TriedState, detector: SharedStateDetector) {
     this.#state = state;
@@ -57,6 +60,11 @@ export class SnapshotTrials {
   /** The command that gave another result on a restored copy. No snapshot of this version is trusted after that. */
   get failure(): CodedError | undefined {
     return this.#failure;
+  }
+
+  /** Whether a comparison has failed, in this process or an earlier one, and none has passed since. */
+  get hasFailed(): boolean {
+    return this.#failure !== undefined || (this.#hasFailedEarlier && !this.#hasCompared);
   }
 
   /** Whether the machine keeps its state outside `create`, so that there can be no second instance. */
@@ -100,10 +108,23 @@ export class SnapshotTrials {
     this.#hasMatchedLarge = sizeBytes > smallBytesMax;
   }
 
+  /** The start has found a file from a process whose comparison had failed. */
+  failedEarlier(): void {
+    this.#hasFailedEarlier = true;
+  }
+
+  /** Removes what an abandoned replay has left in a state that is outside `create`. */
+  resetSharedState(): Promise<void> {
+    return this.#detector.reset();
+  }
+
   /** The state has applied `entry`. */
   applied(entry: Entry, applied: Applied): void {
     if (applied.type === 'batch') this.#detector.applied();
     if (this.#state.isMigrating) this.dropComparison();
+    // If the state is shared after all, the copy would apply the entry to it a second time.
+    if (this.#comparison !== undefined && this.#looksBlank && this.#detector.hasChangedValue())
+      this.#foundShared();
     this.#comparison?.applied(entry, applied);
     this.#review();
   }
@@ -134,14 +155,15 @@ export class SnapshotTrials {
     },
   ): AsyncGenerator<Uint8Array> {
     if (await this.#detector.isShared()) {
-      this.#isImpossible = true;
-      this.dropComparison();
+      this.#foundShared();
       return yield* chunks;
     }
     const [copy, slices] = [this.#state.blankCopy(trial.version), new TimeSlices(trial.clock)];
     let sizeBytes = 0;
+    if (trial.comparison !== undefined) this.#looksBlank = false;
     for await (const chunk of restoringInto({ ...trial, copy, slices }, chunks)) {
       sizeBytes += chunk.byteLength;
+      if (trial.comparison !== undefined) this.#looksBlank ||= this.#detector.isBlankValue(chunk);
       yield chunk;
     }
     if (sizeBytes > smallBytesMax) this.#hasMatchedLarge = true;
@@ -149,6 +171,11 @@ export class SnapshotTrials {
     await trial.comparison.catchUp(copy, slices);
     this.#review();
     if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  #foundShared(): void {
+    this.#isImpossible = true;
+    this.dropComparison();
   }
 
   #review(): void {

@@ -12,6 +12,8 @@ import type { LogIndex, Reign } from '../../protocol.ts';
 import type { EpochRecord } from '../epoch.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { SnapshotPace } from './snapshot-pace.ts';
+import { SnapshotChunks } from './state-bytes.ts';
+import { failedTrialFormat, readHeader } from './state-header.ts';
 
 /** The last entry that a snapshot holds, and the epoch of that entry. */
 export interface SnapshotPlace {
@@ -28,10 +30,11 @@ export async function restoreSnapshot(
   snapshots: SnapshotStore,
   position: SnapshotPosition,
   state: ReplicatedState,
+  checksDigest = true,
 ): Promise<void> {
   const reader = await snapshots.reader(position);
   try {
-    await state.restore(readAll(reader));
+    await state.restore(readAll(reader), checksDigest);
   } finally {
     await reader.close();
   }
@@ -39,6 +42,17 @@ export async function restoreSnapshot(
     state.appliedIndex === position.index,
     `a snapshot named ${position.index} holds ${state.appliedIndex}`,
   );
+}
+
+/** Whether the process that wrote the file knew that its snapshots had failed their trial. */
+export async function hasFailedTrial(snapshots: SnapshotStore, position: SnapshotPosition): Promise<boolean> {
+  const reader = await snapshots.reader(position);
+  try {
+    const [format] = await readHeader(new SnapshotChunks(readAll(reader)));
+    return format === failedTrialFormat;
+  } finally {
+    await reader.close();
+  }
 }
 
 /** Writes the bytes to the file of that position; a crash leaves the whole file or none. */
