@@ -128,7 +128,8 @@ export class HandOvers {
     try {
       await this.#attempt(name, step, phase, operation);
     } catch (error) {
-      const down = phase.leaving.filter((node) => !lifecycle.isUp(node) && !lifecycle.hasLostData(node));
+      const lost = await this.#lostAmong(phase.leaving, operation);
+      const down = phase.leaving.filter((node) => !lifecycle.isUp(node) && !lost.includes(node));
       if (!hasCode(error, 'ERR_DATA_LOST') || down.length === 0 || operation.isForced) throw error;
       await operation.wait(
         () => Promise.allSettled(down.map((node) => lifecycle.restart(node))),
@@ -138,8 +139,16 @@ export class HandOvers {
     }
   }
 
+  async #lostAmong(nodes: readonly NodeId[], operation: AdminOperation): Promise<NodeId[]> {
+    const areLost = await operation.wait(() =>
+      Promise.all(nodes.map((node) => this.#parts.lifecycle.hasLostData(node))),
+    );
+    return nodes.filter((_, at) => areLost[at]);
+  }
+
   async #attempt(name: string, step: HandOverStep, phase: Phase, operation: AdminOperation): Promise<void> {
     const { clock } = operation;
+    const lost = await this.#lostAmong(phase.leaving, operation);
     const attempt = new AbortController();
     onAbort(phase.signal, () => attempt.abort(phase.signal.reason));
     const task = phase.phase === 'fill' ? 'finish' : `hand over the data of ${phase.leaving.join(', ')}`;
@@ -161,7 +170,7 @@ export class HandOvers {
     };
     const handOver: HandOver = {
       ...phase,
-      lost: phase.leaving.filter((node) => this.#parts.lifecycle.hasLostData(node)),
+      lost,
       signal: attempt.signal,
       onProgress: (done, total) => {
         if (!isRunning) return;

@@ -55,8 +55,6 @@ interface NodeState {
   readonly holds: Set<Promise<void>>;
 }
 
-const codesOfLostDisks: readonly ErrorCode[] = ['ERR_LOG_CORRUPT', 'ERR_DISK_FAILED', 'ERR_FOREIGN_DATA'];
-
 /** Starts and stops the nodes of a cluster. Exported for simulators; apps use a `Cluster`. */
 export class NodeLifecycle {
   readonly #parts: NodeLifecycleParts;
@@ -104,10 +102,15 @@ export class NodeLifecycle {
     return this.#states.get(node)?.failure;
   }
 
-  /** Whether what the node held is certainly gone: it was in memory and its thread has ended, or its disk is unusable. */
-  hasLostData(node: NodeId): boolean {
-    if (this.#parts.storage === undefined) return !this.isUp(node) || this.failureOf(node) !== undefined;
-    return codesOfLostDisks.some((code) => code === this.failureOf(node)?.code);
+  /** Whether what the service actors of the node held is certainly gone: with its memory, or with its disk. */
+  async hasLostData(node: NodeId): Promise<boolean> {
+    const { storage } = this.#parts;
+    const code = this.failureOf(node)?.code;
+    if (storage === undefined) return !this.isUp(node) || code !== undefined;
+    if (code !== 'ERR_LOG_CORRUPT') return code === 'ERR_DISK_FAILED' || code === 'ERR_FOREIGN_DATA';
+    // A blank disk and a damaged log give the same error, but the files beside a damaged log may be intact.
+    const names = await storage.fileSystem.list(`${storage.directory}/${node}`).catch((): string[] => []);
+    return !names.includes('services');
   }
 
   noteEnd(node: NodeId, reason: string): void {

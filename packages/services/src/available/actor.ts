@@ -58,6 +58,8 @@ export class AvailableNode {
         return store.merge('keys', request[1], request[2]);
       case 'progress':
         return [this.#writer.name(), ...this.#antiEntropy.progress(request[1])];
+      case 'pulled':
+        return this.#antiEntropy.pulledMsAgo(request[1]);
       case 'status':
         return this.#status();
       case 'begin':

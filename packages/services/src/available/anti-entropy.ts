@@ -19,8 +19,11 @@ export class AntiEntropy {
   readonly #context: ServiceContext<Request>;
   readonly #store: Store;
   readonly #pulling = new Set<string>();
-  /** The latest finished pull from each peer: its number, and `Store.changes` at its beginning. */
-  readonly #finished = new Map<string, { readonly number: number; readonly changes: number }>();
+  /** The latest finished pull from each peer: its number, and the time and `Store.changes` at its beginning. */
+  readonly #finished = new Map<
+    string,
+    { readonly number: number; readonly beganMs: number; readonly changes: number }
+  >();
   readonly #silent = new Set<string>();
   #pulls = 0;
   #isFilled = false;
@@ -79,7 +82,11 @@ export class AntiEntropy {
   compare(peers: readonly string[] = this.#peers): void {
     for (const peer of peers) {
       if (this.#pulling.has(peer)) continue;
-      const pull = { number: ++this.#pulls, changes: this.#store.changes };
+      const pull = {
+        number: ++this.#pulls,
+        beganMs: this.#context.clock.nowMs(),
+        changes: this.#store.changes,
+      };
       this.#pulling.add(peer);
       void this.#pull(peer)
         .then(() => this.#finished.set(peer, pull))
@@ -101,6 +108,12 @@ export class AntiEntropy {
     const peers = this.#peers;
     this.compare(others.filter((node) => !peers.includes(node)));
     return [latest, finished];
+  }
+
+  /** This node has everything that the peer had so long ago. Null if no pull from it has finished. */
+  pulledMsAgo(peer: string): number | null {
+    const pull = this.#finished.get(peer);
+    return pull === undefined ? null : this.#context.clock.nowMs() - pull.beganMs;
   }
 
   /** Pulls one key from those of the peers that answer soon. */

@@ -9,6 +9,7 @@ import { availableActorName } from './actor.ts';
 import { memoryOf } from './backup.ts';
 import { handOver } from './hand-over.ts';
 import { deleteOf, type KeyState, putOf } from './key-state.ts';
+import { latestWritesOf } from './latest-writes.ts';
 import { answers, type Request } from './message.ts';
 import { NodeCalls } from './node-calls.ts';
 import { nextPutId } from './put-id.ts';
@@ -133,7 +134,11 @@ export class AvailableKv implements AsyncDisposable {
   async sync(options: CallOptions = {}): Promise<void> {
     this.#lifetime.admit(options, allowed.plain);
     using call = this.#lifetime.call(options);
-    await untilAllHavePulled(this.#calls, call, this.#lifetime.group.clock);
+    const cluster = this.#lifetime.group;
+    const beganMs = cluster.clock.nowMs();
+    await untilAllHavePulled(this.#calls, call, cluster.clock);
+    const latest = latestWritesOf(cluster);
+    for (const [node, writtenMs] of latest) if (writtenMs <= beganMs) latest.delete(node);
   }
 
   /** Ends the calls that are under way. The data stays on the nodes. */
@@ -157,6 +162,7 @@ export class AvailableKv implements AsyncDisposable {
     { node, key, bytes }: { node: string | undefined; key: string; bytes: number },
     prepare: () => Promise<KeyState>,
   ): Promise<void> {
+    const cluster = this.#lifetime.group;
     let isSent = false;
     const requests = async (): Promise<void> => {
       const state = await prepare();
@@ -167,6 +173,7 @@ export class AvailableKv implements AsyncDisposable {
         node,
         (asked) => ['write', key, state, this.#calls.isVoter(asked)],
         answers.write,
+        (asked) => latestWritesOf(cluster).set(asked, cluster.clock.nowMs()),
       );
     };
     try {

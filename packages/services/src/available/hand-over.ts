@@ -3,9 +3,10 @@
  * each other, or whom each of them takes for a member.
  */
 import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
-import { CodedError } from '@quorate/core';
+import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '../client/abort.ts';
-import type { Request } from './message.ts';
+import { latestWritesOf } from './latest-writes.ts';
+import { answers, type Request } from './message.ts';
 import { type NodeStatus, Nodes, patienceMs } from './nodes.ts';
 import { nextPutId } from './put-id.ts';
 import { type Ask, transfer } from './transfer.ts';
@@ -14,7 +15,7 @@ type Source = Pick<ActorSource, 'clock' | 'stopped'>;
 
 /** How long a node that the hand-over can do without may be silent. */
 const graceMs = 1_000;
-/** After this, a silent node that is about to be stopped is treated as crashed. */
+/** After this, a silent node that is about to be stopped may leave if the others are known to have its keys. */
 const silentLeaverMs = 3_000;
 const resealMs = 100;
 const attemptsMax = 3;
@@ -26,7 +27,7 @@ export async function handOver(
   step: HandOver,
 ): Promise<void> {
   const nodes = new Nodes(actors, cluster.clock, step.signal);
-  const relay = new Relay(nodes, step);
+  const relay = new Relay(cluster, nodes, step);
   if (step.phase === 'fill') return relay.fill();
   const leaving = step.leaving.filter((node) => !step.lost.includes(node));
   let rollCall: Request = ['status'];
@@ -65,13 +66,15 @@ async function keepSealed(
 type Answering = readonly [node: string, status: NodeStatus];
 
 class Relay {
+  readonly #cluster: Source;
   readonly #nodes: Nodes;
   readonly #step: HandOver;
   /** Pages that were copied and transfers that have ended. The number of pages is not known in advance. */
   #done = 0;
   #transfersLeft = 0;
 
-  constructor(nodes: Nodes, step: HandOver) {
+  constructor(cluster: Source, nodes: Nodes, step: HandOver) {
+    this.#cluster = cluster;
     this.#nodes = nodes;
     this.#step = step;
   }
@@ -102,7 +105,29 @@ class Relay {
     if (silent.length > 0 && ![...sources, ...targets].some(([, { isFilled }]) => isFilled))
       return `no answer from ${silent.sort().join(', ')}, and no other node has received the older keys since it started`;
     const stuck = await this.#copy(sources, targets);
-    return stuck.length === 0 ? undefined : `no remaining member has taken the keys of ${stuck.join(', ')}`;
+    if (stuck.length > 0) return `no remaining member has taken the keys of ${stuck.join(', ')}`;
+    const answering = [...sources, ...targets].map(([node]) => node);
+    for (const node of silent) {
+      if (!(await this.#isPulledBy(answering, node)))
+        return `no answer from ${node}, which has acknowledged writes that no other node is known to have`;
+    }
+    return undefined;
+  }
+
+  /** Whether one of the peers has pulled from the node since that last acknowledged a write. */
+  async #isPulledBy(peers: readonly string[], node: string): Promise<boolean> {
+    const writtenMs = latestWritesOf(this.#cluster).get(node);
+    if (writtenMs === undefined) return true;
+    for (const peer of peers) {
+      const askedMs = this.#cluster.clock.nowMs();
+      const agoMs = await this.#nodes
+        .ask(peer, ['pulled', node], answers.pulled, graceMs)
+        .catch((error: unknown) => {
+          if (!hasCode(error, 'ERR_ASK_TIMEOUT')) throw error;
+        });
+      if (typeof agoMs === 'number' && askedMs - agoMs > writtenMs) return true;
+    }
+    return false;
   }
 
   /** Anti-entropy completes whatever this leaves. */

@@ -75,6 +75,8 @@ const requests = {
   write: request('write', key, keyState, flag),
   /** How far the node is with pulling from these nodes. */
   progress: request('progress', list(name, anyLength)),
+  /** How long ago the latest finished pull from this node began. */
+  pulled: request('pulled', name),
   /** A write that a peer has taken. */
   copy: request('copy', key, keyState),
   status: request('status'),
@@ -120,6 +122,8 @@ export const answers = {
   status: tuple(name, flag, flag),
   /** The writer, the number of its latest pull, and the lowest number among its latest finished pulls from each node. */
   progress: tuple(name, integer(), integer()),
+  /** In milliseconds; nothing if no pull has finished. */
+  pulled: optional(finite),
   /** Nothing if the roots are equal. */
   branches: optional(list(hash, fanOut)),
   leaves: list(list(hash, fanOut), fanOut),

@@ -52,6 +52,7 @@ export class NodeCalls {
     node: string | undefined,
     request: Request | ((asked: string) => Request),
     answer: Schema<T | undefined>,
+    onAnswer?: (asked: string) => void,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       let isSettled = false;
@@ -69,6 +70,7 @@ export class NodeCalls {
         if (answered === undefined || isSettled) return;
         isSettled = true;
         if (node === undefined) this.#preferred = asked;
+        onAnswer?.(asked);
         resolve(answered);
       };
       const attempts = async (): Promise<void> => {

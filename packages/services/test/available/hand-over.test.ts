@@ -127,6 +127,20 @@ test('a silent node stays if all others have restarted without getting its keys'
     expect(await valuesAt(available, 'key', ['a', 'b'])).toEqual(range(2).map(() => [1]));
   }));
 
+test('a silent node stays if it has acknowledged a write that the others may lack', () =>
+  simulated(async ({ cluster, available }) => {
+    await cluster.faults.partition([['a', 'b'], ['c']]);
+    await available.put('key', 1, { node: 'c' });
+    await cluster.faults.pause('c');
+    expect(await codeOf(cluster.reconfigure({ members: ['a', 'b'] }))).toBe('ERR_DATA_LOST');
+    await cluster.faults.heal();
+    await cluster.sleep(5_000);
+    // By now the others have pulled the key, so the node can leave although it is silent again.
+    await cluster.faults.pause('c');
+    await cluster.reconfigure({ members: ['a', 'b'] });
+    expect(await valuesAt(available, 'key', ['a', 'b'])).toEqual(range(2).map(() => [1]));
+  }));
+
 test('a forced change still moves the keys of the nodes that answer while another is silent', () =>
   simulated(async ({ cluster, available }) => {
     loseAntiEntropy();

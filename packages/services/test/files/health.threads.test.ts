@@ -1,6 +1,6 @@
 // @module-tag slow
-/** What the controller does for a store that this process has not opened. */
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+/** Damage to the folders of real nodes: what the controller repairs and reports, and what `replace` protects. */
+import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
@@ -37,4 +37,29 @@ test('after a start, blocks are repaired and health() names the file that is los
   await using files = await Files.open(cluster);
   await files.rm('/lost');
   await vi.waitFor(async () => expect(await cluster.health()).toEqual({ status: 'ok', problems: [] }), soon);
+});
+
+test('a node with a corrupt log is replaced only by force while its folder has last copies', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-files-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await using cluster = await Cluster.start({ nodes: 3, segmentBytes: 2 ** 20, storage: { directory } });
+  await using files = await Files.open(cluster, { blockBytes, replicas: 1, timeoutMs: 60_000 });
+  const content = contentOf('content', 20 * blockBytes);
+  await files.writeFile('/file', content);
+  await cluster.faults.kill('c');
+  await rm(join(directory, 'c/log'), { recursive: true });
+  await expect(cluster.replace('c')).rejects.toMatchObject({
+    code: 'ERR_DATA_LOST',
+    details: { paths: ['/file'] },
+  });
+
+  await cluster.replace('c', { force: true });
+  await cp(join(directory, 'c.replaced-1/services'), join(directory, 'c/services'), { recursive: true });
+  expect((await files.check()).lacking).toEqual([]);
+  expect(await files.readFile('/file')).toEqual(content);
+
+  // A disk that is really gone needs no force.
+  await cluster.faults.kill('b');
+  await rm(join(directory, 'b'), { recursive: true });
+  await cluster.replace('b');
 });
