@@ -102,7 +102,8 @@ describe('a batch whose results are too much for one message', () => {
     ];
     const commands = new Array<string>(40).fill('large');
     const first = apply(one, commands);
-    expect(apply(one, commands, 3)).toEqual(first);
+    // Only the first application has outcomes for a snapshot trial to compare; the client is told the same.
+    expect(apply(one, commands, 3)).toEqual({ ...first, compared: undefined });
     apply(other, commands);
     apply(other, commands, 3);
     expect(other.stateHash()).toBe(one.stateHash());

@@ -4,7 +4,6 @@ import { algorithms } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
-import { doesNothing } from '../contract/planting.ts';
 import * as tests from './contract.ts';
 import type { FilesTest } from './files-cluster.ts';
 import { runInSimulation, seedsOr } from './in-simulation.ts';
@@ -23,7 +22,7 @@ const plantedBugs: readonly (readonly [bug: string, test: FilesTest, removal: Re
   [
     'nothing repairs in the background',
     tests.nodeLost,
-    doesNothing(at('repairer.ts#Repairer#keepRepaired')),
+    answers('repairer.ts#Repairer#keepRepaired', new Promise(() => undefined)),
     /copies are still missing/,
   ],
   [
