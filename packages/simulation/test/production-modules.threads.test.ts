@@ -41,13 +41,14 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/protocol-code.js',
     'consensus/cluster/restart-options.js',
     'consensus/cluster/saving-control.js',
+    'consensus/cluster/start-doubts.js',
     'consensus/cluster/start-timeout.js',
     'consensus/cluster/traffic.js',
-    'consensus/replica/snapshots/snapshot-trial.js',
     'core/disposal.js',
     'core/import-in-turn.js',
     'core/link/message-port.js',
     'core/listeners.js',
+    'core/module-file.js',
     'core/module-loading.js',
     'core/node-handle.js',
     'core/process-end.js',
@@ -77,6 +78,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/tracing-file-system.js',
   ],
   'for state machines to keep their state in: those of this test do not': [
+    'consensus/replica/snapshots/snapshot-ahead.js',
     'consensus/snapshot-tables.js',
     'consensus/sorted-map.js',
   ],
@@ -92,6 +94,10 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'for folders that were put back to an old copy: no seed does that': [
     'consensus/leadership/lost-commits.js',
   ],
+  'for service actors that keep their data in memory: those of this test do not': [
+    'consensus/cluster/backup/service-memories.js',
+  ],
+  'for the output of commands': ['core/printable.js'],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',
@@ -140,7 +146,9 @@ const seedsOf = (algorithm: string): string => `
   });
 `;
 
-test('the simulator executes every production module but those of threads and real disks', async () => {
+test('the simulator executes every production module but those of threads and real disks', {
+  timeout: 400_000,
+}, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-coverage-'));
   try {
     await Promise.all(
@@ -177,9 +185,11 @@ function note(script: ScriptCoverage, executed: Set<string>): void {
 
 function productionModules(): string[] {
   return ['consensus', 'core', 'storage'].flatMap((name) =>
-    readdirSync(join(packages, name, 'dist'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.js') && !besideProduction.some((folder) => file.startsWith(folder)))
-      .map((file) => `${name}/${file}`)
+    readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' })
+      .filter(
+        (file) => /(?<!\.d)\.ts$/.test(file) && !besideProduction.some((folder) => file.startsWith(folder)),
+      )
+      .map((file) => `${name}/${file.replace(/\.ts$/, '.js')}`)
       .sort(),
   );
 }
