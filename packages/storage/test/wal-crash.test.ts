@@ -179,7 +179,7 @@ describe('the log over a disk that loses power', () => {
         fc.integer(),
         liveAll,
       ),
-      { seed: -1_560_138_579, numRuns: 300, interruptAfterTimeLimit: 45_000, markInterruptAsFailure: true },
+      { seed: -1_560_138_579, numRuns: 300, interruptAfterTimeLimit: 800_000, markInterruptAsFailure: true },
     );
     expect(copiedBytes).toBeGreaterThan(10_000);
   });

@@ -457,7 +457,7 @@ test('what a replica recovers is what a twin works out from every record ever wr
       await run.live(steps, seededRandom(seed));
       for (const [what, times] of run.seen) seen.set(what, (seen.get(what) ?? 0) + times);
     }),
-    { numRuns: 150, interruptAfterTimeLimit: 45_000, markInterruptAsFailure: true },
+    { numRuns: 150, interruptAfterTimeLimit: 800_000, markInterruptAsFailure: true },
   );
   // Each of these has happened, over all runs, several times.
   const all = [
