@@ -1,7 +1,7 @@
 /**
  * A state machine that is not deterministic. Its URL says how.
  * `in`: `results`: its results are random; `state`: its results are equal, but it stores something random.
- * `mark`: only the first replica that creates this file behaves so.
+ * `mark`: only the first node that creates this file behaves so.
  */
 import { closeSync, openSync } from 'node:fs';
 import { defineStateMachine } from '@quorate/consensus';
@@ -19,8 +19,10 @@ function isTheOne() {
   }
 }
 
+// This is decided once for the thread, because a node also creates instances to try its snapshots on.
+const chance = isTheOne() ? Math.random : () => 0.5;
+
 export default defineStateMachine({ version: 1 }, () => {
-  const chance = isTheOne() ? Math.random : () => 0.5;
   let state = { applied: 0, remembered: 0 };
   return {
     apply() {
