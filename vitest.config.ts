@@ -48,7 +48,19 @@ const needingIsolation = filesWhere((text) =>
 
 const setupFiles = ['build/fixed-seed.js'];
 
-const skipped = ['**/node_modules/**', '**/dist/**', ...filteredOut()];
+/** `--mode=ci` leaves these out to stay within its time. They test measurements, or repeat what other files check. */
+const tooLongForCi = [
+  'packages/bench/test/{actors,failover,groups,shards,swap}.threads.test.ts',
+  'packages/bench/test/limit/limit.threads.test.ts',
+  'packages/simulation/test/{duelling-odds,planted-guards-alone}.test.ts',
+];
+
+const skipped = [
+  '**/node_modules/**',
+  '**/dist/**',
+  ...filteredOut(),
+  ...(process.argv.includes('--mode=ci') ? tooLongForCi : []),
+];
 
 function onSources(
   name: string,
