@@ -1,10 +1,15 @@
 /** Background work of the controller, with the options that the app has given in this process or else the defaults. */
 import { type Clock, CodedError } from '@quorate/core';
+import { pause } from './abort.ts';
 import { Call } from './call.ts';
+
+/** How long a controller has to start the work before an open service does it instead. */
+const controllerStartsMs = 1_000;
 
 export class TunedWork<Settings extends Record<string, number>> {
   #settings: Settings;
-  #current: Call | undefined;
+  /** One for each `run` in progress. */
+  readonly #calls = new Set<Call>();
 
   constructor(defaults: Settings) {
     this.#settings = defaults;
@@ -20,7 +25,8 @@ export class TunedWork<Settings extends Record<string, number>> {
       const value = given[name] ?? former;
       if (value === former) continue;
       this.#settings = { ...this.#settings, [name]: value };
-      this.#current?.abort(new CodedError('ERR_ABORTED', 'the options have changed', {}));
+      for (const call of this.#calls)
+        call.abort(new CodedError('ERR_ABORTED', 'the options have changed', {}));
     }
   }
 
@@ -32,8 +38,23 @@ export class TunedWork<Settings extends Record<string, number>> {
   ): Promise<void> {
     while (!signal.aborted) {
       using call = new Call(clock, {}).endsWith(signal);
-      this.#current = call;
+      this.#calls.add(call);
       await work(this.#settings, call);
+      this.#calls.delete(call);
     }
+  }
+
+  /**
+   * As {@link run}, unless the work is running already. No controller knows the options of a service that was opened on
+   * a wrapper of the cluster, so that service does the work itself while it is open.
+   */
+  async standIn(
+    clock: Clock,
+    signal: AbortSignal,
+    work: (settings: Settings, call: Call) => Promise<void>,
+  ): Promise<void> {
+    if (this.#calls.size > 0) return;
+    await pause(clock, controllerStartsMs, signal);
+    if (this.#calls.size === 0) await this.run(clock, signal, work);
   }
 }

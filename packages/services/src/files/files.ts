@@ -85,7 +85,7 @@ export class Files implements AsyncDisposable {
     return new Files(store, settings);
   }
 
-  private constructor({ group, actors, repairer }: FileStore, settings: FilesSettings) {
+  private constructor({ group, actors, repairer, background: upkeep }: FileStore, settings: FilesSettings) {
     const { clock } = group;
     this.#lifetime = new Lifetime(group, 'Files');
     const background = this.#lifetime.call({});
@@ -103,6 +103,7 @@ export class Files implements AsyncDisposable {
       uploadLeases: new UploadLeases(this.#lifetime, leases, settings.ttlMs),
     };
     this.#repairer = repairer;
+    void upkeep.standIn(clock, background.signal, (tuned, call) => repairer.keepRepaired(tuned, call));
   }
 
   /**

@@ -113,6 +113,11 @@ export class Kv implements AsyncDisposable {
     this.#keys = new KeyCalls(this.#lifetime, shards, this.#recovery);
     // An earlier process may have ended in the middle of a transaction.
     for (const shard of shards.under('')) this.#recovery.sweepSoon(shard);
+    const { root, rebalancer } = shards;
+    if (rebalancer === undefined) return;
+    void shardUpkeepOf(root).standIn(root.clock, background.signal, (settings, call) =>
+      rebalancer.keepReplicated(settings.lostAfterMs, call),
+    );
   }
 
   async get<T = unknown>(key: string, options: ReadOptions = noOptions): Promise<Entry<T> | undefined> {

@@ -5,7 +5,6 @@ import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { expect, test } from 'vitest';
-import { startUpkeep } from '../../src/files/upkeep.ts';
 import { Files, Kv } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
 import { codeOf, take } from '../calm-cluster.ts';
@@ -291,8 +290,6 @@ async function counted(cluster: SimulatedFilesCluster): Promise<{ files: Files; 
     before: ([kind]) => sent.push(kind),
     onAnswer: ({ type }) => sent.push(type),
   });
-  // No controller knows this wrapper, so its background work is started here.
-  await startUpkeep(client, client.stopped);
   return { files: await Files.open(client), sent };
 }
 
