@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { writeRelativeImports } from './relative-imports.js';
+import { removeStaleOutputs } from './stale-outputs.js';
 import { root } from './workspace.js';
 
 const turbo = createRequire(import.meta.url).resolve('turbo/bin/turbo');
@@ -11,8 +12,11 @@ const { status, stdout, stderr } = spawnSync(process.execPath, ['--env-file=turb
   encoding: 'utf8',
 });
 
-if (status === 0) writeRelativeImports();
-else {
+if (status === 0) {
+  // After a failure, the compiler may still record a stale file as emitted, and would not write it again.
+  removeStaleOutputs();
+  writeRelativeImports();
+} else {
   process.stderr.write(stdout + stderr);
   process.exitCode = 1;
 }

@@ -1,0 +1,30 @@
+/**
+ * Removes from each `dist/` what no source file produces. The compiler never deletes the output of a source that was
+ * moved or removed, and turbo restores its cache on top of the files that are already there.
+ */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { root, workspacePackages } from './workspace.js';
+
+const emitted = /\.(js|d\.ts)(\.map)?$/;
+
+export function removeStaleOutputs() {
+  for (const { folder } of workspacePackages()) prune(join(folder, 'dist'), join(folder, 'src'));
+  prune(join(root, 'examples/dist'), join(root, 'examples'));
+}
+
+/**
+ * @param {string} outputs
+ * @param {string} sources the folder that was compiled into `outputs`
+ */
+function prune(outputs, sources) {
+  for (const entry of readdirSync(outputs, { withFileTypes: true })) {
+    const output = join(outputs, entry.name);
+    const source = join(sources, entry.name);
+    if (entry.isDirectory()) prune(output, source);
+    const stale = entry.isDirectory()
+      ? readdirSync(output).length === 0
+      : !existsSync(source.replace(emitted, '.ts'));
+    if (stale) rmSync(output, { recursive: true });
+  }
+}

@@ -1,0 +1,69 @@
+/** @module-tag slow */
+/** The build scripts, with the real turbo and compiler, on a workspace of a few lines. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { root } from '../build/workspace.js';
+import { App } from './app.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'quorate-build-'));
+const workspace = new App(folder, [join(root, 'node_modules/.bin')], {
+  TURBO_CACHE_DIR: join(folder, '.turbo/cache'),
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** `turbo.json` names both packages. */
+const projects = [
+  { project: 'packages/services', sources: 'src' },
+  { project: 'packages/simulation', sources: 'src' },
+  { project: 'examples', sources: '.' },
+];
+
+beforeAll(() => {
+  for (const name of ['build', 'turbo.json', 'turbo.env', '.gitignore'])
+    cpSync(join(root, name), join(folder, name), { recursive: true });
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  const { type, packageManager, workspaces, scripts } = JSON.parse(
+    readFileSync(join(root, 'package.json'), 'utf8'),
+  );
+  workspace.write('package.json', { name: 'workspace', type, packageManager, workspaces, scripts });
+  for (const name of ['services', 'simulation'])
+    workspace.write(`packages/${name}/package.json`, {
+      name: `@quorate/${name}`,
+      scripts: { build: 'tsc -b' },
+    });
+  for (const { project, sources } of projects) {
+    const compilerOptions = {
+      composite: true,
+      skipLibCheck: true,
+      lib: ['ES5'],
+      rootDir: sources,
+      outDir: 'dist',
+    };
+    workspace.write(`${project}/tsconfig.json`, {
+      compilerOptions: { ...compilerOptions, tsBuildInfoFile: 'tsconfig.tsbuildinfo' },
+    });
+  }
+});
+
+/** Builds with one source file in each project, in the subfolder `name`. @returns what each `dist/` then holds */
+async function buildWithSourcesIn(name: string): Promise<string[][]> {
+  const subfolders = projects.map(({ project, sources }) => join(project, sources, name));
+  for (const subfolder of subfolders) workspace.write(`${subfolder}/one.ts`, 'export const one = 1;');
+  await workspace.node('build/build.js');
+  for (const subfolder of subfolders) rmSync(join(folder, subfolder), { recursive: true });
+  return projects.map(({ project }) =>
+    readdirSync(join(folder, project, 'dist'), { recursive: true, encoding: 'utf8' }).sort(),
+  );
+}
+
+test('after a source has moved, dist/ holds only its new output, whether compiled or restored', async () => {
+  const outputsIn = (name: string) => projects.map(() => [name, `${name}/one.d.ts`, `${name}/one.js`]);
+  const cached = () => readdirSync(join(folder, '.turbo/cache'));
+  expect(await buildWithSourcesIn('old')).toEqual(outputsIn('old'));
+  expect(await buildWithSourcesIn('new')).toEqual(outputsIn('new'));
+  const before = cached();
+  expect(await buildWithSourcesIn('old')).toEqual(outputsIn('old'));
+  expect(cached()).toEqual(before);
+});
