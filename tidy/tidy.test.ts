@@ -180,7 +180,7 @@ test('the clock alone uses the timers and the time of the system: a test of the 
   expect(wrong.filter(({ code }) => global.test(code)).map(({ path }) => path)).toEqual([
     'packages/core/src/clock.ts',
     // The first line of a thread that is to begin, where nobody has put any.
-    'packages/core/src/thread.ts',
+    'packages/core/src/thread/thread.ts',
   ]);
 });
 

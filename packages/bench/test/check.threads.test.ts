@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { generatedHistories } from '../../simulation/test/generated-histories.ts';
+import { generatedHistories } from '../../simulation/test/history/generated-histories.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 

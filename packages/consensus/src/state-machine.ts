@@ -261,3 +261,7 @@ export class ReplicaApplyContext implements CommandContext {
     this.timeMs = saved.timeMs;
   }
 }
+
+/** A definition of any types, for use as a constraint. */
+// biome-ignore lint/suspicious/noExplicitAny: only `any` matches every definition
+export type AnyDefinition = StateMachineDefinition<any, any, any, any>;

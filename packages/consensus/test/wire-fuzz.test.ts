@@ -6,19 +6,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { decodeValue, encodeValue, type NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { fuzz, fuzzTimeoutMs, mutations } from '../../core/test/wire/fuzzing.ts';
-import * as learning from '../src/learner/message.ts';
-import type { MultiPaxosMessage } from '../src/multi-paxos/message.ts';
-import * as multiPaxos from '../src/multi-paxos/message-codec.ts';
-import type { Entry } from '../src/protocol.ts';
-import type { RaftMessage } from '../src/raft/message.ts';
-import * as raft from '../src/raft/message-codec.ts';
-import type { ClientMessage, ReplicaMessage } from '../src/replica/message.ts';
+import type { ClientMessage, ReplicaMessage } from '../src/format/message.ts';
 import {
   decodeClientMessage,
   decodeReplicaMessage,
   encodeClientMessage,
   encodeReplicaMessage,
-} from '../src/replica/message-codec.ts';
+} from '../src/format/message-codec.ts';
 import {
   decodePayload,
   encodeBatch,
@@ -27,7 +21,13 @@ import {
   encodeOpen,
   encodeStop,
   payloadIdentity,
-} from '../src/replica/payload.ts';
+} from '../src/format/payload.ts';
+import * as learning from '../src/learner/message.ts';
+import type { MultiPaxosMessage } from '../src/multi-paxos/message.ts';
+import * as multiPaxos from '../src/multi-paxos/message-codec.ts';
+import type { Entry } from '../src/protocol.ts';
+import type { RaftMessage } from '../src/raft/message.ts';
+import * as raft from '../src/raft/message-codec.ts';
 
 /** Of every type of message at least one, without the brands of their numbers. */
 type Samples<M extends { readonly type: string }> = Readonly<

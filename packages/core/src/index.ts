@@ -1,8 +1,8 @@
 /** The public surface of `@quorate/core`. */
 /// <reference types="node" preserve="true" />
 export { abortReasonOf, abortSignalWanted, isAbortSignal, onAbort } from './abort-signal.ts';
-export { type ActorRef, type AskOptions, nodeOf } from './actor-ref.ts';
-export { type Address, addressOf, checkName, isName, nobody, parseAddress } from './address.ts';
+export { type ActorRef, type AskOptions, nodeOf } from './actor/actor-ref.ts';
+export { type Address, addressOf, checkName, isName, nobody, parseAddress } from './actor/address.ts';
 export {
   type ActorContext,
   type ActorDefinition,
@@ -14,7 +14,17 @@ export {
   isActorDefinition,
   type Signal,
   type SpawnOptions,
-} from './behavior.ts';
+} from './actor/behavior.ts';
+export { type OverflowPolicy, overflowPolicies } from './actor/mailbox.ts';
+export {
+  type ActorFailure,
+  type DeadLetter,
+  type NodeInspection,
+  type NodeLimits,
+  NodeRuntime,
+  type NodeRuntimeOptions,
+} from './actor/node-runtime.ts';
+export type { RestartPolicy } from './actor/supervision.ts';
 export type { Brand, NodeId } from './brand.ts';
 export { callApart } from './call-apart.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
@@ -45,21 +55,8 @@ export {
 export type { Link, SignsOfLife } from './link/link.ts';
 export { loopbackLink } from './link/loopback.ts';
 export { type Log, type LogFields, type LogLevel, silentLog } from './log.ts';
-export { type OverflowPolicy, overflowPolicies } from './mailbox.ts';
-export { type LoadOptions, loadModule, moduleInvalid } from './module-loading.ts';
-export type { NodeDownReason } from './node-down-reason.ts';
-export {
-  type ActorFailure,
-  type DeadLetter,
-  type NodeInspection,
-  type NodeLimits,
-  NodeRuntime,
-  type NodeRuntimeOptions,
-} from './node-runtime.ts';
-export { missingPermission } from './permission.ts';
 export { printable, printableLines } from './printable.ts';
 export { type Random, seededRandom } from './random.ts';
-export type { RestartPolicy } from './supervision.ts';
 export {
   ActorSystem,
   type ActorSystemEvents,
@@ -67,8 +64,11 @@ export {
 } from './system.ts';
 export { systemErrorMeaning, systemErrorName } from './system-error.ts';
 export type { ActorSystemOptions } from './system-options.ts';
-export { startThread, threadFailureOf } from './thread.ts';
-export { outliveUnhandledRejections } from './unhandled-rejections.ts';
+export { type LoadOptions, loadModule, moduleInvalid } from './thread/module-loading.ts';
+export type { NodeDownReason } from './thread/node-down-reason.ts';
+export { missingPermission } from './thread/permission.ts';
+export { startThread, threadFailureOf } from './thread/thread.ts';
+export { outliveUnhandledRejections } from './thread/unhandled-rejections.ts';
 export { decodeCopy, decodeValue, encodeBehind, encodeValue, encodeWithin } from './wire/codec.ts';
 export { checkEncodable, encodableText, isTooLarge } from './wire/encodable.ts';
 export type { Envelope } from './wire/envelope.ts';

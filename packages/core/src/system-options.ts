@@ -1,8 +1,8 @@
 /** The options of an actor system and their checks. */
-import { checkName } from './address.ts';
+import { checkName } from './actor/address.ts';
+import type { NodeLimits } from './actor/node-runtime.ts';
 import { optionInvalid } from './coded-error.ts';
 import type { Log } from './log.ts';
-import type { NodeLimits } from './node-runtime.ts';
 
 /** The options of {@link ActorSystem.start}. */
 export interface ActorSystemOptions {

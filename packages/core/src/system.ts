@@ -6,9 +6,12 @@
  */
 import { randomInt } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import type { ActorRef } from './actor-ref.ts';
-import { type Address, checkName, parseAddress } from './address.ts';
-import { isActorDefinition, type SpawnOptions } from './behavior.ts';
+import type { ActorRef } from './actor/actor-ref.ts';
+import { type Address, checkName, parseAddress } from './actor/address.ts';
+import { isActorDefinition, type SpawnOptions } from './actor/behavior.ts';
+import { checkMailboxOptions } from './actor/mailbox.ts';
+import { type ActorFailure, type NodeInspection, NodeRuntime } from './actor/node-runtime.ts';
+import { checkRestartPolicy } from './actor/supervision.ts';
 import type { NodeId } from './brand.ts';
 import { systemClock } from './clock.ts';
 import { CodedError, type ErrorData, errorToData, optionInvalid } from './coded-error.ts';
@@ -17,17 +20,14 @@ import { checkConditions, healthy, type LinkConditions } from './link/conditions
 import { closePort } from './link/message-port.ts';
 import { Listeners } from './listeners.ts';
 import { type Log, silentLog } from './log.ts';
-import { checkMailboxOptions } from './mailbox.ts';
-import { loadModule, moduleInvalid } from './module-loading.ts';
-import type { NodeDownReason } from './node-down-reason.ts';
-import { answerMsMax, type NodeExit, NodeHandle, settlesWithin } from './node-handle.ts';
-import { type ActorFailure, type NodeInspection, NodeRuntime } from './node-runtime.ts';
 import { seededRandom } from './random.ts';
-import type { DeadLetterReport, NodeReport } from './router/control.ts';
-import { shownLetter } from './router/reporter.ts';
-import { Wiring } from './router/wiring.ts';
-import { checkRestartPolicy } from './supervision.ts';
 import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts';
+import type { DeadLetterReport, NodeReport } from './thread/control.ts';
+import { loadModule, moduleInvalid } from './thread/module-loading.ts';
+import type { NodeDownReason } from './thread/node-down-reason.ts';
+import { answerMsMax, type NodeExit, NodeHandle, settlesWithin } from './thread/node-handle.ts';
+import { shownLetter } from './thread/reporter.ts';
+import { Wiring } from './thread/wiring.ts';
 
 /** The events of {@link ActorSystem.on}. */
 export interface ActorSystemEvents {

@@ -1,7 +1,7 @@
 /** Functions of the app that throw or reject do not interrupt our code, and their errors are not swallowed. */
 import { expect, test, vi } from 'vitest';
 import { callApart, defineActor, invariant } from '../src/index.ts';
-import { nodes } from './nodes.ts';
+import { nodes } from './actor/nodes.ts';
 import { uncaughtErrors } from './uncaught-errors.ts';
 
 const thrower = (message: string) => () => {

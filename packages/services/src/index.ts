@@ -8,6 +8,7 @@ export {
   type Versioned,
 } from './available/available-kv.ts';
 export type { GuardOptions, LockToken } from './client/conditions.ts';
+export type { Entry } from './client/entry.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
 export {
   Jobs,
@@ -18,11 +19,11 @@ export {
 } from './compute/jobs.ts';
 export { defineTask, type TaskContext, type TaskDefinition } from './compute/task.ts';
 export type { WorkerOptions } from './compute/worker-settings.ts';
-export { blockActor } from './files/block-actor.ts';
 export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';
 export type { FileInfo } from './files/file-info.ts';
 export { Files } from './files/files.ts';
+export { blockActor } from './files/node/block-actor.ts';
 export type {
   CheckOptions,
   FileData,
@@ -33,8 +34,7 @@ export type {
   RmOptions,
   WriteFileOptions,
 } from './files/options.ts';
-export { filesGroupName } from './files/upkeep.ts';
-export type { Entry } from './kv/entry.ts';
+export { filesGroupName } from './files/repair/upkeep.ts';
 export {
   type DeleteOptions,
   Kv,

@@ -1,8 +1,8 @@
 /** The state machine of the services, as the module that each node loads. */
 import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
 import type { Command, HistoryLimits, Query } from './message.ts';
-import { ServicesState } from './services-state.ts';
-import { defaultHistoryLimits } from './watch/history.ts';
+import { defaultHistoryLimits } from './state/history.ts';
+import { ServicesState } from './state/services-state.ts';
 
 export type ServicesMachine = StateMachineDefinition<Command, Query, unknown>;
 

@@ -5,7 +5,7 @@
  * results, the text of a refusal included, in every later version.
  */
 import type { ErrorCode, ErrorDetails } from '@quorate/core';
-import type { JobTerms, Report } from './compute/job-messages.ts';
+import type { JobTerms, Report } from './job-messages.ts';
 import type { StoredValue } from './value.ts';
 
 export const commandKind = {

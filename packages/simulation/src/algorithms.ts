@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { algorithms, loadProtocol, type Protocol } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
-import type { VirtualTime } from './virtual-time.ts';
+import type { VirtualTime } from './cluster/virtual-time.ts';
 
 /** An algorithm that has been found and loaded. */
 export interface Algorithm {

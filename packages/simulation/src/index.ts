@@ -8,9 +8,11 @@ import {
 } from '@quorate/consensus/conformance';
 
 export { type Algorithm, algorithmSource, loadAlgorithm } from './algorithms.ts';
-export { type Calmable, calmable } from './circumstances.ts';
-export type { StrikeCounts } from './fault-injector.ts';
-export { type StrikeKind, strikeKinds } from './fault-plan.ts';
+export { type Calmable, calmable } from './cluster/circumstances.ts';
+export type { StrikeCounts } from './cluster/fault-injector.ts';
+export { type StrikeKind, strikeKinds } from './cluster/fault-plan.ts';
+export type { FaultCounts } from './cluster/simulated-cluster.ts';
+export type { NetworkCounts } from './cluster/simulated-network.ts';
 export * from './histories.ts';
 export {
   type History,
@@ -18,10 +20,10 @@ export {
   type OperationKind,
   type OperationOutcome,
   operationAt,
-} from './history.ts';
-export { HistoryBuilder, type HistoryEvent } from './history-event.ts';
-export { historyText, writeHistoryFile } from './history-file.ts';
-export { HistoryRecorder, type HistoryRecorderOptions } from './history-recorder.ts';
+} from './history/history.ts';
+export { HistoryBuilder, type HistoryEvent } from './history/history-event.ts';
+export { historyText, writeHistoryFile } from './history/history-file.ts';
+export { HistoryRecorder, type HistoryRecorderOptions } from './history/history-recorder.ts';
 export {
   type HistoryValue,
   InternedKeys,
@@ -31,17 +33,15 @@ export {
   NULL_VALUE,
   numberedKeys,
   type ValueTable,
-} from './history-value.ts';
-export { type PlantedBug, plantedBugs } from './planted-bugs.ts';
+} from './history/history-value.ts';
 export { readScenario, rewriteScenario, scenarioNames } from './scenario/catalogue.ts';
 export { firstDifference, type PlayedTranscript, playTranscript } from './scenario/play.ts';
 export type { Transcript } from './scenario/transcript.ts';
 export { commandForms } from './scenario/vocabulary.ts';
-export { type Shrunk, shrink } from './shrink.ts';
-export { type SimulationOptions, type SimulationResult, simulate } from './simulate.ts';
-export type { FaultCounts } from './simulated-cluster.ts';
-export type { NetworkCounts } from './simulated-network.ts';
-export type { CountsByLevel } from './simulated-workload.ts';
+export { type PlantedBug, plantedBugs } from './seeds/planted-bugs.ts';
+export { type Shrunk, shrink } from './seeds/shrink.ts';
+export { type SimulationOptions, type SimulationResult, simulate } from './seeds/simulate.ts';
+export type { CountsByLevel } from './seeds/simulated-workload.ts';
 export type { ClusterSimulationOptions } from './workload/options.ts';
 export type { Release } from './workload/releases.ts';
 export type { ScriptedFaults } from './workload/scripted-faults.ts';

@@ -10,7 +10,7 @@ import { type Consistency, clockRateRatioMax, consistencies } from '@quorate/con
 import { beforeAll, describe, expect, test } from 'vitest';
 import { playTranscript } from '../src/scenario/play.ts';
 import { parseTranscript } from '../src/scenario/transcript.ts';
-import { type SimulationResult, simulate } from '../src/simulate.ts';
+import { type SimulationResult, simulate } from '../src/seeds/simulate.ts';
 
 const sweepTimeoutMs = 120_000;
 const algorithms = ['raft', 'multi-paxos'] as const;

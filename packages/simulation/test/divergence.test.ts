@@ -12,10 +12,10 @@ import {
 } from '@quorate/consensus';
 import { hasCode, messageOf, type NodeId, type Random, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { calmNetwork } from '../src/circumstances.ts';
-import { SimulatedCluster } from '../src/simulated-cluster.ts';
-import { Trace } from '../src/trace.ts';
-import { VirtualTime } from '../src/virtual-time.ts';
+import { calmNetwork } from '../src/cluster/circumstances.ts';
+import { SimulatedCluster } from '../src/cluster/simulated-cluster.ts';
+import { Trace } from '../src/cluster/trace.ts';
+import { VirtualTime } from '../src/cluster/virtual-time.ts';
 
 /** What a sound machine has no part in. */
 interface World {

@@ -3,7 +3,7 @@
 import { algorithms } from '@quorate/consensus';
 import { errorToData, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { Operator } from '../src/operator.ts';
+import { Operator } from '../src/seeds/operator.ts';
 import type { ClusterSimulationOptions } from '../src/workload/options.ts';
 import type { WorkloadClient } from '../src/workload/workload-client.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';

@@ -49,7 +49,7 @@ const guards: readonly Guard[] = [
   {
     guard: 'a replica beyond the placement is kept',
     removal: rule(
-      'consensus/src/replica/placement.ts#isNeeded',
+      'consensus/src/node/placement.ts#isNeeded',
       () =>
         ({ members }, { node, isInvited }) =>
           isInvited || members.includes(node),
@@ -69,7 +69,7 @@ const guards: readonly Guard[] = [
   },
   {
     guard: 'only an established epoch becomes the placement',
-    removal: rule('consensus/src/replica/epoch.ts#isEstablished', () => () => true),
+    removal: rule('consensus/src/format/epoch.ts#isEstablished', () => () => true),
     red: /in time/,
     async workload(cluster, run) {
       const leader = await cluster.leader();
@@ -88,7 +88,7 @@ const guards: readonly Guard[] = [
   },
   {
     guard: 'a former member answers no read',
-    removal: rule('consensus/src/replica/epoch.ts#mayBeReadOn', () => () => true),
+    removal: rule('consensus/src/format/epoch.ts#mayBeReadOn', () => () => true),
     red: /expected \[\] to/,
     async workload(cluster, run) {
       const group = await openOn(cluster, 'one', 'a');

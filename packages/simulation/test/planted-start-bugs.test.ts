@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { both, rule } from './guards/removal.ts';
 import { prepare, putAllBack, takeOut } from './guards/take-out.ts';
 
-const hashesMessages = rule('consensus/src/replica/level.ts#hashesErrorMessages', () => () => true);
+const hashesMessages = rule('consensus/src/format/level.ts#hashesErrorMessages', () => () => true);
 prepare([hashesMessages]);
 const { defineStateMachine } = await import('@quorate/consensus');
 const { patient, playInside } = await import('./placed-workloads.ts');

@@ -1,11 +1,11 @@
 /** Three simulated nodes that add up numbers, and that a test ends and starts with other code or on other disks. */
 import { defaultTuning, defineStateMachine, loadProtocol, type OpenNodeOptions } from '@quorate/consensus';
 import { type NodeId, seededRandom } from '@quorate/core';
-import { calmNetwork } from '../src/circumstances.ts';
-import { SimulatedCluster } from '../src/simulated-cluster.ts';
-import { SimulatedDisk } from '../src/simulated-disk.ts';
-import { Trace } from '../src/trace.ts';
-import { VirtualTime } from '../src/virtual-time.ts';
+import { calmNetwork } from '../src/cluster/circumstances.ts';
+import { SimulatedCluster } from '../src/cluster/simulated-cluster.ts';
+import { SimulatedDisk } from '../src/cluster/simulated-disk.ts';
+import { Trace } from '../src/cluster/trace.ts';
+import { VirtualTime } from '../src/cluster/virtual-time.ts';
 
 export const names = ['a', 'b', 'c'] as NodeId[];
 export const [a, b, c] = names as [NodeId, NodeId, NodeId];

@@ -4,11 +4,11 @@ import { runInNewContext } from 'node:vm';
 import { defaultTuning, loadProtocol } from '@quorate/consensus';
 import { type NodeId, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { calmNetwork } from '../src/circumstances.ts';
-import registers from '../src/registers.ts';
-import { SimulatedCluster } from '../src/simulated-cluster.ts';
-import { Trace } from '../src/trace.ts';
-import { VirtualTime } from '../src/virtual-time.ts';
+import { calmNetwork } from '../src/cluster/circumstances.ts';
+import registers from '../src/cluster/registers.ts';
+import { SimulatedCluster } from '../src/cluster/simulated-cluster.ts';
+import { Trace } from '../src/cluster/trace.ts';
+import { VirtualTime } from '../src/cluster/virtual-time.ts';
 
 const names = ['a', 'b', 'c'] as NodeId[];
 

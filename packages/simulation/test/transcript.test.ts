@@ -1,6 +1,6 @@
 /** The scenario language: how transcripts are read, and that playing one finds what does not hold. */
 import { describe, expect, test } from 'vitest';
-import { decodedFile } from '../src/decoded-text.ts';
+import { decodedFile } from '../src/history/decoded-text.ts';
 import { firstDifference, playTranscript } from '../src/scenario/play.ts';
 import { parseTranscript, renderTranscript, type Transcript } from '../src/scenario/transcript.ts';
 import { commandForms } from '../src/scenario/vocabulary.ts';

@@ -5,8 +5,8 @@
  * disk was replaced by a blank one does not vote as if it remembered its promises.
  */
 import { CodedError, type Random } from '@quorate/core';
-import { errnoOf } from './disk-error.ts';
-import type { FileSystem } from './file-system.ts';
+import { errnoOf } from './disk/disk-error.ts';
+import type { FileSystem } from './disk/file-system.ts';
 import { readSealed, sealBroken, writeSealed } from './sealed-file.ts';
 
 /** The content of the superblock. */

@@ -1,6 +1,5 @@
 /** The public surface of `@quorate/storage`. */
 
-export type { Pinning } from './catalog.ts';
 export {
   moveDirectory,
   type NodeDirectoryOptions,
@@ -8,11 +7,10 @@ export {
   readNodeDirectory,
   type Superblock,
 } from './directory.ts';
-export { type DirectoryLock, type DirectoryLockOptions, lockDirectory } from './directory-lock.ts';
-export { asDiskError, diskError, errnoOf } from './disk-error.ts';
-export type { DiskOperation, DiskOperationKind } from './disk-operation.ts';
-export { DiskReserve } from './disk-reserve.ts';
-export { type DiskThread, startDiskThread } from './disk-thread.ts';
+export { asDiskError, diskError, errnoOf } from './disk/disk-error.ts';
+export type { DiskOperation, DiskOperationKind } from './disk/disk-operation.ts';
+export { DiskReserve } from './disk/disk-reserve.ts';
+export { type DiskThread, startDiskThread } from './disk/disk-thread.ts';
 export {
   type DiskConditions,
   type FaultCounts,
@@ -20,7 +18,7 @@ export {
   type FaultyFileSystem,
   type FaultyOptions,
   faultyFileSystem,
-} from './faulty-file-system.ts';
+} from './disk/faulty-file-system.ts';
 export {
   type DiskSpace,
   type File,
@@ -28,8 +26,14 @@ export {
   type OpenMode,
   sectorBytes,
   writeDurably,
-} from './file-system.ts';
-export { entryRanges, type SegmentFrame } from './frame-decoding.ts';
+} from './disk/file-system.ts';
+export {
+  type CrashReport,
+  MemoryFileSystem,
+  type MemoryFileSystemOptions,
+} from './disk/memory-file-system.ts';
+export { nodeFileSystem } from './disk/node-file-system.ts';
+export { type DiskEvent, type TracingOptions, tracingFileSystem } from './disk/tracing-file-system.ts';
 export {
   inspectLock,
   inspectLog,
@@ -38,8 +42,17 @@ export {
   listSnapshots,
   type SnapshotFile,
 } from './inspection.ts';
-export { type CrashReport, MemoryFileSystem, type MemoryFileSystemOptions } from './memory-file-system.ts';
-export { nodeFileSystem } from './node-file-system.ts';
+export { type DirectoryLock, type DirectoryLockOptions, lockDirectory } from './lock/directory-lock.ts';
+export { readSealed, writeSealed } from './sealed-file.ts';
+export type { SnapshotPosition } from './snapshot-file.ts';
+export {
+  type SnapshotMeta,
+  type SnapshotReader,
+  SnapshotStore,
+  type SnapshotWriter,
+} from './snapshot-store.ts';
+export type { Pinning } from './wal/catalog.ts';
+export { entryRanges, type SegmentFrame } from './wal/frame-decoding.ts';
 export {
   type DropRecord,
   type EntriesRecord,
@@ -53,29 +66,20 @@ export {
   type SnapshotRecord,
   type StateHashRecord,
   type TruncateRecord,
-} from './record.ts';
-export type { TornTail } from './recovery.ts';
-export { readSealed, writeSealed } from './sealed-file.ts';
-export { type SegmentHeader, segmentName, segmentSequence } from './segment.ts';
+} from './wal/record.ts';
+export type { TornTail } from './wal/recovery.ts';
+export { type SegmentHeader, segmentName, segmentSequence } from './wal/segment.ts';
 export {
   type DecodedSegment,
   decodeSegment,
   type SegmentIdentity,
   type SegmentScan,
-} from './segment-scan.ts';
-export type { SnapshotPosition } from './snapshot-file.ts';
-export {
-  type SnapshotMeta,
-  type SnapshotReader,
-  SnapshotStore,
-  type SnapshotWriter,
-} from './snapshot-store.ts';
-export { judgeTail, type TailEvidence, type TailVerdict } from './tail-verdict.ts';
-export { type DiskEvent, type TracingOptions, tracingFileSystem } from './tracing-file-system.ts';
+} from './wal/segment-scan.ts';
+export { judgeTail, type TailEvidence, type TailVerdict } from './wal/tail-verdict.ts';
 export {
   type LateRecord,
   type LogClock,
   WriteAheadLog,
   type WriteAheadLogOptions,
   type WriteAheadLogStatus,
-} from './wal.ts';
+} from './wal/wal.ts';

@@ -1,11 +1,8 @@
 /** Reads a log, snapshots and a lock as they are: nothing is locked, repaired or removed. */
 import { readFile, readlink } from 'node:fs/promises';
-import type { FileSystem } from './file-system.ts';
-import { claimAt } from './lock-claim.ts';
-import { describeSelf, isHolderRunning, parseHolder } from './lock-holder.ts';
-import type { RecoveredLog } from './record.ts';
-import { readLog, recoverEntries, type TornTail } from './recovery.ts';
-import type { SegmentPlace } from './segment.ts';
+import type { FileSystem } from './disk/file-system.ts';
+import { claimAt } from './lock/lock-claim.ts';
+import { describeSelf, isHolderRunning, parseHolder } from './lock/lock-holder.ts';
 import {
   blockPayloadBytes,
   readBlocks,
@@ -14,6 +11,9 @@ import {
   snapshotSeed,
 } from './snapshot-file.ts';
 import { parseName } from './snapshot-store.ts';
+import type { RecoveredLog } from './wal/record.ts';
+import { readLog, recoverEntries, type TornTail } from './wal/recovery.ts';
+import type { SegmentPlace } from './wal/segment.ts';
 
 /** What a log holds. */
 export interface LogInspection {

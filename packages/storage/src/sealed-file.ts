@@ -6,8 +6,8 @@
  */
 import { crc32 } from 'node:zlib';
 import { CodedError, invariant } from '@quorate/core';
-import { errnoOf } from './disk-error.ts';
-import { type File, type FileSystem, writeDurably } from './file-system.ts';
+import { errnoOf } from './disk/disk-error.ts';
+import { type File, type FileSystem, writeDurably } from './disk/file-system.ts';
 
 /** Sealed files have some hundred or thousand bytes. More than this is not read. */
 const bytesMax = 1024 * 1024;

@@ -7,8 +7,8 @@
  */
 import { crc32 } from 'node:zlib';
 import { CodedError } from '@quorate/core';
-import type { File } from './file-system.ts';
-import { frameMask, getUint53, putUint53 } from './frame.ts';
+import type { File } from './disk/file-system.ts';
+import { frameMask, getUint53, putUint53 } from './wal/frame.ts';
 
 /** Identifies a snapshot. It contains everything up to `index` of the epoch; `reign` is that of the last entry. */
 export interface SnapshotPosition {

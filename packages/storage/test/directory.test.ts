@@ -9,7 +9,7 @@ import {
   readNodeDirectory,
   WriteAheadLog,
 } from '../src/index.ts';
-import { promiseClock } from './log-twin.ts';
+import { promiseClock } from './wal/log-twin.ts';
 
 let memory: MemoryFileSystem;
 beforeEach(() => {

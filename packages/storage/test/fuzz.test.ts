@@ -8,7 +8,6 @@ import { crc32 } from 'node:zlib';
 import { CodedError, type Random, seededRandom } from '@quorate/core';
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { countCost, watchGrowth } from '../../core/test/wire/decode-cost.ts';
-import { frameMask, paddedBytes, segmentSeed } from '../src/frame.ts';
 import {
   decodeSegment,
   entryRanges,
@@ -20,8 +19,9 @@ import {
   segmentSequence,
   WriteAheadLog,
 } from '../src/index.ts';
-import { describeRecords, describeRecovered, entriesRecord, promiseClock } from './log-twin.ts';
+import { frameMask, paddedBytes, segmentSeed } from '../src/wal/frame.ts';
 import { mutate } from './mutation.ts';
+import { describeRecords, describeRecovered, entriesRecord, promiseClock } from './wal/log-twin.ts';
 
 const mutations = Number(process.env['QUORATE_FUZZ_MUTATIONS'] ?? 6_000);
 vi.setConfig({ testTimeout: 60_000 + mutations });

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { decodeSegment, type LogRecord, nodeFileSystem, WriteAheadLog } from '../src/index.ts';
-import { describeRecords, describeRecovered, promiseClock } from './log-twin.ts';
+import { describeRecords, describeRecovered, promiseClock } from './wal/log-twin.ts';
 
 const stored = fileURLToPath(new URL('./stored-logs/', import.meta.url));
 

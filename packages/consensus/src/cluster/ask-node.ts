@@ -1,6 +1,6 @@
 /** Asks the actor of a node until it answers, because it may not be open yet, and a link with faults loses messages. */
 import { type ActorSystem, hasCode, type NodeId, onAbort, systemClock } from '@quorate/core';
-import { nodeActorName } from '../replica/open-node.ts';
+import { nodeActorName } from '../format/names.ts';
 
 export interface Asking {
   readonly system: Pick<ActorSystem, 'local'>;

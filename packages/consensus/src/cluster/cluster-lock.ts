@@ -10,7 +10,7 @@ import {
   nodesOf,
   openClusterDirectory,
   withdrawIdentity,
-} from './cluster-directory.ts';
+} from '../membership/cluster-directory.ts';
 import type { CheckedOptions } from './options.ts';
 
 export interface LockedStorage {

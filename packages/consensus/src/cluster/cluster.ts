@@ -19,50 +19,59 @@ import {
   systemClock,
 } from '@quorate/core';
 import { nodeFileSystem } from '@quorate/storage';
+import type { Client } from '../client/client.ts';
+import type { QueryOptions } from '../client/queries.ts';
+import type { Session } from '../client/session.ts';
+import type { CallOptions } from '../client/waiting-call.ts';
+import type { MemberStatus } from '../format/message.ts';
+import { isMismatch } from '../format/mismatch.ts';
+import { clientNodeName, nodeActorName } from '../format/names.ts';
+import type { ChangeOptions } from '../groups/change-options.ts';
+import { type ClusterStatus, statusOf, votersOf } from '../groups/cluster-status.ts';
+import type { EpochOrder } from '../groups/epoch-order.ts';
+import { Group } from '../groups/group.ts';
+import { GroupClients } from '../groups/group-clients.ts';
+import { NamedGroups, type OpenGroupOptions } from '../groups/named-groups.ts';
+import type { ActorSource, ServiceActors, SpawnServiceOptions } from '../groups/service-actor.ts';
+import { type ClusterIdentity, nodesOf } from '../membership/cluster-directory.ts';
+import { ClusterRecord } from '../membership/cluster-record.ts';
+import { EpochControl } from '../membership/epoch-control.ts';
+import { nonVotingWarning } from '../membership/non-voting.ts';
 import { majoritySize } from '../quorum/majority.ts';
-import type { MemberStatus } from '../replica/message.ts';
-import { nodeActorName } from '../replica/open-node.ts';
-import { isMismatch } from '../replica/state-marks.ts';
-import type { AnswerOf, CommandOf, QueryOf, ResultOf, StateMachineDefinition } from '../state-machine.ts';
+import type {
+  AnswerOf,
+  AnyDefinition,
+  CommandOf,
+  QueryOf,
+  ResultOf,
+  StateMachineDefinition,
+} from '../state-machine.ts';
 import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
 import type { BackupOptions, RestoreOptions } from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
 import { ServiceMemories } from './backup/service-memories.ts';
-import type { ChangeOptions } from './change-options.ts';
-import type { Client } from './client.ts';
-import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
-import { type ClusterEvents, statusEvents, tellListeners, warningsOnly } from './cluster-events.ts';
-import type { ClusterHealth } from './cluster-health.ts';
 import { lockStorage, releaseAfter } from './cluster-lock.ts';
-import { logEvent } from './cluster-log.ts';
-import { type ClusterMetrics, ClusterMonitor } from './cluster-monitor.ts';
-import { ClusterRecord } from './cluster-record.ts';
-import { type ClusterStatus, statusOf, votersOf } from './cluster-status.ts';
 import { Controller } from './controller.ts';
-import { EpochControl } from './epoch-control.ts';
-import type { EpochOrder } from './epoch-order.ts';
 import { ClusterFaults } from './faults.ts';
-import { Group } from './group.ts';
-import { GroupClients } from './group-clients.ts';
 import { MachineModules } from './machine-modules.ts';
-import { NamedGroups, type OpenGroupOptions } from './named-groups.ts';
+import {
+  type ClusterEvents,
+  statusEvents,
+  tellListeners,
+  warningsOnly,
+} from './monitoring/cluster-events.ts';
+import type { ClusterHealth } from './monitoring/cluster-health.ts';
+import { logEvent } from './monitoring/cluster-log.ts';
+import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
 import { beginsWithoutVote, nodeArgument } from './node-argument.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
 import { NodeRestarts, replacingInMemory } from './node-restarts.ts';
-import { nonVotingWarning } from './non-voting.ts';
-import { type CheckedOptions, type ClusterOptions, checkOptions, clientNodeName } from './options.ts';
-import type { QueryOptions } from './queries.ts';
+import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
 import { SavingControl, settleMsOf } from './saving-control.ts';
-import type { ActorSource, ServiceActors, SpawnServiceOptions } from './service-actor.ts';
 import { ServiceSpawner } from './service-spawner.ts';
-import type { Session } from './session.ts';
 import { StartDoubts } from './start-doubts.ts';
 import { openedInTime, requireOpened } from './start-timeout.ts';
-import type { CallOptions } from './waiting-call.ts';
-
-// biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
-type AnyDefinition = StateMachineDefinition<any, any, any, any>;
 
 interface Parts {
   readonly system: ActorSystem;
@@ -613,18 +622,22 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   async #openReplicas(node: NodeId): Promise<void> {
     const { options } = this.#parts;
     const argument = nodeArgument(node, this.#record.identity, options, this.#clients.epochs());
-    await this.#parts.system.spawn(`${node}/${nodeActorName}`, new URL('./node-actor.js', import.meta.url), {
-      // Below the limit of the start, so that a module that does not load is reported as the cause.
-      argument: {
-        ...argument,
-        stateMachines: this.#modules.supplied,
-        services: this.#services.spawned,
-        isStarting: this.#saving.isStarting,
-        acceptReplayedState: options.acceptReplayedState,
-        loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
+    await this.#parts.system.spawn(
+      `${node}/${nodeActorName}`,
+      new URL('../node/node-actor.js', import.meta.url),
+      {
+        // Below the limit of the start, so that a module that does not load is reported as the cause.
+        argument: {
+          ...argument,
+          stateMachines: this.#modules.supplied,
+          services: this.#services.spawned,
+          isStarting: this.#saving.isStarting,
+          acceptReplayedState: options.acceptReplayedState,
+          loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
+        },
+        mailbox: { capacity: 1_000_000 },
       },
-      mailbox: { capacity: 1_000_000 },
-    });
+    );
     await this.#record.noteDisk(node);
     this.#clients.watch(node);
   }

@@ -4,9 +4,9 @@
  * so a service has to fence its own work.
  */
 import { CodedError, inTime, messageOf, onAbort } from '@quorate/core';
-import type { HandOverStep } from './hand-over.ts';
-import type { NamedGroups } from './named-groups.ts';
-import type { ActorSource } from './service-actor.ts';
+import type { NamedGroups } from '../groups/named-groups.ts';
+import type { ActorSource } from '../groups/service-actor.ts';
+import type { HandOverStep } from '../groups/service-hand-over.ts';
 
 /** A service as its controller sees it. */
 export interface ControlledService {

@@ -14,11 +14,10 @@ import {
   systemClock,
 } from '@quorate/core';
 import type { DiskConditions, DiskOperationKind, FaultErrno } from '@quorate/storage';
-import { nodeActorName } from '../replica/open-node.ts';
-import type { DiskFaultMessage } from './node-actor.ts';
+import { clientNodeName, nodeActorName } from '../format/names.ts';
+import type { DiskFaultMessage } from '../format/node-message.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
 import type { NodeRestarts } from './node-restarts.ts';
-import { clientNodeName } from './options.ts';
 
 /** Faults of one direction of a link. What is left out stays as it is. */
 export interface LinkFault {

@@ -5,9 +5,9 @@
  */
 import { join } from 'node:path';
 import type { NodeId } from '@quorate/core';
-import type { FirstEpoch } from '../replica/open-replica.ts';
-import type { ClusterIdentity } from './cluster-directory.ts';
-import type { NodeArgument } from './node-actor.ts';
+import type { FirstEpoch } from '../format/epoch.ts';
+import type { NodeArgument } from '../format/node-message.ts';
+import type { ClusterIdentity } from '../membership/cluster-directory.ts';
 import type { CheckedOptions } from './options.ts';
 
 /**

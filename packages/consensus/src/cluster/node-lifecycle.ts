@@ -14,10 +14,12 @@ import {
   messageOf,
   type NodeId,
 } from '@quorate/core';
-import { type AdminOperation, blankMember } from './admin-operation.ts';
-import { nodesOf, setFolderAside } from './cluster-directory.ts';
-import type { ClusterRecord, ClusterStorage } from './cluster-record.ts';
-import { eachOf, failureIn } from './each-of.ts';
+import { eachOf, failureIn } from '@quorate/core/internal';
+import { type AdminOperation, blankMember } from '../groups/admin-operation.ts';
+import { nodesOf, setFolderAside } from '../membership/cluster-directory.ts';
+import type { ClusterRecord, ClusterStorage } from '../membership/cluster-record.ts';
+import { withoutKeys } from '../membership/cluster-record.ts';
+import type { Failure, Nodes } from '../membership/nodes.ts';
 
 export interface NodeLifecycleParts {
   readonly system: Pick<ActorSystem, 'nodes' | 'isUp' | 'kill' | 'restart' | 'addNode' | 'removeNode'>;
@@ -29,12 +31,6 @@ export interface NodeLifecycleParts {
   /** Called when a node has left the cluster. */
   readonly nodeRemoved: (node: NodeId) => void;
   readonly warn: (message: string) => void;
-}
-
-/** Why a replica has stopped. */
-interface Failure {
-  readonly code: ErrorCode;
-  readonly message: string;
 }
 
 interface NodeState {
@@ -56,7 +52,7 @@ interface NodeState {
 }
 
 /** Starts and stops the nodes of a cluster. Exported for simulators; apps use a `Cluster`. */
-export class NodeLifecycle {
+export class NodeLifecycle implements Nodes {
   readonly #parts: NodeLifecycleParts;
   readonly #states = new Map<NodeId, NodeState>();
   #isClosed = false;
@@ -67,22 +63,18 @@ export class NodeLifecycle {
 
   // --- state --------------------------------------------------------------------------------------
 
-  /** All nodes that have to run, voters and learners. */
   get nodes(): readonly NodeId[] {
     return nodesOf(this.#parts.record.identity);
   }
 
-  /** Whether the thread of the node is up. */
   isUp(node: NodeId): boolean {
     return this.#parts.system.isUp(node);
   }
 
-  /** Whether the node's replicas have opened since its thread was started. */
   isOpen(node: NodeId): boolean {
     return this.isUp(node) && this.#states.get(node)?.isOpen === true;
   }
 
-  /** Whether the node is up or starting, and its replicas have not failed to open. */
   isServing(node: NodeId): boolean {
     const isComing = this.#states.get(node)?.starting !== undefined;
     return (this.isUp(node) || isComing) && this.failureOf(node) === undefined;
@@ -102,7 +94,6 @@ export class NodeLifecycle {
     return this.#states.get(node)?.failure;
   }
 
-  /** Whether what the service actors of the node held is certainly gone: with its memory, or with its disk. */
   async hasLostData(node: NodeId): Promise<boolean> {
     const { storage } = this.#parts;
     const code = this.failureOf(node)?.code;
@@ -117,7 +108,6 @@ export class NodeLifecycle {
     this.#stateOf(node).endedOf = reason;
   }
 
-  /** Why the node cannot answer; undefined when nothing is known to be wrong. */
   outageOf(node: NodeId): string | undefined {
     const failure = this.failureOf(node);
     if (this.isUp(node)) return failure && `has failed (${failure.code}: ${failure.message})`;
@@ -162,7 +152,6 @@ export class NodeLifecycle {
 
   // --- steps of admin operations ------------------------------------------------------------------
 
-  /** Starts new nodes without a vote: all of them or none. */
   async admit(joiners: readonly NodeId[], operation: AdminOperation): Promise<void> {
     if (joiners.length === 0) return;
     const { system, record, warn } = this.#parts;
@@ -193,7 +182,6 @@ export class NodeLifecycle {
     }
   }
 
-  /** Undoes {@link admit}. */
   async dismiss(joiners: readonly NodeId[]): Promise<void> {
     await this.#holding(joiners, async () => {
       await this.remove(joiners);
@@ -205,7 +193,6 @@ export class NodeLifecycle {
     });
   }
 
-  /** Stops nodes that no group needs; their data stays on the disk. */
   async remove(nodes: readonly NodeId[]): Promise<void> {
     const { system, nodeRemoved } = this.#parts;
     const removeOne = async (node: NodeId): Promise<void> => {
@@ -454,11 +441,4 @@ export class NodeLifecycle {
 function damagedJoinerError(node: NodeId, cause: CodedError): CodedError {
   const line = `${cause.message}; ${node} is no member and its old data is not needed: move its folder away, then add it again`;
   return new CodedError('ERR_LOG_CORRUPT', line, { ...cause.details, node }, { cause });
-}
-
-export function withoutKeys(
-  record: Readonly<Record<string, string>>,
-  keys: readonly string[],
-): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)));
 }

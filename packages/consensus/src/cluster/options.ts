@@ -1,9 +1,10 @@
 /** The options of a cluster and their checks. */
 import { resolve } from 'node:path';
-import { checkName, isName, type NodeId, optionInvalid } from '@quorate/core';
-import { defaultTuning, groupsMax, type ReplicaTuning } from '../replica/tuning.ts';
-import { checkAlgorithm } from './algorithm.ts';
-import { type ClusterLogger, checkLogger } from './cluster-log.ts';
+import { checkName, type NodeId, optionInvalid } from '@quorate/core';
+import { checkAlgorithm } from '../algorithm.ts';
+import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
+import { defaultTuning, groupsMax, type ReplicaTuning } from '../format/tuning.ts';
+import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
 import { checkRestart, type RestartOptions } from './restart-options.ts';
 
 /** Where the nodes keep their data. */
@@ -110,7 +111,6 @@ export interface CheckedOptions {
   readonly log: ClusterLogger | undefined;
 }
 
-const membersMax = 31;
 const optionNames = new Set([
   'algorithm',
   'nodes',
@@ -164,51 +164,10 @@ export function checkOptions(
   };
 }
 
-/** @throws CodedError ERR_OPTION_INVALID */
-export function checkAcceptQuorum(
-  acceptQuorum: unknown,
-  { algorithm, members }: { readonly algorithm: string; readonly members: readonly NodeId[] },
-): number | undefined {
-  if (acceptQuorum === undefined) return undefined;
-  if (algorithm === 'raft') {
-    throw optionInvalid('acceptQuorum', acceptQuorum, 'no value: Raft commits by majority');
-  }
-  const isSize = Number.isInteger(acceptQuorum) && (acceptQuorum as number) >= 1;
-  if (isSize && (acceptQuorum as number) <= members.length) return acceptQuorum as number;
-  throw optionInvalid('acceptQuorum', acceptQuorum, `a whole number in 1..${members.length}`);
-}
-
 function checkGroups(groups: unknown): number {
   if (Number.isInteger(groups) && (groups as number) >= 1 && (groups as number) <= groupsMax)
     return groups as number;
   throw optionInvalid('groups', groups, `a whole number in 1..${groupsMax}`);
-}
-
-/** How many nodes, or their names; sorted. @throws CodedError ERR_OPTION_INVALID */
-export function checkNodes(option: string, nodes: unknown): NodeId[] {
-  const allowed = `a whole number in 1..${membersMax}, or as many different names`;
-  if (typeof nodes === 'number') {
-    if (!Number.isInteger(nodes) || nodes < 1 || nodes > membersMax)
-      throw optionInvalid(option, nodes, allowed);
-    return Array.from({ length: nodes }, (_, at) => nameOf(at) as NodeId);
-  }
-  if (!Array.isArray(nodes) || nodes.length < 1 || nodes.length > membersMax)
-    throw optionInvalid(option, nodes, allowed);
-  for (const name of nodes) {
-    if (!isName(name) || name === clientNodeName) {
-      throw optionInvalid(option, name, `names of letters, digits and . _ - other than ${clientNodeName}`);
-    }
-  }
-  if (new Set(nodes).size !== nodes.length) throw optionInvalid(option, nodes.join(','), 'different names');
-  return [...(nodes as NodeId[])].sort();
-}
-
-/** The name of the app's own thread among the nodes. */
-export const clientNodeName = 'app';
-
-/** a to z, then n27, n28 and so on. */
-function nameOf(at: number): string {
-  return at < 26 ? String.fromCharCode(97 + at) : `n${at + 1}`;
 }
 
 function checkModules(modules: unknown): ReadonlyMap<string, string> {

@@ -1,8 +1,8 @@
 /** Tells the nodes that the start of the cluster has succeeded, and that it is about to stop: see `node-saving.ts`. */
 import type { ActorSystem, NodeId } from '@quorate/core';
-import { nodeActorName } from '../replica/open-node.ts';
+import { nodeActorName } from '../format/names.ts';
+import type { SavingMessage } from '../format/node-message.ts';
 import { askNode } from './ask-node.ts';
-import type { SavingMessage } from './node-saving.ts';
 import type { CheckedOptions } from './options.ts';
 
 type StopOptions = Pick<CheckedOptions, 'storage' | 'stopTimeoutMs' | 'tuning'>;

@@ -13,21 +13,14 @@ import {
   systemClock,
   valueLimits,
 } from '@quorate/core';
-import { AdminOperations } from './admin-operation.ts';
+import { type CallOptions, requireEncodable, timeoutMsOf } from '../client/waiting-call.ts';
+import type { SpawnMessage } from '../format/node-message.ts';
+import { AdminOperations } from '../groups/admin-operation.ts';
+import { type ServiceActors, type SpawnServiceOptions, serviceActorsOf } from '../groups/service-actor.ts';
+import type { HandOverStep } from '../groups/service-hand-over.ts';
 import { askNode } from './ask-node.ts';
 import type { ServiceMemories } from './backup/service-memories.ts';
-import type { HandOverStep } from './hand-over.ts';
 import { checkModule } from './options.ts';
-import { type ServiceActors, type SpawnServiceOptions, serviceActorsOf } from './service-actor.ts';
-import { type CallOptions, requireEncodable, timeoutMsOf } from './waiting-call.ts';
-
-/** From the app's thread to a node of its own process. */
-export interface SpawnMessage {
-  readonly type: 'spawn-service';
-  readonly name: string;
-  readonly module: string;
-  readonly argument: unknown;
-}
 
 export interface ServiceSpawnerParts {
   readonly system: Pick<ActorSystem, 'local' | 'isUp'>;

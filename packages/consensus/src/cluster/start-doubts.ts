@@ -1,19 +1,8 @@
 /** What a start needs to know of replicas whose state is in doubt: see `replica/state-repair.ts`. */
-import { type ErrorData, errorFromData, errorToData, type NodeId } from '@quorate/core';
-import type { OpenedReplica } from '../replica/open-replica.ts';
-import { acceptOption } from '../replica/state-marks.ts';
-import { groupsMax } from '../replica/tuning.ts';
+import { errorFromData, type NodeId } from '@quorate/core';
+import { acceptOption } from '../format/mismatch.ts';
+import type { Doubts, DoubtsMessage } from '../format/node-message.ts';
 import { type Asking, askNode, pause } from './ask-node.ts';
-
-export interface DoubtsMessage {
-  readonly type: 'report-doubts';
-}
-
-interface Doubts {
-  /** Why a numbered group is left out on the node. That of a named group is reported by `openGroup`. */
-  readonly mismatch: ErrorData | undefined;
-  readonly isAnyInDoubt: boolean;
-}
 
 interface StartDoubtsParts extends Asking {
   readonly nodes: () => readonly NodeId[];
@@ -21,18 +10,6 @@ interface StartDoubtsParts extends Asking {
 }
 
 const pollMs = 20;
-
-/** The answer of a node. */
-export function doubtsOf(opened: Iterable<OpenedReplica>): Doubts {
-  const running = [...opened].filter(({ replica }) => !replica.hasFailed);
-  const mismatch = running
-    .map(({ group, replica }) => (group < groupsMax ? replica.repair.leftOutFor : undefined))
-    .find((error) => error !== undefined);
-  return {
-    mismatch: mismatch && errorToData(mismatch),
-    isAnyInDoubt: running.some(({ replica }) => replica.repair.isInDoubt),
-  };
-}
 
 /** Asks open nodes. One that ends meanwhile counts as having no doubts, because it has events of its own. */
 export class StartDoubts {

@@ -4,8 +4,8 @@
  * A failure names its seed, and the same seed repeats it step by step.
  */
 import { type NodeId, type Random, seededRandom } from '@quorate/core';
+import { clockRateRatioMax, leaseMsFor } from '../format/clock-bound.ts';
 import type { Effect, Entry, Protocol, ProtocolOptions } from '../protocol.ts';
-import { clockRateRatioMax, leaseMsFor } from '../replica/clock-bound.ts';
 import { ProtocolCluster } from './cluster.ts';
 import { FailureDetector } from './failure-detector.ts';
 

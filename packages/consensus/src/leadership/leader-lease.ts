@@ -13,7 +13,7 @@
  * 2. Whoever answers sticks to its leader: from the moment when the heartbeat arrived it helps nobody else to be
  *    elected, nor stands itself, for the shortest election timeout by its own clock ({@link sticksToLeader}).
  * 3. The leader counts from when it sent the round, which is earlier, and for `leaseMs`, which is shorter by as much as
- *    two clocks may differ in speed (`replica/clock-bound.ts`). So its lease is over before any of them is free.
+ *    two clocks may differ in speed (`format/clock-bound.ts`). So its lease is over before any of them is free.
  *
  * A follower may be free sooner in the following cases. None of them breaks the argument.
  *

@@ -6,12 +6,12 @@
  * that is in doubt after a start.
  */
 import { type Clock, invariant } from '@quorate/core';
+import { type Epoch, isLastOfEpoch } from '../format/epoch.ts';
+import { weightOf } from '../format/payload.ts';
 import type { Entry } from '../protocol.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { WaitingClients } from './clients.ts';
 import type { DivergenceWatch } from './divergence.ts';
-import { type Epoch, isLastOfEpoch } from './epoch.ts';
-import { weightOf } from './payload.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import type { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import type { SnapshotPlace } from './snapshots/state-file.ts';
 

@@ -4,12 +4,12 @@
  * All of this is in memory only. A client that gets no answer asks again, and the session table makes that harmless.
  */
 import { type ActorRef, assertNever, type ErrorCode, type NodeId } from '@quorate/core';
+import type { ClientMessage, ReplicaMessage, ReplicaStatus } from '../format/message.ts';
+import { encodeClientMessage } from '../format/message-codec.ts';
+import type { Applied } from '../format/outcomes.ts';
+import type { BatchHeader } from '../format/payload.ts';
+import { namedGroupsMax } from '../format/tuning.ts';
 import type { LogIndex } from '../protocol.ts';
-import type { ClientMessage, ReplicaMessage, ReplicaStatus } from './message.ts';
-import { encodeClientMessage } from './message-codec.ts';
-import type { Applied } from './outcomes.ts';
-import type { BatchHeader } from './payload.ts';
-import { namedGroupsMax } from './tuning.ts';
 
 /** A client, and the number of its request. */
 export interface Asker {

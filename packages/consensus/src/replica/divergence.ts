@@ -5,10 +5,15 @@
  * A report that was lost is not repeated: hashes that once differed stay different, so the next report shows the same.
  */
 import { CodedError, type NodeId } from '@quorate/core';
+import { acceptOption } from '../format/mismatch.ts';
 import type { LogIndex } from '../protocol.ts';
-import type { ReplicatedState } from './replicated-state.ts';
-import { type DivergenceVerdict, isCheckpoint, judgeDivergence, type StateReport } from './state-hash.ts';
-import { acceptOption } from './state-marks.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
+import {
+  type DivergenceVerdict,
+  isCheckpoint,
+  judgeDivergence,
+  type StateReport,
+} from '../state/state-hash.ts';
 
 export interface DivergenceWatchOptions {
   readonly self: NodeId;

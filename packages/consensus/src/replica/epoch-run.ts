@@ -6,6 +6,8 @@
  */
 import { assertNever, type Clock, invariant, type NodeId } from '@quorate/core';
 import type { LogRecord, WriteAheadLog } from '@quorate/storage';
+import type { Epoch, VotingRole } from '../format/epoch.ts';
+import type { ReplicaMessage } from '../format/message.ts';
 import { pageFor } from '../learner/catch-up-source.ts';
 import type { Ask, Page } from '../learner/message.ts';
 import type {
@@ -19,8 +21,6 @@ import type {
   Role,
 } from '../protocol.ts';
 import type { ApplyQueue } from './apply-queue.ts';
-import type { Epoch, VotingRole } from './epoch.ts';
-import type { ReplicaMessage } from './message.ts';
 
 type AnyEffect = Effect<unknown>;
 export type InstallEffect = AnyEffect & { readonly type: 'install' };

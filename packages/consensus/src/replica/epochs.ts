@@ -11,21 +11,24 @@
  */
 import { type Clock, CodedError, invariant, type NodeId } from '@quorate/core';
 import type { LogRecord, WriteAheadLog } from '@quorate/storage';
-import { wouldMisread } from '../learner/catch-up-source.ts';
-import { type Ask, decodeMessage, encodeMessage } from '../learner/message.ts';
-import type { LogIndex, Protocol, RecoveredState, Reign } from '../protocol.ts';
 import {
+  type Beginning,
+  beginOf,
   type Epoch,
   type EpochRecord,
   type EpochStretch,
   epochLogRecord,
+  foundingHardState,
   hasToSpeakFirst,
   isEstablished,
   type VotingRole,
   votingRoleIn,
-} from './epoch.ts';
+} from '../format/epoch.ts';
+import { encodeBegun } from '../format/payload.ts';
+import { wouldMisread } from '../learner/catch-up-source.ts';
+import { type Ask, decodeMessage, encodeMessage } from '../learner/message.ts';
+import type { LogIndex, Protocol, RecoveredState, Reign } from '../protocol.ts';
 import { type EpochReplica, EpochRun, type EpochRunParts } from './epoch-run.ts';
-import { encodeBegun } from './payload.ts';
 
 export interface StartProtocolOptions {
   readonly epoch: Pick<Epoch, 'members' | 'acceptQuorum'>;
@@ -67,12 +70,6 @@ export interface Arrival {
   readonly reign: Reign;
   /** The highest reign that its sender knew of. */
   readonly knownReign: Reign;
-}
-
-/** Where this replica's log of an epoch begins, and the highest reign of that epoch that it has heard of. */
-interface Beginning {
-  readonly snapshot: RecoveredState['snapshot'];
-  readonly reign: Reign;
 }
 
 /** A sealed epoch is served for at least so many election timeouts, and until the next one is established. */
@@ -405,21 +402,6 @@ export class Epochs {
       this.#ahead.isAsked = false;
     }
   }
-}
-
-/** The log of an epoch that this replica sees begin. */
-export function beginOf({ base }: Epoch): Beginning {
-  return { snapshot: { index: base, reign: 0 as Reign }, reign: 0 as Reign };
-}
-
-/** The hard state with which a voter enters an epoch that has a designated leader. */
-export function foundingHardState(
-  { members, designatedLeader, base }: Epoch,
-  { reign }: Beginning,
-  protocol: Protocol<unknown, unknown>,
-): Uint8Array {
-  invariant(designatedLeader !== undefined, 'an epoch that follows another names its first leader');
-  return protocol.foundingHardState({ members, appointed: designatedLeader, base, reign });
 }
 
 export interface EarlyMessage {

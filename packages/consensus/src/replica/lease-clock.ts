@@ -3,11 +3,11 @@
  * of its own when the state machine wants to be woken. The leader decides nothing: only an applied entry ends a lease.
  */
 import type { Clock, Timer } from '@quorate/core';
+import { encodeStamped } from '../format/payload.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import type { EpochRun } from './epoch-run.ts';
 import type { Epochs } from './epochs.ts';
-import { encodeStamped } from './payload.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 
 export interface LeaseClockParts {
   readonly clock: Pick<Clock, 'nowMs' | 'after'>;

@@ -14,35 +14,32 @@ import {
   type NodeId,
 } from '@quorate/core';
 import type { LogRecord, SnapshotStore, WriteAheadLog } from '@quorate/storage';
-import { learnerOn } from '../learner/learner.ts';
-import type { LogIndex, Protocol, RecoveredState, Reign } from '../protocol.ts';
-import type { StateMachineDefinition } from '../state-machine.ts';
-import { tellingOfThrows, thrownBy } from './app-machine.ts';
-import { leaseMsFor } from './clock-bound.ts';
-import { firstTurnMs } from './election-turns.ts';
+import { leaseMsFor } from '../format/clock-bound.ts';
 import {
+  beginOf,
   type Epoch,
   type EpochRecord,
   epochLogRecord,
-  type NextEpoch,
+  foundingHardState,
   recoverEpochRecord,
-  type VotingRole,
-} from './epoch.ts';
-import { beginOf, Epochs, foundingHardState, type StartProtocolOptions } from './epochs.ts';
-import { firstLevel, newestLevel, requireKnownLevel } from './level.ts';
-import { firstVersionOf } from './machine-versions.ts';
-import type { EpochChange } from './message.ts';
-
+} from '../format/epoch.ts';
+import { requireKnownLevel } from '../format/level.ts';
+import type { EpochChange } from '../format/message.ts';
+import { isMismatch } from '../format/mismatch.ts';
+import { replicaActorName } from '../format/names.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
+import { groupsMax } from '../format/tuning.ts';
+import { learnerOn } from '../learner/learner.ts';
+import type { LogIndex, Protocol, RecoveredState, Reign } from '../protocol.ts';
+import { tellingOfThrows, thrownBy } from '../state/app-machine.ts';
+import { firstVersionOf } from '../state/machine-versions.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
+import { defaultSessionLimits, type SessionLimits } from '../state/session-table.ts';
+import type { StateMachineDefinition } from '../state-machine.ts';
+import { Epochs, type StartProtocolOptions } from './epochs.ts';
 import { Replica, type ReplicaExtras } from './replica.ts';
-import type { ReplicatedState } from './replicated-state.ts';
-import { defaultSessionLimits, type SessionLimits } from './session-table.ts';
 import { type Recovery, recoverState } from './snapshots/recover-state.ts';
 import type { Saving } from './state-checks.ts';
-import { isMismatch } from './state-marks.ts';
-import type { ReplicaTuning } from './tuning.ts';
-
-/** The epoch that a blank log begins with; later starts find theirs in the epoch record. */
-export type FirstEpoch = Pick<NextEpoch, 'number' | 'algorithm' | 'acceptQuorum' | 'members'>;
 
 /** What all replicas of a node are opened with. */
 export interface SharedReplicaOptions {
@@ -87,11 +84,6 @@ export interface OpenedReplica {
 
 /** The mailbox of a replica's actor. */
 export const replicaMailbox = { capacity: 1_000_000 };
-
-/** The name that the actor of a group's replica has on each node. */
-export function replicaActorName(group: number): string {
-  return `replica-${group}`;
-}
 
 /** @throws CodedError ERR_FOREIGN_DATA, ERR_LOG_CORRUPT, ERR_DISK_FULL, ERR_DISK_FAILED, ERR_MODULE_INVALID */
 export async function openReplica(
@@ -256,32 +248,6 @@ function peersOf(context: ActorContext, group: number): (node: NodeId) => ActorR
 }
 
 /**
- * The record with which a replica begins on a blank log.
- * @param level of a voter, unless `epoch` has one. A learner finds the level of its group in the log
- */
-export function firstEpochRecord(
-  epoch: FirstEpoch | Epoch,
-  votingRole: VotingRole,
-  machineVersion: number,
-  level = newestLevel,
-): EpochRecord {
-  return {
-    epoch: {
-      disks: new Map(),
-      base: 0 as LogIndex,
-      designatedLeader: undefined,
-      machineVersion: undefined,
-      hashNamesOpener: true,
-      level: votingRole === 'voter' ? level : firstLevel,
-      ...epoch,
-    },
-    votingRole,
-    previousEpochs: [],
-    machineVersion,
-  };
-}
-
-/**
  * Whether this is the first start of a voter of a named group. Such a group begins as every later epoch does, with the
  * votes for its designated leader in the first hard state, so that it serves without waiting for an election.
  */
@@ -354,3 +320,22 @@ function startIn(
     context.clock.nowMs(),
   );
 }
+
+/**
+ * When a member of one of many groups first stands for election after a start, unless it hears a leader before: each group
+ * at another time, and the members of a group one after the other. Which member is the first depends on the number of
+ * the group, so that all nodes come to lead equally many groups.
+ * @returns milliseconds from the start of this member on
+ */
+export function firstTurnMs(
+  member: { readonly group: number; readonly self: NodeId; readonly members: readonly NodeId[] },
+  [minMs, maxMs]: readonly [min: number, max: number],
+): number {
+  const { group, self, members } = member;
+  const rank = (members.indexOf(self) + members.length - (group % members.length)) % members.length;
+  // The numbers of named groups begin at `groupsMax`.
+  return minMs + (group % groupsMax) * electionMs + rank * maxMs;
+}
+
+/** About how long an election keeps a machine busy: the first elections of two groups are this far apart. */
+const electionMs = 1;

@@ -5,7 +5,19 @@
  * clients wait a moment longer and need not ask again.
  */
 import { type Clock, invariant, messageOf, type NodeId, optionInvalid } from '@quorate/core';
+import type { Placed } from '../format/group-catalog.ts';
+import {
+  type CreateGroup,
+  completedIn,
+  encodeAtLevel,
+  encodePlaceGroup,
+  isBatch,
+  payloadBytesMax,
+  payloadIdentity,
+} from '../format/payload.ts';
 import type { LogIndex, RefusalReason } from '../protocol.ts';
+import { noMachineMessage } from '../state/no-machine.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import { type ApplyQueue, mayPropose } from './apply-queue.ts';
 import {
   type Asker,
@@ -21,20 +33,8 @@ import {
   type WaitingClients,
 } from './clients.ts';
 import type { Epochs } from './epochs.ts';
-import type { Placed } from './group-catalog.ts';
 import type { LeaseClock } from './lease-clock.ts';
-import { noMachineMessage } from './no-machine.ts';
-import {
-  type CreateGroup,
-  completedIn,
-  encodeAtLevel,
-  encodePlaceGroup,
-  isBatch,
-  payloadBytesMax,
-  payloadIdentity,
-} from './payload.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import type { Upgrade } from './upgrade.ts';
 import type { VersionGate } from './version-gate.ts';
 

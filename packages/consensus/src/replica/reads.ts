@@ -6,13 +6,13 @@
  * of their session, or for none.
  */
 import { assertNever, type Clock, decodeValue, type NodeId } from '@quorate/core';
+import { type Epoch, mayServeRead } from '../format/epoch.ts';
+import type { ReplicaMessage } from '../format/message.ts';
 import type { LogIndex } from '../protocol.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import { type Asker, answer, refuse, reject } from './clients.ts';
-import { type Epoch, mayServeRead } from './epoch.ts';
 import type { Epochs } from './epochs.ts';
-import type { ReplicaMessage } from './message.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import type { VersionGate } from './version-gate.ts';
 import type { WaitingReads } from './waiting-reads.ts';
 

@@ -5,14 +5,14 @@
  * meant, so that a change is not made twice.
  */
 import type { Clock, ErrorCode, NodeId } from '@quorate/core';
+import { designateLeader, type Epoch, isMeantFor, type NextEpoch } from '../format/epoch.ts';
+import type { EpochChange } from '../format/message.ts';
 import { hasCaughtUp, isStillThere } from '../learner/catch-up-source.ts';
 import type { Ask } from '../learner/message.ts';
 import type { LogIndex } from '../protocol.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import { type Asker, answer, refuse, reject } from './clients.ts';
-import { designateLeader, type Epoch, isMeantFor, type NextEpoch } from './epoch.ts';
 import type { Epochs } from './epochs.ts';
-import type { EpochChange } from './message.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 
 export interface ReconfigurationParts {
   readonly node: NodeId;

@@ -16,7 +16,20 @@ import {
   type Random,
 } from '@quorate/core';
 import type { SnapshotStore, WriteAheadLog } from '@quorate/storage';
+import { type Epoch, mayBeReadOn, type NextEpoch } from '../format/epoch.ts';
+import type {
+  EpochChange,
+  MemberStatus,
+  ReplicaMessage,
+  ReplicaStatus,
+  SnapshotOffer,
+} from '../format/message.ts';
+import { decodeReplicaMessage, encodeReplicaMessage, noQueries } from '../format/message-codec.ts';
+import { encodeStop } from '../format/payload.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
 import type { ProtocolStatus, Role } from '../protocol.ts';
+import { noMachineMessage } from '../state/no-machine.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import { ApplyQueue, mayListen } from './apply-queue.ts';
 import {
   type Asker,
@@ -28,25 +41,18 @@ import {
   StatusWatchers,
   WaitingClients,
 } from './clients.ts';
-import { type Epoch, mayBeReadOn, type NextEpoch } from './epoch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
 import type { Epochs, EpochsReplica } from './epochs.ts';
 import { LeadTransfer } from './lead-transfer.ts';
 import { LeaseClock } from './lease-clock.ts';
-import type { EpochChange, MemberStatus, ReplicaMessage, ReplicaStatus, SnapshotOffer } from './message.ts';
-import { decodeReplicaMessage, encodeReplicaMessage, noQueries } from './message-codec.ts';
-import { noMachineMessage } from './no-machine.ts';
-import { encodeStop } from './payload.ts';
 import { LogTime, Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { Reconfiguration } from './reconfiguration.ts';
-import type { ReplicatedState } from './replicated-state.ts';
-import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
+import { SnapshotExchange } from './snapshot-exchange.ts';
 import { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import { restoreSnapshot, type SnapshotPlace } from './snapshots/state-file.ts';
 import { type Saving, StateChecks } from './state-checks.ts';
 import { type Doubt, StateRepair } from './state-repair.ts';
-import type { ReplicaTuning } from './tuning.ts';
 import { Upgrade } from './upgrade.ts';
 import { VersionGate } from './version-gate.ts';
 import { WaitingReads } from './waiting-reads.ts';

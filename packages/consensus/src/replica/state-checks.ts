@@ -4,12 +4,12 @@
  */
 import type { Clock, NodeId } from '@quorate/core';
 import type { WriteAheadLog } from '@quorate/storage';
+import type { ReplicaMessage } from '../format/message.ts';
 import { lostCommits } from '../leadership/lost-commits.ts';
 import type { LogIndex, ProtocolStatus } from '../protocol.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import { DivergenceWatch } from './divergence.ts';
 import type { Epochs } from './epochs.ts';
-import type { ReplicaMessage } from './message.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import { StateMarks } from './state-marks.ts';
 
 type Report = ReplicaMessage & { readonly type: 'state-hash' };

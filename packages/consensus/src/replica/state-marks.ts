@@ -5,10 +5,11 @@
  * The latest mark is enough, because the hash covers all results before it. Behind the hash, a mark names the version of
  * Node that wrote it, for the error.
  */
-import { type Clock, CodedError, hasCode, type NodeId } from '@quorate/core';
+import { type Clock, CodedError, type NodeId } from '@quorate/core';
 import type { LateRecord, RecoveredLog, StateHashRecord, WriteAheadLog } from '@quorate/storage';
-import type { ReplicatedState } from './replicated-state.ts';
-import { checkpointEntries } from './state-hash.ts';
+import { acceptOption } from '../format/mismatch.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
+import { checkpointEntries } from '../state/state-hash.ts';
 
 export interface StateMarksParts {
   readonly group: number;
@@ -20,8 +21,6 @@ export interface StateMarksParts {
   readonly mayMark: () => boolean;
 }
 
-/** The option of `Cluster.start` that starts a group whose replicas do not compute the state that they had. */
-export const acceptOption = 'acceptReplayedState';
 const hashBytes = 8;
 
 /** A `digest` that has taken so long, so many times in a row, is called only as often as replicas compare. */
@@ -136,9 +135,4 @@ function nodeChange(hash: Uint8Array, nodeVersion: string | undefined) {
     return { writtenBy, ofNode: '', details: {} };
   const ofNode = `The version of Node has changed from ${writtenBy} to ${nodeVersion}, which can change what apply() computes. `;
   return { writtenBy, ofNode, details: { nodeVersion, previousNodeVersion: writtenBy } };
-}
-
-/** Whether this is the error of `requireMarkedState` or `digestMismatch`. */
-export function isMismatch(error: unknown): error is CodedError {
-  return hasCode(error, 'ERR_STATE_DIVERGED') && (error as CodedError).details['option'] === acceptOption;
 }

@@ -10,11 +10,11 @@
  * docs/decisions/0031-levels-and-repair-at-a-start.md has the reasons.
  */
 import type { Clock, CodedError, NodeId } from '@quorate/core';
+import type { ReplicaMessage } from '../format/message.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import type { Epochs } from './epochs.ts';
-import type { ReplicaMessage } from './message.ts';
-import type { ReplicatedState } from './replicated-state.ts';
-import type { ReplicaTuning } from './tuning.ts';
 
 /** Why the state with which a replica opens is not used as it is. */
 export interface Doubt {

@@ -9,15 +9,15 @@
  * entry does it, and neither the epoch ends nor do calls wait.
  */
 import { type Clock, messageOf, type NodeId, type Random } from '@quorate/core';
+import type { Epoch } from '../format/epoch.ts';
+import { newestLevel } from '../format/level.ts';
+import type { EpochChange, ReplicaMessage } from '../format/message.ts';
+import { encodeStop } from '../format/payload.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
-import type { Epoch } from './epoch.ts';
 import type { EpochRun } from './epoch-run.ts';
 import type { Epochs } from './epochs.ts';
-import { newestLevel } from './level.ts';
-import type { EpochChange, ReplicaMessage } from './message.ts';
-import { encodeStop } from './payload.ts';
-import type { ReplicatedState } from './replicated-state.ts';
-import type { ReplicaTuning } from './tuning.ts';
 
 export interface UpgradeParts {
   readonly node: NodeId;

@@ -5,8 +5,8 @@
  * come. A call of an earlier version is refused for good. A client that names no version counts as having this node's.
  */
 import type { NodeId } from '@quorate/core';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import { type Asker, refuse, reject } from './clients.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import type { Upgrade } from './upgrade.ts';
 
 export interface VersionGateParts {

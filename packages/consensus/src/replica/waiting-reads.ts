@@ -4,12 +4,12 @@
  * They are kept in memory only. The client asks anew when this replica ends or loses its lead, and every `waitRenewalMs`.
  */
 import type { Clock } from '@quorate/core';
+import { waitRenewalMs } from '../format/message.ts';
+import { roughBytes } from '../format/outcomes.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { Topic } from '../state-machine.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import { type Asker, answer, refuse } from './clients.ts';
-import { waitRenewalMs } from './message.ts';
-import { roughBytes } from './outcomes.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import { TopicIndex } from './topic-index.ts';
 
 export interface WaitingReadsParts {

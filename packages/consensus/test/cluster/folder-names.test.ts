@@ -6,8 +6,8 @@ import {
   type ClusterIdentity,
   openClusterDirectory,
   writeIdentity,
-} from '../../src/cluster/cluster-directory.ts';
-import { ClusterRecord } from '../../src/cluster/cluster-record.ts';
+} from '../../src/membership/cluster-directory.ts';
+import { ClusterRecord } from '../../src/membership/cluster-record.ts';
 import { scriptedNodes } from './scripted-nodes.ts';
 
 const identityOf = (members: readonly string[]): ClusterIdentity => ({

@@ -6,8 +6,8 @@ import { Cluster, inspectDirectory } from '@quorate/consensus';
 import { systemClock } from '@quorate/core';
 import { nodeFileSystem, readNodeDirectory, WriteAheadLog } from '@quorate/storage';
 import { expect, test } from 'vitest';
-import { epochLogRecord, recoverEpochRecord } from '../../src/replica/epoch.ts';
-import { newestLevel } from '../../src/replica/level.ts';
+import { epochLogRecord, recoverEpochRecord } from '../../src/format/epoch.ts';
+import { newestLevel } from '../../src/format/level.ts';
 import { eventually, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const call = { timeoutMs: 30_000 };

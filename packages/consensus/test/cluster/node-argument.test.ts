@@ -1,9 +1,9 @@
 /** A blank node begins with a vote only if it cannot lack any decision. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { ClusterIdentity } from '../../src/cluster/cluster-directory.ts';
 import { nodeArgument } from '../../src/cluster/node-argument.ts';
 import { defaultTuning } from '../../src/index.ts';
+import type { ClusterIdentity } from '../../src/membership/cluster-directory.ts';
 
 const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];
 const first: ClusterIdentity = {

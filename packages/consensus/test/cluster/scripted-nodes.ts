@@ -5,13 +5,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError, type ErrorCode, type NodeId, seededRandom, systemClock } from '@quorate/core';
 import { MemoryFileSystem, openNodeDirectory, readNodeDirectory } from '@quorate/storage';
-import { type ClusterIdentity, openClusterDirectory } from '../../src/cluster/cluster-directory.ts';
-import { ClusterRecord } from '../../src/cluster/cluster-record.ts';
-import { EpochControl, type GroupClient } from '../../src/cluster/epoch-control.ts';
+import type { CallOptions } from '../../src/client/waiting-call.ts';
 import { NodeLifecycle } from '../../src/cluster/node-lifecycle.ts';
-import type { CallOptions } from '../../src/cluster/waiting-call.ts';
+import type { EpochChange, ReplicaStatus } from '../../src/format/message.ts';
+import { type ClusterIdentity, openClusterDirectory } from '../../src/membership/cluster-directory.ts';
+import { ClusterRecord } from '../../src/membership/cluster-record.ts';
+import { EpochControl, type GroupClient } from '../../src/membership/epoch-control.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
-import type { EpochChange, ReplicaStatus } from '../../src/replica/message.ts';
 
 export const directory = '/cluster';
 

@@ -5,11 +5,11 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type ClusterSettings, ProtocolCluster } from '../../src/conformance/cluster.ts';
+import { clockRateRatioMax, leaseMsFor } from '../../src/format/clock-bound.ts';
 import type { Entry, LogIndex } from '../../src/protocol.ts';
 import { encodeHardState } from '../../src/raft/hard-state.ts';
 import type { RaftMessage } from '../../src/raft/message.ts';
 import { type RaftState, raft } from '../../src/raft/raft.ts';
-import { clockRateRatioMax, leaseMsFor } from '../../src/replica/clock-bound.ts';
 
 type Settings = Partial<ClusterSettings<RaftState, RaftMessage>>;
 type Cluster = ProtocolCluster<RaftState, RaftMessage>;

@@ -1,10 +1,10 @@
 /** Committed entries and snapshots go into the state in order; nobody reads a state that is being replaced. */
 import { type Clock, encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { encodeOpen, encodeStop } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { ApplyQueue } from '../../src/replica/apply-queue.ts';
-import { encodeOpen, encodeStop } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 

@@ -1,9 +1,9 @@
 /** A network doubles messages: a request is handled once, so that a refusal stays true whatever comes after it. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { ReplicaMessage } from '../../src/replica/message.ts';
-import { encodeReplicaMessage } from '../../src/replica/message-codec.ts';
-import { encodeOpen } from '../../src/replica/payload.ts';
+import type { ReplicaMessage } from '../../src/format/message.ts';
+import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
+import { encodeOpen } from '../../src/format/payload.ts';
 import { recordingClient } from './recording-client.ts';
 import { scriptedReplica } from './scripted-replica.ts';
 

@@ -1,12 +1,12 @@
 /** Committed entries that wait for a slow state machine are bounded: a leader takes nothing new, and a follower drops messages. */
 import type { ActorRef, NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
+import type { ReplicaMessage } from '../../src/format/message.ts';
+import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
+import { encodeOpen } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { mayListen, mayPropose } from '../../src/replica/apply-queue.ts';
-import type { ReplicaMessage } from '../../src/replica/message.ts';
-import { encodeReplicaMessage } from '../../src/replica/message-codec.ts';
-import { encodeOpen } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 import { machine, scriptedReplica, settled, uncommittedBytesMax } from './scripted-replica.ts';

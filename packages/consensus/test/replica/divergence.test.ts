@@ -8,7 +8,7 @@ import {
   isCheckpoint,
   judgeDivergence,
   type StateReport,
-} from '../../src/replica/state-hash.ts';
+} from '../../src/state/state-hash.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e'] as NodeId[];

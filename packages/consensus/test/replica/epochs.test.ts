@@ -5,14 +5,14 @@
 import type { Clock, NodeId } from '@quorate/core';
 import type { LogRecord, WriteAheadLog } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
-import { encodeMessage } from '../../src/learner/message.ts';
-import type { Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocol.ts';
 import {
   type Epoch,
   type EpochStretch,
   recoverEpochRecord,
   type VotingRole,
-} from '../../src/replica/epoch.ts';
+} from '../../src/format/epoch.ts';
+import { encodeMessage } from '../../src/learner/message.ts';
+import type { Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocol.ts';
 import { Epochs, type EpochsReplica, type StartProtocolOptions } from '../../src/replica/epochs.ts';
 import { firstEpoch } from './first-epoch.ts';
 

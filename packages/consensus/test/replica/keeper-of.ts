@@ -1,7 +1,7 @@
 /** A keeper of snapshots on a log and files in memory, and what it tells its replica. */
 import { MemoryFileSystem, SnapshotStore, WriteAheadLog } from '@quorate/storage';
-import type { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { SnapshotKeeper, type SnapshotKeeperOptions } from '../../src/replica/snapshots/snapshot-keeper.ts';
+import type { ReplicatedState } from '../../src/state/replicated-state.ts';
 
 export const stillClock = { nowMs: () => 0, after: () => ({ cancel: () => undefined }), defer: setImmediate };
 

@@ -2,10 +2,10 @@
 /** Results that are too large or too deep for one message reach their callers, and never change what replicas compare. */
 import { decodeValue, valueDepthMax } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import type { Applied, Outcomes } from '../../src/format/outcomes.ts';
+import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import type { Applied, Outcomes } from '../../src/replica/outcomes.ts';
-import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 

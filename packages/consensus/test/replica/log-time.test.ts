@@ -1,9 +1,9 @@
 /** The time in the log is that of the wall clock, or after a stamp from the future that of the leader's monotonic clock. */
 import type { Clock, NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
+import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { encodeReplicaMessage } from '../../src/replica/message-codec.ts';
-import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
 import { LogTime } from '../../src/replica/proposals.ts';
 import { recordingClient } from './recording-client.ts';
 import { time as replicaTime, scriptedReplica } from './scripted-replica.ts';

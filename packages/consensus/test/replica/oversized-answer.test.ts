@@ -1,7 +1,7 @@
 /** An answer or a result that is far too large for a message is not encoded to find that out. */
 import { decodeValue } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { answerSome, applyAll } from '../../src/replica/outcomes.ts';
+import { answerSome, applyAll } from '../../src/format/outcomes.ts';
 
 test('an answer that holds one buffer many times is only counted', () => {
   const parts = Array(200).fill(new Uint8Array(2 ** 20));

@@ -2,12 +2,12 @@
 import { decodeValue, type NodeId } from '@quorate/core';
 import { MemoryFileSystem, SnapshotStore } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
+import type { ReplicaMessage, SnapshotOffer } from '../../src/format/message.ts';
+import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import type { ReplicaMessage, SnapshotOffer } from '../../src/replica/message.ts';
-import { encodeBatch, encodeOpen, encodeStop } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { SnapshotReceiver } from '../../src/replica/snapshots/snapshot-transfer.ts';
 import type { SnapshotPlace } from '../../src/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { keeperOf, stillClock } from './keeper-of.ts';

@@ -9,8 +9,8 @@ import {
 } from '@quorate/core';
 import { MemoryFileSystem } from '@quorate/storage';
 import { expect, onTestFinished, test } from 'vitest';
+import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
 import { defaultTuning, defineStateMachine, nodeActorName, openNode, raft } from '../../src/index.ts';
-import { encodeReplicaMessage } from '../../src/replica/message-codec.ts';
 
 const [a, b] = ['a', 'b'] as [NodeId, NodeId];
 const machine = defineStateMachine({ version: 1 }, () => ({

@@ -4,13 +4,13 @@
  */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { encodeBatch, encodeBegun, encodeClose, encodeOpen, encodeStop } from '../../src/format/payload.ts';
 import type { LogIndex, Proposal, Reign } from '../../src/protocol.ts';
 import { WaitingClients } from '../../src/replica/clients.ts';
 import type { EpochRun } from '../../src/replica/epoch-run.ts';
-import { encodeBatch, encodeBegun, encodeClose, encodeOpen, encodeStop } from '../../src/replica/payload.ts';
 import { Proposals } from '../../src/replica/proposals.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/replica/session-table.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/state/session-table.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';

@@ -4,11 +4,11 @@
  */
 import { encodeValue, type NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
+import type { ReplicaMessage } from '../../src/format/message.ts';
+import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
+import { encodeOpen, encodeStop } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import type { ReplicaMessage } from '../../src/replica/message.ts';
-import { encodeReplicaMessage } from '../../src/replica/message-codec.ts';
-import { encodeOpen, encodeStop } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 import { machine, scriptedReplica, settled } from './scripted-replica.ts';

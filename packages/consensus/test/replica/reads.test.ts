@@ -1,11 +1,11 @@
 /** Reads: who confirms each, when it is answered, and that each is answered or refused once. */
 import { type Clock, decodeValue, encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import type { Consistency, ReplicaMessage } from '../../src/format/message.ts';
 import type { Input, LogIndex, Role } from '../../src/protocol.ts';
 import type { Epochs } from '../../src/replica/epochs.ts';
-import type { Consistency, ReplicaMessage } from '../../src/replica/message.ts';
 import { Reads } from '../../src/replica/reads.ts';
-import type { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import type { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 

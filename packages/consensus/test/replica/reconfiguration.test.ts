@@ -5,11 +5,11 @@
 import { CodedError, type NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { Epoch, NextEpoch } from '../../src/format/epoch.ts';
+import type { EpochChange } from '../../src/format/message.ts';
 import type { LogIndex } from '../../src/protocol.ts';
 import type { Asker } from '../../src/replica/clients.ts';
-import type { Epoch, NextEpoch } from '../../src/replica/epoch.ts';
 import type { EpochRun } from '../../src/replica/epoch-run.ts';
-import type { EpochChange } from '../../src/replica/message.ts';
 import { Reconfiguration } from '../../src/replica/reconfiguration.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';

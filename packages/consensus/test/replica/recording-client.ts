@@ -1,8 +1,8 @@
 /** A client of which a test sees what it is told. */
 import type { ActorRef } from '@quorate/core';
+import type { ClientMessage } from '../../src/format/message.ts';
+import { decodeClientMessage } from '../../src/format/message-codec.ts';
 import type { Asker } from '../../src/replica/clients.ts';
-import type { ClientMessage } from '../../src/replica/message.ts';
-import { decodeClientMessage } from '../../src/replica/message-codec.ts';
 
 export interface RecordingClient {
   /** The client with its request of this number. */

@@ -5,13 +5,13 @@
 import type { NodeId } from '@quorate/core';
 import { MemoryFileSystem, type RecoveredLog, SnapshotStore, type WriteAheadLog } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
+import type { Epoch, EpochRecord } from '../../src/format/epoch.ts';
+import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import type { Epoch, EpochRecord } from '../../src/replica/epoch.ts';
-import { encodeBatch, encodeOpen, encodeStop } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/replica/session-table.ts';
 import { recoverState } from '../../src/replica/snapshots/recover-state.ts';
 import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/state/session-table.ts';
 import type { StateMachineDefinition } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { wordList } from './word-list.ts';

@@ -8,18 +8,18 @@ import { type NodeId, type Random, seededRandom } from '@quorate/core';
 import { type LogRecord, MemoryFileSystem, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import {
   type Epoch,
   type EpochRecord,
   type EpochStretch,
   epochLogRecord,
   recoverEpochRecord,
-} from '../../src/replica/epoch.ts';
-import { encodeBatch, encodeOpen, encodeStop } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/replica/session-table.ts';
+} from '../../src/format/epoch.ts';
+import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { type Recovery, recoverState } from '../../src/replica/snapshots/recover-state.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/state/session-table.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { wordList } from './word-list.ts';
 

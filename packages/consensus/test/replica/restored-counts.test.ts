@@ -3,12 +3,11 @@ import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { Manifest } from '../../src/cluster/backup/manifest.ts';
 import { restoredGroups } from '../../src/cluster/backup/restored-groups.ts';
+import { firstEpochRecord, recoverEpochRecord } from '../../src/format/epoch.ts';
+import { newestLevel } from '../../src/format/level.ts';
+import { encodeOpen, encodeStop } from '../../src/format/payload.ts';
 import type { Entry, LogIndex } from '../../src/protocol.ts';
-import { recoverEpochRecord } from '../../src/replica/epoch.ts';
-import { newestLevel } from '../../src/replica/level.ts';
-import { firstEpochRecord } from '../../src/replica/open-replica.ts';
-import { encodeOpen, encodeStop } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 
 const members = ['a' as NodeId];

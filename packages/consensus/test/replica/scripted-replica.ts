@@ -1,11 +1,11 @@
 /** A replica whose protocol says what a test tells it to, on a real log in memory whose calls can be held up. */
 import { type ActorRef, type Clock, type NodeId, seededRandom } from '@quorate/core';
 import { faultyFileSystem, MemoryFileSystem, SnapshotStore, WriteAheadLog } from '@quorate/storage';
+import { defaultTuning } from '../../src/format/tuning.ts';
 import type { Effect, Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocol.ts';
 import { Epochs } from '../../src/replica/epochs.ts';
 import { Replica } from '../../src/replica/replica.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
-import { defaultTuning } from '../../src/replica/tuning.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 

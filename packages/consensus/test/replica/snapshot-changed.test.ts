@@ -8,8 +8,8 @@ import {
   SnapshotStore,
 } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
+import type { ReplicaMessage } from '../../src/format/message.ts';
 import type { Reign } from '../../src/protocol.ts';
-import type { ReplicaMessage } from '../../src/replica/message.ts';
 import { SnapshotReceiver, SnapshotSender } from '../../src/replica/snapshots/snapshot-transfer.ts';
 
 const [a, b] = ['a', 'b'] as [NodeId, NodeId];

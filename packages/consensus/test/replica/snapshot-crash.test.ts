@@ -13,11 +13,11 @@ import {
   WriteAheadLog,
 } from '@quorate/storage';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
-import { defaultSessionLimits } from '../../src/replica/session-table.ts';
 import { recoverState } from '../../src/replica/snapshots/recover-state.ts';
 import { SnapshotKeeper } from '../../src/replica/snapshots/snapshot-keeper.ts';
+import { defaultSessionLimits } from '../../src/state/session-table.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { stillClock } from './keeper-of.ts';
 import { wordList } from './word-list.ts';

@@ -1,10 +1,10 @@
 /** What the keeper of snapshots must not write, or not name in the log. */
 import { MemoryFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
+import { encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { encodeOpen } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { restoreSnapshot, type SnapshotPlace, saveSnapshot } from '../../src/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { keeperOf } from './keeper-of.ts';

@@ -5,12 +5,12 @@
 import type { ActorRef, NodeId } from '@quorate/core';
 import { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { expect, test } from 'vitest';
+import { decodeReplicaMessage, encodeReplicaMessage } from '../../src/format/message-codec.ts';
+import { encodeOpen } from '../../src/format/payload.ts';
 import { encodeMessage } from '../../src/learner/message.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { decodeReplicaMessage, encodeReplicaMessage } from '../../src/replica/message-codec.ts';
-import { encodeOpen } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { restoreSnapshot, saveSnapshot } from '../../src/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { machine, scriptedReplica, settled, time } from './scripted-replica.ts';
 

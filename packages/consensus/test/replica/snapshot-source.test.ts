@@ -1,12 +1,12 @@
 /** What `snapshot` of a state machine may give: it is of one moment and comes back as it was, or nothing is saved. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { SnapshotAhead } from '../../src/replica/snapshots/snapshot-ahead.ts';
 import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { SnapshotMap } from '../../src/snapshot-map.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { SnapshotMap } from '../../src/state/snapshot-map.ts';
 import { defineStateMachine, type StateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { scriptedReplica, settled } from './scripted-replica.ts';

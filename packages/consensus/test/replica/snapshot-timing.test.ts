@@ -1,9 +1,9 @@
 /** When many small commands make a snapshot due, and when its writing pauses for commands. */
 import { expect, test } from 'vitest';
+import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { encodeBatch, encodeOpen } from '../../src/replica/payload.ts';
-import { ReplicatedState } from '../../src/replica/replicated-state.ts';
 import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { keeperOf } from './keeper-of.ts';

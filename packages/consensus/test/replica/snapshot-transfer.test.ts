@@ -2,8 +2,8 @@
 import { type CodedError, type NodeId, seededRandom } from '@quorate/core';
 import { faultyFileSystem, MemoryFileSystem, type SnapshotMeta, SnapshotStore } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
+import type { ReplicaMessage, SnapshotOffer } from '../../src/format/message.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
-import type { ReplicaMessage, SnapshotOffer } from '../../src/replica/message.ts';
 import {
   SnapshotReceiver,
   SnapshotSender,

@@ -1,8 +1,8 @@
 /** Watchers are told of changes, and forgotten when there are too many. */
 import type { ActorRef } from '@quorate/core';
 import { expect, test } from 'vitest';
+import type { ReplicaStatus } from '../../src/format/message.ts';
 import { StatusWatchers, watchersMax } from '../../src/replica/clients.ts';
-import type { ReplicaStatus } from '../../src/replica/message.ts';
 
 function setUp() {
   let position = 0;

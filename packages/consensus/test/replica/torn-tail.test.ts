@@ -10,10 +10,10 @@ import {
 import { decodeSegment, MemoryFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { manualClock } from '../../../core/test/manual-clock.ts';
+import { defaultTuning } from '../../src/format/tuning.ts';
+import { openNode } from '../../src/node/open-node.ts';
 import { raft } from '../../src/raft/raft.ts';
-import { openNode } from '../../src/replica/open-node.ts';
 import type { OpenedReplica } from '../../src/replica/open-replica.ts';
-import { defaultTuning } from '../../src/replica/tuning.ts';
 import { defineStateMachine } from '../../src/state-machine.ts';
 
 const machine = defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => ({

@@ -32,9 +32,9 @@ const { LoneServer, appendOf } = await import('../raft/lone-server.ts');
 const { Member, accept, accepted, ballot, entry, heartbeat, prepare, slot, textOf } = await import(
   '../multi-paxos/member.ts'
 );
-const { encodeStop } = await import('../../src/replica/payload.ts');
+const { encodeStop } = await import('../../src/format/payload.ts');
 const { PendingReads } = await import('../../src/replica/reads.ts');
-const { ReplicatedState } = await import('../../src/replica/replicated-state.ts');
+const { ReplicatedState } = await import('../../src/state/replicated-state.ts');
 
 type Server = InstanceType<typeof LoneServer>;
 type PaxosMember = InstanceType<typeof Member>;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { Packr, pack, unpack } from 'msgpackr';
 import { expect, test } from 'vitest';
+import { Router } from '../../src/actor/router.ts';
 import { decodeValue, encodeValue, encodeWithin, type NodeId, stateLimits } from '../../src/index.ts';
-import { Router } from '../../src/router/router.ts';
 import { kinds } from '../../src/wire/envelope.ts';
 import { decodeFrame } from '../../src/wire/frame.ts';
 

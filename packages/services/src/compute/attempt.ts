@@ -5,10 +5,10 @@ import { CodedError, encodableText, messageOf } from '@quorate/core';
 import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { ByteRange } from '../files/download.ts';
 import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
+import { type Failure, failureOf, type Outcome } from '../job-messages.ts';
 import { checkName, invalid } from '../limits.ts';
-import { checkPath } from '../names/path.ts';
+import { checkPath } from '../state/path.ts';
 import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
-import { type Failure, failureOf, type Outcome } from './job-messages.ts';
 import { withRelativePaths } from './module-path.ts';
 import type { TaskContext, TaskDefinition } from './task.ts';
 

@@ -5,9 +5,9 @@
  * given back, since other nodes may be idle.
  */
 import type { Clock, Timer } from '@quorate/core';
+import type { Assignment, News, Outcome, Report } from '../job-messages.ts';
+import { firstBatch, itemBytes } from '../state/batch.ts';
 import { type StoredValue, sizeOf } from '../value.ts';
-import { firstBatch, itemBytes } from './batch.ts';
-import type { Assignment, News, Outcome, Report } from './job-messages.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 
 /** So much work is taken ahead for each thread. */

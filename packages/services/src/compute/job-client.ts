@@ -2,9 +2,9 @@
 import { CodedError, callApart, hasCode, inTime } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
+import type { Failure, JobNews, JobTerms } from '../job-messages.ts';
 import { type Command, commandKind } from '../message.ts';
 import { fromStored, type StoredValue } from '../value.ts';
-import type { Failure, JobNews, JobTerms } from './job-messages.ts';
 
 export type OnProgress = (value: unknown, index: number) => void;
 

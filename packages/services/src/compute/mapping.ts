@@ -5,8 +5,8 @@
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';
+import { firstBatch } from '../state/batch.ts';
 import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
-import { firstBatch } from './batch.ts';
 import type { Finished, JobClient, OnProgress } from './job-client.ts';
 import { Wakeup } from './wakeup.ts';
 

@@ -1,6 +1,7 @@
 /** The way in which a worker runs tasks: in threads on a real node, in virtual time on a simulated one. */
+
+import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
-import type { Outcome } from './job-messages.ts';
 
 export interface RunningAttempt {
   /** Resolves when the code has ended, in whatever way. */

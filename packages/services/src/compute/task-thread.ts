@@ -2,10 +2,10 @@
 import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads';
 import { CodedError, hasCode, loadModule, systemClock, type Timer } from '@quorate/core';
 import type { ByteRange } from '../files/download.ts';
+import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
 import { type AttemptHost, failureOfThrown, runAttempt } from './attempt.ts';
 import { receiveBytes } from './byte-port.ts';
-import type { Outcome } from './job-messages.ts';
 import { moduleUrlOf } from './module-path.ts';
 import { asTask, type TaskDefinition } from './task.ts';
 

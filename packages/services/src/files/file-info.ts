@@ -1,5 +1,5 @@
 /** What `stat` tells. */
-import { lastNameOf } from '../names/path.ts';
+import { lastNameOf } from '../state/path.ts';
 import type { Manifest } from './manifest.ts';
 
 /** A version of a file as the cluster has it. */

@@ -13,7 +13,7 @@ import {
   type ReadSet,
   type Write,
 } from '../message.ts';
-import { parentOf, rootPath } from '../names/path.ts';
+import { parentOf, rootPath } from '../state/path.ts';
 import { sizeOf } from '../value.ts';
 import { FileInfo, type StoredFile } from './file-info.ts';
 import { decodeManifest, encodeManifest, keyPrefix, type Manifest } from './manifest.ts';

@@ -14,7 +14,7 @@ import { conditionsOf } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFlag, checkFunction, invalid } from '../limits.ts';
-import { checkPath, rootPath } from '../names/path.ts';
+import { checkPath, rootPath } from '../state/path.ts';
 import { BlockClient } from './block-client.ts';
 import type { CheckReport } from './check-report.ts';
 import { Download, type DownloadParts } from './download.ts';
@@ -38,11 +38,11 @@ import {
   settingsOf,
   type WriteFileOptions,
 } from './options.ts';
-import type { Repairer } from './repairer.ts';
+import type { Repairer } from './repair/repairer.ts';
+import { type FileStore, filesGroupName, openFileStore, startUpkeep } from './repair/upkeep.ts';
 import { noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Turns } from './turns.ts';
-import { type FileStore, filesGroupName, openFileStore, startUpkeep } from './upkeep.ts';
 import { Upload, type UploadParts } from './upload.ts';
 import { UploadLeases } from './upload-leases.ts';
 import { WriteFence } from './write-fence.ts';

@@ -2,11 +2,11 @@
 import type { NeededFile } from '@quorate/consensus';
 import { pagesOf } from '../client/pages.ts';
 import type { EntryRow, Page } from '../message.ts';
-import { ServicesState } from '../services-state.ts';
-import { defaultHistoryLimits } from '../watch/history.ts';
-import { folderOf } from './block-disk.ts';
+import { defaultHistoryLimits } from '../state/history.ts';
+import { ServicesState } from '../state/services-state.ts';
 import { blockActorName } from './block-message.ts';
 import { blocksOf, decodeManifest, keyPrefix } from './manifest.ts';
+import { folderOf } from './node/block-disk.ts';
 
 /** @param saved a snapshot of the group that has the manifests */
 export async function* neededBlocks(saved: AsyncIterable<Uint8Array>): AsyncGenerator<NeededFile> {

@@ -2,8 +2,8 @@
 import type { CallOptions } from '@quorate/consensus';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
-import { blockBytesMax } from './block-disk.ts';
 import type { CheckProgress } from './check-report.ts';
+import { blockBytesMax } from './node/block-disk.ts';
 
 /** How this object writes files, and looks after all of them. */
 export interface FilesOptions extends CallOptions {

@@ -9,6 +9,7 @@ import {
 import { CodedError, callApart, type Random, seededRandom } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
+import { type Entry, entryOf } from '../client/entry.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { HeldLease } from '../lease/held-lease.ts';
 import type { Lease, LeaseOptions } from '../lease/lease.ts';
@@ -28,7 +29,6 @@ import { transact } from '../transactions/transact.ts';
 import type { Transaction } from '../transactions/transaction.ts';
 import { toStored } from '../value.ts';
 import type { Subscription } from '../watch/subscription.ts';
-import { type Entry, entryOf } from './entry.ts';
 import { KeyCalls } from './key-calls.ts';
 import { type Change, type WatchOptions, watchKeys } from './watch-keys.ts';
 

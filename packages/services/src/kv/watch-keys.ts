@@ -6,6 +6,7 @@
  */
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError, hasCode, messageOf } from '@quorate/core';
+import { entryOf } from '../client/entry.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { checkFlag } from '../limits.ts';
@@ -17,7 +18,6 @@ import { fromStored } from '../value.ts';
 import { follow, memoryOf, readAheadBytes } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
 import { type Cursor, changeCursors, cursorAt, listingCursors, parseCursor, refuseCursor } from './cursor.ts';
-import { entryOf } from './entry.ts';
 
 /** A write or a deletion. The changes of one transaction in one shard have the same revision. */
 export type Change<T = unknown> = {

@@ -12,9 +12,9 @@ import { type AcquireOptions, type Lock, wishOf } from '../lock/lock.ts';
 import { LockRequests } from '../lock/lock-requests.ts';
 import { type Conditions, commandKind, type LockWish, type NodeRow, type Page } from '../message.ts';
 import { isSharded, openRoot } from '../shard/layout.ts';
+import { checkPath, lastNameOf, rootPath } from '../state/path.ts';
 import { fromStored, type StoredValue, toStored } from '../value.ts';
 import type { Subscription } from '../watch/subscription.ts';
-import { checkPath, lastNameOf, rootPath } from './path.ts';
 import { type NameEvent, watchName } from './watch-name.ts';
 
 /** A file or directory, without its contents. */

@@ -3,9 +3,9 @@ import type { CallOptions } from '@quorate/consensus';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { LeaseKeeper, LeaseState } from '../lease/lease-keeper.ts';
 import type { ChangeRow, Position } from '../message.ts';
+import { prefixOf } from '../state/path.ts';
 import { follow } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
-import { prefixOf } from './path.ts';
 
 /** What happened at a watched path, or to the session. A read after an event sees what it tells of. */
 export type NameEvent =

@@ -3,7 +3,7 @@ import type { GroupSource } from '@quorate/consensus';
 import type { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { commandKind } from '../message.ts';
-import { historyLimitsOf } from '../watch/history.ts';
+import { historyLimitsOf } from '../state/history.ts';
 import { fixLayout, type LayoutOptions } from './layout.ts';
 import { PlacementPlan } from './placement.ts';
 import { Rebalancer } from './rebalancer.ts';

@@ -9,8 +9,8 @@ import type { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
 import { type Conditions, commandKind, type TransactionId } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
-import type { Access } from './key-locks.ts';
-import { overdueAfterMs } from './participant.ts';
+import type { Access } from '../state/key-locks.ts';
+import { overdueAfterMs } from '../state/participant.ts';
 import { isLocked, type LockedError, type Recovery } from './recovery.ts';
 
 /** What a transaction has read and wants to write in one shard. */

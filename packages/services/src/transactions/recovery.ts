@@ -17,7 +17,7 @@ import {
   type Unfinished,
 } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
-import { overdueAfterMs } from './participant.ts';
+import { overdueAfterMs } from '../state/participant.ts';
 
 const retryAfterMs = 100;
 /** With less time left, nothing is tried again. */

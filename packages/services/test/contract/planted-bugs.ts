@@ -4,8 +4,8 @@ import { clockRateRatioMax, NotYet } from '@quorate/consensus';
 import { CodedError, type Timer } from '@quorate/core';
 import { stampsByWallClock } from '../../../simulation/test/guards/lease-time.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
-import type { LockTable } from '../../src/lock/lock-table.ts';
 import { commandKind } from '../../src/message.ts';
+import type { LockTable } from '../../src/state/lock-table.ts';
 import { openServicesGroup } from './counting-machine.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
@@ -17,8 +17,8 @@ import type { TestCluster } from './test-cluster.ts';
 import * as transactions from './transactions.ts';
 
 const kv = 'services/src/kv/kv.ts#Kv';
-const state = 'services/src/services-state.ts#ServicesState';
-const lockTable = 'services/src/lock/lock-table.ts#LockTable';
+const state = 'services/src/state/services-state.ts#ServicesState';
+const lockTable = 'services/src/state/lock-table.ts#LockTable';
 const certainForMs = 'services/src/lease/lease-keeper.ts#LeaseKeeper#certainForMs';
 
 const noWakeEntries = doesNothing('consensus/src/replica/proposals.ts#Proposals#proposeWake');
@@ -61,12 +61,12 @@ function leaderEndsLeases(cluster: () => TestCluster): Removal[] {
 function newLeaderEndsLeases(): Removal[] {
   let isNewLeader = false;
   return [
-    method('consensus/src/replica/lease-time.ts#LeaseTime#apply', (apply) => (self, stamp) => {
+    method('consensus/src/state/lease-time.ts#LeaseTime#apply', (apply) => (self, stamp) => {
       isNewLeader = stamp.reign > self.reign;
       apply.call(self, stamp);
     }),
     method(`${state}#wakeAtMs`, (wakeAtMs) => (self) => (isNewLeader ? 0 : wakeAtMs.call(self))),
-    method('services/src/lease/lease-table.ts#LeaseTable#due', (due) => (self) => {
+    method('services/src/state/lease-table.ts#LeaseTable#due', (due) => (self) => {
       if (!isNewLeader) return due.call(self);
       isNewLeader = false;
       return [...self.rows()].map(([lease]) => lease);
@@ -107,7 +107,7 @@ export const plantedBugs: readonly PlantedBug[] = [
       const asked = new Set<object>();
       return [
         method(
-          'services/src/watch/history.ts#History#changesAfter',
+          'services/src/state/history.ts#History#changesAfter',
           (changesAfter) => (self, position, prefix) => {
             if (asked.has(self) || position === self.startFor(prefix) || position === 0)
               return changesAfter.call(self, position, prefix);
@@ -124,7 +124,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'the floor of the history is off by one',
     plant: () => [
       method(
-        'services/src/watch/history.ts#History#changesAfter',
+        'services/src/state/history.ts#History#changesAfter',
         (changesAfter) => (self, position, prefix) => {
           const answer = changesAfter.call(self, position, prefix);
           return answer.refused ? changesAfter.call(self, position + 1, prefix) : answer;
@@ -169,7 +169,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'only half of the idle time counts',
     plant: () => [
       method(
-        'consensus/src/replica/lease-time.ts#LeaseTime#apply',
+        'consensus/src/state/lease-time.ts#LeaseTime#apply',
         (apply) => (self, stamp) => apply.call(self, { ...stamp, timeMs: Math.floor(stamp.timeMs / 2) }),
       ),
     ],

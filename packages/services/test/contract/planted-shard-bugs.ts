@@ -1,9 +1,9 @@
 /** The bugs for the tests of shards and of transactions over them. */
 
 import { decodeValue } from '@quorate/core';
+import { decodeReplicaMessage } from '../../../consensus/src/format/message-codec.ts';
 import { answer } from '../../../consensus/src/replica/clients.ts';
-import { decodeReplicaMessage } from '../../../consensus/src/replica/message-codec.ts';
-import type { ReplicatedState } from '../../../consensus/src/replica/replicated-state.ts';
+import type { ReplicatedState } from '../../../consensus/src/state/replicated-state.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import type { ShardAccess } from '../../src/transactions/coordinator.ts';
 import { doesNothing, onlyWrittenKeys, type PlantedBug, validatesOnly } from './planting.ts';
@@ -13,14 +13,14 @@ import * as transactions from './transactions.ts';
 import * as twoPhase from './two-phase-commit.ts';
 
 const coordinator = 'services/src/transactions/coordinator.ts#Coordinator';
-const participant = 'services/src/transactions/participant.ts#Participant';
+const participant = 'services/src/state/participant.ts#Participant';
 
 /** A replica that a move has left behind keeps its state for a while, and answers reads from it. */
 function formerMembersAnswer(cluster: () => TestCluster): Removal[] {
   const leftBehind = new Map<object, ReplicatedState>();
   let lastApplied: ReplicatedState;
   return [
-    method('consensus/src/replica/replicated-state.ts#ReplicatedState#apply', (apply) => (self, entry) => {
+    method('consensus/src/state/replicated-state.ts#ReplicatedState#apply', (apply) => (self, entry) => {
       lastApplied = self;
       return apply.call(self, entry);
     }),
@@ -29,7 +29,7 @@ function formerMembersAnswer(cluster: () => TestCluster): Removal[] {
       sealed.call(self, next);
     }),
     method(
-      'consensus/src/replica/replica-slot.ts#ReplicaSlot#place',
+      'consensus/src/node/replica-slot.ts#ReplicaSlot#place',
       (place) => (self, placement) => cluster().clock.after(20_000, () => place.call(self, placement)),
     ),
     method('consensus/src/replica/replica.ts#Replica#receive', (receive) => (self, wire, client, from) => {
@@ -66,7 +66,7 @@ export const plantedShardBugs: readonly PlantedBug[] = [
     bug: 'a client asks only the members that it knows',
     plant: () => [
       method(
-        'consensus/src/cluster/leader-view.ts#LeaderView#heard',
+        'consensus/src/client/leader-view.ts#LeaderView#heard',
         (heard) => (self, status) =>
           status.role !== 'absent' && self.nodes.includes(status.node) && heard.call(self, status),
       ),
@@ -165,10 +165,7 @@ export const plantedShardBugs: readonly PlantedBug[] = [
     bug: 'a listed prefix is not locked',
     plant: () => [
       doesNothing(`${participant}#checkList`),
-      method(
-        'services/src/transactions/key-locks.ts#KeyLocks#holderOf',
-        () => (self, key) => self.writerOf(key),
-      ),
+      method('services/src/state/key-locks.ts#KeyLocks#holderOf', () => (self, key) => self.writerOf(key)),
     ],
     red: /the room is booked twice/,
   },

@@ -1,7 +1,7 @@
 /** Which folders the write of a block syncs, and what it does with the remains of an earlier one. */
 import { diskError, type FileSystem, MemoryFileSystem } from '@quorate/storage';
 import { expect, test, vi } from 'vitest';
-import { BlockDisk } from '../../src/files/block-disk.ts';
+import { BlockDisk } from '../../src/files/node/block-disk.ts';
 
 const blocks = '/a/services/blocks';
 const above = [blocks, '/a/services', '/a'];

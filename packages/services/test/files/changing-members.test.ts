@@ -114,6 +114,6 @@ describe.each(algorithms)('%s', (algorithm) => {
 });
 
 test('red when nodes leave without a hand-over', async () => {
-  await takeOut([doesNothing('services/src/files/block-hand-over.ts#BlockHandOver#run')]);
+  await takeOut([doesNothing('services/src/files/repair/block-hand-over.ts#BlockHandOver#run')]);
   await expect(play({ seed: 1 }).finally(putAllBack)).rejects.toThrow(/was lost/);
 });

@@ -217,7 +217,7 @@ describe('a sweep with more than a page of manifests', () => {
   test('sees a file that is renamed into a page that it has read', renames);
 
   test('red when the pages are taken for one moment', async () => {
-    await takeOut([doesNothing('services/src/files/references.ts#ReferenceReader#applyChanges')]);
+    await takeOut([doesNothing('services/src/files/repair/references.ts#ReferenceReader#applyChanges')]);
     await expect(renames().finally(putAllBack)).rejects.toThrow(/no node gave an intact copy/);
   });
 });

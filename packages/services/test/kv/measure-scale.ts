@@ -16,8 +16,8 @@ import { Kv } from '@quorate/services';
 import { nodeFileSystem, SnapshotStore } from '@quorate/storage';
 import { pagesOf } from '../../src/client/pages.ts';
 import { commandKind, type EntryRow, type Page } from '../../src/message.ts';
-import { ServicesState } from '../../src/services-state.ts';
-import { defaultHistoryLimits } from '../../src/watch/history.ts';
+import { defaultHistoryLimits } from '../../src/state/history.ts';
+import { ServicesState } from '../../src/state/services-state.ts';
 
 const sizes = [100_000, 1_000_000];
 const rounds = 5;

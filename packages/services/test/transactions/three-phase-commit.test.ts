@@ -1,9 +1,9 @@
 /** Three-phase commit on the simulator's network and clocks: correct within its assumptions, split by a partition. */
 import { type NodeId, NodeRuntime, seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { SimulatedNetwork } from '../../../simulation/src/simulated-network.ts';
-import { Trace } from '../../../simulation/src/trace.ts';
-import { NodeClock, VirtualTime } from '../../../simulation/src/virtual-time.ts';
+import { SimulatedNetwork } from '../../../simulation/src/cluster/simulated-network.ts';
+import { Trace } from '../../../simulation/src/cluster/trace.ts';
+import { NodeClock, VirtualTime } from '../../../simulation/src/cluster/virtual-time.ts';
 import {
   type ThreePhaseOutcome,
   type ThreePhaseTransaction,

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { optionInvalid } from '@quorate/core';
-import { decodedFile } from '../decoded-text.ts';
+import { decodedFile } from '../history/decoded-text.ts';
 import { parseTranscript, renderTranscript, type Transcript } from './transcript.ts';
 
 const folder = new URL('../../scenarios/', import.meta.url);

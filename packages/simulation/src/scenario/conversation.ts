@@ -1,10 +1,10 @@
 /** The calls of a scenario's clients and their answers, as lines of the transcript and as a history to check. */
 import type { Client, Consistency, Session } from '@quorate/consensus';
 import { CodedError, encodeValue, hasCode, optionInvalid } from '@quorate/core';
-import { HistoryRecorder } from '../history-recorder.ts';
-import { NULL_VALUE } from '../history-value.ts';
-import { checkLinearizability } from '../linearizability.ts';
-import type { RegisterAnswer, RegisterAudit, RegisterCommand, RegisterQuery } from '../registers.ts';
+import type { RegisterAnswer, RegisterAudit, RegisterCommand, RegisterQuery } from '../cluster/registers.ts';
+import { HistoryRecorder } from '../history/history-recorder.ts';
+import { NULL_VALUE } from '../history/history-value.ts';
+import { checkLinearizability } from '../history/linearizability.ts';
 
 type RegisterSession = Session<RegisterCommand, RegisterQuery, boolean | null, RegisterAnswer>;
 

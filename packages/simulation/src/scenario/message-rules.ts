@@ -13,8 +13,8 @@ import {
   type NodeId,
   optionInvalid,
 } from '@quorate/core';
-import type { Sorter } from '../simulated-network.ts';
-import type { VirtualTime } from '../virtual-time.ts';
+import type { Sorter } from '../cluster/simulated-network.ts';
+import type { VirtualTime } from '../cluster/virtual-time.ts';
 
 /** What scenarios call a message, and what the protocols call it. */
 const messageTypes: Readonly<Record<string, readonly string[]>> = {

@@ -21,7 +21,7 @@
 import { algorithms } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { isBuiltIn } from '../algorithms.ts';
-import { NO_TEXT } from '../decoded-text.ts';
+import { NO_TEXT } from '../history/decoded-text.ts';
 
 export interface Command {
   /** Counted from 1. */

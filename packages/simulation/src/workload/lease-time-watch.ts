@@ -10,7 +10,7 @@ import {
   type Proposal,
   type Protocol,
 } from '@quorate/consensus';
-import type { VirtualTime } from '../virtual-time.ts';
+import type { VirtualTime } from '../cluster/virtual-time.ts';
 
 /** Stamps are whole milliseconds. */
 const roundingMs = 1;

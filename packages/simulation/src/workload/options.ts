@@ -9,8 +9,8 @@ import {
 } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { algorithmSource } from '../algorithms.ts';
-import type { Calmable } from '../circumstances.ts';
-import { type StrikeKind, strikeKinds } from '../fault-plan.ts';
+import type { Calmable } from '../cluster/circumstances.ts';
+import { type StrikeKind, strikeKinds } from '../cluster/fault-plan.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
 export type AnyDefinition = StateMachineDefinition<any, any, any, any>;

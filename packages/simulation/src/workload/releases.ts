@@ -1,6 +1,6 @@
 /** Which state machines each process of a simulation starts with: those of the options, until others are deployed. */
 import type { GroupMachines } from '@quorate/consensus';
-import { SimulatedMachines } from '../simulated-machines.ts';
+import { SimulatedMachines } from '../cluster/simulated-machines.ts';
 import type { AnyDefinition, ClusterSimulationOptions } from './options.ts';
 
 /** The state machines of one release of an app, as the options of `simulateCluster` name them. */

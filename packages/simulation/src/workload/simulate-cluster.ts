@@ -3,9 +3,9 @@
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { messageOf, optionInvalid } from '@quorate/core';
 import { loadAlgorithm } from '../algorithms.ts';
-import type { StrikeCounts } from '../fault-injector.ts';
-import type { FaultCounts } from '../simulated-cluster.ts';
-import type { NetworkCounts } from '../simulated-network.ts';
+import type { StrikeCounts } from '../cluster/fault-injector.ts';
+import type { FaultCounts } from '../cluster/simulated-cluster.ts';
+import type { NetworkCounts } from '../cluster/simulated-network.ts';
 import { type AnyDefinition, type ClusterSimulationOptions, checkOptions } from './options.ts';
 import { WorkloadCluster } from './workload-cluster.ts';
 import { WorkloadRun } from './workload-run.ts';

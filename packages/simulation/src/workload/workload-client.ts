@@ -29,7 +29,7 @@ import {
 } from '@quorate/consensus';
 import { type Clock, type NodeId, optionInvalid } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
-import type { ClientNode } from '../simulated-cluster.ts';
+import type { ClientNode } from '../cluster/simulated-cluster.ts';
 import { type AnyDefinition, withAlgorithmSource } from './options.ts';
 import type { WorkloadRun } from './workload-run.ts';
 

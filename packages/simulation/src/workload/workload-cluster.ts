@@ -1,7 +1,7 @@
 /** A simulated cluster as a workload sees it. */
 import type { ChangeOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
 import type { Random } from '@quorate/core';
-import { appName } from '../simulated-app.ts';
+import { appName } from '../cluster/simulated-app.ts';
 import { type AnyDefinition, checkAmong, checkRelease, withAlgorithmSource } from './options.ts';
 import type { Release } from './releases.ts';
 import { ScriptedFaults } from './scripted-faults.ts';

@@ -19,16 +19,16 @@ import {
   seededRandom,
 } from '@quorate/core';
 import { algorithmSource, loadSimulatedProtocol } from '../algorithms.ts';
-import { calmable, calmNetwork, drawCircumstances } from '../circumstances.ts';
-import { FaultInjector } from '../fault-injector.ts';
-import { drawFaultPlan, type StrikeKind } from '../fault-plan.ts';
-import { describeReplicas, haveAllApplied } from '../run-judgement.ts';
-import { runPhase } from '../run-phase.ts';
-import { SafetyWatch } from '../safety-watch.ts';
-import { appName, SimulatedApp } from '../simulated-app.ts';
-import { type ClientNode, memberNames, SimulatedCluster } from '../simulated-cluster.ts';
-import { Trace } from '../trace.ts';
-import { VirtualTime } from '../virtual-time.ts';
+import { calmable, calmNetwork, drawCircumstances } from '../cluster/circumstances.ts';
+import { FaultInjector } from '../cluster/fault-injector.ts';
+import { drawFaultPlan, type StrikeKind } from '../cluster/fault-plan.ts';
+import { describeReplicas, haveAllApplied } from '../cluster/run-judgement.ts';
+import { runPhase } from '../cluster/run-phase.ts';
+import { SafetyWatch } from '../cluster/safety-watch.ts';
+import { appName, SimulatedApp } from '../cluster/simulated-app.ts';
+import { type ClientNode, memberNames, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import { Trace } from '../cluster/trace.ts';
+import { VirtualTime } from '../cluster/virtual-time.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
 import { type AnyDefinition, type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
 import { Releases } from './releases.ts';

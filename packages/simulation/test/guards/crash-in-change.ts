@@ -20,7 +20,7 @@ const append = (
   ) => void,
 ): Removal =>
   method(
-    'storage/src/wal.ts#WriteAheadLog#append',
+    'storage/src/wal/wal.ts#WriteAheadLog#append',
     (original) => (self, records, durable) =>
       spoil((what, then) => original.call(self, what, then), records, durable),
   );
@@ -58,14 +58,14 @@ export const plantedCrashGuards: readonly PlantedCrashGuard[] = [
   },
   {
     guard: 'the epoch record wins over the start options; it is not read',
-    removals: [rule('consensus/src/replica/epoch.ts#recoverEpochRecord', () => () => undefined)],
+    removals: [rule('consensus/src/format/epoch.ts#recoverEpochRecord', () => () => undefined)],
     red: /went from epoch 2 back to 1/,
   },
   {
     guard: 'the epoch record names the earlier epochs that the state is built from; it names none',
     removals: [
       rule(
-        'consensus/src/replica/epoch.ts#epochLogRecord',
+        'consensus/src/format/epoch.ts#epochLogRecord',
         (original) => (group, epochRecord) => original(group, { ...epochRecord, previousEpochs: [] }),
       ),
     ],

@@ -166,7 +166,7 @@ export const electionAndCommitGuards: readonly PlantedGuard[] = [
     guard: 'what may have happened is never told as a failure; it is',
     removals: [
       rule(
-        'consensus/src/cluster/waiting-call.ts#expire',
+        'consensus/src/client/waiting-call.ts#expire',
         (original) => (calls, nowMs, votingRole) =>
           original(calls, nowMs, { ...votingRole, mayHappen: false }),
       ),

@@ -132,7 +132,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'who leaves goes when a majority has entered the new epoch; when its leader has',
     removals: [
       method(
-        'consensus/src/cluster/client.ts#Client#establishedIn',
+        'consensus/src/client/client.ts#Client#establishedIn',
         () =>
           (self, ...when) =>
             self.leaderIn(...when),
@@ -146,7 +146,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     standsBehindOthers: true,
     guard:
       'who leaves serves the epoch before until the next is established, and brings along who is left behind; it does neither',
-    removals: [rule('consensus/src/replica/epoch.ts#isEstablished', () => () => true), leavesBehind],
+    removals: [rule('consensus/src/format/epoch.ts#isEstablished', () => () => true), leavesBehind],
     red: /not within 2000 ms: d is in epoch 4/,
   },
   {
@@ -155,7 +155,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'what a member may do in an epoch is what the epoch says; it is what it did in the one before',
     removals: [
       rule(
-        'consensus/src/replica/epoch.ts#votingRoleIn',
+        'consensus/src/format/epoch.ts#votingRoleIn',
         () =>
           ({ members }, { node, before }) =>
             members.includes(node) ? before : 'learner',
@@ -181,7 +181,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '52-ended-epoch-rests',
     protocols: paxos,
     guard: 'a leader in whose epoch nobody says anything speaks first; it stays silent',
-    removals: [rule('consensus/src/replica/epoch.ts#hasToSpeakFirst', () => () => false)],
+    removals: [rule('consensus/src/format/epoch.ts#hasToSpeakFirst', () => () => false)],
     red: /not within 4000 ms: earlier epochs rest/,
   },
   {
@@ -202,14 +202,14 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '52-ended-epoch-rests',
     protocols: both,
     guard: 'the epoch before is served until the next is established, and no longer; for ever',
-    removals: [rule('consensus/src/replica/epoch.ts#isEstablished', () => () => false)],
+    removals: [rule('consensus/src/format/epoch.ts#isEstablished', () => () => false)],
     red: /not within 4000 ms: earlier epochs rest/,
   },
   {
     scenario: '52-ended-epoch-rests',
     protocols: both,
     guard: 'the present leader leads the next epoch first, where it can; the last of the members does',
-    removals: [rule('consensus/src/replica/epoch.ts#designateLeader', () => (members) => members.at(-1))],
+    removals: [rule('consensus/src/format/epoch.ts#designateLeader', () => (members) => members.at(-1))],
     red: /: c leads/,
   },
   {
@@ -226,7 +226,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'the end of an epoch can be read by all; it bears the name of its leader',
     removals: [
-      rule('consensus/src/replica/payload.ts#encodeStop', (original) => (next, nonce) => {
+      rule('consensus/src/format/payload.ts#encodeStop', (original) => (next, nonce) => {
         const payload = original(next, nonce) as Uint8Array;
         const [stop] = decodeValue(payload.subarray(1)) as unknown[];
         return Uint8Array.of(payload[0] ?? 0, ...encodeValue([stop, `${next.designatedLeader}/${nonce}`]));
@@ -240,7 +240,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'who has only learned votes where its disk is named; where its name is',
     removals: [
       rule(
-        'consensus/src/replica/epoch.ts#votingRoleIn',
+        'consensus/src/format/epoch.ts#votingRoleIn',
         (original) => (epoch, member) => original(epoch, { ...member, before: 'voter' }),
       ),
     ],
@@ -252,7 +252,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'a member votes with the disk that the epoch knows it by; with any',
     removals: [
       rule(
-        'consensus/src/replica/epoch.ts#votingRoleIn',
+        'consensus/src/format/epoch.ts#votingRoleIn',
         () =>
           ({ members }, { node }) =>
             members.includes(node) ? 'voter' : 'learner',
@@ -290,14 +290,14 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '57-order-asked-again',
     protocols: both,
     guard: 'an order is carried out in the epoch for which it was meant; in any',
-    removals: [rule('consensus/src/replica/epoch.ts#isMeantFor', () => () => true)],
+    removals: [rule('consensus/src/format/epoch.ts#isMeantFor', () => () => true)],
     red: /epoch 4|- change to a b/,
   },
   {
     scenario: '58-after-the-end',
     protocols: both,
     guard: 'what stands behind the end of an epoch is not applied; it is',
-    removals: [rule('consensus/src/replica/epoch.ts#isLastOfEpoch', () => () => false)],
+    removals: [rule('consensus/src/format/epoch.ts#isLastOfEpoch', () => () => false)],
     red: /stops|beyond its commit|different states/,
   },
   {
@@ -327,7 +327,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     standsBehindOthers: true,
     guard:
       'the epoch before is served until the next is established, and who is left behind all the same is brought along with a snapshot; neither is so',
-    removals: [rule('consensus/src/replica/epoch.ts#isEstablished', () => () => true), leavesBehind],
+    removals: [rule('consensus/src/format/epoch.ts#isEstablished', () => () => true), leavesBehind],
     red: /not within 3000 ms: b is in epoch 2/,
   },
   {
@@ -342,14 +342,16 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '67-replacement-given-up',
     protocols: both,
     guard: 'members are changed when so many of the next can vote that they are a quorum; at once',
-    removals: [rule('consensus/src/cluster/replace-check.ts#votersNeeded', () => () => 0)],
+    removals: [rule('consensus/src/groups/epoch-order.ts#votersNeeded', () => () => 0)],
     red: /order of members a c -> ERR_OUTCOME_UNKNOWN|not within 1000 ms: a c vote/,
   },
   {
     scenario: '68-replaced-amid-an-order',
     protocols: both,
     guard: 'a disk is taken away when no order from before can take effect any more; at once',
-    removals: [rule('consensus/src/cluster/replace-check.ts#nothingUnderWay', () => async () => undefined)],
+    removals: [
+      rule('consensus/src/membership/replace-check.ts#nothingUnderWay', () => async () => undefined),
+    ],
     red: /not within 1000 ms: a b c d vote/,
   },
 ];

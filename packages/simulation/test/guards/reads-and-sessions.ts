@@ -2,7 +2,7 @@
 import { both, method, type PlantedGuard, paxos, raft, rule } from './removal.ts';
 
 export const forgetsSessions = method(
-  'consensus/src/replica/session-table.ts#SessionTable#restore',
+  'consensus/src/state/session-table.ts#SessionTable#restore',
   () => () => undefined,
 );
 
@@ -17,11 +17,11 @@ const ownTimeMs = (table: object, logTimeMs: number): number => {
 /** Both look at that clock: a session is as old as the one says, since what the other said. */
 const expireByOwnClock = [
   method(
-    'consensus/src/replica/session-table.ts#SessionTable#open',
+    'consensus/src/state/session-table.ts#SessionTable#open',
     (original) => (self, name, nonce, nowMs) => original.call(self, name, nonce, ownTimeMs(self, nowMs)),
   ),
   method(
-    'consensus/src/replica/session-table.ts#SessionTable#record',
+    'consensus/src/state/session-table.ts#SessionTable#record',
     (original) => (self, header, results, nowMs) =>
       original.call(self, header, results, ownTimeMs(self, nowMs)),
   ),
@@ -71,7 +71,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard:
       'a lease is shorter than the time for which followers stick to their leader by as much as clocks may differ; it is as long',
-    removals: [rule('consensus/src/replica/clock-bound.ts#leaseMsFor', () => (stickinessMs) => stickinessMs)],
+    removals: [rule('consensus/src/format/clock-bound.ts#leaseMsFor', () => (stickinessMs) => stickinessMs)],
     red: /not linearizable: .* saw 1 in key "x"/,
   },
   {

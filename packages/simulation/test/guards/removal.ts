@@ -5,7 +5,7 @@
  * Production code has nothing for this.
  */
 import type { Protocol, StateMachineDefinition } from '@quorate/consensus';
-import { type PlantedBug, plantedBugs } from '../../src/planted-bugs.ts';
+import { type PlantedBug, plantedBugs } from '../../src/seeds/planted-bugs.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: guards of every shape are replaced here
 export type AnyFunction = (...values: any[]) => any;
@@ -68,7 +68,7 @@ export const method = (path: string, spoil: (original: AnyFunction) => AnyFuncti
 export const disk = (
   change: (file: Record<string, AnyFunction>, system: Record<string, AnyFunction>) => void,
 ): Removal =>
-  rule('storage/src/faulty-file-system.ts#faultyFileSystem', (original) => (inner, options) => {
+  rule('storage/src/disk/faulty-file-system.ts#faultyFileSystem', (original) => (inner, options) => {
     const system = original(inner, options);
     const { open } = system;
     system.open = async (...where: unknown[]) => {

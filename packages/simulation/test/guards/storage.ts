@@ -12,11 +12,11 @@ import {
   rule,
 } from './removal.ts';
 
-const judgeTail = rule('storage/src/tail-verdict.ts#judgeTail', () => () => 'torn');
+const judgeTail = rule('storage/src/wal/tail-verdict.ts#judgeTail', () => () => 'torn');
 
 /** Snapshots are trusted as those of a machine that cannot have a second instance. */
 export const noSnapshotTrial = method(
-  'consensus/src/replica/snapshots/shared-state.ts#SharedStateDetector#isShared',
+  'consensus/src/state/shared-state.ts#SharedStateDetector#isShared',
   () => async () => true,
 );
 
@@ -226,7 +226,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     scenario: '38-disjoint-damage',
     protocols: both,
     guard: 'a frame counts if its checksum fits; every frame counts',
-    removals: [rule('storage/src/frame.ts#isFrameIntact', () => () => true)],
+    removals: [rule('storage/src/wal/frame.ts#isFrameIntact', () => () => true)],
     red: /(log matching|state machine safety).* stops: ERR_STATE_DIVERGED/,
   },
   {
@@ -265,14 +265,14 @@ export const storageGuards: readonly PlantedGuard[] = [
     scenario: '42-non-deterministic',
     protocols: both,
     guard: 'a minority that differs stops, and without a majority all stop; nobody does',
-    removals: [rule('consensus/src/replica/state-hash.ts#judgeDivergence', () => () => ({ type: 'open' }))],
+    removals: [rule('consensus/src/state/state-hash.ts#judgeDivergence', () => () => ({ type: 'open' }))],
     red: /not within 1000 ms: c stops/,
   },
   {
     scenario: '42-non-deterministic',
     protocols: both,
     guard: 'replicas compare what their states come to; they compare results alone',
-    removals: [rule('consensus/src/replica/app-machine.ts#digestOf', () => () => null)],
+    removals: [rule('consensus/src/state/app-machine.ts#digestOf', () => () => null)],
     red: /not within 1000 ms: c stops/,
   },
   {

@@ -1,4 +1,4 @@
-/** One attempt of a backup, as its client talks to the nodes. `replica/backup/backup-source.ts` is their side. */
+/** One attempt of a backup, as its client talks to the nodes. `node/backup-source.ts` is their side. */
 import { type ActorRef, type Clock, hasCode, type NodeId, type Timer } from '@quorate/core';
 import {
   abandonedAfterMs,
@@ -6,8 +6,8 @@ import {
   encodeBackupRequest,
   type Part,
   partSchema,
-} from '../../replica/backup/message.ts';
-import type { AdminOperation } from '../admin-operation.ts';
+} from '../../format/backup-message.ts';
+import type { AdminOperation } from '../../groups/admin-operation.ts';
 
 export interface AttemptParts {
   readonly clock: Clock;

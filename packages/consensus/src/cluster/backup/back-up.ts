@@ -1,9 +1,9 @@
 /** A backup from its beginning to its end: attempts of a cut and a copy, until one of them is whole. */
 import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
-import { holdMsMax } from '../../replica/backup/message.ts';
-import type { AdminOperation } from '../admin-operation.ts';
-import { callTimeoutMsMax, timeoutMsOf } from '../waiting-call.ts';
+import { callTimeoutMsMax, timeoutMsOf } from '../../client/waiting-call.ts';
+import { holdMsMax } from '../../format/backup-message.ts';
+import type { AdminOperation } from '../../groups/admin-operation.ts';
 import { Attempt } from './attempt.ts';
 import { BackupFolder } from './backup-folder.ts';
 import { copyFiles, copyGroups, copyMemories } from './copy.ts';

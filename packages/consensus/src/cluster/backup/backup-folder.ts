@@ -1,11 +1,10 @@
 /** Writes a backup. The folder is a backup only once it has its manifest, which is written when all else is durable. */
 import { errnoOf, type File, type FileSystem, writeSealed } from '@quorate/storage';
+import { contentsName, dataName } from '../../membership/cluster-directory.ts';
 import {
   type Chunks,
   type Content,
   checkedChunks,
-  contentsName,
-  dataName,
   namesIn,
   notEmpty,
   pathOf,

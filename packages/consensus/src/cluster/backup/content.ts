@@ -3,9 +3,7 @@ import { createHash } from 'node:crypto';
 import { dirname } from 'node:path';
 import { CodedError, hasCode } from '@quorate/core';
 import { errnoOf, type File, type FileSystem } from '@quorate/storage';
-
-export const contentsName = 'contents.jsonl';
-export const dataName = 'data';
+import { dataName } from '../../membership/cluster-directory.ts';
 
 export interface Content {
   /** In hexadecimal. */

@@ -1,9 +1,9 @@
 /** Copies the snapshots of a cut, and the files and memories of the service actors, from the nodes into the folder of a backup. */
 import type { NodeId } from '@quorate/core';
-import { type Part, tryAgain } from '../../replica/backup/message.ts';
-import { eachOf, failureIn } from '../each-of.ts';
-import type { NamedGroups } from '../named-groups.ts';
-import type { MemorySaving } from '../service-actor.ts';
+import { eachOf, failureIn } from '@quorate/core/internal';
+import { type Part, tryAgain } from '../../format/backup-message.ts';
+import type { NamedGroups } from '../../groups/named-groups.ts';
+import type { MemorySaving } from '../../groups/service-actor.ts';
 import type { Attempt } from './attempt.ts';
 import type { BackupFolder } from './backup-folder.ts';
 import type { Cut } from './cut.ts';

@@ -7,16 +7,16 @@
  * new commands meanwhile only lets it succeed under load.
  */
 import { CodedError, hasCode, inTime, type NodeId } from '@quorate/core';
+import type { Client } from '../../client/client.ts';
 import {
   decodeTaken,
   holdMsMax,
   indexesSchema,
   type TakenGroup,
   tryAgain,
-} from '../../replica/backup/message.ts';
-import type { AdminOperation } from '../admin-operation.ts';
-import type { Client } from '../client.ts';
-import type { NamedGroups } from '../named-groups.ts';
+} from '../../format/backup-message.ts';
+import type { AdminOperation } from '../../groups/admin-operation.ts';
+import type { NamedGroups } from '../../groups/named-groups.ts';
 import { type Attempt, type AttemptParts, slowAnswerMsMax } from './attempt.ts';
 
 export interface CutParts extends AttemptParts {

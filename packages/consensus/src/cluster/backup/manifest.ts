@@ -5,12 +5,12 @@
 import { dirname } from 'node:path/posix';
 import { CodedError, hasCode, integer, messageOf, type NodeId, optional, text } from '@quorate/core';
 import { errnoOf, type FileSystem, readSealed } from '@quorate/storage';
+import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from '../../format/epoch.ts';
+import { checkNodes } from '../../format/names.ts';
+import { groupsMax } from '../../format/tuning.ts';
+import { checkFolderNames, contentsName } from '../../membership/cluster-directory.ts';
 import type { LogIndex } from '../../protocol.ts';
-import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from '../../replica/epoch.ts';
-import { groupsMax } from '../../replica/tuning.ts';
-import { checkFolderNames } from '../cluster-directory.ts';
-import { checkNodes } from '../options.ts';
-import { backupDamaged, type Content, checkedChunks, contentsName } from './content.ts';
+import { backupDamaged, type Content, checkedChunks } from './content.ts';
 
 export const manifestName = 'backup.json';
 /** Format 1 differs only in having no memories. */

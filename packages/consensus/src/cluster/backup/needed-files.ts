@@ -1,6 +1,6 @@
 /** The files of service actors that the state of a group names. A backup that lacks one of them is refused. */
 import { CodedError } from '@quorate/core';
-import { SnapshotChunks } from '../../replica/snapshots/state-bytes.ts';
+import { SnapshotChunks } from '../../state/state-bytes.ts';
 import type { BackupFolder } from './backup-folder.ts';
 import type { Manifest } from './manifest.ts';
 

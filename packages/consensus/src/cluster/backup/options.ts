@@ -1,7 +1,7 @@
 /** The options of a backup and of a restore, and the checks that they share. */
 import { resolve } from 'node:path';
 import { callApart, optionInvalid } from '@quorate/core';
-import type { CallOptions } from '../waiting-call.ts';
+import type { CallOptions } from '../../client/waiting-call.ts';
 
 /** How far a backup is. */
 export interface BackupProgress {

@@ -8,6 +8,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { abortReasonOf, CodedError, invariant, type NodeId, optionInvalid, systemClock } from '@quorate/core';
+import { eachOf, failureIn } from '@quorate/core/internal';
 import {
   asDiskError,
   type FileSystem,
@@ -17,17 +18,16 @@ import {
   SnapshotStore,
   WriteAheadLog,
 } from '@quorate/storage';
-import { saveSnapshot } from '../../replica/snapshots/state-file.ts';
-import { groupsMax } from '../../replica/tuning.ts';
+import { timeoutMsOf } from '../../client/waiting-call.ts';
+import { groupsMax } from '../../format/tuning.ts';
 import {
   type ClusterIdentity,
   identityName,
   readIdentity,
   restoringName,
   writeIdentity,
-} from '../cluster-directory.ts';
-import { eachOf, failureIn } from '../each-of.ts';
-import { timeoutMsOf } from '../waiting-call.ts';
+} from '../../membership/cluster-directory.ts';
+import { saveSnapshot } from '../../replica/snapshots/state-file.ts';
 import {
   type Content,
   checkedChunks,

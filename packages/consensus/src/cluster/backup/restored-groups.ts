@@ -6,12 +6,17 @@
  */
 import type { NodeId } from '@quorate/core';
 import type { LogRecord, SnapshotPosition } from '@quorate/storage';
+import { loadProtocol } from '../../algorithm.ts';
+import {
+  beginOf,
+  type Epoch,
+  epochLogRecord,
+  foundingHardState,
+  type NextEpoch,
+} from '../../format/epoch.ts';
+import { requireKnownLevel } from '../../format/level.ts';
+import { encodePlaceGroup, encodeStop } from '../../format/payload.ts';
 import type { LogIndex } from '../../protocol.ts';
-import { type Epoch, epochLogRecord, type NextEpoch } from '../../replica/epoch.ts';
-import { beginOf, foundingHardState } from '../../replica/epochs.ts';
-import { requireKnownLevel } from '../../replica/level.ts';
-import { encodePlaceGroup, encodeStop } from '../../replica/payload.ts';
-import { loadProtocol } from '../algorithm.ts';
 import type { BackupGroup, Manifest } from './manifest.ts';
 
 export interface RestoredGroup {

@@ -6,8 +6,8 @@
  * A file on each node could not promise that, because a node may be down when the others load theirs.
  */
 import type { FileSystem } from '@quorate/storage';
-import { tryAgain } from '../../replica/backup/message.ts';
-import type { MemorySaving, ServiceActors, ServiceMemory } from '../service-actor.ts';
+import { tryAgain } from '../../format/backup-message.ts';
+import type { MemorySaving, ServiceActors, ServiceMemory } from '../../groups/service-actor.ts';
 import { type Content, checkedChunks } from './content.ts';
 
 /** By the name of the actor. */

@@ -1,9 +1,9 @@
 /** The names of the named groups, from the snapshot and the log of group 0, without running any state machine. */
 import { decodeValue } from '@quorate/core';
 import type { LogInspection, SnapshotFile } from '@quorate/storage';
-import { GroupCatalog } from '../../replica/group-catalog.ts';
-import { decodePayload, type Payload } from '../../replica/payload.ts';
-import { SnapshotChunks } from '../../replica/snapshots/state-bytes.ts';
+import { GroupCatalog } from '../../format/group-catalog.ts';
+import { decodePayload, type Payload } from '../../format/payload.ts';
+import { SnapshotChunks } from '../../state/state-bytes.ts';
 
 /** Where the header of a snapshot has the catalog: see `ReplicatedState.snapshot`. */
 const catalogField = 13;

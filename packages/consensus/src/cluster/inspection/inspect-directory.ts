@@ -2,10 +2,16 @@
 import { stat } from 'node:fs/promises';
 import { CodedError, messageOf } from '@quorate/core';
 import { asDiskError, errnoOf, type FileSystem, inspectLock, nodeFileSystem } from '@quorate/storage';
-import { contentsName, namesIn, verifyContent } from '../backup/content.ts';
+import {
+  contentsName,
+  identityName,
+  nodesOf,
+  readIdentity,
+  restoringName,
+} from '../../membership/cluster-directory.ts';
+import { namesIn, verifyContent } from '../backup/content.ts';
 import { contentsOf, manifestName, readManifest, summaryOf } from '../backup/manifest.ts';
 import { checkPath } from '../backup/options.ts';
-import { identityName, nodesOf, readIdentity, restoringName } from '../cluster-directory.ts';
 import { inspectNode, type NodeFindings } from './inspect-node.ts';
 import type { DirectoryReport } from './report.ts';
 

@@ -11,10 +11,10 @@ import {
   type SnapshotFile,
   type Superblock,
 } from '@quorate/storage';
-import { recoverEpochRecord } from '../../replica/epoch.ts';
-import { newestLevel } from '../../replica/level.ts';
-import { groupsMax } from '../../replica/tuning.ts';
-import { type ClusterIdentity, nodesOf } from '../cluster-directory.ts';
+import { recoverEpochRecord } from '../../format/epoch.ts';
+import { newestLevel } from '../../format/level.ts';
+import { groupsMax } from '../../format/tuning.ts';
+import { type ClusterIdentity, nodesOf } from '../../membership/cluster-directory.ts';
 import { groupNames } from './group-names.ts';
 import type { NodeReport, ReplicaReport } from './report.ts';
 

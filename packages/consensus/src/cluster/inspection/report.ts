@@ -1,7 +1,7 @@
 /** What an inspection says of a directory, as plain data. */
 import type { LockInspection } from '@quorate/storage';
+import type { ClusterIdentity } from '../../membership/cluster-directory.ts';
 import type { BackupSummary } from '../backup/manifest.ts';
-import type { ClusterIdentity } from '../cluster-directory.ts';
 
 /** What a directory holds. `problems` are what is damaged, lacking or foreign; `notes` need no action. */
 export type DirectoryReport = {

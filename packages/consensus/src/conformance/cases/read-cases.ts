@@ -1,5 +1,5 @@
 /** Reads: a leader serves them, from a state that has applied everything committed before. */
-import { clockRateRatioMax, leaseMsFor } from '../../replica/clock-bound.ts';
+import { clockRateRatioMax, leaseMsFor } from '../../format/clock-bound.ts';
 import { type CaseDefinition, must, type Trial } from '../conformance-case.ts';
 import { type AnyCluster, clusterOf, commitEverywhere, othersThan, settle } from '../settled.ts';
 

@@ -15,14 +15,16 @@ import type {
   StateHashRecord,
   WriteAheadLog,
 } from '@quorate/storage';
+import type { EpochRecord } from '../../format/epoch.ts';
+import { isMismatch } from '../../format/mismatch.ts';
+import { weightOf } from '../../format/payload.ts';
 import type { Entry, LogIndex, RecoveredState, Reign } from '../../protocol.ts';
+import { versionMissing, versionsOf } from '../../state/machine-versions.ts';
+import { ReplicatedState } from '../../state/replicated-state.ts';
+import type { SessionLimits } from '../../state/session-table.ts';
+import { type SliceClock, TimeSlices } from '../../state/time-slices.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
-import type { EpochRecord } from '../epoch.ts';
-import { versionMissing, versionsOf } from '../machine-versions.ts';
-import { weightOf } from '../payload.ts';
-import { ReplicatedState } from '../replicated-state.ts';
-import type { SessionLimits } from '../session-table.ts';
-import { digestMismatch, isMismatch, latestMark, requireMarkedState } from '../state-marks.ts';
+import { digestMismatch, latestMark, requireMarkedState } from '../state-marks.ts';
 import {
   basesOf,
   commitSnapshot,
@@ -31,7 +33,6 @@ import {
   restoreSnapshot,
   type SnapshotPlace,
 } from './state-file.ts';
-import { type SliceClock, TimeSlices } from './time-slices.ts';
 
 /** With a longer replay, the trial of an untried version begins in its middle, so that the rest is compared. */
 const shortReplayBytes = 256 * 1024;

@@ -10,10 +10,10 @@
 import type { Clock } from '@quorate/core';
 import type { LogRecord, SnapshotMeta, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { StateSnapshot } from '../../state/state-bytes.ts';
 import { SnapshotAhead } from './snapshot-ahead.ts';
 import { SnapshotPace } from './snapshot-pace.ts';
-import type { StateSnapshot } from './state-bytes.ts';
 import { type SnapshotPlace, saveSnapshot } from './state-file.ts';
 
 export interface SnapshotKeeperOptions {

@@ -7,8 +7,8 @@
  */
 import { type Clock, CodedError, type NodeId } from '@quorate/core';
 import type { SnapshotMeta, SnapshotReader, SnapshotStore, SnapshotWriter } from '@quorate/storage';
+import type { ReplicaMessage, SnapshotOffer } from '../../format/message.ts';
 import type { LogIndex, Reign } from '../../protocol.ts';
-import type { ReplicaMessage, SnapshotOffer } from '../message.ts';
 
 const silentRetriesMax = 20;
 

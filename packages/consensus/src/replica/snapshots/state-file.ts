@@ -8,12 +8,12 @@ import {
   type SnapshotStore,
   type SnapshotWriter,
 } from '@quorate/storage';
+import type { EpochRecord } from '../../format/epoch.ts';
 import type { LogIndex, Reign } from '../../protocol.ts';
-import type { EpochRecord } from '../epoch.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { failedTrialFormat, readHeader } from '../../state/snapshot-header.ts';
+import { SnapshotChunks } from '../../state/state-bytes.ts';
 import type { SnapshotPace } from './snapshot-pace.ts';
-import { SnapshotChunks } from './state-bytes.ts';
-import { failedTrialFormat, readHeader } from './state-header.ts';
 
 /** The last entry that a snapshot holds, and the epoch of that entry. */
 export interface SnapshotPlace {

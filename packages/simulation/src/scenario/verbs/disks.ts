@@ -1,7 +1,7 @@
 /** Verbs of disks: failing, hanging and full ones, and damage that no operation reports. */
 
 import { sectorBytes } from '@quorate/storage';
-import { SimulatedDisk } from '../../simulated-disk.ts';
+import { SimulatedDisk } from '../../cluster/simulated-disk.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';
 import { ScenarioFailure } from '../scenario-runner.ts';
 import { durationMs, type Verb, verb, wholeNumber } from '../verb.ts';

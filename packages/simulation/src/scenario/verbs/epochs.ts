@@ -2,7 +2,7 @@
 
 import { CodedError, invariant, type NodeId } from '@quorate/core';
 import { algorithmSource } from '../../algorithms.ts';
-import { SimulatedDisk } from '../../simulated-disk.ts';
+import { SimulatedDisk } from '../../cluster/simulated-disk.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';
 import { durationMs, type Verb, verb, wholeNumber } from '../verb.ts';
 

@@ -1,7 +1,7 @@
 /** The verb that shows the logs of nodes side by side. */
 import { decodePayload, type Entry, type LogIndex } from '@quorate/consensus';
-import type { RegisterCommand } from '../../registers.ts';
-import type { SimulatedNode } from '../../simulated-node.ts';
+import type { RegisterCommand } from '../../cluster/registers.ts';
+import type { SimulatedNode } from '../../cluster/simulated-node.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';
 import { type Verb, verb } from '../verb.ts';
 

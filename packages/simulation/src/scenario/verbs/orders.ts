@@ -6,7 +6,7 @@
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError, type NodeId } from '@quorate/core';
 import { algorithmSource } from '../../algorithms.ts';
-import type { SimulatedApp } from '../../simulated-app.ts';
+import type { SimulatedApp } from '../../cluster/simulated-app.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';
 import { durationMs, type Verb, verb } from '../verb.ts';
 

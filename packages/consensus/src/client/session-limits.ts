@@ -1,0 +1,34 @@
+/** The limits of a session in the client. Those of the replicated session table are in `state/session-table.ts`. */
+
+/** What a session may have under way; whole numbers >= 1. */
+export interface SessionLimitsOfClient {
+  /** Batches under way at once. Commands that arrive meanwhile make the next batches larger. */
+  readonly batchesInFlightMax: number;
+  /**
+   * Size of the encoded commands under way at which no further batch is sent. A leader that receives tens of megabytes
+   * at once is too busy for its heartbeats.
+   */
+  readonly bytesInFlightMax: number;
+  readonly batchCommandsMax: number;
+  /** Encoded size that a batch of several commands should not exceed. */
+  readonly batchBytesMax: number;
+  /** Commands that may be waiting, sent or not, before `propose` throws ERR_OVERLOADED. */
+  readonly outstandingMax: number;
+}
+
+/** The defaults. */
+export const defaultSessionLimitsOfClient: SessionLimitsOfClient = {
+  batchesInFlightMax: 16,
+  bytesInFlightMax: 2 << 20,
+  batchCommandsMax: 8_192,
+  batchBytesMax: 1 << 20,
+  outstandingMax: 100_000,
+};
+
+/** How many batches the sessions of one client have under way, in all groups together. */
+export interface BatchCount {
+  inFlight: number;
+}
+
+/** A batch of so many commands costs little more than they do. */
+export const largeBatchCommands = 512;

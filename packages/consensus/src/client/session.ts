@@ -1,0 +1,530 @@
+/**
+ * A session: an exactly-once identity whose reads never go back behind what it has seen.
+ *
+ * Commands are collected until the end of the turn and sent as batches. A batch is encoded once and sent again byte for
+ * byte until it is answered or no caller waits for it.
+ */
+import {
+  abortReasonOf,
+  type Clock,
+  CodedError,
+  disposalNote,
+  encodableText,
+  invariant,
+  onAbort,
+  optionInvalid,
+} from '@quorate/core';
+import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
+import { encodeBatch, encodeClose, encodeOpen, sessionNameLengthMax } from '../format/payload.ts';
+import type { ClientRequest, ClientRequests, RequestProgress } from './client-requests.ts';
+import { Queries, type QueryOptions, queryOptionNames, routeOf } from './queries.ts';
+import { type BatchCount, largeBatchCommands, type SessionLimitsOfClient } from './session-limits.ts';
+import type { Traffic } from './traffic.ts';
+import {
+  type CallOptions,
+  callBytesMax,
+  expire,
+  fail,
+  isEncodable,
+  refusalError,
+  refuseSize,
+  requireEncodable,
+  settleFirst,
+  succeed,
+  type WaitingCall,
+  waitFor,
+} from './waiting-call.ts';
+
+export interface SessionParts {
+  readonly clock: Clock;
+  readonly requests: ClientRequests;
+  /** A fresh random string. It tells this session from others of the same name. */
+  readonly nonce: () => string;
+  readonly limits: SessionLimitsOfClient;
+  /** Shared with the other sessions of the client; by default there are none. */
+  readonly batches?: BatchCount | undefined;
+  readonly traffic?: Traffic | undefined;
+  /** Whether an expired session is replaced by a new one, under which the refused commands are sent again. */
+  readonly opensAnew?: boolean;
+  /** Why no call can be served any more; undefined as long as calls can. */
+  readonly failure: () => CodedError | undefined;
+  /** Sessions with calls that were not sent yet. Other sessions are not listed, so that they can be collected. */
+  readonly unsent: Set<Pick<Session, 'rejectUnsent' | 'commandsQueued'>>;
+}
+
+interface Batch {
+  /** The session id that it was encoded with. */
+  readonly session: number;
+  readonly number: number;
+  /** Size of its payload. */
+  readonly bytes: number;
+  readonly calls: readonly WaitingCall[];
+}
+
+/**
+ * An exactly-once identity. Whatever becomes of leaders, links and nodes, each command takes effect at most once, and
+ * reads never go back behind what the session has seen. It opens itself at its first command.
+ */
+export class Session<Command = unknown, Query = unknown, Result = unknown, Answered = unknown> {
+  readonly name: string | undefined;
+  readonly #parts: SessionParts;
+  #id: number | undefined;
+  #isOpening = false;
+  /** An opening was sent and not answered, so the cluster may know this session although its id is unknown here. */
+  #mayBeOpen = false;
+  /** By the nonce the cluster recognises a former holder of the name. */
+  #nonce: string;
+  #lastUsedMs = 0;
+  #queue: WaitingCall[] = [];
+  /** At or before the earliest deadline in the queue. */
+  #queueDeadlineMs = Number.POSITIVE_INFINITY;
+  readonly #inFlight = new Map<number, Batch>();
+  readonly #batches: BatchCount;
+  #bytesInFlight = 0;
+  /** Never starts again, not even when the session is opened anew, so that no two batches in flight share a number. */
+  #lastBatch = 0;
+  #outstanding = 0;
+  #isFlushScheduled = false;
+  readonly #enqueueCall = (call: WaitingCall): void => this.#enqueue(call);
+  readonly #enqueueQuery = (call: WaitingCall, options: QueryOptions): void => {
+    const route = routeOf(options, this.#parts.requests.nodes);
+    if (route.waits && options.timeoutMs === undefined) call.deadlineMs = Number.POSITIVE_INFINITY;
+    this.#admit(call);
+    this.#queries.add(call, route);
+    this.#flushLater();
+  };
+  readonly #queries: Queries;
+  #averageResultBytes = 16;
+  #closedLine = 'the session is closed';
+  /** The call that closes this session, and whether the cluster was asked to close it. */
+  #ending: { readonly call: WaitingCall; readonly ended: Promise<unknown>; isAsked: boolean } | undefined;
+
+  /** @throws CodedError ERR_OPTION_INVALID for an invalid name */
+  constructor(name: string | undefined, parts: SessionParts) {
+    if (name !== undefined) checkSessionName(name);
+    this.name = name;
+    this.#parts = parts;
+    this.#batches = parts.batches ?? { inFlight: 0 };
+    this.#nonce = parts.nonce();
+    this.#queries = new Queries(parts.requests, parts.limits.batchBytesMax, parts.traffic);
+  }
+
+  /**
+   * Appends `command` to the log. Resolves with the result of `apply` once the command is committed, durable on a
+   * quorum, and applied at the leader. It takes effect exactly once, however often it had to be sent.
+   *
+   * @param command a MessagePack value of at most 16 MiB encoded, nested at most 60 deep; `undefined` arrives as
+   * `null`. It is encoded when it is sent, which may be turns later, so it must not change until the call has ended
+   * @throws CodedError
+   * - `ERR_COMMAND_FAILED`: `apply` threw, or returned what cannot be encoded. The command counts as applied.
+   * - `ERR_OUTCOME_UNKNOWN`: the command may still take effect. With `details.tookEffect` it did, but its result is
+   *   larger than 32 MiB, or was lost and is no longer kept. Proposing it again would make another command.
+   * - `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_SESSION_EXPIRED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`: it
+   *   did not take effect and never will. Nor with `ERR_UPGRADE_PENDING`, `ERR_MODULE_INVALID` and `ERR_FOREIGN_DATA`: the
+   *   upgrade to the app's version of the state machine is not over, has failed, or a later one has come.
+   * - When a majority of the nodes has failed for good, the code of their failure, such as `ERR_DISK_FAILED`.
+   */
+  propose(command: Command, options: CallOptions = {}): Promise<Result> {
+    const nowMs = this.#parts.clock.nowMs();
+    return waitFor(command, options, nowMs, this.#enqueueCall) as Promise<Result>;
+  }
+
+  /**
+   * Queries the state machine. How recent the state has to be is set by {@link Consistency}; the default is
+   * `linearizable`.
+   *
+   * @param query a MessagePack value of at most 16 MiB encoded, nested at most 60 deep. Like a command, it must not
+   * change until the call has ended
+   * @throws CodedError
+   * - `ERR_COMMAND_FAILED`: `query` threw.
+   * - `ERR_NO_QUORUM`: no answer before the deadline; possibly only the node that had to answer is down.
+   * - `ERR_ASK_TIMEOUT`: with `wait`, the state machine said `NotYet` until the deadline.
+   * - `ERR_OVERLOADED`: the answer is larger than 32 MiB.
+   * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`; and as with {@link propose} when a majority has failed.
+   */
+  query(query: Query, options: QueryOptions = {}): Promise<Answered> {
+    const nowMs = this.#parts.clock.nowMs();
+    return waitFor(query, options, nowMs, this.#enqueueQuery, queryOptionNames) as Promise<Answered>;
+  }
+
+  /**
+   * Closes the session after the calls that were made before; later calls throw `ERR_SESSION_EXPIRED`. Resolves when
+   * the cluster has removed the session and its name. A session that is never closed is removed after an idle hour, or
+   * when ten thousand others have been opened.
+   *
+   * @throws CodedError `ERR_OUTCOME_UNKNOWN`, `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_STOPPED`: the
+   * cluster may still keep the session. This object refuses calls all the same, and `close()` may be called again
+   */
+  close(options: CallOptions = {}): Promise<void> {
+    const isUnderWay = this.#ending !== undefined && !this.#ending.call.isSettled;
+    if (this.#ending !== undefined && (isUnderWay || this.#isGone()))
+      return this.#ending.ended as Promise<void>;
+    let waiting: WaitingCall | undefined;
+    const ended = waitFor(undefined, options, this.#parts.clock.nowMs(), (call) => {
+      this.#watch(call);
+      waiting = call;
+    });
+    if (waiting !== undefined) this.#ending = { call: waiting, ended, isAsked: false };
+    this.#endIfIdle();
+    return ended as Promise<void>;
+  }
+
+  /** Closes the session at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    if (this.#ending === undefined) this.#closedLine += `: ${disposalNote('close()')}`;
+    return this.close();
+  }
+
+  /** Commands that were proposed and not sent yet. */
+  get commandsQueued(): number {
+    return this.#queue.length;
+  }
+
+  /** Rejects the calls that were not sent yet. Those that were sent are rejected by their requests. */
+  rejectUnsent(error: CodedError): void {
+    this.#dropQueue(error);
+    this.#queries.drop(error);
+    this.#noteUnsent();
+  }
+
+  // --- the queue --------------------------------------------------------------------------------
+
+  #enqueue(call: WaitingCall): void {
+    this.#admit(call);
+    const { outstandingMax } = this.#parts.limits;
+    if (this.#outstanding >= outstandingMax) {
+      throw new CodedError('ERR_OVERLOADED', `${outstandingMax} commands are outstanding`, {
+        outstandingMax,
+      });
+    }
+    this.#outstanding += 1;
+    this.#queue.push(call);
+    if (call.deadlineMs < this.#queueDeadlineMs) this.#queueDeadlineMs = call.deadlineMs;
+    this.#flushLater();
+  }
+
+  #admit(call: WaitingCall): void {
+    if (this.#ending !== undefined) throw new CodedError('ERR_SESSION_EXPIRED', this.#closedLine, {});
+    requireEncodable(call.input);
+    this.#watch(call);
+  }
+
+  #watch(call: WaitingCall): void {
+    const failure = this.#parts.failure();
+    if (failure !== undefined) throw failure;
+    if (call.signal !== undefined) this.#listen(call, call.signal);
+  }
+
+  /** Apart, so that a call without a signal does not pay for the closure. */
+  #listen(call: WaitingCall, signal: AbortSignal): void {
+    call.unwatch = onAbort(signal, () => this.#aborted(call));
+  }
+
+  #aborted(call: WaitingCall): void {
+    const at = this.#queue.indexOf(call);
+    if (at >= 0) {
+      this.#queue.splice(at, 1);
+      this.#settled(1);
+    }
+    const maySucceed = at < 0 && !this.#queries.has(call);
+    const code = maySucceed ? 'ERR_OUTCOME_UNKNOWN' : 'ERR_ABORTED';
+    const message = maySucceed
+      ? 'aborted after it was sent; it may yet take effect'
+      : 'aborted; it has no effect';
+    fail(call, new CodedError(code, message, {}, { cause: abortReasonOf(call.signal) }));
+    this.#queries.giveUp(call);
+  }
+
+  #flushLater(): void {
+    this.#noteUnsent();
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#parts.clock.defer(() => {
+      this.#isFlushScheduled = false;
+      this.#flush();
+    });
+  }
+
+  #flush(): void {
+    this.#queries.send();
+    if (this.#queries.isWaiting) this.#flushLater();
+    const { batchCommandsMax, batchBytesMax } = this.#parts.limits;
+    while (this.#queue.length > 0 && this.#mayAddToFlight()) {
+      if (!this.#isOpen()) return this.#open();
+      // The results come back in one message, so they limit the size of a batch, too.
+      const answersMax = Math.max(1, Math.floor(batchBytesMax / this.#averageResultBytes));
+      const most = Math.min(batchCommandsMax, answersMax, this.#queue.length);
+      const fitting = fittingCount((at) => this.#queue[at]?.input, { most, bytesMax: batchBytesMax });
+      this.#sendBatch(this.#queue.splice(0, fitting));
+    }
+    this.#noteUnsent();
+  }
+
+  /**
+   * While the client has enough under way to keep the nodes busy, a small batch waits for the one before and grows, as in
+   * Nagle's algorithm. Otherwise commands that are spread over many groups would each become an entry of their own.
+   */
+  #mayAddToFlight(): boolean {
+    const { batchesInFlightMax, bytesInFlightMax } = this.#parts.limits;
+    const mayGrow = this.#inFlight.size > 0 && this.#queue.length < largeBatchCommands;
+    if (mayGrow && this.#batches.inFlight >= batchesInFlightMax) return false;
+    return this.#inFlight.size < batchesInFlightMax && this.#bytesInFlight < bytesInFlightMax;
+  }
+
+  #noteUnsent(): void {
+    const { unsent } = this.#parts;
+    if (this.#queue.length > 0 || this.#queries.isWaiting) unsent.add(this);
+    else unsent.delete(this);
+  }
+
+  // --- opening ----------------------------------------------------------------------------------
+
+  /** The cluster may have removed a session that was idle for long, so it is opened anew before it is used. */
+  #isOpen(): boolean {
+    const idleMs = this.#parts.clock.nowMs() - this.#lastUsedMs;
+    if (this.#id !== undefined && this.#inFlight.size === 0 && idleMs > idleBeforeReopenMs)
+      this.#id = undefined;
+    return this.#id !== undefined;
+  }
+
+  #open(): void {
+    if (this.#isOpening) return;
+    this.#isOpening = true;
+    this.#mayBeOpen = true;
+    // The nonce stays, so that an earlier opening that is still applied and this one make the same session.
+    const payload = encodeOpen(this.name, this.#nonce);
+    this.#parts.requests.start({
+      target: 'leader',
+      message: (requestId) => ({ type: 'propose', request: requestId, payload }),
+      answered: (answer) => {
+        invariant(answer.type === 'opened', 'an opening is answered by a session');
+        this.#isOpening = false;
+        this.#mayBeOpen = false;
+        this.#id = answer.session;
+        this.#lastUsedMs = this.#parts.clock.nowMs();
+        this.#queries.saw(answer.index);
+        this.#flush();
+        this.#endIfIdle();
+      },
+      rejected: (refusal) => {
+        this.#isOpening = false;
+        const error = refusalError(refusal.code, refusal.message, false);
+        // Another holder has taken the name. Waiting calls must not take it back, or two holders could do that for
+        // ever. A caller that proposes again after this error does take it.
+        if (refusal.code === 'ERR_SESSION_EXPIRED') {
+          this.#mayBeOpen = false;
+          this.#nonce = this.#parts.nonce();
+        }
+        this.#dropQueue(error);
+        this.#endIfIdle();
+      },
+      tick: (nowMs, progress) => this.#tickOpening(nowMs, progress),
+    });
+  }
+
+  #tickOpening(nowMs: number, progress: RequestProgress): boolean {
+    this.#expireQueue(nowMs, progress);
+    const isEnding = this.#ending !== undefined && !this.#ending.call.isSettled;
+    this.#isOpening = this.#queue.length > 0 || isEnding;
+    return this.#isOpening;
+  }
+
+  /** Commands in the queue were never sent, so they certainly had no effect. */
+  #expireQueue(nowMs: number, progress: RequestProgress): void {
+    const unsent = { ...progress, mayHappen: false };
+    if (this.#ending?.isAsked === false) expire([this.#ending.call], nowMs, unsent);
+    if (nowMs < this.#queueDeadlineMs) return;
+    this.#queueDeadlineMs = expire(this.#queue, nowMs, unsent);
+    const before = this.#queue.length;
+    this.#queue = this.#queue.filter((call) => !call.isSettled);
+    this.#settled(before - this.#queue.length);
+    this.#noteUnsent();
+  }
+
+  #dropQueue(error: CodedError): void {
+    const dropped = this.#queue;
+    this.#queue = [];
+    for (const call of dropped) fail(call, error);
+    this.#noteUnsent();
+    this.#settled(dropped.length);
+  }
+
+  // --- closing ----------------------------------------------------------------------------------
+
+  /** `count` commands of this session have ended. */
+  #settled(count: number): void {
+    this.#outstanding -= count;
+    this.#endIfIdle();
+  }
+
+  #endIfIdle(): void {
+    const ending = this.#ending;
+    if (ending === undefined || ending.isAsked || ending.call.isSettled || this.#outstanding > 0) return;
+    const { call } = ending;
+    const failure = this.#parts.failure();
+    if (failure !== undefined) return fail(call, failure);
+    if (this.#isGone()) return succeed(call, undefined);
+    // Closing needs the session's id, so an opening that was not answered is repeated first.
+    if (this.#id === undefined) return this.#open();
+    ending.isAsked = true;
+    const payload = encodeClose(this.#id);
+    this.#parts.requests.start({
+      target: 'leader',
+      message: (requestId) => ({ type: 'propose', request: requestId, payload }),
+      answered: () => {
+        this.#id = undefined;
+        succeed(call, undefined);
+      },
+      rejected: (refusal, mayHaveHappened) =>
+        fail(call, refusalError(refusal.code, refusal.message, mayHaveHappened)),
+      tick: (nowMs, progress) => expire([call], nowMs, progress) !== Number.POSITIVE_INFINITY,
+    });
+  }
+
+  /** Whether the cluster has no session to close: none was opened, or the cluster has removed it. */
+  #isGone(): boolean {
+    return this.#id === undefined && !this.#mayBeOpen;
+  }
+
+  // --- batches ----------------------------------------------------------------------------------
+
+  #sendBatch(calls: readonly WaitingCall[]): void {
+    if (calls.length === 0) return;
+    const payload = this.#encode(calls);
+    if (payload === undefined) return;
+    const { batchBytesMax } = this.#parts.limits;
+    if (payload.byteLength > 2 * batchBytesMax && calls.length > 1) {
+      const half = calls.length >> 1;
+      this.#sendBatch(calls.slice(0, half));
+      return this.#sendBatch(calls.slice(half));
+    }
+    if (payload.byteLength > callBytesMax) {
+      this.#settled(1);
+      return refuseSize(calls[0] as WaitingCall);
+    }
+    this.#lastBatch += 1;
+    invariant(this.#id !== undefined, 'a batch belongs to an open session');
+    const batch = { session: this.#id, number: this.#lastBatch, bytes: payload.byteLength, calls };
+    this.#inFlight.set(batch.number, batch);
+    this.#bytesInFlight += batch.bytes;
+    this.#batches.inFlight += 1;
+    if (this.#parts.traffic !== undefined) this.#parts.traffic.commandsInFlight += calls.length;
+    this.#parts.requests.start(this.#requestFor(batch, payload));
+  }
+
+  /** Encodes the next batch. Commands that cannot be encoded together are sent separately or refused. */
+  #encode(calls: readonly WaitingCall[]): Uint8Array | undefined {
+    const [oldest] = this.#inFlight.keys();
+    const batch = this.#lastBatch + 1;
+    invariant(this.#id !== undefined, 'a batch belongs to an open session');
+    const header = { session: this.#id, batch, acknowledgedBelow: oldest ?? batch };
+    try {
+      return encodeBatch(
+        header,
+        calls.map((call) => call.input ?? null),
+      );
+    } catch {
+      const [only] = calls;
+      if (calls.length === 1 && only !== undefined && isEncodable(only)) refuseSize(only);
+      const good = calls.filter((call) => !call.isSettled && isEncodable(call));
+      this.#settled(calls.length - good.length);
+      // Each command can be encoded, but together they are too large for one message.
+      const half = good.length === calls.length ? good.length >> 1 : good.length;
+      this.#sendBatch(good.slice(0, half));
+      this.#sendBatch(good.slice(half));
+      return undefined;
+    }
+  }
+
+  #requestFor(batch: Batch, payload: Uint8Array): ClientRequest {
+    let earliestMs = 0;
+    const noteAnswered = this.#parts.traffic?.sending('commands');
+    return {
+      target: 'leader',
+      message: (requestId, version) => ({ type: 'propose', request: requestId, payload, version }),
+      answered: (answer) => {
+        invariant(answer.type === 'results', 'a batch is answered by results');
+        this.#queries.saw(answer.index);
+        this.#averageResultBytes = answer.results.byteLength / batch.calls.length;
+        noteAnswered?.(batch.calls.length);
+        this.#finished(batch);
+        settleFirst(batch.calls, answer.results, { tooLarge: resultLost, carried: answer.carried });
+      },
+      answeredInPart: ({ index, from, results }) => {
+        this.#queries.saw(index);
+        const count = settleFirst(batch.calls.slice(from), results, { tooLarge: resultLost });
+        this.#averageResultBytes = results.byteLength / Math.max(1, count);
+        if (batch.calls.some((call) => !call.isSettled)) return false;
+        noteAnswered?.(batch.calls.length);
+        this.#finished(batch);
+        return true;
+      },
+      rejected: (refusal, mayHaveHappened) => {
+        const hasExpired = refusal.code === 'ERR_SESSION_EXPIRED';
+        // A batch of an earlier session says nothing about the present one.
+        if (hasExpired && batch.session === this.#id) this.#lost();
+        const error = refusalError(refusal.code, refusal.message, mayHaveHappened);
+        if (hasExpired && !mayHaveHappened && this.#parts.opensAnew === true) this.#queueAgain(batch.calls);
+        else for (const call of batch.calls) fail(call, error);
+        this.#finished(batch);
+      },
+      tick: (nowMs, progress) => {
+        this.#expireQueue(nowMs, progress);
+        if (nowMs < earliestMs) return true;
+        // The batch is sent again as long as any caller waits, and then all of it may take effect. So a caller whose
+        // deadline passes earlier is told that the outcome is unknown.
+        const livesOn = batch.calls.some((call) => !call.isSettled && call.deadlineMs > nowMs);
+        earliestMs = expire(batch.calls, nowMs, livesOn ? { ...progress, mayHappen: true } : progress);
+        if (livesOn) return true;
+        this.#finished(batch);
+        return false;
+      },
+    };
+  }
+
+  /**
+   * The cluster has removed the session. Commands in the queue are sent under a new one with the same nonce, so they
+   * fail if another holder has the name. Without such commands the next caller knows of the loss, and takes the name
+   * anew.
+   */
+  #lost(): void {
+    this.#id = undefined;
+    if (this.#queue.length === 0) this.#nonce = this.#parts.nonce();
+  }
+
+  /** These commands had no effect and can have none, because their session is gone. */
+  #queueAgain(calls: readonly WaitingCall[]): void {
+    const waiting = calls.filter((call) => !call.isSettled);
+    this.#outstanding += waiting.length;
+    this.#queue = [...waiting, ...this.#queue];
+    // Makes the next tick look for the earliest deadline.
+    this.#queueDeadlineMs = 0;
+  }
+
+  #finished(batch: Batch): void {
+    if (this.#inFlight.delete(batch.number)) {
+      this.#bytesInFlight -= batch.bytes;
+      this.#batches.inFlight -= 1;
+      if (this.#parts.traffic !== undefined) this.#parts.traffic.commandsInFlight -= batch.calls.length;
+    }
+    this.#lastUsedMs = this.#parts.clock.nowMs();
+    this.#settled(batch.calls.length);
+    if (this.#queue.length > 0) this.#flushLater();
+  }
+}
+
+function checkSessionName(name: unknown): void {
+  const allowed = `a well-formed string of at most ${sessionNameLengthMax} characters`;
+  if (typeof name !== 'string') throw optionInvalid('name', name, allowed);
+  if (name.length > sessionNameLengthMax || encodableText(name) !== name)
+    throw optionInvalid('name', encodableText(name, 40), allowed);
+}
+
+function resultLost(): CodedError {
+  const allowed = `at most ${outcomesBytesMax} bytes encoded`;
+  const line = `it took effect, but its result is too large for a message (${allowed}), or is no longer kept`;
+  return new CodedError('ERR_OUTCOME_UNKNOWN', line, { tookEffect: true });
+}
+
+/** Well below the hour after which replicas remove an idle session. */
+const idleBeforeReopenMs = 10 * 60 * 1_000;

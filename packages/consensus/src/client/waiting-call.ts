@@ -1,0 +1,282 @@
+/**
+ * A call of the app that waits for its result: a command or a query with its promise, its deadline and its signal. Also
+ * how calls are encoded, and how they are settled.
+ */
+import {
+  abortReasonOf,
+  abortSignalWanted,
+  CodedError,
+  checkEncodable,
+  decodeValue,
+  type ErrorCode,
+  encodeWithin,
+  isAbortSignal,
+  isTooLarge,
+  limitsAround,
+  messageOf,
+  optionInvalid,
+  type ValueLimits,
+  valueLimits,
+} from '@quorate/core';
+import type { Carried, CarriedByPlace, Outcomes } from '../format/outcomes.ts';
+import type { RequestProgress } from './client-requests.ts';
+
+/** How long a call may take, and how to cancel it. */
+export interface CallOptions {
+  /** Milliseconds until the call fails, > 0 and at most 2^31. Default 5,000. */
+  readonly timeoutMs?: number;
+  /** Cancels the call: `ERR_ABORTED` if it was not sent yet, and otherwise perhaps `ERR_OUTCOME_UNKNOWN`. */
+  readonly signal?: AbortSignal;
+}
+
+const callTimeoutMsDefault = 5_000;
+
+export const callTimeoutMsMax = 2 ** 31;
+
+/** The names of {@link CallOptions}. */
+export const callOptionNames: readonly string[] = ['timeoutMs', 'signal'] satisfies (keyof CallOptions)[];
+
+/**
+ * Checks the options of a call. @param names the options that it has
+ * @returns how long the call may take
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function timeoutMsOf(options: CallOptions, names = callOptionNames): number {
+  if (typeof options !== 'object' || options === null)
+    throw optionInvalid('options', options, `an object with ${names.join(', ')}`);
+  // A loop and not `Object.keys`, which would make an array for every call.
+  for (const name in options)
+    if (!names.includes(name) && Object.hasOwn(options, name))
+      throw optionInvalid(name, '(given)', names.join(', '));
+  const { timeoutMs = callTimeoutMsDefault, signal } = options;
+  if (signal !== undefined && !isAbortSignal(signal))
+    throw optionInvalid('signal', Object.prototype.toString.call(signal), abortSignalWanted);
+  if (typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= callTimeoutMsMax) return timeoutMs;
+  throw optionInvalid('timeoutMs', timeoutMs, 'a number of milliseconds > 0 and at most 2^31');
+}
+
+export interface WaitingCall {
+  /** The command or the query. */
+  readonly input: unknown;
+  deadlineMs: number;
+  readonly resolve: (value: unknown) => void;
+  readonly reject: (error: unknown) => void;
+  readonly signal: AbortSignal | undefined;
+  /** Stops watching the signal. */
+  unwatch: (() => void) | undefined;
+  isSettled: boolean;
+}
+
+/**
+ * Makes a call and its promise.
+ * @param enqueue takes the call, or throws to refuse it
+ * @param optionNames the options that the call has
+ */
+export function waitFor<Options extends CallOptions>(
+  input: unknown,
+  options: Options,
+  nowMs: number,
+  enqueue: (call: WaitingCall, options: Options) => void,
+  optionNames = callOptionNames,
+): Promise<unknown> {
+  let timeoutMs: number;
+  try {
+    timeoutMs = timeoutMsOf(options, optionNames);
+  } catch (error) {
+    return Promise.reject(error);
+  }
+  const { signal } = options;
+  if (signal?.aborted === true) {
+    return Promise.reject(
+      new CodedError('ERR_ABORTED', 'aborted before anything was sent', {}, { cause: abortReasonOf(signal) }),
+    );
+  }
+  const promise = new Promise(takeSettling);
+  const call: WaitingCall = {
+    input,
+    deadlineMs: nowMs + timeoutMs,
+    resolve: resolveLast,
+    reject: rejectLast,
+    signal,
+    unwatch: undefined,
+    isSettled: false,
+  };
+  try {
+    enqueue(call, options);
+  } catch (error) {
+    fail(call, error);
+  }
+  return promise;
+}
+
+/**
+ * The functions that settle the newest promise. They are taken out by a shared function, because a closure for each
+ * call keeps so much memory alive that the garbage collector takes up to a fifth of the throughput.
+ */
+let resolveLast: WaitingCall['resolve'];
+let rejectLast: WaitingCall['reject'];
+
+function takeSettling(resolve: WaitingCall['resolve'], reject: WaitingCall['reject']): void {
+  resolveLast = resolve;
+  rejectLast = reject;
+}
+
+export function succeed(call: WaitingCall, value: unknown): void {
+  if (call.isSettled) return;
+  settle(call);
+  call.resolve(value);
+}
+
+export function fail(call: WaitingCall, error: unknown): void {
+  if (call.isSettled) return;
+  settle(call);
+  call.reject(error);
+}
+
+/** What the encoded outcomes do not contain. */
+export interface BesideOutcomes {
+  /** Makes the error for outcomes that were too large for a message, so that only their number came. */
+  readonly tooLarge: () => CodedError;
+  /** An encoded `CarriedByPlace` of `format/outcomes.ts`: codes and details of failures that came as messages only. */
+  readonly carried?: Uint8Array | undefined;
+}
+
+/**
+ * Settles the first calls with the encoded outcomes `[values, failures]` of `format/outcomes.ts`.
+ * @returns how many calls the outcomes were for
+ */
+export function settleFirst(
+  calls: readonly WaitingCall[],
+  encoded: Uint8Array,
+  { tooLarge, carried }: BesideOutcomes,
+): number {
+  const [values, failures] = decodeValue(encoded) as Outcomes | readonly [count: number, failures: null];
+  if (typeof values === 'number') {
+    for (const call of calls.slice(0, values)) fail(call, tooLarge());
+    return values;
+  }
+  if (failures !== null) {
+    const apart = carried === undefined ? [] : (decodeValue(carried) as CarriedByPlace);
+    const carriedAt = new Map(apart.map(([at, ...said]) => [at, said]));
+    for (const [at, message, ...said] of failures) {
+      const call = calls[at];
+      if (call !== undefined) fail(call, commandFailed(message, carriedAt.get(at) ?? said));
+    }
+  }
+  const count = Math.min(calls.length, values.length);
+  for (let at = 0; at < count; at++) succeed(calls[at] as WaitingCall, values[at]);
+  return count;
+}
+
+/** The error for what the state machine threw; its `code` and `details`, if it had any, are in `details`. */
+function commandFailed(message: string, [code = null, details = null]: Carried | []): CodedError {
+  return new CodedError('ERR_COMMAND_FAILED', message, {
+    ...(code === null ? {} : { code }),
+    ...(details === null ? {} : { details: decodeValue(details) }),
+  });
+}
+
+/** Rejects the calls whose deadline has passed. @returns the earliest deadline of the others */
+export function expire(calls: readonly WaitingCall[], nowMs: number, progress: RequestProgress): number {
+  let earliestMs = Number.POSITIVE_INFINITY;
+  for (const call of calls) {
+    if (call.isSettled) continue;
+    if (call.deadlineMs <= nowMs) fail(call, deadlineError(progress));
+    else if (call.deadlineMs < earliestMs) earliestMs = call.deadlineMs;
+  }
+  return earliestMs;
+}
+
+/** The error for a call whose deadline has passed. */
+export function deadlineError({ mayHappen, lastRefusal, isKept, outages }: RequestProgress): CodedError {
+  if (isKept === true)
+    return new CodedError('ERR_ASK_TIMEOUT', 'the state machine had no answer until the deadline', {});
+  if (lastRefusal?.code === 'ERR_UPGRADE_PENDING')
+    return unanswered(mayHappen ? 'ERR_OUTCOME_UNKNOWN' : lastRefusal.code, lastRefusal.message, outages());
+  if (!mayHappen && lastRefusal?.code === 'ERR_OVERLOADED') {
+    return new CodedError(
+      'ERR_OVERLOADED',
+      'the leader was overloaded until the deadline; nothing was appended',
+      {},
+    );
+  }
+  if (mayHappen)
+    return unanswered('ERR_OUTCOME_UNKNOWN', 'no answer in time; it may yet take effect', outages());
+  return unanswered('ERR_NO_QUORUM', 'no leader answered in time; nothing was appended', outages());
+}
+
+/** @param outages the nodes that could not answer, each with its reason */
+export function unanswered(
+  code: ErrorCode,
+  line: string,
+  outages: readonly string[],
+  details = {},
+): CodedError {
+  if (outages.length === 0) return new CodedError(code, line, details);
+  return new CodedError(code, `${line}: ${outages.join(', ')}`, { ...details, outages });
+}
+
+/** The error for a final refusal. */
+export function refusalError(code: ErrorCode, message: string, mayHaveHappened: boolean): CodedError {
+  if (mayHaveHappened)
+    return new CodedError('ERR_OUTCOME_UNKNOWN', `${message}; an earlier attempt may have taken effect`, {
+      code,
+    });
+  return new CodedError(code, message, {});
+}
+
+function settle(call: WaitingCall): void {
+  call.isSettled = true;
+  call.unwatch?.();
+}
+
+/** Largest encoded command or query: it has to fit one message with some room to spare. */
+export const callBytesMax = 16 * 2 ** 20;
+
+const inputLimits = { ...valueLimits, bytesMax: callBytesMax };
+const batchLimits = { ...limitsAround(1), bytesMax: callBytesMax };
+
+/** @throws CodedError ERR_OPTION_INVALID that says what MessagePack cannot encode in `input` and where, or that it is far too large */
+export function requireEncodable(input: unknown, limits: ValueLimits = inputLimits): void {
+  try {
+    checkEncodable(input ?? null, limits);
+  } catch (cause) {
+    if (isTooLarge(cause)) throw tooLarge();
+    throw new CodedError('ERR_OPTION_INVALID', `no MessagePack value: ${messageOf(cause)}`, {}, { cause });
+  }
+}
+
+/** Rejects a call whose input can no longer be encoded, because the app has changed it. @returns whether it can */
+export function isEncodable(call: WaitingCall): boolean {
+  try {
+    requireEncodable(call.input);
+    return true;
+  } catch (error) {
+    fail(call, error);
+    return false;
+  }
+}
+
+export function refuseSize(call: WaitingCall): void {
+  fail(call, tooLarge());
+}
+
+function tooLarge(): CodedError {
+  const allowed = `at most ${callBytesMax} bytes encoded`;
+  return new CodedError('ERR_OPTION_INVALID', `the command or query is too large; allowed: ${allowed}`, {
+    allowed,
+  });
+}
+
+/** Undefined when the calls are too large for one message. */
+export function encodeTogether(calls: readonly WaitingCall[]): Uint8Array | undefined {
+  try {
+    const encoded = encodeWithin(
+      batchLimits,
+      calls.map((call) => call.input ?? null),
+    );
+    return encoded.byteLength > callBytesMax ? undefined : encoded;
+  } catch {
+    return undefined;
+  }
+}

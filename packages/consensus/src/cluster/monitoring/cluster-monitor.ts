@@ -1,0 +1,176 @@
+/** Gathers the metrics and the health of a cluster when the app asks for them: one message to each node. */
+import {
+  type ActorSystem,
+  abortReasonOf,
+  type Clock,
+  CodedError,
+  inTime,
+  messageOf,
+  type NodeId,
+  onAbort,
+} from '@quorate/core';
+import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
+import { nodeActorName } from '../../format/names.ts';
+import type { NodeMetrics, NodeReports, OperationMetrics, ReportMessage } from '../../format/node-message.ts';
+import type { GroupClients } from '../../groups/group-clients.ts';
+import type { Nodes } from '../../membership/nodes.ts';
+import { type ClusterHealth, judgeHealth } from './cluster-health.ts';
+
+/** The answer of `Cluster.metrics`. What is not under `nodes` is counted by this client, over all groups. */
+export interface ClusterMetrics {
+  /** Commands that were answered. The latency is from the sending of a batch to its answer, retries included. */
+  readonly commands: OperationMetrics;
+  /** Queries that were answered, without those that `wait`. */
+  readonly reads: OperationMetrics;
+  /** Commands that were proposed and not sent yet. */
+  readonly commandsQueued: number;
+  /** Commands that were sent and not answered yet. */
+  readonly commandsInFlight: number;
+  /** How many `leader` events there were. */
+  readonly elections: number;
+  /** How often the thread of a node was started after the start of the cluster. */
+  readonly nodeStarts: number;
+  /** For each node 1 if it has answered, and 0 if it is down, hangs or has not opened its disk. */
+  readonly up: Readonly<Record<string, number>>;
+  /** Of the nodes that have answered. */
+  readonly nodes: Readonly<Record<string, NodeMetrics>>;
+}
+
+export interface ClusterMonitorParts {
+  readonly system: Pick<ActorSystem, 'local' | 'on'>;
+  readonly clock: Clock;
+  readonly clients: GroupClients;
+  readonly lifecycle: Pick<Nodes, 'nodes' | 'isOpen' | 'outageOf'>;
+  readonly nameOf: (group: number) => string | undefined;
+  /** Of the group's state machine, as the app has it. */
+  readonly versionOf: (group: number) => number | undefined;
+  readonly serviceProblems: (timeoutMs: number) => Promise<readonly string[]>;
+  /** The longest one. */
+  readonly electionTimeoutMs: number;
+  readonly stopped: AbortSignal;
+}
+
+const timeoutMsDefault = 1_000;
+/** An answer that takes longer is of no use to a monitor. */
+const waitMsMax = 60_000;
+/** Between two looks at a cluster that is unavailable. */
+const pauseMs = 50;
+/** As the nodes judge their own disks. */
+const hungTimeouts = 4;
+
+export class ClusterMonitor {
+  readonly #parts: ClusterMonitorParts;
+  #nodeStarts = 0;
+
+  constructor(parts: ClusterMonitorParts) {
+    this.#parts = parts;
+    parts.system.on('node-up', () => {
+      this.#nodeStarts += 1;
+    });
+  }
+
+  /** See `Cluster.metrics`. */
+  async metrics(options: CallOptions): Promise<ClusterMetrics> {
+    const { clients, clock } = this.#parts;
+    const withinMs = withinMsOf(options);
+    const answers = [...(await this.#unlessEnded(options, () => this.#askNodes('report-metrics', withinMs)))];
+    const { commands, reads, commandsInFlight, elections } = clients.traffic;
+    return {
+      commands: commands.read(clock.nowMs()),
+      reads: reads.read(clock.nowMs()),
+      commandsQueued: clients.commandsQueued(),
+      commandsInFlight,
+      elections,
+      nodeStarts: this.#nodeStarts,
+      up: Object.fromEntries(answers.map(([node, answer]) => [node, typeof answer === 'string' ? 0 : 1])),
+      nodes: Object.fromEntries(
+        answers.flatMap(([node, answer]) => (typeof answer === 'string' ? [] : [[node, answer] as const])),
+      ),
+    };
+  }
+
+  /** See `Cluster.health`. It looks again while there is time, as a call would wait for an election. */
+  async health(options: CallOptions): Promise<ClusterHealth> {
+    const { clock, stopped } = this.#parts;
+    const withinMs = withinMsOf(options);
+    const deadlineMs = clock.nowMs() + withinMs;
+    try {
+      for (;;) {
+        const lookMs = Math.max(1, Math.min(withinMs / 2, deadlineMs - clock.nowMs()));
+        const health = await this.#unlessEnded(options, () => this.#look(lookMs));
+        // With less time left, nodes that work would be taken for hung.
+        const isLast = deadlineMs - clock.nowMs() < pauseMs + withinMs / 4;
+        if (health.status !== 'unavailable' || isLast) return health;
+        await this.#unlessEnded(options, (ended) => inTime(clock, pauseMs, ended, () => undefined));
+      }
+    } catch (error) {
+      if (!stopped.aborted) throw error;
+      return { status: 'unavailable', problems: [messageOf(stopped.reason)] };
+    }
+  }
+
+  async #look(timeoutMs: number): Promise<ClusterHealth> {
+    const { clients, nameOf, versionOf, electionTimeoutMs } = this.#parts;
+    const first = clients.of(0);
+    const [nodes, isConfirmed, members, serviceProblems] = await Promise.all([
+      this.#askNodes('report-roles', timeoutMs),
+      first.barrier({ timeoutMs }).then(
+        () => true,
+        () => false,
+      ),
+      first.listMembers({ timeoutMs }).catch(() => []),
+      this.#parts.serviceProblems(timeoutMs),
+    ]);
+    return judgeHealth({
+      nodes,
+      isConfirmed,
+      members,
+      serviceProblems,
+      usedGroups: clients.groups(),
+      failureOf: (node) => clients.failureOf(node as NodeId),
+      nameOf,
+      versionOf,
+      hungAfterMs: hungTimeouts * electionTimeoutMs,
+    });
+  }
+
+  /** For each node its answer, or why there is none. */
+  async #askNodes<Type extends keyof NodeReports>(
+    type: Type,
+    timeoutMs: number,
+  ): Promise<ReadonlyMap<NodeId, NodeReports[Type] | string>> {
+    const { system, lifecycle } = this.#parts;
+    const ask = async (node: NodeId): Promise<NodeReports[Type] | string> => {
+      if (!lifecycle.isOpen(node)) return lifecycle.outageOf(node) ?? 'is starting';
+      return system.local
+        .ref<ReportMessage, NodeReports[Type]>(`${node}/${nodeActorName}`)
+        .ask({ type }, { timeoutMs })
+        .catch(() => lifecycle.outageOf(node) ?? `has not answered within ${Math.round(timeoutMs)} ms`);
+    };
+    return new Map(await Promise.all(lifecycle.nodes.map(async (node) => [node, await ask(node)] as const)));
+  }
+
+  /** Runs `step`, unless the caller gives up or the cluster stops. @param step gets a promise that rejects then */
+  async #unlessEnded<T>({ signal }: CallOptions, step: (ended: Promise<never>) => Promise<T>): Promise<T> {
+    const { stopped } = this.#parts;
+    const aborted = () => new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
+    stopped.throwIfAborted();
+    if (signal?.aborted === true) throw aborted();
+    const unwatch: (() => void)[] = [];
+    const ended = new Promise<never>((_, reject) => {
+      unwatch.push(onAbort(stopped, () => reject(stopped.reason)));
+      if (signal !== undefined) unwatch.push(onAbort(signal, () => reject(aborted())));
+    });
+    try {
+      return await Promise.race([ended, step(ended)]);
+    } finally {
+      for (const stopWatching of unwatch) stopWatching();
+    }
+  }
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+function withinMsOf(options: CallOptions): number {
+  timeoutMsOf(options);
+  return Math.min(options.timeoutMs ?? timeoutMsDefault, waitMsMax);
+}

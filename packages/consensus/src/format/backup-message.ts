@@ -1,0 +1,107 @@
+/** What the client of a backup asks the actor of a node, and the answers. Each request may be lost, repeated or late. */
+import { anything, bytes, CodedError, flag, integer, list, optional, text, tuple } from '@quorate/core';
+import type { LogIndex } from '../protocol.ts';
+import { decodeNextEpoch, encodeNextEpoch, type NextEpoch } from './epoch.ts';
+import { groupsMax, namedGroupsMax } from './tuning.ts';
+
+/** How long leaders hold new commands at most. */
+export const holdMsMax = 1_000;
+/** A node drops what it keeps for an attempt when it has heard nothing of it for so long. */
+export const abandonedAfterMs = 60_000;
+export const partBytesMax = 256 * 1024;
+
+export type BackupRequest =
+  /** From now on the service actors keep their files. */
+  | readonly ['begin']
+  /** The node leads these groups. Answered with their applied indexes, when nothing is under way in them any more. */
+  | readonly ['hold', groups: readonly number[]]
+  /** Takes the snapshots of the held groups, and lets them go on. Answered with a `TakenGroup` for each. */
+  | readonly ['take']
+  /** Answered with a `Part` of a group's snapshot, or of the service actors' files; null after the last. */
+  | readonly ['read', stream: number | 'files', part: number]
+  | readonly ['renew']
+  | readonly ['end'];
+
+/** What a backup has to know of a group beside its snapshot. */
+export interface TakenGroup {
+  readonly number: number;
+  readonly index: LogIndex;
+  readonly position: number;
+  readonly epoch: NextEpoch;
+  /** As `EpochRecord.machineVersion`. */
+  readonly foundingVersion: number;
+  /** The numbers of the groups in its catalog. */
+  readonly catalog: readonly number[];
+}
+
+/** @param path of a file below the folder of the services; empty in a snapshot */
+export type Part = readonly [path: string, bytes: Uint8Array, isLastOfFile: boolean];
+
+const mark = 'backup';
+const groupsInAll = groupsMax + namedGroupsMax;
+const numbers = list(integer(), groupsInAll);
+
+export function isBackupRequest(wire: unknown): boolean {
+  return Array.isArray(wire) && wire[0] === mark;
+}
+
+/** @param attempt names one attempt of one backup */
+export function encodeBackupRequest(attempt: string, request: BackupRequest): unknown {
+  return [mark, attempt, request];
+}
+
+/** @throws CodedError ERR_FRAME_INVALID */
+export function decodeBackupRequest(wire: unknown): { attempt: string; request: BackupRequest } {
+  const at = 'backup request';
+  const [, attempt, [type, first, second]] = tuple(anything, text(128), list(anything, 3))(wire, at);
+  switch (type) {
+    case 'begin':
+    case 'take':
+    case 'renew':
+    case 'end':
+      return { attempt, request: [type] };
+    case 'hold':
+      return { attempt, request: [type, numbers(first, at)] };
+    case 'read':
+      return {
+        attempt,
+        request: [type, first === 'files' ? first : integer()(first, at), integer()(second, at)],
+      };
+    default:
+      throw new CodedError('ERR_FRAME_INVALID', `${at}: unknown kind`, {});
+  }
+}
+
+export const indexesSchema = list(integer<LogIndex>(), groupsInAll);
+
+export const partSchema = optional(tuple(text(4_096), bytes(partBytesMax), flag));
+
+export function encodeTaken({
+  number,
+  index,
+  position,
+  epoch,
+  foundingVersion,
+  catalog,
+}: TakenGroup): unknown {
+  return [number, index, position, encodeNextEpoch(epoch), foundingVersion, catalog];
+}
+
+const takenSchema = list(
+  tuple(integer(), integer<LogIndex>(), integer(), decodeNextEpoch, integer(), numbers),
+  groupsInAll,
+);
+
+/** @throws CodedError ERR_FRAME_INVALID */
+export function decodeTaken(wire: unknown): readonly TakenGroup[] {
+  return takenSchema(wire, 'taken groups').map(
+    ([number, index, position, epoch, foundingVersion, catalog]) => {
+      return { number, index, position, epoch, foundingVersion, catalog };
+    },
+  );
+}
+
+/** The attempt has failed, and another one may succeed. */
+export function tryAgain(why: string): CodedError {
+  return new CodedError('ERR_CONFLICT', why, {});
+}

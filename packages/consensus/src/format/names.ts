@@ -1,0 +1,53 @@
+/** The names of nodes and of their actors, and the checks of a list of members. */
+import { isName, type NodeId, optionInvalid } from '@quorate/core';
+
+/** The name of the app's own thread among the nodes. */
+export const clientNodeName = 'app';
+
+const membersMax = 31;
+
+/** How many nodes, or their names; sorted. @throws CodedError ERR_OPTION_INVALID */
+export function checkNodes(option: string, nodes: unknown): NodeId[] {
+  const allowed = `a whole number in 1..${membersMax}, or as many different names`;
+  if (typeof nodes === 'number') {
+    if (!Number.isInteger(nodes) || nodes < 1 || nodes > membersMax)
+      throw optionInvalid(option, nodes, allowed);
+    return Array.from({ length: nodes }, (_, at) => nameOf(at) as NodeId);
+  }
+  if (!Array.isArray(nodes) || nodes.length < 1 || nodes.length > membersMax)
+    throw optionInvalid(option, nodes, allowed);
+  for (const name of nodes) {
+    if (!isName(name) || name === clientNodeName) {
+      throw optionInvalid(option, name, `names of letters, digits and . _ - other than ${clientNodeName}`);
+    }
+  }
+  if (new Set(nodes).size !== nodes.length) throw optionInvalid(option, nodes.join(','), 'different names');
+  return [...(nodes as NodeId[])].sort();
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkAcceptQuorum(
+  acceptQuorum: unknown,
+  { algorithm, members }: { readonly algorithm: string; readonly members: readonly NodeId[] },
+): number | undefined {
+  if (acceptQuorum === undefined) return undefined;
+  if (algorithm === 'raft') {
+    throw optionInvalid('acceptQuorum', acceptQuorum, 'no value: Raft commits by majority');
+  }
+  const isSize = Number.isInteger(acceptQuorum) && (acceptQuorum as number) >= 1;
+  if (isSize && (acceptQuorum as number) <= members.length) return acceptQuorum as number;
+  throw optionInvalid('acceptQuorum', acceptQuorum, `a whole number in 1..${members.length}`);
+}
+
+/** a to z, then n27, n28 and so on. */
+function nameOf(at: number): string {
+  return at < 26 ? String.fromCharCode(97 + at) : `n${at + 1}`;
+}
+
+/** The name that this actor has on every node. */
+export const nodeActorName = 'node';
+
+/** The name that the actor of a group's replica has on each node. */
+export function replicaActorName(group: number): string {
+  return `replica-${group}`;
+}

@@ -1,0 +1,127 @@
+/** What the app's thread and the actor of a node say to each other. */
+
+import type { ErrorCode, ErrorData } from '@quorate/core';
+import type { DiskConditions } from '@quorate/storage';
+import type { FirstEpoch } from './epoch.ts';
+import type { ReplicaTuning } from './tuning.ts';
+
+/** What the app's thread gives to a node's actor, as a structured clone. */
+export interface NodeArgument {
+  readonly clusterId: string;
+  /** Undefined: the node keeps its data in memory, and is blank after a restart. */
+  readonly directory: string | undefined;
+  readonly traceFile: string | undefined;
+  readonly diskId: string | undefined;
+  readonly stateMachine: string | undefined;
+  /** The modules of named groups, by key. */
+  readonly stateMachines?: ReadonlyMap<string, string>;
+  /** The service actors that the app has spawned so far. */
+  readonly services?: readonly SpawnMessage[];
+  /** When the import of the modules has to be done, in milliseconds since 1970. Default: no limit. */
+  readonly loadUntilMs?: number;
+  /** Whether the start of the cluster may still fail. Default false. */
+  readonly isStarting?: boolean;
+  /** As the option. Default false. */
+  readonly acceptReplayedState?: boolean;
+  readonly groups: number;
+  readonly countFrom?: number | undefined;
+  /** The epoch in which a blank node begins. */
+  readonly epoch: FirstEpoch;
+  /** For a node without a vote: the present epochs of the groups, as far as they are known. */
+  readonly joins: ReadonlyMap<number, FirstEpoch> | undefined;
+  readonly tuning: ReplicaTuning;
+}
+
+/** Sets the faults of this node's disk; accepted from the app's thread only. */
+export interface DiskFaultMessage {
+  readonly type: 'disk-conditions';
+  readonly conditions: DiskConditions;
+}
+
+/** How many operations there were, and how long they took. */
+export interface OperationMetrics {
+  /** Since the start. */
+  readonly total: number;
+  /** The sum of their durations since the start. */
+  readonly totalMs: number;
+  /** Over the last ten seconds. */
+  readonly perSecond: number;
+  /** Over the last ten seconds; 0 if there was no operation. A percentile is at most a tenth too high. */
+  readonly latencyMs: { readonly p50: number; readonly p99: number; readonly max: number };
+}
+
+/** From the app's thread to a node of its own process. */
+export type MachineMessage =
+  /** Answered with the version of the state machine, or with why it could not run. */
+  | { readonly type: 'try-machine'; readonly module: string }
+  | { readonly type: 'supply-machine'; readonly key: string; readonly module: string };
+
+/** The numbers of one node, over all of its groups. Totals begin anew when its thread does. */
+export interface NodeMetrics {
+  readonly replicas: number;
+  /** Replicas that lead their group. */
+  readonly leaders: number;
+  /** Replicas that have stopped for good. */
+  readonly failedReplicas: number;
+  /** Commands in the states of its replicas, from all clients and all earlier runs; after a restore, those since. */
+  readonly appliedCommands: number;
+  /** Messages that wait for its replicas. */
+  readonly mailboxDepth: number;
+  /** Committed, and not applied yet. */
+  readonly unappliedBytes: number;
+  /** Appended to the log, and not durable yet. */
+  readonly unsyncedBytes: number;
+  /** How long the write under way has taken so far; 0 if there is none. */
+  readonly syncingForMs: number;
+  /** The writes to the log, each with its `fdatasync`. */
+  readonly syncs: OperationMetrics;
+}
+
+/** The part that a node takes in each group. */
+export interface NodeRoles {
+  /** Groups in which it has a vote and has not failed. */
+  readonly voting: readonly number[];
+  /** Groups that it leads, each with the number of voters that a commit needs, and the version in force. */
+  readonly leading: readonly (readonly [group: number, quorum: number, version: number])[];
+  /** Groups in which it has no vote. */
+  readonly learning: readonly number[];
+  readonly failed: readonly number[];
+  /** Of the first replica that has failed. */
+  readonly failure: { readonly code: ErrorCode; readonly message: string } | null;
+  readonly syncingForMs: number;
+}
+
+/** The answer to each question. */
+export interface NodeReports {
+  readonly 'report-metrics': NodeMetrics;
+  readonly 'report-roles': NodeRoles;
+}
+
+/** From the app's thread to a node. */
+export interface ReportMessage {
+  readonly type: keyof NodeReports;
+}
+
+/** From the app's thread. */
+export type SavingMessage =
+  | { readonly type: 'cluster-started' }
+  /** Answered when the replicas have applied what they hold, or after `settleMs`. Snapshots may take `saveMs`. */
+  | { readonly type: 'cluster-stops'; readonly settleMs: number; readonly saveMs: number };
+
+/** From the app's thread to a node of its own process. */
+export interface SpawnMessage {
+  readonly type: 'spawn-service';
+  readonly name: string;
+  readonly module: string;
+  readonly argument: unknown;
+}
+
+export interface DoubtsMessage {
+  readonly type: 'report-doubts';
+}
+
+export interface Doubts {
+  /** Why a numbered group is left out on the node. That of a named group is reported by `openGroup`. */
+  readonly mismatch: ErrorData | undefined;
+  readonly isAnyInDoubt: boolean;
+}

@@ -1,0 +1,343 @@
+/**
+ * The payload of a log entry: a batch of commands of one session, the opening or closing of a session, the STOP that ends an
+ * epoch, the first entry of an epoch, or a change of the catalog. For a state machine that has `wake`, the leader
+ * puts its lease time in front. An entry that raises the level of the state has that in front, behind any stamp.
+ *
+ * The client encodes a batch once. Leader, log and followers pass these bytes on, and each replica decodes them when it
+ * applies the entry. The header has a fixed form, so that a leader can read it without decoding the commands.
+ *
+ * ```text
+ * batch: | kind=1 u8 | session f64 | batch f64 | acknowledgedBelow f64 | commands: MessagePack array |
+ * open:  | kind=2 u8 | MessagePack [name or null, nonce] |
+ *        with true as a third field, the nonce goes into the state hash
+ * stop:  | kind=3 u8 | MessagePack [next epoch, nonce] |
+ * begun: | kind=4 u8 |
+ * close: | kind=5 u8 | MessagePack [session] |
+ * stamp: | kind=6 u8 | reign f64 | lease time f64 | a client's payload, or nothing |
+ * group: | kind=7 u8 | MessagePack [[name, key, version], the present epoch; null until the leader has filled it in] |
+ *        a placed group has its members as a third field
+ * place: | kind=8 u8 | MessagePack [name, number, established epoch] |
+ * drop:  | kind=9 u8 | MessagePack [name, number] |
+ * level: | kind=10 u8 | level u8 | a client's payload, or nothing |
+ * ```
+ */
+import {
+  anything,
+  CodedError,
+  decodeCopy,
+  decodeValue,
+  encodeBehind,
+  encodeValue,
+  flag,
+  integer,
+  invariant,
+  limitsAround,
+  type NodeId,
+  optional,
+  text,
+  tuple,
+} from '@quorate/core';
+import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from './epoch.ts';
+import {
+  decodePlaced,
+  decodeWantedGroup,
+  encodePlaced,
+  encodeWantedGroup,
+  type GroupId,
+  type Placed,
+  type WantedGroup,
+  withThirdField,
+} from './group-catalog.ts';
+
+const kindBatch = 1;
+const kindOpen = 2;
+const kindStop = 3;
+const kindBegun = 4;
+const kindClose = 5;
+const kindStamped = 6;
+const kindCreateGroup = 7;
+const kindPlaceGroup = 8;
+const kindRemoveGroup = 9;
+const kindLevel = 10;
+const levelBytes = 2;
+const stampBytes = 1 + 2 * 8;
+const batchHeaderBytes = 1 + 3 * 8;
+
+/**
+ * The largest payload that a leader accepts. An entry has to fit into one message to a follower, or it could not be
+ * replicated.
+ */
+export const payloadBytesMax = 32 * 2 ** 20;
+
+/** Identifies a batch. It does not change after it was first sent, and is repeated byte for byte. */
+export interface BatchHeader {
+  readonly session: number;
+  /** Grows by one with each batch of the session; the first is 1. */
+  readonly batch: number;
+  /** The client has the results of all batches below this one, and will not ask for them again. */
+  readonly acknowledgedBelow: number;
+}
+
+export type Payload =
+  | ({ readonly type: 'batch'; readonly commands: readonly unknown[] } & BatchHeader)
+  | {
+      readonly type: 'open';
+      readonly name: string | undefined;
+      readonly nonce: string;
+      readonly isHashed?: true;
+    }
+  | { readonly type: 'close'; readonly session: number }
+  | { readonly type: 'stop'; readonly next: NextEpoch; readonly nonce: string }
+  | { readonly type: 'begun' }
+  | {
+      readonly type: 'create-group';
+      readonly wanted: WantedGroup;
+      readonly epoch: NextEpoch | undefined;
+      readonly members: readonly NodeId[] | undefined;
+    }
+  | { readonly type: 'place-group'; readonly placed: Placed }
+  | ({ readonly type: 'remove-group' } & GroupId)
+  /** A stamp or a level alone. */
+  | { readonly type: 'wake' };
+
+export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): Uint8Array {
+  const payload = encodeBehind(batchHeaderBytes, limitsAround(1), commands);
+  const view = new DataView(payload.buffer);
+  view.setUint8(0, kindBatch);
+  view.setFloat64(1, header.session);
+  view.setFloat64(9, header.batch);
+  view.setFloat64(17, header.acknowledgedBelow);
+  return payload;
+}
+
+/** A client leaves `isHashed` out: see {@link completedIn}. */
+export function encodeOpen(name: string | undefined, nonce: string, isHashed = false): Uint8Array {
+  return withKind(kindOpen, [name ?? null, nonce, ...(isHashed ? [true] : [])]);
+}
+
+/** Closes a session: batches of it that arrive later are refused. */
+export function encodeClose(session: number): Uint8Array {
+  return withKind(kindClose, [session]);
+}
+
+/** The command that ends the present epoch and begins `next`. */
+export function encodeStop(next: NextEpoch, nonce: string): Uint8Array {
+  // A STOP that no replica can decode would be committed without ending the epoch, and its leader would wait for ever.
+  invariant(nonce.length <= nonceLengthMax, 'a STOP can be read by those who apply it');
+  return withKind(kindStop, [encodeNextEpoch(next), nonce]);
+}
+
+/** An entry without effect. When it is committed, a quorum of the members has entered the epoch. */
+export function encodeBegun(): Uint8Array {
+  return Uint8Array.of(kindBegun);
+}
+
+/** Adds a group to the catalog. A client leaves `epoch` out: see {@link completedIn}. */
+export function encodeCreateGroup(
+  wanted: WantedGroup,
+  epoch?: NextEpoch,
+  members?: readonly NodeId[],
+): Uint8Array {
+  return withKind(kindCreateGroup, [
+    encodeWantedGroup(wanted),
+    epoch === undefined ? null : encodeNextEpoch(epoch),
+    ...(members === undefined ? [] : [members]),
+  ]);
+}
+
+export function encodePlaceGroup(placed: Placed): Uint8Array {
+  return withKind(kindPlaceGroup, encodePlaced(placed));
+}
+
+export function encodeRemoveGroup({ name, number }: GroupId): Uint8Array {
+  return withKind(kindRemoveGroup, [name, number]);
+}
+
+/**
+ * A client's valid payload as the leader of `epoch` proposes it. The creation of a group has to name the epoch, because a
+ * replica that has joined later does not know the members of the first one. For the same reason the opening of a session
+ * says itself whether the state hash names it.
+ */
+export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
+  if (payload[0] === kindOpen) {
+    const { name, nonce } = readOpen(payload);
+    return encodeOpen(name, nonce, epoch.hashNamesOpener);
+  }
+  if (payload[0] !== kindCreateGroup) return payload;
+  const { wanted, members } = readCreateGroup(payload);
+  return encodeCreateGroup(wanted, epoch, members);
+}
+
+function readOpen(payload: Uint8Array): Payload & { readonly type: 'open' } {
+  const [name, nonce, isHashed] = openSchema(withThirdField(decodeValue(payload.subarray(1))), 'open');
+  return { type: 'open', name, nonce, ...(isHashed === true && { isHashed }) };
+}
+
+export type CreateGroup = Payload & { readonly type: 'create-group' };
+
+function readCreateGroup(payload: Uint8Array): CreateGroup {
+  const [wanted, epoch, members] = createGroupSchema(
+    withThirdField(decodeValue(payload.subarray(1))),
+    'create-group',
+  );
+  return { type: 'create-group', wanted, epoch, members };
+}
+
+function readRemoveGroup(payload: Uint8Array): GroupId {
+  const [name, number] = removeGroupSchema(decodeValue(payload.subarray(1)), 'remove-group');
+  return { name, number };
+}
+
+export function encodeStamped({ reign, timeMs }: LeaseStamp, payload: Uint8Array): Uint8Array {
+  const stamped = new Uint8Array(stampBytes + payload.byteLength);
+  const view = new DataView(stamped.buffer);
+  view.setUint8(0, kindStamped);
+  view.setFloat64(1, reign);
+  view.setFloat64(9, timeMs);
+  stamped.set(payload, stampBytes);
+  return stamped;
+}
+
+/** Raises the state to `level`, and then applies `payload` under it. */
+export function encodeAtLevel(level: number, payload: Uint8Array = new Uint8Array(0)): Uint8Array {
+  const raising = new Uint8Array(levelBytes + payload.byteLength);
+  raising.set([kindLevel, level]);
+  raising.set(payload, levelBytes);
+  return raising;
+}
+
+/** Undefined for a payload that names no level. */
+export function levelOf(payload: Uint8Array): number | undefined {
+  const at = payload[0] === kindStamped ? stampBytes : 0;
+  return payload[at] === kindLevel ? payload[at + 1] : undefined;
+}
+
+/** Undefined for a payload without a valid stamp. */
+export function stampOf(payload: Uint8Array): LeaseStamp | undefined {
+  if (payload[0] !== kindStamped || payload.byteLength < stampBytes) return undefined;
+  const view = new DataView(payload.buffer, payload.byteOffset, stampBytes);
+  const stamp = { reign: view.getFloat64(1), timeMs: view.getFloat64(9) };
+  return Number.isSafeInteger(stamp.reign) && Number.isSafeInteger(stamp.timeMs) ? stamp : undefined;
+}
+
+/**
+ * How much an entry counts towards the next snapshot. Stamps and renewals come as long as a lease is held, also in an idle
+ * group, and take far more memory as entries than their few bytes.
+ */
+export function weightOf(payload: Uint8Array): number {
+  return payload[0] === kindStamped ? Math.max(payload.byteLength, 512) : payload.byteLength;
+}
+
+function withKind(kind: number, value: unknown): Uint8Array {
+  const body = encodeValue(value);
+  const payload = new Uint8Array(1 + body.byteLength);
+  payload[0] = kind;
+  payload.set(body, 1);
+  return payload;
+}
+
+/** Whether a client's payload holds commands for the state machine. */
+export function isBatch(payload: Uint8Array): boolean {
+  return payload[0] === kindBatch;
+}
+
+function readBatchHeader(payload: Uint8Array): BatchHeader {
+  if (payload.byteLength < batchHeaderBytes || payload[0] !== kindBatch)
+    throw malformed('not a command batch');
+  const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
+  const header = {
+    session: view.getFloat64(1),
+    batch: view.getFloat64(9),
+    acknowledgedBelow: view.getFloat64(17),
+  };
+  if (!isCount(header.session) || !isCount(header.batch) || !isCount(header.acknowledgedBelow)) {
+    throw malformed('session, batch and acknowledgedBelow are whole numbers >= 1');
+  }
+  if (header.acknowledgedBelow > header.batch)
+    throw malformed('a batch cannot be acknowledged before it is sent');
+  return header;
+}
+
+/**
+ * What identifies a client's payload when it is applied, read without decoding the commands. Clients send no payloads that
+ * end or begin an epoch.
+ * @throws CodedError ERR_FRAME_INVALID
+ */
+export function payloadIdentity(
+  payload: Uint8Array,
+):
+  | BatchHeader
+  | { readonly nonce: string }
+  | { readonly closes: number }
+  | { readonly creates: CreateGroup }
+  | { readonly removes: number } {
+  if (payload[0] === kindCreateGroup) return { creates: readCreateGroup(payload) };
+  if (payload[0] === kindRemoveGroup) return { removes: readRemoveGroup(payload).number };
+  if (payload[0] === kindClose) return { closes: closeSchema(decodeValue(payload.subarray(1)), 'close')[0] };
+  if (payload[0] !== kindOpen) return readBatchHeader(payload);
+  return { nonce: readOpen(payload).nonce };
+}
+
+/** Decodes a whole payload, but for its stamp and its level. @throws CodedError ERR_FRAME_INVALID */
+export function decodePayload(payload: Uint8Array): Payload {
+  const stampEnd = stampOf(payload) === undefined ? 0 : stampBytes;
+  const begin = payload[stampEnd] === kindLevel ? stampEnd + levelBytes : stampEnd;
+  if (begin === 0) return decodeBare(payload);
+  return payload.byteLength === begin ? { type: 'wake' } : decodeBare(payload.subarray(begin));
+}
+
+function decodeBare(payload: Uint8Array): Payload {
+  switch (payload[0]) {
+    case kindBatch: {
+      const header = readBatchHeader(payload);
+      // A machine may keep and change the bytes in a command, while the log still sends the entry to other nodes.
+      const commands = decodeCopy(payload.subarray(batchHeaderBytes));
+      if (!Array.isArray(commands)) throw malformed('a batch carries an array of commands');
+      return { type: 'batch', ...header, commands };
+    }
+    case kindOpen:
+      return readOpen(payload);
+    case kindClose: {
+      const [session] = closeSchema(decodeValue(payload.subarray(1)), 'close');
+      return { type: 'close', session };
+    }
+    case kindStop: {
+      const [next, nonce] = stopSchema(decodeValue(payload.subarray(1)), 'stop');
+      return { type: 'stop', next: decodeNextEpoch(next, 'stop.next'), nonce };
+    }
+    case kindCreateGroup:
+      return readCreateGroup(payload);
+    case kindPlaceGroup:
+      return { type: 'place-group', placed: decodePlaced(decodeValue(payload.subarray(1)), 'place-group') };
+    case kindRemoveGroup:
+      return { type: 'remove-group', ...readRemoveGroup(payload) };
+    case kindBegun:
+      if (payload.byteLength !== 1) throw malformed('that an epoch has begun is said in one byte');
+      return { type: 'begun' };
+    default:
+      throw malformed(`unknown kind ${payload[0]}`);
+  }
+}
+
+export const sessionNameLengthMax = 256;
+const nonceLengthMax = 64;
+const closeSchema = tuple(integer(1));
+const createGroupSchema = tuple(decodeWantedGroup, optional(decodeNextEpoch), optional(membersSchema));
+const removeGroupSchema = tuple(text(128), integer());
+const stopSchema = tuple(anything, text(nonceLengthMax));
+const openSchema = tuple(optional(text(sessionNameLengthMax)), text(nonceLengthMax), optional(flag));
+
+function isCount(value: number): boolean {
+  return Number.isSafeInteger(value) && value >= 1;
+}
+
+function malformed(why: string): CodedError {
+  return new CodedError('ERR_FRAME_INVALID', `payload: ${why}`, {});
+}
+
+export interface LeaseStamp {
+  /** Of the leader that proposed the entry first. The entry's own reign changes when Multi-Paxos adopts it. */
+  readonly reign: number;
+  /** Whole milliseconds; 0 while that leader does not count yet. */
+  readonly timeMs: number;
+}

@@ -1,0 +1,98 @@
+/** Asks the leader of a group for its next epoch, and reports the progress of the nodes that have to catch up first. */
+import { type Clock, hasCode, type NodeId, type Timer } from '@quorate/core';
+import type { Client } from '../client/client.ts';
+import type { EpochChange } from '../format/message.ts';
+import type { AdminOperation } from './admin-operation.ts';
+
+export interface CatchUpParts {
+  readonly client: Pick<Client, 'epoch' | 'statuses' | 'reconfigure'>;
+  /** Of the group, for `onProgress`. */
+  readonly name: string;
+  readonly operation: AdminOperation;
+}
+
+const lookEveryMs = 250;
+
+/** @returns the number of the new epoch */
+export async function requestEpoch(change: EpochChange, parts: CatchUpParts): Promise<number> {
+  const { client, operation } = parts;
+  const joiners = change.members.filter(
+    (node) => change.renewed.includes(node) || !client.epoch?.members.includes(node),
+  );
+  using watch = new JoinerWatch(joiners, parts, operation.clock);
+  for (;;) {
+    const { deadlineMs } = operation;
+    operation.asking();
+    try {
+      const epoch = await client.reconfigure(change, operation.callOptions());
+      watch.finish();
+      return epoch;
+    } catch (error) {
+      // The leader waits only until the deadline that it was told, and progress may have extended that since.
+      const hasMoreTime = operation.deadlineMs > deadlineMs && !operation.signal.aborted;
+      if (!hasCode(error, 'ERR_NO_QUORUM') || !hasMoreTime) throw error;
+    }
+  }
+}
+
+/** The best that a joiner has reported so far. Only a new best is progress, so one that never catches up times out. */
+interface Best {
+  lag: number;
+  snapshotBytes: number;
+}
+
+class JoinerWatch implements Disposable {
+  readonly #parts: CatchUpParts;
+  readonly #clock: Clock;
+  readonly #best: ReadonlyMap<NodeId, Best>;
+  #timer: Timer | undefined;
+
+  constructor(joiners: readonly NodeId[], parts: CatchUpParts, clock: Clock) {
+    this.#parts = parts;
+    this.#clock = clock;
+    this.#best = new Map(joiners.map((node) => [node, { lag: this.#lagOf(node), snapshotBytes: 0 }]));
+    if (joiners.length > 0) this.#lookLater();
+  }
+
+  finish(): void {
+    if (this.#best.size === 0) this.#parts.operation.advanced();
+    else this.#report(0);
+  }
+
+  [Symbol.dispose](): void {
+    this.#timer?.cancel();
+  }
+
+  get #committed(): number {
+    return Math.max(0, ...Array.from(this.#parts.client.statuses.values(), (status) => status.commitIndex));
+  }
+
+  #lagOf(node: NodeId): number {
+    return this.#committed - (this.#parts.client.statuses.get(node)?.appliedIndex ?? 0);
+  }
+
+  #lookLater(): void {
+    this.#timer = this.#clock.after(lookEveryMs, () => {
+      this.#look();
+      this.#lookLater();
+    });
+  }
+
+  #look(): void {
+    let hasAdvanced = false;
+    for (const [node, best] of this.#best) {
+      const lag = this.#lagOf(node);
+      const snapshotBytes = this.#parts.client.statuses.get(node)?.snapshotBytes ?? 0;
+      hasAdvanced ||= lag < best.lag || snapshotBytes > best.snapshotBytes;
+      best.lag = Math.min(best.lag, lag);
+      best.snapshotBytes = Math.max(best.snapshotBytes, snapshotBytes);
+    }
+    if (hasAdvanced) this.#report(Math.max(...Array.from(this.#best.keys(), (node) => this.#lagOf(node))));
+  }
+
+  #report(lag: number): void {
+    const { operation, name } = this.#parts;
+    const total = this.#committed;
+    operation.advanced({ phase: 'catch-up', name, done: Math.max(0, total - lag), total });
+  }
+}

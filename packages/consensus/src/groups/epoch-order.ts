@@ -1,0 +1,99 @@
+/** What the app wants to change about an epoch, checked and turned into the epoch that follows the present one. */
+import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
+import { checkAlgorithm } from '../algorithm.ts';
+import type { Client } from '../client/client.ts';
+import type { PresentEpoch } from '../client/leader-view.ts';
+import type { EpochChange } from '../format/message.ts';
+import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
+import { majoritySize } from '../quorum/majority.ts';
+
+/** A change of the epoch. What is left out stays as it is. */
+export interface EpochOrder {
+  readonly algorithm?: string | URL;
+  /** See `ClusterOptions`. Another algorithm begins with a majority. */
+  readonly acceptQuorum?: number;
+  /** The names of all members of the new epoch. */
+  readonly members?: readonly string[];
+}
+
+export const groupOrderNames = ['algorithm', 'acceptQuorum'];
+export const orderNames = [...groupOrderNames, 'members'];
+
+/** What defines an epoch. */
+export interface EpochForm {
+  readonly algorithm: string;
+  readonly acceptQuorum: number | undefined;
+  readonly members: readonly NodeId[];
+}
+
+/** A change after all checks that do not need the present epoch. */
+export type CheckedOrder = { readonly [Name in keyof EpochForm]: EpochForm[Name] | undefined };
+
+export type PresentForm = EpochForm & { readonly epoch: number };
+
+/** The message for the leader of `present`. @param renewed members that get a vote on a new disk */
+export function changeTo(
+  { algorithm, acceptQuorum, members }: EpochForm,
+  present: PresentForm,
+  renewed: readonly NodeId[] = [],
+): EpochChange {
+  return { fromEpoch: present.epoch, algorithm, acceptQuorum, members, renewed };
+}
+
+/** Refuses at once what no present epoch could allow. @throws CodedError ERR_OPTION_INVALID */
+export function checkOrder(order: EpochOrder, allowed: readonly string[]): CheckedOrder {
+  if (typeof order !== 'object' || order === null)
+    throw optionInvalid('order', order, `an object with ${allowed.join(', ')}`);
+  for (const name of Object.keys(order)) {
+    if (!allowed.includes(name)) throw optionInvalid(name, '(given)', allowed.join(', '));
+  }
+  const { algorithm, members, acceptQuorum } = order;
+  return {
+    algorithm: algorithm === undefined ? undefined : checkAlgorithm(algorithm),
+    members: checkMembers(members),
+    acceptQuorum,
+  };
+}
+
+/** @returns the names, sorted. @throws CodedError ERR_OPTION_INVALID */
+export function checkMembers(members: unknown): readonly NodeId[] | undefined {
+  if (members === undefined) return undefined;
+  if (!Array.isArray(members) || members.length === 0)
+    throw optionInvalid('members', members, 'a list of the names of all members');
+  return checkNodes('members', members);
+}
+
+/** The epoch to follow `present`. @throws CodedError ERR_OPTION_INVALID */
+export function formOf(order: CheckedOrder, present: EpochForm): EpochForm {
+  const { algorithm = present.algorithm, members = present.members } = order;
+  // The size of a quorum belongs to the algorithm, so another one begins with a majority.
+  const kept = algorithm === present.algorithm ? present.acceptQuorum : undefined;
+  const acceptQuorum = checkAcceptQuorum(order.acceptQuorum ?? kept, { algorithm, members });
+  return { algorithm, members, acceptQuorum };
+}
+
+export type GroupView = Pick<Client, 'epoch' | 'statuses'>;
+
+/** Whether a member may have a vote, by its latest report. True also before its first report. */
+export function mayVote(member: NodeId, { epoch, statuses }: GroupView): boolean {
+  const status = statuses.get(member);
+  if (status === undefined) return true;
+  // A learner of the previous epoch may be a voter in this one and not have entered it yet.
+  return status.role !== 'failed' && !(status.role === 'learner' && status.epoch === epoch?.epoch);
+}
+
+/** How many voters an epoch needs, both to commit and to elect a leader. */
+export function votersNeeded({
+  members,
+  acceptQuorum = majoritySize(members.length),
+}: Pick<PresentEpoch, 'members' | 'acceptQuorum'>): number {
+  return Math.max(acceptQuorum, members.length + 1 - acceptQuorum);
+}
+
+export function votersMissingError(absent: readonly NodeId[]): CodedError {
+  const names = absent.join(', ');
+  const line =
+    `the change would leave no quorum: ${names} cannot vote now, and must be up for that; ` +
+    'a member whose disk is lost is readmitted by replace()';
+  return new CodedError('ERR_NO_QUORUM', line, { nodes: names });
+}

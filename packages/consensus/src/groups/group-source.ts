@@ -1,0 +1,22 @@
+/** What a library needs of a cluster to keep its state in a group of its own. */
+import type { Clock } from '@quorate/core';
+import type { CallOptions } from '../client/waiting-call.ts';
+import type { MemberStatus } from '../format/message.ts';
+import type { AnyDefinition, StateMachineDefinition } from '../state-machine.ts';
+import type { Group } from './group.ts';
+import type { OpenGroupOptions } from './named-groups.ts';
+
+/** A `Cluster`, or a simulated one. */
+export interface GroupSource {
+  /** The clock of the client. */
+  readonly clock: Clock;
+  /** Aborted when the cluster stops. Its reason is a `CodedError` with the code `ERR_STOPPED`. */
+  readonly stopped: AbortSignal;
+  /** The members of the cluster, and for how long each has not taken part. Wakes no idle group. */
+  members(options?: CallOptions): Promise<readonly MemberStatus[]>;
+  /** Opens the group of this name, and creates it if there is none. The same name gives the same object. */
+  openGroup<D extends AnyDefinition = StateMachineDefinition>(
+    name: string,
+    options: OpenGroupOptions,
+  ): Promise<Pick<Group<D>, 'propose' | 'query' | 'session' | 'status' | 'reconfigure'>>;
+}

@@ -1,0 +1,286 @@
+/**
+ * The named groups as the app's thread knows them: opens, creates and removes them, and finds all of them for a change of the
+ * cluster. The nodes open their replicas by themselves, from the catalog: see `node/named-replicas.ts`.
+ */
+import {
+  type Clock,
+  CodedError,
+  checkName,
+  hasCode,
+  isName,
+  type NodeId,
+  optionInvalid,
+} from '@quorate/core';
+import type { Client } from '../client/client.ts';
+import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../client/waiting-call.ts';
+import type { NextEpoch } from '../format/epoch.ts';
+import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
+import type { MemberStatus } from '../format/message.ts';
+import { type AdminOperation, AdminOperations } from './admin-operation.ts';
+import { checkMembers } from './epoch-order.ts';
+import { PlacedGroups } from './placed-groups.ts';
+
+/** The options of `openGroup`. */
+export interface OpenGroupOptions extends CallOptions {
+  /**
+   * The key of a module in the option `stateMachines` or of `registerStateMachine`, or the URL of a module. The key of a
+   * URL is the name of the group.
+   */
+  readonly stateMachine: string | URL;
+  /** Places a new group on these members of the cluster instead of all. A group that exists stays where it is. */
+  readonly members?: readonly string[] | undefined;
+  /** With `false` the call resolves once the group exists, even if it has no quorum. Default `true`. */
+  readonly waitForLeader?: boolean | undefined;
+}
+
+/** A state machine that this process has for a key. */
+export interface GroupMachine {
+  /** Loads it on trial. @throws CodedError ERR_MODULE_INVALID */
+  version(signal: AbortSignal): Promise<number>;
+  /** Lets the nodes open the groups of its key. */
+  supply(): void;
+}
+
+/** Resolves the keys of state machines. Exported for simulators; apps use a `Cluster`. */
+export interface GroupMachines {
+  keys(): readonly string[];
+  /** @param module what the caller offers for the key. @returns undefined for an unknown key */
+  resolve(key: string, module?: URL): GroupMachine | undefined;
+}
+
+export interface NamedGroupsParts {
+  readonly client: (group: number) => Client;
+  readonly machines: GroupMachines;
+  readonly clock: Clock;
+  /** Called when a group was found in the catalog, created or removed. */
+  readonly onChange?: () => void;
+}
+
+const optionNames = ['stateMachine', 'members', 'waitForLeader', 'timeoutMs', 'signal'];
+
+/** Opens the named groups of a cluster. Exported for simulators; apps use a `Cluster`. */
+export class NamedGroups {
+  /** The `EpochControl` runs its changes among these, so that they take turns with the creation of groups. */
+  readonly operations: AdminOperations;
+  readonly placed: PlacedGroups;
+  readonly #parts: NamedGroupsParts;
+  readonly #byName = new Map<string, NamedGroup>();
+  readonly #byNumber = new Map<number, NamedGroup>();
+  /** The groups for which `open` has succeeded. */
+  readonly #opened = new Set<number>();
+
+  constructor(parts: NamedGroupsParts) {
+    this.#parts = parts;
+    this.operations = new AdminOperations(parts.clock);
+    this.placed = new PlacedGroups({ client: parts.client, named: this });
+  }
+
+  /** Undefined for a group of the option `groups`. */
+  nameOf(group: number): string | undefined {
+    return this.#byNumber.get(group)?.name;
+  }
+
+  /** Of the group of this name, if it is known to exist. */
+  numberOf(name: string): number | undefined {
+    return this.#known(name)?.number;
+  }
+
+  /** Where the catalog last had a placed group; undefined for a group on all nodes. */
+  placementOf(group: number): NextEpoch | undefined {
+    return this.#byNumber.get(group)?.placement;
+  }
+
+  /** See `Cluster.members`. */
+  members(options: CallOptions): Promise<readonly MemberStatus[]> {
+    return this.operations.atOnce(options, (operation) => this.membersFor(operation));
+  }
+
+  membersFor(operation: AdminOperation): Promise<readonly MemberStatus[]> {
+    return this.#read(operation, (options) => this.#parts.client(0).listMembers(options));
+  }
+
+  /** See `Cluster.removeGroup`. */
+  async remove(name: string, options: CallOptions): Promise<boolean> {
+    const { client } = this.#parts;
+    checkName('name', name);
+    return this.operations.atOnce(options, (operation) =>
+      this.operations.shareTurn(operation, async () => {
+        const groups = await this.#read(operation, (until) => this.#list(until));
+        const group = groups.find((one) => one.name === name);
+        const known = group ?? this.#byName.get(name);
+        // If the outcome stays unknown, the next `open` has to ask the catalog.
+        this.#byName.delete(name);
+        operation.asking();
+        if (group !== undefined) await client(0).removeGroup(group, operation.callOptions());
+        if (known !== undefined) client(known.number).removed();
+        this.#parts.onChange?.();
+        return group !== undefined;
+      }),
+    );
+  }
+
+  /** Waits for a read of group 0. @throws CodedError ERR_NO_QUORUM at the deadline */
+  #read<T>(operation: AdminOperation, read: (options: CallOptions) => Promise<T>): Promise<T> {
+    const line = 'no leader with a quorum answered in time';
+    return operation.wait(
+      () => read(operation.untilGivenUp()),
+      () => unanswered('ERR_NO_QUORUM', line, this.#parts.client(0).outages(), { group: 0 }),
+    );
+  }
+
+  /** See `Cluster.openGroup`. @returns the number of the group */
+  async open(name: string, options: OpenGroupOptions): Promise<number> {
+    checkName('name', name);
+    timeoutMsOf(options, optionNames);
+    const { stateMachine, members: given, waitForLeader = true, ...callOptions } = options;
+    const members = checkMembers(given);
+    if (typeof waitForLeader !== 'boolean')
+      throw optionInvalid('waitForLeader', waitForLeader, 'true, false');
+    const { key, machine } = this.#resolve(name, stateMachine);
+    return this.operations.atOnce(callOptions, async (operation) => {
+      const wanted = { name, key, version: await this.#versionOf(machine, name, operation) };
+      for (;;) {
+        const group = this.#known(name) ?? (await this.#create(wanted, members, machine, operation));
+        supply(machine, group, wanted);
+        this.#parts.client(group.number).callUnder(wanted.version);
+        if (group.placement !== undefined) this.placed.note(group.number);
+        if (waitForLeader) await this.#awaitLeader(group, operation);
+        // Another client may have removed it, and then the name is free.
+        if (!this.#parts.client(group.number).isRemoved) return group.number;
+      }
+    });
+  }
+
+  #known(name: string): NamedGroup | undefined {
+    const group = this.#byName.get(name);
+    return group === undefined || this.#parts.client(group.number).isRemoved ? undefined : group;
+  }
+
+  async #awaitLeader({ name, number }: NamedGroup, operation: AdminOperation): Promise<void> {
+    if (this.#opened.has(number)) return;
+    const client = this.#parts.client(number);
+    const line = `group ${name} exists, but had no leader in time`;
+    try {
+      await operation.wait(
+        () => client.serving(operation.signal),
+        () => unanswered('ERR_NO_QUORUM', line, client.outages(), { name }),
+      );
+      this.#opened.add(number);
+    } catch (error) {
+      if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
+    }
+  }
+
+  /** Reads the catalog, so that the groups that other clients have created are known. */
+  async refresh(options: CallOptions): Promise<void> {
+    await this.#list(options);
+  }
+
+  /** The groups that this process has a state machine for. Waits for as long as group 0 has no leader. */
+  async resolvable(): Promise<readonly number[]> {
+    const groups = await this.#list({ timeoutMs: callTimeoutMsMax });
+    const keys = new Set(this.#parts.machines.keys());
+    return groups.filter(({ key }) => keys.has(key)).map(({ number }) => number);
+  }
+
+  /**
+   * All groups in the catalog, for a change of the cluster. A group that cannot run would be left behind by the change,
+   * and its data would be lost with the nodes that leave.
+   * @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA with the name of such a group; ERR_NO_QUORUM
+   */
+  async requireAll(operation: AdminOperation): Promise<readonly number[]> {
+    const groups = await this.#read(operation, (options) => this.#list(options));
+    const closed: NamedGroup[] = [];
+    for (const group of groups) {
+      const machine = this.#parts.machines.resolve(group.key);
+      if (machine === undefined) {
+        closed.push(group);
+        continue;
+      }
+      supply(machine, group, { ...group, version: await this.#versionOf(machine, group.name, operation) });
+    }
+    if (closed.length > 0) throw closedError(closed);
+    return groups.map(({ number }) => number);
+  }
+
+  #resolve(name: string, stateMachine: unknown): { readonly key: string; readonly machine: GroupMachine } {
+    const { machines } = this.#parts;
+    const [key, module] = stateMachine instanceof URL ? [name, stateMachine] : [stateMachine];
+    if (isName(key)) {
+      const machine = machines.resolve(key, module);
+      if (machine !== undefined) return { key, machine };
+    }
+    const keys = machines.keys().join(', ') || 'there is none';
+    throw optionInvalid(
+      'stateMachine',
+      stateMachine,
+      `a URL, or a key of the option stateMachines (${keys})`,
+    );
+  }
+
+  /** Waits for the changes of the cluster that came earlier, so that the group begins on the members that they leave. */
+  #create(
+    wanted: WantedGroup,
+    members: readonly NodeId[] | undefined,
+    machine: GroupMachine,
+    operation: AdminOperation,
+  ): Promise<NamedGroup> {
+    const { client } = this.#parts;
+    return this.operations.shareTurn(operation, async () => {
+      operation.asking();
+      const group =
+        this.#known(wanted.name) ?? (await client(0).createGroup(wanted, operation.callOptions(), members));
+      this.#note(group);
+      // Before the turn ends, or the next change would find the group closed.
+      supply(machine, group, wanted);
+      operation.decided();
+      this.#parts.onChange?.();
+      return group;
+    });
+  }
+
+  async #list(options: CallOptions): Promise<readonly NamedGroup[]> {
+    const groups = await this.#parts.client(0).listGroups(options);
+    for (const group of groups) this.#note(group);
+    this.#parts.onChange?.();
+    return groups;
+  }
+
+  #note(group: NamedGroup): void {
+    this.#byName.set(group.name, group);
+    this.#byNumber.set(group.number, group);
+  }
+
+  async #versionOf(machine: GroupMachine, name: string, operation: AdminOperation): Promise<number> {
+    const line = `group ${name}: no node has loaded its state machine in time`;
+    const withName = (error: unknown): never => {
+      if (!(error instanceof CodedError)) throw error;
+      throw new CodedError(error.code, `group ${name}: ${error.message}`, { ...error.details, name });
+    };
+    return operation.wait(
+      () => machine.version(operation.signal).catch(withName),
+      () => unanswered('ERR_NO_QUORUM', line, this.#parts.client(0).outages(), { name }),
+    );
+  }
+}
+
+/**
+ * Gives the nodes the state machine, if it is the one that the group was created with, or a later version. Only the
+ * replicas know the version in force, and whether the module has it.
+ */
+function supply(machine: GroupMachine, found: WantedGroup, { name, key, version }: WantedGroup): void {
+  if (found.key === key && found.version <= version) return machine.supply();
+  throw new CodedError(
+    'ERR_FOREIGN_DATA',
+    `group ${name} was created with version ${found.version} of the state machine ${found.key}; this is version ${version} of ${key}`,
+    { name, key: found.key, version: found.version },
+  );
+}
+
+function closedError(closed: readonly NamedGroup[]): CodedError {
+  const groups = closed.map(({ name, key }) => `${name} (key ${key})`).join(', ');
+  const line =
+    `the change needs every group, and this process has no state machine for ${groups}: ` +
+    'call openGroup first, or add the key to the option stateMachines';
+  return new CodedError('ERR_MODULE_INVALID', line, { names: closed.map(({ name }) => name) });
+}

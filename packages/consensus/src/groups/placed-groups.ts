@@ -1,0 +1,276 @@
+/**
+ * The client's part in moving placed groups: it asks a group's leader for the next epoch, and waits until that serves. The
+ * nodes do the rest (`node/replica-slot.ts`), so any client may move a group, and may die at any step.
+ */
+import {
+  CodedError,
+  type ErrorCode,
+  errorToData,
+  hasCode,
+  invariant,
+  type NodeId,
+  optionInvalid,
+} from '@quorate/core';
+import { eachOf } from '@quorate/core/internal';
+import type { Client } from '../client/client.ts';
+import { unanswered } from '../client/waiting-call.ts';
+import { leastCounted } from '../format/epoch.ts';
+import type { EpochChange, MemberStatus } from '../format/message.ts';
+import type { AdminOperation, AdminOperations } from './admin-operation.ts';
+import { requestEpoch } from './catch-up.ts';
+import type { ChangeOptions } from './change-options.ts';
+import {
+  changeTo,
+  checkOrder,
+  type EpochForm,
+  type EpochOrder,
+  formOf,
+  mayVote,
+  orderNames,
+  type PresentForm,
+  votersMissingError,
+  votersNeeded,
+} from './epoch-order.ts';
+
+export interface PlacedGroupsParts {
+  readonly client: (group: number) => Client;
+  readonly named: {
+    readonly operations: AdminOperations;
+    nameOf(group: number): string | undefined;
+    membersFor(operation: AdminOperation): Promise<readonly MemberStatus[]>;
+  };
+}
+
+/** What the cluster is about to become. */
+export interface ClusterChange {
+  readonly members: readonly NodeId[];
+  /** Undefined if each group keeps its own. */
+  readonly algorithm: string | undefined;
+  /** Whether the node is known to be down, which the other nodes may not have noticed yet. */
+  readonly isDown: (node: NodeId) => boolean;
+  /** Called before a leader is asked for these members. */
+  readonly onAsking: (members: readonly NodeId[]) => void;
+}
+
+type IsSilent = (node: NodeId) => boolean;
+
+interface Move {
+  readonly group: number;
+  readonly nextAfter: (present: PresentForm, isSilent: IsSilent) => EpochForm;
+  readonly isDown?: IsSilent;
+}
+
+/** A node may be silent for a moment because it is busy or has just started, so it is looked for several times. */
+const looksMax = 5;
+const lookAgainMs = 200;
+
+/** How many groups follow a change of the cluster at the same time. */
+const movesAtOnce = 16;
+
+export class PlacedGroups {
+  readonly #parts: PlacedGroupsParts;
+  /** The groups over which leaders and replicas are spread. */
+  readonly #known = new Set<number>();
+  /** The changes that are under way, by group. */
+  readonly #asked = new Map<number, EpochChange>();
+  /** The end of each group's latest move. */
+  readonly #moved = new Map<number, Promise<unknown>>();
+
+  constructor(parts: PlacedGroupsParts) {
+    this.#parts = parts;
+  }
+
+  /** This process uses the group. */
+  note(group: number): void {
+    this.#known.add(group);
+  }
+
+  /** See `Group.reconfigure`. */
+  async reconfigure(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
+    const { named } = this.#parts;
+    const checked = checkOrder(order, orderNames);
+    const move = async (operation: AdminOperation): Promise<number> => {
+      const members = await named.membersFor(operation);
+      const names = members.map(({ name }) => name);
+      if (checked.members?.some((node) => !names.includes(node)))
+        throw optionInvalid('members', checked.members, `some of ${names.join(', ')}`);
+      await this.#awaitLeaders([group], operation);
+      return this.#move({ group, nextAfter: (present) => formOf(checked, present) }, operation);
+    };
+    return named.operations.change(options, (operation) => {
+      const earlier = this.#moved.get(group) ?? Promise.resolve();
+      const moved = earlier.then(() => named.operations.shareTurn(operation, () => move(operation), 'move'));
+      this.#moved.set(
+        group,
+        moved.catch(() => undefined),
+      );
+      return moved;
+    });
+  }
+
+  /**
+   * Moves the groups off the nodes that leave the cluster, and gives them its new algorithm. The leaders of the others
+   * confirm that no earlier move is under way, which could still take them to such a node.
+   * @throws CodedError with `details.names`, the groups that have not followed
+   */
+  async follow(groups: readonly number[], cluster: ClusterChange, operation: AdminOperation): Promise<void> {
+    if (groups.length === 0) return;
+    for (const group of groups) this.note(group);
+    await this.#awaitLeaders(groups, operation);
+    const nextAfter = (present: PresentForm, isSilent: IsSilent): EpochForm => {
+      const members = this.#membersWithin(cluster.members, present.members, isSilent);
+      const next = formOf({ members, algorithm: cluster.algorithm, acceptQuorum: undefined }, present);
+      cluster.onAsking(members);
+      return next;
+    };
+    const outcomes = await eachOf(groups, movesAtOnce, (group) =>
+      this.#move({ group, nextAfter, isDown: cluster.isDown }, operation),
+    );
+    const failures = groups.flatMap((group, at) => {
+      const outcome = outcomes[at];
+      return outcome?.status === 'rejected' && !this.#parts.client(group).isRemoved
+        ? [{ group, error: outcome.reason }]
+        : [];
+    });
+    const worst = failures.find(({ error }) => hasCode(error, 'ERR_OUTCOME_UNKNOWN')) ?? failures[0];
+    if (worst === undefined) return;
+    const names = failures.map(({ group }) => this.#parts.named.nameOf(group));
+    const { code, message } = errorToData(worst.error);
+    throw new CodedError(
+      code as ErrorCode,
+      `group ${names.join(', ')} did not follow the change: ${message}`,
+      { names },
+      { cause: worst.error },
+    );
+  }
+
+  /** Each member that leaves is replaced by the living node that carries the fewest groups. */
+  #membersWithin(
+    cluster: readonly NodeId[],
+    present: readonly NodeId[],
+    isSilent: IsSilent,
+  ): readonly NodeId[] {
+    const members = present.filter((node) => cluster.includes(node));
+    while (members.length < Math.min(present.length, cluster.length)) {
+      const free = cluster.filter((node) => !members.includes(node));
+      const carried = this.#living().flatMap(
+        (group) => (this.#asked.get(group) ?? this.#parts.client(group).epoch)?.members ?? [],
+      );
+      const node = leastCounted(
+        free.filter((one) => !isSilent(one)),
+        carried,
+      );
+      if (node === undefined)
+        throw new CodedError('ERR_NO_QUORUM', `no node that could take it is up (${free.join(', ')})`, {});
+      members.push(node);
+    }
+    return members.sort();
+  }
+
+  #living(): readonly number[] {
+    return [...this.#known].filter((group) => !this.#parts.client(group).isRemoved);
+  }
+
+  /** @throws CodedError ERR_NO_QUORUM with the names of those that have none at the deadline */
+  async #awaitLeaders(groups: readonly number[], operation: AdminOperation): Promise<void> {
+    const { client, named } = this.#parts;
+    const waiting = new Set(groups);
+    const late = (): CodedError => {
+      const names = [...waiting].map((group) => named.nameOf(group));
+      return unanswered(
+        'ERR_NO_QUORUM',
+        `no leader of group ${names.join(', ')} is known`,
+        client(0).outages(),
+        { names },
+      );
+    };
+    const awaitOne = async (group: number): Promise<void> => {
+      try {
+        await client(group).leaderIn(0, Number.POSITIVE_INFINITY, operation.signal);
+        // A leader that has lost its quorum may not know that yet.
+        await client(group).barrier(operation.untilGivenUp());
+      } catch (error) {
+        if (!client(group).isRemoved) throw hasCode(error, 'ERR_STOPPED') ? error : late();
+      }
+      waiting.delete(group);
+    };
+    await operation.wait(() => Promise.all(groups.map(awaitOne)), late);
+  }
+
+  /** @returns the number of the epoch, when that is established */
+  async #move(move: Move, operation: AdminOperation): Promise<number> {
+    const client = this.#parts.client(move.group);
+    try {
+      const epoch = await this.#decide(move, operation);
+      try {
+        await operation.wait(() => client.establishedIn(epoch, operation.deadlineMs, operation.signal));
+        await operation.wait(() => client.barrier(operation.untilGivenUp()));
+      } catch (cause) {
+        throw new CodedError(
+          'ERR_OUTCOME_UNKNOWN',
+          `epoch ${epoch} was decided, but was not seen to serve`,
+          { epoch },
+          { cause },
+        );
+      }
+      return epoch;
+    } finally {
+      this.#asked.delete(move.group);
+    }
+  }
+
+  async #decide(move: Move, operation: AdminOperation): Promise<number> {
+    const client = this.#parts.client(move.group);
+    const name = this.#parts.named.nameOf(move.group) ?? `${move.group}`;
+    for (let atLeast = 1; ; ) {
+      await operation.wait(() => client.leaderIn(atLeast, operation.deadlineMs, operation.signal));
+      const change = await this.#plan(move, operation);
+      try {
+        return await requestEpoch(change, { client, name, operation });
+      } catch (error) {
+        // Another client has moved the group, perhaps long ago, so this move begins where that one has ended.
+        const code = error instanceof CodedError ? (error.details['code'] ?? error.code) : undefined;
+        if (code !== 'ERR_EPOCH_CHANGED') throw error;
+        atLeast = change.fromEpoch + 1;
+      }
+    }
+  }
+
+  /** Chooses the next epoch among the nodes that take part, and notes it for the choices of other moves. */
+  async #plan(move: Move, operation: AdminOperation): Promise<EpochChange> {
+    const { client, named } = this.#parts;
+    for (let look = 1; ; look++) {
+      const members = await named.membersFor(operation);
+      const isSilent: IsSilent = (node) =>
+        move.isDown?.(node) === true ||
+        members.some(({ name, silentForMs }) => name === node && silentForMs > 0);
+      const present = client(move.group).epoch;
+      invariant(present !== undefined, 'an epoch that has a leader is known');
+      try {
+        const change = this.#changeFor(move, present, isSilent);
+        this.#asked.set(move.group, change);
+        return change;
+      } catch (error) {
+        if (!hasCode(error, 'ERR_NO_QUORUM') || look === looksMax) throw error;
+      }
+      await operation.pause(lookAgainMs);
+    }
+  }
+
+  /** @throws CodedError ERR_NO_QUORUM if the next epoch would lack voters. The leader checks only those that join. */
+  #changeFor({ group, nextAfter }: Move, present: PresentForm, isSilent: IsSilent): EpochChange {
+    const { client } = this.#parts;
+    const next = nextAfter(present, isSilent);
+    const lacking = next.members.filter(
+      (node) => present.members.includes(node) && (isSilent(node) || !mayVote(node, client(group))),
+    );
+    const voters = next.members.filter((node) => !lacking.includes(node));
+    if (voters.length < votersNeeded(next)) throw votersMissingError(lacking);
+    const leaders = this.#living()
+      .filter((other) => other !== group)
+      .map((other) => (this.#asked.get(other) ?? client(other)).leader);
+    // Among equals the present leader stays.
+    const candidates = [...voters.filter((node) => node === client(group).leader), ...voters];
+    return { ...changeTo(next, present), leader: leastCounted(candidates, leaders) };
+  }
+}

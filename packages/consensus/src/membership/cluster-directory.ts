@@ -1,0 +1,215 @@
+/**
+ * The directory of a cluster: `cluster.json`, which names the cluster, its algorithm and its members, and a folder for
+ * each node.
+ *
+ * `cluster.json` is written before any node writes. On a restart it wins over the options, because the logs were
+ * written under it.
+ */
+import { CodedError, integer, list, messageOf, type NodeId, optionInvalid, text } from '@quorate/core';
+import { type FileSystem, moveDirectory, readSealed, writeSealed } from '@quorate/storage';
+import { groupsMax } from '../format/tuning.ts';
+import type { PresentForm } from '../groups/epoch-order.ts';
+
+export interface ClusterIdentity {
+  readonly clusterId: string;
+  /** The newest epoch known when this was written. The epoch records of the nodes may name a later one. */
+  readonly epoch: number;
+  readonly algorithm: string;
+  readonly acceptQuorum?: number;
+  /** How many groups the nodes carry; it never changes. */
+  readonly groups: number;
+  /** The voters of that epoch. */
+  readonly members: readonly NodeId[];
+  /**
+   * Nodes that were started blank and have not yet reported a vote in every group: learners until an epoch makes them
+   * voters. A member is listed here while it is replaced, or while the members of the groups differ.
+   */
+  readonly joining: readonly NodeId[];
+  /**
+   * Disk ids of the members that have started before, by name. Pass it through {@link withSafeDisks} before a lookup.
+   */
+  readonly disks?: Readonly<Record<string, string>>;
+  /** Only in a cluster that was restored from a backup: all of its groups count above this. It never changes. */
+  readonly countFrom?: number;
+}
+
+/**
+ * The same identity with a `disks` that has no prototype: a member may be called `constructor`, and looking that up in
+ * an ordinary object finds a function.
+ */
+export function withSafeDisks(identity: ClusterIdentity): ClusterIdentity {
+  if (identity.disks === undefined) return identity;
+  const disks: Record<string, string> = Object.assign(Object.create(null), identity.disks);
+  return { ...identity, disks };
+}
+
+/** All nodes that have to run, voters and learners. */
+export function nodesOf({ members, joining }: ClusterIdentity): readonly NodeId[] {
+  return [...new Set([...members, ...joining])];
+}
+
+export const identityName = 'cluster.json';
+/** The name of the identity until a restore is finished. */
+export const restoringName = 'cluster.json.restoring';
+const format = 4;
+const nodesMax = 31;
+
+/** Reads the identity from the directory, or writes the wanted one if there is none. The directory must be locked. */
+export async function openClusterDirectory(
+  fileSystem: FileSystem,
+  directory: string,
+  wanted: ClusterIdentity,
+): Promise<{ readonly identity: ClusterIdentity; readonly isNew: boolean }> {
+  await fileSystem.makeDirectory(directory);
+  const names = await fileSystem.list(directory);
+  if (names.includes(identityName))
+    return { identity: await readIdentity(fileSystem, `${directory}/${identityName}`), isNew: false };
+  if (names.includes(restoringName)) {
+    const line = `${directory} holds a restore that was not finished: repeat it`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
+  }
+  // Otherwise the cluster would begin empty, and give out every fencing token again.
+  if (names.includes(contentsName) && names.includes(dataName)) {
+    const line = `${directory} holds a backup, on which no cluster starts: Cluster.restore makes a directory of it`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
+  }
+  const orphan = wanted.members.find((member) => names.includes(member));
+  if (orphan !== undefined) {
+    throw new CodedError(
+      'ERR_FOREIGN_DATA',
+      `${directory} has data of node ${orphan}, but no ${identityName}`,
+      {
+        directory,
+      },
+    );
+  }
+  checkFolderNames('nodes', wanted.members, names);
+  await writeIdentity(fileSystem, directory, wanted);
+  return { identity: wanted, isNew: true };
+}
+
+/** Removes the identity again unless a member has a folder: a first start that failed leaves nothing behind. */
+export async function withdrawIdentity(
+  fileSystem: FileSystem,
+  directory: string,
+  { members }: ClusterIdentity,
+): Promise<void> {
+  const names = await fileSystem.list(directory);
+  if (!members.some((member) => names.includes(member)))
+    await fileSystem.remove(`${directory}/${identityName}`);
+}
+
+/** @throws CodedError ERR_LOG_CORRUPT */
+export async function readIdentity(fileSystem: FileSystem, path: string): Promise<ClusterIdentity> {
+  const saved = (await readSealed(fileSystem, path)) ?? {};
+  try {
+    integer(format, format)(saved['format'], 'format');
+    return withSafeDisks({
+      clusterId: text(64)(saved['clusterId'], 'clusterId'),
+      epoch: integer(1)(saved['epoch'], 'epoch'),
+      algorithm: text(4_096)(saved['algorithm'], 'algorithm'),
+      ...(saved['acceptQuorum'] === undefined
+        ? {}
+        : { acceptQuorum: integer(1, nodesMax)(saved['acceptQuorum'], 'acceptQuorum') }),
+      groups: integer(1, groupsMax)(saved['groups'], 'groups'),
+      members: list(text<NodeId>(128), nodesMax)(saved['members'], 'members'),
+      joining: list(text<NodeId>(128), nodesMax)(saved['joining'], 'joining'),
+      ...(saved['disks'] === undefined ? {} : { disks: readDisks(saved['disks']) }),
+      ...(saved['countFrom'] === undefined ? {} : { countFrom: integer(1)(saved['countFrom'], 'countFrom') }),
+    });
+  } catch (error) {
+    throw new CodedError(
+      'ERR_LOG_CORRUPT',
+      `${path} cannot be read: ${messageOf(error)}`,
+      { path },
+      { cause: error },
+    );
+  }
+}
+
+function readDisks(saved: unknown): Readonly<Record<string, string>> {
+  const pairs = Object.entries((saved ?? {}) as Record<string, unknown>);
+  return Object.fromEntries(pairs.map(([member, disk]) => [member, text(64)(disk, `disks.${member}`)]));
+}
+
+/**
+ * Renames the folder of a node, so that the node starts blank and its old data is kept.
+ * @returns the new path; undefined when there was no folder
+ */
+export async function setFolderAside(
+  fileSystem: FileSystem,
+  directory: string,
+  node: NodeId,
+): Promise<string | undefined> {
+  const names = await fileSystem.list(directory);
+  if (!names.includes(node)) return undefined;
+  let number = 1;
+  while (names.includes(`${node}.replaced-${number}`)) number += 1;
+  const aside = `${directory}/${node}.replaced-${number}`;
+  await moveDirectory(fileSystem, `${directory}/${node}`, aside);
+  await fileSystem.syncDirectory(directory);
+  return aside;
+}
+
+/** Replaces `cluster.json` atomically: after a crash there is the old or the new one. */
+export function writeIdentity(
+  fileSystem: FileSystem,
+  directory: string,
+  identity: ClusterIdentity,
+  name = identityName,
+): Promise<void> {
+  return writeSealed(fileSystem, { directory, name }, { format, ...identity });
+}
+
+/** Names that other files in the cluster's directory have, or may get. */
+const namesOfOurs = /^cluster\.json|^lock\.|\.replaced-\d+$/i;
+
+/**
+ * Checks the names of new members, each of which gets a folder of its name. Names that differ only in case are refused,
+ * because some file systems ignore case and a directory may be moved to one.
+ * @param option the option that gave the names
+ * @param present the other nodes, and whatever else is in the directory
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function checkFolderNames(
+  option: string,
+  newMembers: readonly NodeId[],
+  present: readonly string[],
+): void {
+  for (const name of newMembers) {
+    if (namesOfOurs.test(name)) {
+      const ours = 'cluster.json*, lock.* and *.replaced-NUMBER';
+      throw optionInvalid(option, name, `names other than ${ours}, which files of the cluster have`);
+    }
+    const others = [...present, ...newMembers].filter((other) => other !== name);
+    const alike = others.find((other) => other.toLowerCase() === name.toLowerCase());
+    if (alike !== undefined) {
+      throw optionInvalid(option, name, `names that differ from ${alike}, which is there, in more than case`);
+    }
+  }
+}
+
+export const contentsName = 'contents.jsonl';
+
+export const dataName = 'data';
+
+export function disksOf(
+  members: readonly NodeId[],
+  { disks = {} }: ClusterIdentity,
+): ReadonlyMap<NodeId, string> {
+  return new Map(
+    members.flatMap((node) => {
+      const disk = disks[node];
+      return disk === undefined ? [] : [[node, disk] as const];
+    }),
+  );
+}
+
+/** The identity for the directory once group 0 is in the epoch `present`. */
+export function inEpoch(
+  { acceptQuorum: _, ...identity }: ClusterIdentity,
+  present: PresentForm,
+): ClusterIdentity {
+  const { epoch, algorithm, acceptQuorum, members } = present;
+  return { ...identity, epoch, algorithm, ...(acceptQuorum === undefined ? {} : { acceptQuorum }), members };
+}

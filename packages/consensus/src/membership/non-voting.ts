@@ -1,0 +1,38 @@
+/**
+ * Finds nodes that have no vote because the process that was to give them one ended first. They run and learn like any
+ * other, so without a warning nobody would notice that the quorum has to do without them.
+ */
+import type { NodeId } from '@quorate/core';
+import { eachOf } from '@quorate/core/internal';
+import type { Client } from '../client/client.ts';
+
+type GroupView = Pick<Client, 'epoch' | 'statuses' | 'leaderIn' | 'heardIn'>;
+
+/** How many groups are asked at the same time. */
+const groupsAtOnce = 16;
+
+/**
+ * Waits until `node`, which was joining when the directory was last written, has reported its role in each group.
+ * @returns the warning; undefined when it votes in every group that it belongs to
+ */
+export async function nonVotingWarning(
+  node: NodeId,
+  groups: readonly GroupView[],
+  deadlineMs: number,
+): Promise<string | undefined> {
+  const roles = await eachOf(groups, groupsAtOnce, async (group) => {
+    // Without a leader, a past epoch may look like the present one.
+    await group.leaderIn(0, deadlineMs);
+    await group.heardIn(node, deadlineMs);
+    if (group.statuses.get(node)?.role !== 'learner') return 'votes';
+    return group.epoch?.members.includes(node) === true ? 'member' : 'stranger';
+  });
+  const isSomewhere = (role: string): boolean =>
+    roles.some((outcome) => outcome.status === 'fulfilled' && outcome.value === role);
+  if (isSomewhere('member'))
+    return `member ${node} only learns, and has no vote: replace('${node}') gives it its vote`;
+  if (isSomewhere('stranger'))
+    return `node ${node} only learns, and was never admitted: reconfigure() admits it if \`members\` names it, and otherwise removes it`;
+  if (roles.every((outcome) => outcome.status === 'fulfilled')) return undefined;
+  return `node ${node} may have no vote: it was joining when the cluster stopped. If it is a member, replace('${node}') gives it its vote`;
+}

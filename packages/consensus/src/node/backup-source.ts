@@ -1,0 +1,194 @@
+/**
+ * A node's part in backups: it holds the commands of the groups that it leads, takes their snapshots, and gives these
+ * and the files of its service actors to the client. `cluster/backup/cut.ts` says why the result is one state.
+ *
+ * Whatever it keeps for a client ends by a timer of its own, so a client that dies leaves nothing behind.
+ */
+import {
+  type ActorTimers,
+  assertNever,
+  type Clock,
+  errorFromData,
+  errorToData,
+  type NodeId,
+  type Timer,
+} from '@quorate/core';
+import type { FileSystem } from '@quorate/storage';
+import {
+  abandonedAfterMs,
+  decodeBackupRequest,
+  encodeTaken,
+  holdMsMax,
+  tryAgain,
+} from '../format/backup-message.ts';
+import type { LogIndex } from '../protocol.ts';
+import type { OpenedReplica } from '../replica/open-replica.ts';
+import { SnapshotAhead } from '../replica/snapshots/snapshot-ahead.ts';
+import { PartStream, partsOfFiles, partsOfSnapshot } from './part-stream.ts';
+
+export interface BackupSourceParts {
+  readonly node: NodeId;
+  readonly clock: Clock;
+  readonly timers: Pick<ActorTimers, 'after'>;
+  readonly fileSystem: FileSystem;
+  /** Holds the folders of the service actors. */
+  readonly servicesDirectory: string;
+  /** The open replicas, by group. */
+  readonly replicas: ReadonlyMap<number, OpenedReplica>;
+  /** How long commands may wait for a state that comes in parts. */
+  readonly waitMsMax: number;
+}
+
+/** How often a hold looks whether the entries that were under way are applied. */
+const lookEveryMs = 1;
+
+export class BackupSource {
+  readonly #parts: BackupSourceParts;
+  readonly #attempts = new Map<string, { readonly attempt: Attempt; expiry?: Timer }>();
+
+  constructor(parts: BackupSourceParts) {
+    this.#parts = parts;
+  }
+
+  get isBackingUp(): boolean {
+    return this.#attempts.size > 0;
+  }
+
+  /** Rejects only with coded errors, because any other would end the actor of the node. */
+  async receive(wire: unknown): Promise<unknown> {
+    try {
+      return (await this.#handle(wire)) ?? null;
+    } catch (error) {
+      throw errorFromData(errorToData(error));
+    }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#attempts.keys()].map((id) => this.#end(id)));
+  }
+
+  #handle(wire: unknown): unknown {
+    const { attempt: id, request } = decodeBackupRequest(wire);
+    if (request[0] === 'end') return this.#end(id);
+    if (request[0] === 'begin' && !this.#attempts.has(id))
+      this.#attempts.set(id, { attempt: new Attempt(this.#parts) });
+    const open = this.#attempts.get(id);
+    if (open === undefined) throw tryAgain(`${this.#parts.node} has restarted, or has given the backup up`);
+    open.expiry?.cancel();
+    open.expiry = this.#parts.timers.after(abandonedAfterMs, () => void this.#end(id));
+    switch (request[0]) {
+      case 'begin':
+      case 'renew':
+        return null;
+      case 'hold':
+        return open.attempt.hold(request[1]);
+      case 'take':
+        return open.attempt.take();
+      case 'read':
+        return open.attempt.stream(request[1]).read(request[2]);
+      default:
+        return assertNever(request, 'backup request');
+    }
+  }
+
+  async #end(id: string): Promise<void> {
+    const open = this.#attempts.get(id);
+    this.#attempts.delete(id);
+    open?.expiry?.cancel();
+    await open?.attempt.end();
+  }
+}
+
+class Attempt {
+  readonly #parts: BackupSourceParts;
+  readonly #streams = new Map<number | 'files', PartStream>();
+  /** What lets each held group go on; empty when nothing is held. */
+  readonly #resumes: (() => void)[] = [];
+  #holdTimer: Timer | undefined;
+  #indexes: Promise<readonly LogIndex[]> | undefined;
+  #noted: readonly { readonly opened: OpenedReplica; readonly index: LogIndex }[] = [];
+  #taken: readonly unknown[] | undefined;
+
+  constructor(parts: BackupSourceParts) {
+    this.#parts = parts;
+    this.#streams.set('files', new PartStream(partsOfFiles(parts.fileSystem, parts.servicesDirectory)));
+  }
+
+  hold(groups: readonly number[]): Promise<readonly LogIndex[]> {
+    this.#indexes ??= this.#hold(groups);
+    return this.#indexes;
+  }
+
+  /** All in one turn: a large state may take longer than the hold lasts, and the other groups must not go on meanwhile. */
+  take(): readonly unknown[] {
+    try {
+      this.#taken ??= this.#noted.map(({ opened, index }) => this.#take(opened, index));
+      return this.#taken;
+    } finally {
+      this.#resume();
+    }
+  }
+
+  stream(name: number | 'files'): PartStream {
+    const stream = this.#streams.get(name);
+    if (stream === undefined) throw tryAgain(`${this.#parts.node} has taken no snapshot of group ${name}`);
+    return stream;
+  }
+
+  async end(): Promise<void> {
+    this.#resume();
+    await Promise.all([...this.#streams.values()].map((stream) => stream.close()));
+  }
+
+  async #hold(groups: readonly number[]): Promise<readonly LogIndex[]> {
+    const { node, timers } = this.#parts;
+    const held = groups.map((group) => this.#leading(group));
+    for (const { replica } of held) this.#resumes.push(replica.proposals.pause());
+    this.#holdTimer = timers.after(holdMsMax, () => this.#resume());
+    for (let busy = held.filter(isBusy); busy[0] !== undefined; busy = busy.filter(isBusy)) {
+      const { group } = this.#leading(busy[0].group);
+      if (this.#resumes.length === 0)
+        throw tryAgain(`${node} did not apply all entries of group ${group} in time`);
+      await new Promise<void>((resolve) => timers.after(lookEveryMs, resolve));
+    }
+    this.#noted = held.map((opened) => ({ opened, index: opened.state.appliedIndex }));
+    return this.#noted.map(({ index }) => index);
+  }
+
+  #leading(group: number): OpenedReplica {
+    const opened = this.#parts.replicas.get(group);
+    if (opened?.replica.status().role === 'leader') return opened;
+    throw tryAgain(`${this.#parts.node} does not lead group ${group}`);
+  }
+
+  #take({ group, replica, state, foundingVersion }: OpenedReplica, index: LogIndex): unknown {
+    const { clock, waitMsMax } = this.#parts;
+    if (state.appliedIndex !== index || !replica.applyQueue.isReadable)
+      throw tryAgain(`group ${group} went on before its snapshot was taken`);
+    const chunks = state.trials.take({
+      clock,
+      draw(take) {
+        const snapshot = take();
+        if (snapshot.isFixed) return snapshot;
+        const ahead = new SnapshotAhead(snapshot, clock, waitMsMax);
+        replica.applyQueue.holdUntil(ahead.drawn);
+        return ahead;
+      },
+    });
+    this.#streams.set(group, new PartStream(partsOfSnapshot(chunks)));
+    const { position } = state;
+    // The state of a new group gets its level only with the first command.
+    const epoch = { ...state.epoch, level: replica.level };
+    const catalog = [...state.catalog.entries()].map(({ number }) => number);
+    return encodeTaken({ number: group, index, position, epoch, foundingVersion, catalog });
+  }
+
+  #resume(): void {
+    this.#holdTimer?.cancel();
+    for (const resume of this.#resumes.splice(0)) resume();
+  }
+}
+
+function isBusy({ replica, state }: OpenedReplica): boolean {
+  return !replica.applyQueue.isReadable || state.appliedIndex < replica.run.status().lastIndex;
+}

@@ -1,0 +1,44 @@
+/** The state machines of the named groups, in the thread of a node. `machine-modules.ts` is the app's side. */
+import { type LoadOptions, loadModule } from '@quorate/core';
+import type { MachineMessage } from '../format/node-message.ts';
+import { createMachine } from '../state/app-machine.ts';
+import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
+
+/** @throws CodedError ERR_MODULE_INVALID */
+export async function loadMachine(module: string, options?: LoadOptions): Promise<StateMachineDefinition> {
+  return asStateMachineDefinition((await loadModule(module, options))['default'], module);
+}
+
+export class NodeMachines {
+  /** The URLs by key. */
+  readonly #modules: Map<string, string>;
+  readonly #waiting = new Map<string, ((module: string) => void)[]>();
+
+  constructor(modules: ReadonlyMap<string, string> | undefined) {
+    this.#modules = new Map(modules);
+  }
+
+  /** Waits until the key has a module, which may be never. @throws CodedError ERR_MODULE_INVALID */
+  async load(key: string): Promise<StateMachineDefinition> {
+    return loadMachine(this.#modules.get(key) ?? (await this.#supplied(key)));
+  }
+
+  async receive(message: MachineMessage): Promise<number | undefined> {
+    if (message.type === 'try-machine') {
+      const definition = await loadMachine(message.module);
+      createMachine(definition);
+      return definition.version;
+    }
+    const { key, module } = message;
+    this.#modules.set(key, module);
+    for (const resolve of this.#waiting.get(key) ?? []) resolve(module);
+    this.#waiting.delete(key);
+    return undefined;
+  }
+
+  #supplied(key: string): Promise<string> {
+    const waiting = this.#waiting.get(key) ?? [];
+    this.#waiting.set(key, waiting);
+    return new Promise((resolve) => waiting.push(resolve));
+  }
+}

@@ -1,0 +1,93 @@
+/** What a node tells about itself when it is asked. Asking wakes no group, and the node prepares nothing for it. */
+import type { Clock } from '@quorate/core';
+import { errorToData } from '@quorate/core';
+import { Meter } from '../client/meter.ts';
+import type { Doubts, NodeMetrics, NodeRoles, ReportMessage } from '../format/node-message.ts';
+import { groupsMax } from '../format/tuning.ts';
+import { majoritySize } from '../quorum/majority.ts';
+import type { OpenedReplica } from '../replica/open-replica.ts';
+
+export class NodeReporter {
+  readonly #clock: Clock;
+  readonly #countFrom: number;
+  readonly #syncs: Meter;
+  readonly #replicas = new Map<number, OpenedReplica>();
+
+  /** @param countFrom the position at which the groups of a restored cluster begin */
+  constructor(clock: Clock, countFrom = 0) {
+    this.#clock = clock;
+    this.#countFrom = countFrom;
+    this.#syncs = new Meter(clock.nowMs());
+  }
+
+  opened(replica: OpenedReplica): void {
+    this.#replicas.set(replica.group, replica);
+  }
+
+  closed(group: number): void {
+    this.#replicas.delete(group);
+  }
+
+  synced(durationMs: number): void {
+    this.#syncs.record(this.#clock.nowMs(), durationMs, 1);
+  }
+
+  get replicas(): Iterable<OpenedReplica> {
+    return this.#replicas.values();
+  }
+
+  answer({ type }: ReportMessage): NodeMetrics | NodeRoles {
+    return type === 'report-metrics' ? this.#metrics() : this.#roles();
+  }
+
+  /** All groups share it, and every node has group 0. */
+  get #log(): OpenedReplica['log'] | undefined {
+    return this.#replicas.get(0)?.log;
+  }
+
+  #metrics(): NodeMetrics {
+    const sums = { leaders: 0, failedReplicas: 0, appliedCommands: 0, mailboxDepth: 0, unappliedBytes: 0 };
+    for (const { replica } of this.#replicas.values()) {
+      const { role, position, mailboxDepth } = replica.status();
+      if (role === 'leader') sums.leaders += 1;
+      if (role === 'failed') sums.failedReplicas += 1;
+      sums.appliedCommands += Math.max(0, position - this.#countFrom);
+      sums.mailboxDepth += mailboxDepth;
+      sums.unappliedBytes += replica.unappliedBytes;
+    }
+    return {
+      replicas: this.#replicas.size,
+      ...sums,
+      unsyncedBytes: this.#log?.status.pendingBytes ?? 0,
+      syncingForMs: this.#log?.writingForMs ?? 0,
+      syncs: this.#syncs.read(this.#clock.nowMs()),
+    };
+  }
+
+  #roles(): NodeRoles {
+    const [voting, learning, failed]: [number[], number[], number[]] = [[], [], []];
+    const leading: [number, number, number][] = [];
+    let failure: NodeRoles['failure'] = null;
+    for (const [group, { replica, state }] of this.#replicas) {
+      const status = replica.status();
+      const { role, acceptQuorum, members } = status;
+      (role === 'failed' ? failed : role === 'learner' ? learning : voting).push(group);
+      if (role === 'leader')
+        leading.push([group, acceptQuorum ?? majoritySize(members.length), state.version]);
+      failure ??= status.failure ?? null;
+    }
+    return { voting, leading, learning, failed, failure, syncingForMs: this.#log?.writingForMs ?? 0 };
+  }
+}
+
+/** The answer of a node. */
+export function doubtsOf(opened: Iterable<OpenedReplica>): Doubts {
+  const running = [...opened].filter(({ replica }) => !replica.hasFailed);
+  const mismatch = running
+    .map(({ group, replica }) => (group < groupsMax ? replica.repair.leftOutFor : undefined))
+    .find((error) => error !== undefined);
+  return {
+    mismatch: mismatch && errorToData(mismatch),
+    isAnyInDoubt: running.some(({ replica }) => replica.repair.isInDoubt),
+  };
+}

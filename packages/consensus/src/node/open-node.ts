@@ -1,0 +1,302 @@
+/**
+ * The actor of a node: opens the log that its groups share and the replica of each group, as an actor of its own.
+ *
+ * What concerns all groups is done once for the node: the disk, the ticks of the clock, and the failure detector.
+ */
+import {
+  type ActorContext,
+  type Address,
+  type Behavior,
+  CodedError,
+  defineActor,
+  invariant,
+  type Log,
+  messageOf,
+  parseAddress,
+} from '@quorate/core';
+import type { FileSystem, TornTail } from '@quorate/storage';
+import { isBackupRequest } from '../format/backup-message.ts';
+import { type FirstEpoch, firstEpochRecord } from '../format/epoch.ts';
+import { nodeActorName, replicaActorName } from '../format/names.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
+import type { Protocol } from '../protocol.ts';
+import { type OpenedReplica, openReplica, replicaMailbox } from '../replica/open-replica.ts';
+import type { Saving } from '../replica/state-checks.ts';
+import { noMachine } from '../state/no-machine.ts';
+import type { SessionLimits } from '../state/session-table.ts';
+import type { StateMachineDefinition } from '../state-machine.ts';
+import { BackupSource } from './backup-source.ts';
+import { GroupHost } from './group-host.ts';
+import { NamedReplicas } from './named-replicas.ts';
+import { openNodeStore } from './node-store.ts';
+
+/** What a node is opened with. For simulators and tests: an app has a `Cluster`. */
+export interface OpenNodeOptions {
+  readonly clusterId: string;
+  readonly fileSystem: FileSystem;
+  readonly directory: string;
+  /** The disk that this node is known by; undefined while the cluster starts for the first time. */
+  readonly diskId?: string | undefined;
+  /** How many groups, 1 or more; they are numbered from 0. Default 1. */
+  readonly groups?: number;
+  /** Of these groups. Without one, group 0 holds only the catalog of the named groups. */
+  readonly machine: StateMachineDefinition | undefined;
+  /**
+   * The state machine of a named group, by its key. The group stays closed for as long as the promise is pending, and
+   * without this option.
+   */
+  readonly loadMachine?: ((key: string) => Promise<StateMachineDefinition>) | undefined;
+  /** The epoch that a blank directory begins with; later starts find theirs in the epoch records. */
+  readonly epoch: FirstEpoch;
+  /**
+   * Set if the groups exist already, so that this node learns without a vote until an epoch names it. Holds the present epoch
+   * of each group, by its number; for a group that is not named it is `epoch`.
+   */
+  readonly joins?: ReadonlyMap<number, FirstEpoch> | undefined;
+  /** Loads the protocol that an epoch names. */
+  readonly loadProtocol: (algorithm: string) => Promise<Protocol<unknown, unknown>>;
+  readonly tuning: ReplicaTuning;
+  /** Part of what the state is a function of: the same for every member, from the first entry on. */
+  readonly sessionLimits?: SessionLimits | undefined;
+  /** For a restored cluster: see `ReplicatedState.countFrom`. The same for every member, too. */
+  readonly countFrom?: number | undefined;
+  /**
+   * The highest level at which this node founds a group, or agrees to raise one, as if it ran an earlier release.
+   * Default: the newest.
+   */
+  readonly levelMax?: number | undefined;
+  /** The version of Node, which marks record so that the error of a mismatch can name it. Default: none. */
+  readonly nodeVersion?: string | undefined;
+  /** As the option of `Cluster.start`. Default false. */
+  readonly acceptReplayedState?: boolean | undefined;
+  /** Default: marks and snapshots are always allowed. */
+  readonly saving?: Saving;
+  /** Called when a replica stops permanently, or is left out at its start until it is repaired, because of `error`. */
+  readonly onFailure?: (error: unknown) => void;
+  /** Lets a checker look inside; called for each numbered group when all are open, and later for each named one. */
+  readonly onOpened?: (opened: OpenedReplica) => void;
+  /** Called when the replica of a named group has left this node. */
+  readonly onClosed?: (group: number) => void;
+  /** Called after each commit of the log, with the time that it took. */
+  readonly onSynced?: (durationMs: number) => void;
+}
+
+/** The actor of a node that is open. */
+export interface OpenedNode extends Behavior<unknown, void> {
+  /** Whether a backup may still copy the files of the service actors. */
+  isBackingUp(): boolean;
+}
+
+/** @throws CodedError ERR_FOREIGN_DATA, ERR_LOG_CORRUPT, ERR_DISK_FULL, ERR_DISK_FAILED, ERR_MODULE_INVALID */
+export async function openNode(context: ActorContext, options: OpenNodeOptions): Promise<OpenedNode> {
+  const { clusterId, fileSystem, directory, diskId, tuning, groups = 1 } = options;
+  const { node, clock, random } = context;
+  const opening = new Opening();
+  let host: GroupHost | undefined;
+  const store = await openNodeStore({
+    clusterId,
+    node,
+    fileSystem,
+    directory,
+    diskId,
+    segmentBytes: tuning.segmentBytes,
+    clock,
+    random,
+    onSynced: options.onSynced,
+    onFailure: (error) => (host === undefined ? opening.fail(error) : host.fail(error)),
+    onFull: (error) => context.log.warn('the disk is full: writes wait for room', { error: error.message }),
+  });
+  if (store.log.torn !== undefined) warnOfTornTail(context.log, store.log.torn);
+  const { joins, epoch, machine = noMachine, loadMachine, loadProtocol, sessionLimits } = options;
+  const replicas = new Map<number, OpenedReplica>();
+  const onOpened = (one: OpenedReplica): void => {
+    replicas.set(one.group, one);
+    options.onOpened?.(one);
+  };
+  const failed = (error: unknown): void => {
+    host?.replicaFailed();
+    options.onFailure?.(error);
+  };
+  const { countFrom, saving, levelMax, nodeVersion, acceptReplayedState } = options;
+  const shared = {
+    store,
+    loadProtocol,
+    tuning,
+    sessionLimits,
+    failed,
+    countFrom,
+    saving,
+    levelMax,
+    nodeVersion,
+    acceptReplayedState,
+  };
+  const votingRole = joins === undefined ? 'voter' : 'learner';
+  const opened: OpenedReplica[] = [];
+  let named: NamedReplicas | undefined;
+  try {
+    const all = Array.from({ length: groups }, (_, group) =>
+      spawnReplica(context, group, async (own, isOpen) => {
+        const one = await openReplica(own, {
+          ...shared,
+          group,
+          machine,
+          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, machine.version, levelMax),
+          isOneOfMany: groups > 1,
+          onApplied: group === 0 ? () => named?.followCatalog() : undefined,
+          memberStatuses: () => host?.memberStatuses(),
+        });
+        opened.push(one);
+        isOpen();
+        await opening.over;
+        invariant(host !== undefined, 'replicas are handed out when all are open');
+        return host.behaviorOf(one.replica);
+      }),
+    );
+    // `opening.over` can only reject here: it resolves after all replicas are open.
+    await Promise.race([Promise.all(all), opening.over]);
+    store.log.forgetRecovered((group) => group < groups);
+    await store.establish();
+  } catch (error) {
+    opening.fail(error);
+    for (const { replica } of opened) await replica.stop();
+    await store.close();
+    throw error;
+  }
+  opened.sort((one, other) => one.group - other.group);
+  host = new GroupHost({
+    node,
+    clock,
+    tuning,
+    timers: context.timers,
+    life: random.below(2 ** 32),
+    replicas: opened.map(({ replica }) => replica),
+    nodeActor: (peer) => context.actor(`${peer}/${nodeActorName}` as Address),
+    signsOfLife: (peer) => context.signsOfLife(peer),
+    writingForMs: () => store.log.writingForMs,
+    watch: (ref) => context.watch(ref),
+  });
+  opening.succeed();
+  for (const one of opened) onOpened(one);
+  const [first] = opened;
+  invariant(first !== undefined, 'a node has a first group');
+  named =
+    loadMachine &&
+    new NamedReplicas({
+      context,
+      host,
+      first,
+      shared,
+      loadMachine,
+      joins,
+      onOpened,
+      onClosed: (group) => {
+        replicas.delete(group);
+        options.onClosed?.(group);
+      },
+    });
+  named?.followCatalog();
+  const backups = new BackupSource({
+    node,
+    clock,
+    timers: context.timers,
+    fileSystem,
+    servicesDirectory: `${directory}/services`,
+    replicas,
+    waitMsMax: 100 * tuning.electionTimeoutMs[1],
+  });
+  return nodeBehavior(context, host, backups, () => {
+    named?.stop();
+    void backups.stop();
+    return store.close();
+  });
+}
+
+/**
+ * A torn last write is normal after a power failure. It is reported nevertheless, because an acknowledged write that a
+ * faulty disk has lost looks the same, and only the operator knows the disk.
+ */
+function warnOfTornTail(log: Log, { path, position, bytes }: TornTail): void {
+  const line = 'the last commit of the log was torn, and what had arrived of it was dropped';
+  log.warn(line, { path, position, bytes });
+}
+
+/** Starts the light actor of a group; resolves when its replica is open. Until all are, messages wait. */
+function spawnReplica(
+  context: ActorContext,
+  group: number,
+  open: (own: ActorContext, opened: () => void) => Promise<Behavior<unknown, void>>,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const definition = defineActor<unknown, void>(async (own) => {
+      try {
+        return await open(own, resolve);
+      } catch (error) {
+        // The error ends the opening of the node, and this actor with it.
+        reject(error);
+        return { receive: () => undefined };
+      }
+    });
+    context.spawn(replicaActorName(group), definition, { mailbox: replicaMailbox });
+  });
+}
+
+/** How the opening of a node ends: with all of its replicas, or with the first that fails. */
+class Opening {
+  #succeed: () => void = () => undefined;
+  #fail: (error: unknown) => void = () => undefined;
+  /** Resolves when all are open; rejects with what went wrong. */
+  readonly over = new Promise<void>((resolve, reject) => {
+    this.#succeed = resolve;
+    this.#fail = reject;
+  });
+
+  constructor() {
+    // It may reject before anybody waits for it.
+    this.over.catch(() => undefined);
+  }
+
+  succeed(): void {
+    this.#succeed();
+  }
+
+  fail(error: unknown): void {
+    this.#fail(error);
+  }
+}
+
+function nodeBehavior(
+  context: ActorContext,
+  host: GroupHost,
+  backups: BackupSource,
+  close: () => Promise<void>,
+): OpenedNode {
+  host.start();
+  return {
+    isBackingUp: () => backups.isBackingUp,
+    receive(wire, from) {
+      // The answer goes to the client of the backup, and is nothing to those who open the node.
+      if (isBackupRequest(wire)) return backups.receive(wire) as Promise<void>;
+      try {
+        host.receive(wire, from);
+      } catch (error) {
+        if (!(error instanceof CodedError)) throw error;
+        context.log.warn(`a message from ${from.address} was refused`, { error: messageOf(error) });
+      }
+      return undefined;
+    },
+    signal(signal) {
+      if (signal.type !== 'terminated') return;
+      const { node } = parseAddress(signal.address);
+      host.watchEnded(node);
+      // Only the end of the thread shows that the node has stopped: a cut link or an ended actor does not.
+      if (signal.reason !== 'node-down') return;
+      invariant(
+        signal.incarnation !== undefined,
+        'whoever tells of the end of a thread knows which life it was',
+      );
+      host.threadEnded(node, { ended: signal.incarnation, present: context.incarnationOf(node) });
+    },
+    // By now the replicas have stopped, and nothing is written any more.
+    stopped: close,
+  };
+}

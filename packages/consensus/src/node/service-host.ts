@@ -1,0 +1,58 @@
+/** Runs the service actors of one node, as children of the node's actor. `service-spawner.ts` is the app's side. */
+import { type ActorContext, defineActor, type RestartPolicy } from '@quorate/core';
+import { DiskReserve, type FileSystem } from '@quorate/storage';
+import { type ServiceActorDefinition, serviceActorName, serviceActorsOf } from '../groups/service-actor.ts';
+import { NodeGroups, type NodeGroupsParts } from './node-groups.ts';
+
+/** What the node gives to its service actors. */
+export interface ServiceHostParts extends NodeGroupsParts {
+  readonly fileSystem: FileSystem;
+  /** Of the node. */
+  readonly directory: string;
+  readonly isBackingUp: () => boolean;
+}
+
+/** The pauses grow so long that the limit is never reached: a disk that fails may come back. */
+const restart: RestartPolicy = { max: 100, withinMs: 60_000, backoffMsMax: 5_000 };
+const mailbox = { capacity: 100_000 };
+
+/** The service actors of a node. Exported for simulators; apps use a `Cluster`. */
+export class ServiceHost {
+  readonly #context: ActorContext;
+  readonly #parts: ServiceHostParts;
+  readonly #diskReserve: DiskReserve;
+  readonly #groups: NodeGroups;
+  readonly #names = new Set<string>();
+
+  constructor(context: ActorContext, parts: ServiceHostParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.#diskReserve = new DiskReserve(parts.fileSystem, parts.directory);
+    this.#groups = new NodeGroups(context, parts);
+  }
+
+  /** Does nothing if the actor runs already. */
+  spawn(name: string, definition: ServiceActorDefinition, argument: unknown): void {
+    if (this.#names.has(name) || this.#groups.stopped.aborted) return;
+    this.#names.add(name);
+    const { fileSystem, directory, members, isBackingUp } = this.#parts;
+    const actor = defineActor(
+      (own) =>
+        definition.factory({
+          ...own,
+          fileSystem,
+          directory: `${directory}/services/${name}`,
+          diskReserve: this.#diskReserve,
+          isBackingUp,
+          peers: serviceActorsOf(name, members, own.actor),
+          cluster: this.#groups,
+        }),
+      definition.options,
+    );
+    this.#context.spawn(serviceActorName(name), actor, { argument, restart, mailbox });
+  }
+
+  stop(): void {
+    this.#groups.stop();
+  }
+}

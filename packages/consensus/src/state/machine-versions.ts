@@ -1,0 +1,70 @@
+/** The versions of a state machine that a module holds through `previous`, and the errors for data of any other. */
+import { CodedError } from '@quorate/core';
+import type { EpochRecord } from '../format/epoch.ts';
+import type { StateMachineDefinition } from '../state-machine.ts';
+import { noMachine } from './no-machine.ts';
+
+/** The definition and all of its predecessors, the oldest first. */
+export function chainOf(definition: StateMachineDefinition): readonly StateMachineDefinition[] {
+  return definition.previous === undefined ? [definition] : [...chainOf(definition.previous), definition];
+}
+
+/** Ascending. */
+export function versionsOf(definition: StateMachineDefinition): readonly number[] {
+  return chainOf(definition).map(({ version }) => version);
+}
+
+/** @throws CodedError ERR_FOREIGN_DATA when the module lacks this version */
+export function definitionOf(newest: StateMachineDefinition, version: number): StateMachineDefinition {
+  const found = chainOf(newest).find((definition) => definition.version === version);
+  if (found === undefined) throw versionMissing(newest, version);
+  return found;
+}
+
+/** The error for data of the version `found`, which the module lacks. It says what is possible. */
+export function versionMissing(newest: StateMachineDefinition, found: number): CodedError {
+  return new CodedError(
+    'ERR_FOREIGN_DATA',
+    `the data was written by version ${found} of the state machine; ${remedyFor(newest, found)}`,
+    { found, expected: newest.version },
+  );
+}
+
+function remedyFor(newest: StateMachineDefinition, found: number): string {
+  const { version } = newest;
+  if (version === noMachine.version) return 'the option stateMachine is missing';
+  if (version < found) {
+    return (
+      `this is version ${version}, and an upgrade cannot be taken back. Start the release with version ${found}, ` +
+      `or put the old rules into a version ${found + 1} whose previous is version ${found}, ` +
+      'or restore a backup from before the upgrade'
+    );
+  }
+  const later = versionsOf(newest).find((one) => one > found);
+  return (
+    `this is version ${version}, which does not have version ${found} as a previous one. Give it to version ${later}: ` +
+    `defineStateMachine({ version: ${later}, previous, migrate }, …), or start the release with version ${found} again`
+  );
+}
+
+/**
+ * The version under which a replica applies its log from the first entry on. It is that of the record, unless no command
+ * can have been applied under that.
+ * @param isBlank whether the replica holds neither an entry nor a snapshot
+ * @throws CodedError ERR_FOREIGN_DATA when the group is known to be beyond this module
+ */
+export function firstVersionOf(
+  { epoch, votingRole, machineVersion }: EpochRecord,
+  newest: StateMachineDefinition,
+  isBlank: boolean,
+): number {
+  const versions = versionsOf(newest);
+  const [oldest = newest.version] = versions;
+  // The oldest, so that a node which was down when the app got its state machine comes to the same one later.
+  if (machineVersion === noMachine.version && epoch.machineVersion === undefined) return oldest;
+  const inForce = epoch.machineVersion ?? machineVersion;
+  const isTooOld = newest === noMachine || (epoch.machineVersion ?? 0) > newest.version;
+  if (isTooOld) throw versionMissing(newest, inForce);
+  // A learner tells its version when it asks for the first entry, and is sent a snapshot if the log began with another.
+  return votingRole === 'learner' && isBlank && !versions.includes(machineVersion) ? oldest : machineVersion;
+}

@@ -1,0 +1,631 @@
+/**
+ * The replicated state: the app's state machine, the session table, the catalog of groups and the applied index.
+ *
+ * It depends on the applied entries alone, so it is equal on all replicas that have applied the same ones. A snapshot holds
+ * all of it. Only the origin, which says who computed the state, differs.
+ */
+import {
+  assertNever,
+  CodedError,
+  decodeValue,
+  encodeValue,
+  invariant,
+  type NodeId,
+  stateLimits,
+} from '@quorate/core';
+import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from '../format/epoch.ts';
+import { GroupCatalog } from '../format/group-catalog.ts';
+import { firstLevel, requireKnownLevel } from '../format/level.ts';
+import type { HashValue } from '../format/message.ts';
+import { type Applied, answerSome, applyAll } from '../format/outcomes.ts';
+import type { LeaseStamp } from '../format/payload.ts';
+import { type BatchHeader, decodePayload, levelOf, type Payload, stampOf } from '../format/payload.ts';
+import type { Entry, LogIndex } from '../protocol.ts';
+import {
+  type Digest,
+  isNotYet,
+  ReplicaApplyContext,
+  type StateMachine,
+  type StateMachineDefinition,
+  type Topic,
+  type TopicListener,
+} from '../state-machine.ts';
+import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
+import { LeaseTime } from './lease-time.ts';
+import { definitionOf, versionsOf } from './machine-versions.ts';
+import { migrated, snapshotLosesState } from './migration.ts';
+import { noMachine } from './no-machine.ts';
+import { type SessionLimits, SessionTable } from './session-table.ts';
+import { SharedStateDetector } from './shared-state.ts';
+import { failedTrialFormat, formatVersion, isKnownFormat, readHeader } from './snapshot-header.ts';
+import { SnapshotTrials } from './snapshot-trials.ts';
+import { joined, readBy, SnapshotChunks, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
+import { StateHash } from './state-hash.ts';
+import type { SliceClock } from './time-slices.ts';
+
+export class ReplicatedState {
+  readonly #definition: StateMachineDefinition;
+  #machine: StateMachine<unknown, unknown, unknown, unknown>;
+  /** Of `#machine`. */
+  #machineVersion: number;
+  /** The version that a STOP has named, until `#machine` is of it. */
+  #migratesTo: number | undefined;
+  /** Of the last snapshot that was taken or restored. */
+  #savedVersion: number;
+  #savedPosition = 0;
+  #trials: SnapshotTrials;
+  #hasMigrated = false;
+  readonly #limits: SessionLimits | undefined;
+  readonly #sessions: SessionTable;
+  readonly #context = new ReplicaApplyContext();
+  readonly #hash = new StateHash();
+  readonly #leaseTime = new LeaseTime();
+  readonly #catalog = new GroupCatalog();
+  #appliedIndex = 0 as LogIndex;
+  #origin: NodeId | undefined;
+  /** The last index of the snapshot that was restored; entries after it were applied here. */
+  #restoredIndex = 0 as LogIndex;
+  /** Counts everything that may have changed the machine. */
+  #changes = 0;
+  #epoch: Epoch;
+  #onThrow: ThrowListener | undefined;
+  /** `apply` has returned a promise. What runs behind it may still change the state, even after a restore. */
+  #hasGivenPromise = false;
+  /** See `countFrom`. */
+  #countFrom = 0;
+
+  /**
+   * @param founding the group's first epoch
+   * @param firstVersion of the state machine in that epoch. If the module lacks it, a snapshot has to be restored first
+   */
+  constructor(
+    definition: StateMachineDefinition,
+    founding: Epoch,
+    limits?: SessionLimits,
+    firstVersion = definition.version,
+  ) {
+    this.#definition = definition;
+    this.#epoch = { ...founding, level: firstLevel };
+    const hasFirst = this.versions.includes(firstVersion);
+    const first = hasFirst ? definitionOf(definition, firstVersion) : definition;
+    this.#trials = this.#trialsFor(first.version);
+    this.#machine = createMachine(first);
+    this.#limits = limits;
+    this.#machineVersion = firstVersion;
+    this.#savedVersion = firstVersion;
+    this.#sessions = new SessionTable(limits);
+  }
+
+  /** The version of the state machine that the next entry is applied under. */
+  get version(): number {
+    return this.#migratesTo ?? this.#machineVersion;
+  }
+
+  /** The versions that the module of this node holds, ascending. */
+  get versions(): readonly number[] {
+    return versionsOf(this.#definition);
+  }
+
+  get newestVersion(): number {
+    return this.#definition.version;
+  }
+
+  /** A STOP has named a later version: nothing is applied or answered until `migrate` has resolved. */
+  get isMigrating(): boolean {
+    return this.#migratesTo !== undefined;
+  }
+
+  /** Whether a restart would still begin with an earlier version. */
+  get isSnapshotOutdated(): boolean {
+    return this.#savedVersion !== this.#machineVersion;
+  }
+
+  /** Commands applied since the last snapshot that was taken or restored. */
+  get unsavedCommands(): number {
+    return this.position - Math.max(this.#savedPosition, this.#countFrom);
+  }
+
+  /** A snapshot for the replica's own disk is begun; one for a backup does not count. */
+  noteSaving(): void {
+    this.#savedVersion = this.#machineVersion;
+    this.#savedPosition = this.position;
+  }
+
+  /** Changes over to the version that the STOP has named. @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA */
+  async migrate(clock?: SliceClock): Promise<void> {
+    const { version } = this;
+    const remedy = `Version ${version} is decided and the data is whole: start a release with a mended version ${version}`;
+    this.#machine = await this.#migrated(version, remedy, clock);
+    this.#trials = this.#trialsFor(version);
+    this.#hasMigrated = true;
+    this.#machineVersion = version;
+    this.#migratesTo = undefined;
+    this.#changes += 1;
+    this.#context.listener?.notifyAll();
+  }
+
+  /**
+   * Migrates a copy of the state, tries the snapshot of every version on the way, and drops the copy.
+   * @throws CodedError ERR_MODULE_INVALID
+   */
+  async tryMigration(version: number, clock: SliceClock): Promise<void> {
+    const remedy = `Nothing was changed: start the release with version ${this.version} again, or a mended one`;
+    const trySnapshotOf = (state: ReplicatedState): Promise<void> =>
+      state.trials.tryNow({ clock }).catch((error: unknown) => {
+        throw snapshotLosesState(state.version, error, remedy);
+      });
+    let reached: ReplicatedState = this;
+    for (const next of this.versions.filter((one) => one > this.version && one <= version)) {
+      const machine = await reached.#migrated(next, remedy, clock);
+      const copy = this.blankCopy(next);
+      copy.#machine = machine;
+      copy.#hasMigrated = true;
+      copy.#context.position = this.position;
+      await trySnapshotOf(copy);
+      reached = copy;
+    }
+    await trySnapshotOf(this);
+  }
+
+  /** A second instance of this version or another, to which nothing was applied. @throws CodedError ERR_MODULE_INVALID */
+  blankCopy(version: number): ReplicatedState {
+    const copy = new ReplicatedState(this.#definition, this.#epoch, this.#limits, version);
+    copy.countFrom(this.#countFrom);
+    return copy;
+  }
+
+  /** Takes the snapshots that are to replace the log, and knows whether they may. */
+  get trials(): SnapshotTrials {
+    return this.#trials;
+  }
+
+  #trialsFor(version: number): SnapshotTrials {
+    return new SnapshotTrials(this, SharedStateDetector.of(definitionOf(this.#definition, version)));
+  }
+
+  /** Whether the machine is as `create` made it. */
+  get isBlank(): boolean {
+    return !this.hasMachine || (this.position === 0 && !this.#hasMigrated);
+  }
+
+  /** Whether commands were applied in this cluster, and not only in one that it was restored from. */
+  get hasCommands(): boolean {
+    return this.position > this.#countFrom;
+  }
+
+  get hasDigest(): boolean {
+    return this.#machine.digest !== undefined;
+  }
+
+  get digest(): Digest | null {
+    return digestOf(this.#machine);
+  }
+
+  #migrated(to: number, remedy: string, clock: SliceClock | undefined): ReturnType<typeof migrated> {
+    const changes = this.#changes;
+    const isUnchanged = (): boolean => this.#changes === changes;
+    return migrated(this.#machine, {
+      definition: this.#definition,
+      from: this.#machineVersion,
+      to,
+      countFrom: this.#countFrom,
+      isUnchanged,
+      clock,
+      remedy,
+    });
+  }
+
+  #noteVersionOfEpoch(): void {
+    const { machineVersion = this.#machineVersion } = this.#epoch;
+    this.#migratesTo = machineVersion > this.#machineVersion ? machineVersion : undefined;
+  }
+
+  /** The last entry that is in the state. */
+  get appliedIndex(): LogIndex {
+    return this.#appliedIndex;
+  }
+
+  /** Commands applied, over all epochs. */
+  get position(): number {
+    return this.#context.position;
+  }
+
+  /** The latest stamp that was applied. */
+  get timeMs(): number {
+    return this.#context.timeMs;
+  }
+
+  /** Whether the machine wants its entries stamped with lease time. */
+  get hasLeaseTime(): boolean {
+    return typeof this.#machine.wakeAtMs === 'function';
+  }
+
+  get leaseTimeMs(): number {
+    return this.#leaseTime.timeMs;
+  }
+
+  /** See `LeaseTime.reign`. */
+  get leaseReign(): number {
+    return this.#leaseTime.reign;
+  }
+
+  /** The lease time at which the machine wants to be woken; infinite for never. */
+  wakeAtMs(): number {
+    try {
+      const atMs = this.#machine.wakeAtMs?.() ?? Number.POSITIVE_INFINITY;
+      if (typeof atMs === 'number' && !Number.isNaN(atMs)) return atMs;
+      throw new TypeError(`it gave ${String(atMs)}; allowed: a number, or undefined`);
+    } catch (error) {
+      this.#tellOfThrow('wakeAtMs', error);
+      return Number.POSITIVE_INFINITY;
+    }
+  }
+
+  /** The epoch that the next entry belongs to. */
+  get epoch(): Epoch {
+    return this.#epoch;
+  }
+
+  /**
+   * The error if `apply` has returned a promise, which cannot be seen before it is called. What runs behind a promise
+   * happens at another moment on each replica. So from then on no command is taken, no snapshot saved and no query answered.
+   */
+  get refusal(): CodedError | undefined {
+    if (!this.#hasGivenPromise) return undefined;
+    return new CodedError(
+      'ERR_MODULE_INVALID',
+      'apply() of the state machine gave a promise: it has to return its result. No command is taken until it is mended',
+      { method: 'apply' },
+    );
+  }
+
+  /** False for group 0 of a cluster that was started without a state machine. */
+  get hasMachine(): boolean {
+    return this.#definition !== noMachine;
+  }
+
+  /** The named groups; only group 0 has any. */
+  get catalog(): Pick<GroupCatalog, 'nextNumber' | 'changes' | 'isNews' | 'get' | 'entries'> {
+    return this.#catalog;
+  }
+
+  get sessions(): Pick<SessionTable, 'judge' | 'size'> {
+    return this.#sessions;
+  }
+
+  /**
+   * The replica that computed the state; undefined if not known. After a snapshot was received that is another one, until
+   * a majority has confirmed the state.
+   */
+  get origin(): NodeId | undefined {
+    return this.#origin;
+  }
+
+  /** A state from the own disk counts as computed by `self`, unless the snapshot names another origin. */
+  claim(self: NodeId): void {
+    this.#origin ??= self;
+  }
+
+  /** A majority has the same state at `index`, so from here on `self` counts as its origin. */
+  confirm(self: NodeId, index: LogIndex): void {
+    if (index > this.#restoredIndex) this.#origin = self;
+  }
+
+  /**
+   * For the blank state of a group in a restored cluster: all counts go on above `floor`, also after a snapshot that
+   * stems from the backup.
+   * @throws CodedError ERR_MODULE_INVALID
+   */
+  countFrom(floor: number): void {
+    this.#countFrom = floor;
+    this.#raiseCounts(true);
+  }
+
+  /** @param inMachine false if the machine was told already */
+  #raiseCounts(inMachine: boolean): void {
+    if (this.#context.position >= this.#countFrom) return;
+    this.#context.position = this.#countFrom;
+    this.#sessions.countFrom(this.#countFrom);
+    try {
+      if (inMachine) this.#machine.countFrom?.(this.#countFrom);
+    } catch (error) {
+      throw thrownBy('countFrom', error);
+    }
+  }
+
+  /** Calls `listener` whenever the machine throws. The clients get the error in any case. */
+  listenToThrows(listener: ThrowListener): void {
+    this.#onThrow = listener;
+  }
+
+  listenToTopics(listener: TopicListener): void {
+    this.#context.listener = listener;
+  }
+
+  /**
+   * Applies the next entry. Entries come in order, each once, without a gap.
+   * @throws CodedError ERR_FOREIGN_DATA when it raises the state to a level that this release does not know
+   */
+  apply(entry: Entry): Applied {
+    invariant(
+      entry.index === this.#appliedIndex + 1,
+      `entry ${entry.index} applied after ${this.#appliedIndex}`,
+    );
+    invariant(this.#migratesTo === undefined, 'the state is migrated before the next entry');
+    this.#appliedIndex = entry.index;
+    this.#changes += 1;
+    const level = levelOf(entry.payload) ?? firstLevel;
+    if (level > this.#epoch.level) this.#enter({ ...this.#epoch, level });
+    const stamp = stampOf(entry.payload);
+    if (stamp !== undefined) this.#applyStamp(stamp);
+    const applied = this.#applyPayload(entry);
+    this.#hash.applied(applied, this.#epoch.level);
+    this.#trials.applied(entry, applied);
+    return applied;
+  }
+
+  #enter(epoch: Epoch): void {
+    requireKnownLevel(epoch.level);
+    this.#epoch = epoch;
+  }
+
+  /**
+   * A hash of all results and of the state. If it differs between replicas that have applied the same entries, the state
+   * machine is not deterministic.
+   */
+  stateHash(): HashValue {
+    const { position, timeMs } = this.#context;
+    return this.#hash.valueWith(encodeValue([position, timeMs, digestOf(this.#machine)]));
+  }
+
+  /**
+   * Answers queries from the present state, from the first on, as many as one message has room for. The others have to be
+   * asked again.
+   */
+  query(queries: readonly unknown[]): Uint8Array {
+    return answerSome(queries, (query) => {
+      const answer = this.#answerOne(query);
+      if (isNotYet(answer))
+        throw new Error('the query has no answer yet: ask with { wait: true } to wait for one');
+      return answer;
+    });
+  }
+
+  /** The answer to one query, encoded as by `query`; or what it has to wait for. */
+  answerOrTopics(query: unknown): Uint8Array | readonly Topic[] {
+    let topics: readonly Topic[] | undefined;
+    const encoded = answerSome([query], () => {
+      const answer = this.#answerOne(query);
+      if (!isNotYet(answer)) return answer;
+      topics = answer.topics;
+      return null;
+    });
+    return topics ?? encoded;
+  }
+
+  /** One answer that is not encoded, for checks in the same thread. */
+  ask(query: unknown): unknown {
+    return this.#machine.query(query);
+  }
+
+  /**
+   * The whole state as bytes, as of this call. They are not tried: see `trials`.
+   * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
+   */
+  snapshot(): StateSnapshot {
+    const { refusal } = this;
+    if (refusal !== undefined) throw refusal;
+    const changes = this.#changes;
+    const body = takeSnapshotOf(this.#machine, () => this.#changes === changes);
+    const header = encodeValue([
+      this.#trials.hasFailed ? failedTrialFormat : formatVersion,
+      this.#machineVersion,
+      this.#appliedIndex,
+      this.#context.position,
+      this.#context.timeMs,
+      body.asBytes,
+      this.#sessions.encode(),
+      encodeNextEpoch(this.#epoch),
+      this.#epoch.base,
+      this.#hash.save(),
+      this.stateHash(),
+      this.#origin ?? null,
+      this.#leaseTime.save(),
+      this.#catalog.save(),
+    ]);
+    const chunks = joined(header, body);
+    return { isFixed: body.isFixed, asBytes: body.asBytes, [Symbol.asyncIterator]: () => chunks };
+  }
+
+  /**
+   * Replaces the whole state by a snapshot.
+   * @param checksDigest false only for a state that is in doubt, and will be replaced or explicitly accepted
+   * @throws CodedError ERR_FRAME_INVALID, ERR_FOREIGN_DATA, ERR_STATE_DIVERGED (it gave another state than it was taken of)
+   */
+  async restore(chunks: AsyncIterable<Uint8Array>, checksDigest = true): Promise<void> {
+    this.#trials.dropComparison();
+    const reader = new SnapshotChunks(chunks);
+    const [
+      format,
+      version,
+      index,
+      position,
+      timeMs,
+      asBytes,
+      sessions,
+      epoch,
+      base,
+      hash,
+      stateHash,
+      origin,
+      leaseTime,
+      catalog,
+    ] = await readHeader(reader);
+    // No command precedes a snapshot from before the app had a state machine, so the machine stays as it was created.
+    const holdsMachine = version !== noMachine.version;
+    if (!isKnownFormat(format)) {
+      throw new CodedError(
+        'ERR_FOREIGN_DATA',
+        `snapshot of state machine version ${version}, form ${format}; this is version ${this.#definition.version}, form ${formatVersion}`,
+        { version, expected: this.#definition.version },
+      );
+    }
+    const savedEpoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
+    requireKnownLevel(savedEpoch.level);
+    if (holdsMachine && version !== this.#machineVersion) {
+      this.#trials = this.#trialsFor(version);
+      this.#machine = createMachine(definitionOf(this.#definition, version));
+      this.#machineVersion = version;
+    }
+    this.#savedVersion = version;
+    this.#savedPosition = position;
+    this.#changes += 1;
+    const saved = asBytes ? undefined : decodeValue(await reader.all(), stateLimits);
+    try {
+      if (asBytes) await readBy((bytes) => this.#machine.restore(bytes), reader.rest());
+      else if (holdsMachine) await this.#machine.restore(saved);
+    } catch (error) {
+      throw thrownBy('restore', error);
+    }
+    this.#sessions.restore(sessions);
+    this.#context.restore({ position, timeMs });
+    this.#leaseTime.restore(leaseTime);
+    this.#context.leaseTimeMs = this.#leaseTime.timeMs;
+    this.#context.listener?.notifyAll();
+    this.#hash.restore(hash);
+    this.#appliedIndex = index as LogIndex;
+    this.#restoredIndex = index as LogIndex;
+    this.#origin = origin;
+    this.#epoch = savedEpoch;
+    this.#catalog.restore(catalog);
+    if (holdsMachine && checksDigest) this.#requireStateHash(stateHash);
+    this.#raiseCounts(holdsMachine);
+    // The snapshot may have been taken between a STOP and its migration.
+    this.#noteVersionOfEpoch();
+    if (this.isMigrating) await this.migrate();
+  }
+
+  /** Checks that `restore` has brought back the state that was saved: otherwise this replica would differ from the others. */
+  #requireStateHash(expected: HashValue): void {
+    const found = this.stateHash();
+    if (found === expected) return;
+    throw new CodedError(
+      'ERR_STATE_DIVERGED',
+      `restore() of the state machine does not bring back what snapshot() was taken of: at index ${this.#appliedIndex} the digest is another one. If snapshot(), restore() or digest() was changed, raise the version`,
+      { index: this.#appliedIndex, expected, found },
+    );
+  }
+
+  #applyStamp(stamp: LeaseStamp): void {
+    this.#leaseTime.apply(stamp);
+    this.#context.leaseTimeMs = this.#leaseTime.timeMs;
+    if (this.wakeAtMs() > this.#leaseTime.timeMs) return;
+    try {
+      this.#machine.wake?.(this.#context);
+    } catch (error) {
+      this.#tellOfThrow('wake', error);
+    }
+  }
+
+  #applyOne(command: unknown): unknown {
+    try {
+      const result = this.#machine.apply(command, this.#context);
+      if (result instanceof Promise) this.#hasGivenPromise = true;
+      return result;
+    } catch (error) {
+      this.#tellOfThrow('apply', error);
+      throw error;
+    }
+  }
+
+  #answerOne(query: unknown): unknown {
+    if (this.#hasGivenPromise) throw this.refusal;
+    try {
+      return this.#machine.query(query);
+    } catch (error) {
+      this.#tellOfThrow('query', error);
+      throw error;
+    }
+  }
+
+  #tellOfThrow(...[method, error]: Parameters<ThrowListener>): void {
+    try {
+      this.#onThrow?.(method, error);
+    } catch {
+      // An error of the listener must not change the outcome, which has to be the same on all replicas.
+    }
+  }
+
+  #applyPayload(entry: Entry): Applied {
+    if (entry.payload.byteLength === 0) return { type: 'nothing' };
+    let payload: Payload;
+    try {
+      payload = decodePayload(entry.payload);
+    } catch {
+      // Every replica has the same bytes, and ignores them alike.
+      return { type: 'nothing' };
+    }
+    switch (payload.type) {
+      case 'open': {
+        const nowMs = Math.max(entry.timeMs, this.#context.timeMs);
+        const { name, nonce } = payload;
+        if (payload.isHashed) this.#hash.opener(nonce);
+        const session = this.#sessions.open(name, nonce, nowMs);
+        return session === undefined ? { type: 'open-refused', nonce } : { type: 'opened', nonce, session };
+      }
+      case 'close':
+        this.#sessions.close(payload.session);
+        return { type: 'closed', session: payload.session };
+      case 'stop':
+        // A second STOP, or one for an epoch that has ended already, has no effect.
+        if (!endsEpoch(this.#epoch, payload.next)) return { type: 'nothing' };
+        this.#enter(epochAfter(this.#epoch, payload.next, entry.index));
+        this.#leaseTime.epochEnded();
+        this.#noteVersionOfEpoch();
+        return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };
+      case 'create-group': {
+        const { wanted, epoch, members } = payload;
+        if (epoch === undefined) return { type: 'nothing' };
+        return { type: 'group', name: wanted.name, group: this.#catalog.create(wanted, epoch, members) };
+      }
+      case 'place-group':
+        this.#catalog.place(payload.placed);
+        return { type: 'nothing' };
+      case 'remove-group':
+        this.#catalog.remove(payload);
+        return { type: 'group-removed', number: payload.number };
+      case 'begun':
+      case 'wake':
+        return { type: 'nothing' };
+      case 'batch':
+        return this.#applyBatch(payload, payload.commands, entry.timeMs);
+      default:
+        return assertNever(payload, 'payload');
+    }
+  }
+
+  #applyBatch(header: BatchHeader, commands: readonly unknown[], stampMs: number): Applied {
+    const verdict = this.#sessions.judge(header);
+    switch (verdict.type) {
+      case 'duplicate':
+        return { ...verdict, type: 'batch', header };
+      case 'expired':
+      case 'beyond-window':
+        return { type: 'batch-refused', header, reason: verdict.type };
+      case 'execute': {
+        const {
+          encoded: results,
+          compared,
+          ...beside
+        } = applyAll(commands, (command) => {
+          this.#context.advance(stampMs);
+          return this.#applyOne(command);
+        });
+        this.#sessions.record(header, results, this.#context.timeMs, beside);
+        return { type: 'batch', header, results, compared, ...beside };
+      }
+      default:
+        return assertNever(verdict, 'verdict');
+    }
+  }
+}

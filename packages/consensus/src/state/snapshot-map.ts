@@ -1,0 +1,194 @@
+/**
+ * A map for large states: it can be walked as of a moment while it is written.
+ *
+ * A snapshot of a plain `Map` is one value, encoded before the next command is applied: with a million entries that
+ * takes a leader's thread for so long that it is deposed. This one is drawn in chunks, between which commands are
+ * applied; whatever they change that has not been drawn yet is kept aside as it was.
+ */
+import { CodedError, decodeValue, stateLimits } from '@quorate/core';
+import { encodeSavedValue, fixed, SnapshotChunks } from './state-bytes.ts';
+
+/** A snapshot that is being drawn. */
+interface Walk<Key, Value> {
+  /** The entries as they stood, but for those in `before`. */
+  readonly keys: readonly (Key | undefined)[];
+  readonly values: readonly (Value | undefined)[];
+  /** How many places there were. */
+  readonly end: number;
+  /** The place to be drawn next: what stands there or beyond must not be lost. */
+  next: number;
+  /** What was overwritten or deleted since, by place. */
+  readonly before: Map<number, readonly [Key, Value]>;
+}
+
+/** About so many bytes are encoded at a time: well below a millisecond of a thread. */
+const chunkBytes = 64 * 1024;
+const pairsMax = 1_024;
+const pairsAtFirst = 16;
+/** So many places may stand empty before the others move up, or half of all. */
+const gapsMax = 64;
+
+/**
+ * A map from strings or numbers to MessagePack values, in the order of insertion, also after a restore.
+ *
+ * Replace a value to change it: one that is changed in place may appear in a snapshot as it became later.
+ *
+ * ```ts
+ * const accounts = new SnapshotMap<string, number>();
+ * return {
+ *   apply: ({ name, by }) => accounts.set(name, (accounts.get(name) ?? 0) + by).size,
+ *   query: (name) => accounts.get(name) ?? 0,
+ *   snapshot: () => accounts.snapshot(),
+ *   restore: (saved) => accounts.restore(saved),
+ * };
+ * ```
+ */
+export class SnapshotMap<Key extends string | number, Value> {
+  readonly #places = new Map<Key, number>();
+  /** By place, in the order of insertion; undefined where an entry was deleted. */
+  #keys: (Key | undefined)[] = [];
+  #values: (Value | undefined)[] = [];
+  /** Weak: whoever drops a snapshot half-way, or before it has begun, need not say so. */
+  readonly #walks = new Set<WeakRef<Walk<Key, Value>>>();
+
+  get size(): number {
+    return this.#places.size;
+  }
+
+  has(key: Key): boolean {
+    return this.#places.has(key);
+  }
+
+  get(key: Key): Value | undefined {
+    const place = this.#places.get(key);
+    return place === undefined ? undefined : this.#values[place];
+  }
+
+  set(key: Key, value: Value): this {
+    const place = this.#places.get(key);
+    if (place === undefined) {
+      this.#places.set(key, this.#keys.length);
+      this.#keys.push(key);
+      this.#values.push(value);
+    } else {
+      this.#keepAside(place);
+      this.#values[place] = value;
+    }
+    return this;
+  }
+
+  /** @returns whether there was one */
+  delete(key: Key): boolean {
+    const place = this.#places.get(key);
+    if (place === undefined) return false;
+    this.#keepAside(place);
+    this.#places.delete(key);
+    this.#keys[place] = undefined;
+    this.#values[place] = undefined;
+    if (this.#keys.length - this.size > Math.max(gapsMax, this.size)) this.#moveUp();
+    return true;
+  }
+
+  clear(): void {
+    this.#places.clear();
+    this.#keys = [];
+    this.#values = [];
+  }
+
+  /** In the order of insertion. The map must not be changed meanwhile. */
+  *[Symbol.iterator](): Generator<[Key, Value]> {
+    for (const [key, place] of this.#places) yield [key, this.#values[place] as Value];
+  }
+
+  /** All entries as of this call, as bytes, however the map is changed while they are drawn: for `snapshot`. */
+  snapshot(): AsyncIterable<Uint8Array> {
+    const { size } = this;
+    const end = this.#keys.length;
+    const walk = { keys: this.#keys, values: this.#values, end, next: 0, before: new Map() };
+    this.#walks.add(new WeakRef(walk));
+    return fixed(draw(walk, size));
+  }
+
+  /**
+   * Replaces all entries by those of a snapshot: for `restore`.
+   * @throws CodedError ERR_FRAME_INVALID when these are not the bytes of one
+   */
+  async restore(saved: unknown): Promise<void> {
+    if (typeof saved !== 'object' || saved === null || !(Symbol.asyncIterator in saved)) {
+      throw invalid('it is no stream of bytes');
+    }
+    const chunks = new SnapshotChunks(saved as AsyncIterable<Uint8Array>);
+    this.clear();
+    const size = new DataView((await chunks.take(8)).buffer).getFloat64(0);
+    while (this.size < size) {
+      const lengthBytes = new DataView((await chunks.take(4)).buffer).getUint32(0);
+      const pairs = decodeValue(await chunks.take(lengthBytes), stateLimits);
+      if (!Array.isArray(pairs) || pairs.length % 2 !== 0)
+        throw invalid('a part of it is no list of entries');
+      for (let at = 0; at < pairs.length; at += 2) this.set(pairs[at], pairs[at + 1]);
+    }
+    if (this.size !== size) throw invalid(`it has ${this.size} entries and says ${size}`);
+  }
+
+  #keepAside(place: number): void {
+    for (const reference of this.#walks) {
+      const walk = reference.deref();
+      const isOver = walk === undefined || walk.next >= walk.end || walk.keys !== this.#keys;
+      if (isOver) this.#walks.delete(reference);
+      else if (place >= walk.next && place < walk.end && !walk.before.has(place)) {
+        walk.before.set(place, [this.#keys[place] as Key, this.#values[place] as Value]);
+      }
+    }
+  }
+
+  /** Into new arrays: who draws a snapshot goes on with the old ones, which nobody changes any more. */
+  #moveUp(): void {
+    const entries = [...this];
+    this.clear();
+    for (const [key, value] of entries) this.set(key, value);
+  }
+}
+
+async function* draw<Key, Value>(walk: Walk<Key, Value>, size: number): AsyncGenerator<Uint8Array> {
+  const header = new Uint8Array(8);
+  new DataView(header.buffer).setFloat64(0, size);
+  yield header;
+  let pairsWanted = pairsAtFirst;
+  while (walk.next < walk.end) {
+    const pairs = takePairs(walk, pairsWanted);
+    const encoded = encodePairs(pairs);
+    const chunk = new Uint8Array(4 + encoded.byteLength);
+    new DataView(chunk.buffer).setUint32(0, encoded.byteLength);
+    chunk.set(encoded, 4);
+    yield chunk;
+    const fitting = Math.floor((pairsWanted * chunkBytes) / chunk.byteLength);
+    pairsWanted = Math.min(Math.max(fitting, 1), 2 * pairsWanted, pairsMax);
+  }
+}
+
+/** The next entries as they were when the walk began, flat: key, value, key, value. */
+function takePairs<Key, Value>(walk: Walk<Key, Value>, pairsWanted: number): readonly unknown[] {
+  const { keys, values, end, before } = walk;
+  const pairs: unknown[] = [];
+  for (; walk.next < end && pairs.length < 2 * pairsWanted; walk.next++) {
+    const kept = before.get(walk.next);
+    const key = kept === undefined ? keys[walk.next] : kept[0];
+    if (key !== undefined) pairs.push(key, kept === undefined ? values[walk.next] : kept[1]);
+    before.delete(walk.next);
+  }
+  return pairs;
+}
+
+/** @throws CodedError ERR_VALUE_INVALID, with the key whose value cannot be saved */
+function encodePairs(pairs: readonly unknown[]): Uint8Array {
+  try {
+    return encodeSavedValue(pairs);
+  } catch (error) {
+    for (let at = 0; at < pairs.length; at += 2) encodeSavedValue(pairs[at + 1], `[${String(pairs[at])}]`);
+    throw error;
+  }
+}
+
+function invalid(why: string): CodedError {
+  return new CodedError('ERR_FRAME_INVALID', `the snapshot of a map cannot be restored: ${why}`, {});
+}

@@ -1,0 +1,331 @@
+/**
+ * Turns what `snapshot()` of a state machine returned into bytes, and bytes back into what `restore()` reads.
+ *
+ * The bytes have to describe one moment, and `restore()` has to get back exactly what was saved. A state for which that
+ * does not hold is refused with the place that is wrong, and nothing is saved.
+ */
+import { CodedError, encodeWithin, hasCode, stateLimits } from '@quorate/core';
+import type { SnapshotBytes, StateMachine } from '../state-machine.ts';
+import { thrownBy } from './app-machine.ts';
+
+/** A state as bytes, to be drawn once. */
+export interface StateSnapshot extends AsyncIterable<Uint8Array> {
+  /**
+   * Whether the bytes stay the same, whatever is applied before they are read. Where they may not, commands should wait
+   * until all are read: once a command has been applied, the rest of the bytes is refused.
+   */
+  readonly isFixed: boolean;
+  /** Whether `restore` gets bytes, and not a value. */
+  readonly asBytes: boolean;
+}
+
+type Machine = Pick<StateMachine<unknown, unknown, unknown, unknown>, 'snapshot'>;
+
+/**
+ * Calls `snapshot` of the machine, and asks for the first part if it gives a stream.
+ * @param isUnchanged whether nothing was applied since this call
+ * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID; reading the parts throws the same
+ */
+export function takeSnapshotOf(machine: Machine, isUnchanged: () => boolean): StateSnapshot {
+  const saved = called(() => machine.snapshot());
+  if (saved === undefined) throw notSaved('', 'nothing was returned; return {} for no state');
+  if (!isSnapshotBytes(saved)) {
+    const encoded = slices(encodeSavedValue(saved));
+    return { asBytes: false, isFixed: true, [Symbol.asyncIterator]: () => encoded };
+  }
+  if (fixedStreams.has(saved)) {
+    const bytes = saved as AsyncIterable<Uint8Array>;
+    return { asBytes: true, isFixed: true, [Symbol.asyncIterator]: () => bytes[Symbol.asyncIterator]() };
+  }
+  // The parts may be read from the live state, so a command that is applied meanwhile may change them.
+  const drawn = drawFromNow(saved, isUnchanged);
+  return { asBytes: true, isFixed: false, [Symbol.asyncIterator]: () => drawn };
+}
+
+/** An error that the machine throws is reported with the method and the place. */
+function called<T>(snapshot: () => T): T {
+  try {
+    return snapshot();
+  } catch (error) {
+    throw thrownBy('snapshot', error);
+  }
+}
+
+const fixedStreams = new WeakSet<object>();
+
+/** Marks a stream that gives the state of the moment in which it was made, whatever is applied before it is drawn. */
+export function fixed(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  fixedStreams.add(stream);
+  return stream;
+}
+
+/**
+ * A value in bytes that bring it back as it was.
+ * @param place where in the state it stands
+ * @throws CodedError ERR_VALUE_INVALID, with the place
+ */
+export function encodeSavedValue(value: unknown, place = ''): Uint8Array {
+  let encoded: Uint8Array;
+  try {
+    encoded = encodeWithin(stateLimits, value);
+  } catch (error) {
+    if (!(error instanceof CodedError) || !hasCode(error, 'ERR_VALUE_INVALID')) throw error;
+    const { path, what } = error.details;
+    throw notSaved(place + path, String(what));
+  }
+  // Only after the encoding: that fails on a cycle, in which this search would not end.
+  const loss = findLoss(value);
+  if (loss !== undefined) throw notSaved(place + loss.path, loss.what);
+  return encoded;
+}
+
+/**
+ * Only so many objects and arrays of a state are searched for getters and for fields that the encoder does not see, which
+ * takes time. A state has few different shapes, so if it has such fields, one is found early.
+ */
+const closeLooksMax = 10_000;
+/** How many are left in the present search, which is synchronous. */
+let closeLooks = 0;
+
+interface Loss {
+  readonly path: string;
+  readonly what: string;
+}
+
+/** The first place whose value would come back as another one. */
+function findLoss(value: unknown): Loss | undefined {
+  closeLooks = closeLooksMax;
+  return lossIn(value);
+}
+
+function lossIn(value: unknown): Loss | undefined {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined;
+  const unseen = closeLooks-- > 0 ? unseenIn(value) : undefined;
+  if (unseen !== undefined) return unseen;
+  if (Array.isArray(value)) return lossInArray(value);
+  if (Object.getPrototypeOf(value) === null) return { path: '', what: 'an object without a prototype' };
+  for (const key of Object.keys(value)) {
+    const loss = lossIn((value as Readonly<Record<string, unknown>>)[key]);
+    if (loss !== undefined) return { path: `.${key}${loss.path}`, what: loss.what };
+  }
+  return undefined;
+}
+
+function lossInArray(value: readonly unknown[]): Loss | undefined {
+  if (Object.getPrototypeOf(value) !== Array.prototype) return { path: '', what: 'an array of a class' };
+  for (let at = 0; at < value.length; at++) {
+    const element = value[at];
+    if (element === undefined && !Object.hasOwn(value, at))
+      return { path: `[${at}]`, what: 'a hole in an array' };
+    const loss = lossIn(element);
+    if (loss !== undefined) return { path: `[${at}]${loss.path}`, what: loss.what };
+  }
+  return undefined;
+}
+
+/**
+ * Only arrays up to this length are checked for named fields, as the matches of a regular expression have them: for a
+ * long one the check takes longer than the encoding.
+ */
+const namedArrayLengthMax = 64;
+
+function unseenIn(value: object): Loss | undefined {
+  if (Object.getOwnPropertySymbols(value).length > 0)
+    return { path: '', what: 'a field with a symbol for its name' };
+  if (Array.isArray(value)) {
+    const isNamed = value.length <= namedArrayLengthMax && Object.keys(value).length > value.length;
+    return isNamed ? { path: '', what: 'an array with named fields' } : undefined;
+  }
+  for (const key of Object.keys(value)) {
+    if (Object.getOwnPropertyDescriptor(value, key)?.get !== undefined)
+      return { path: `.${key}`, what: 'a getter' };
+  }
+  return undefined;
+}
+
+/** The error of a state that is not saved. @param path where in the snapshot the value stands */
+function notSaved(path: string, what: string): CodedError {
+  return new CodedError(
+    'ERR_VALUE_INVALID',
+    `snapshot()${path} of the state machine cannot be saved: ${what}. Allowed are null, booleans, numbers, strings, ` +
+      'Uint8Arrays, and arrays and plain objects of these; or a stream of Uint8Arrays',
+    { path, what },
+  );
+}
+
+/** Whether a machine gave bytes, and not a value to encode. @throws CodedError for a Map, a Set or a promise */
+function isSnapshotBytes(saved: unknown): saved is SnapshotBytes {
+  if (saved instanceof Map || saved instanceof Set) {
+    throw new CodedError(
+      'ERR_MODULE_INVALID',
+      'snapshot() gave a Map or Set; give an array of its entries',
+      {},
+    );
+  }
+  if (saved instanceof Promise) {
+    // An unhandled rejection would end the thread.
+    saved.catch(() => undefined);
+    throw new CodedError(
+      'ERR_MODULE_INVALID',
+      'snapshot() gave a promise: by the time it resolves, other commands have been applied; it cannot be async',
+      {},
+    );
+  }
+  if (typeof saved !== 'object' || saved === null || Array.isArray(saved) || ArrayBuffer.isView(saved))
+    return false;
+  return Symbol.iterator in saved || Symbol.asyncIterator in saved;
+}
+
+const sliceBytes = 256 * 1024;
+
+/** An encoded value as chunks. */
+async function* slices(encoded: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < encoded.byteLength; at += sliceBytes) yield encoded.subarray(at, at + sliceBytes);
+}
+
+/** Asks for the first part at once, so that a generator's body runs up to there before anything else is applied. */
+function drawFromNow(saved: SnapshotBytes, isUnchanged: () => boolean): AsyncGenerator<Uint8Array> {
+  const parts = Symbol.asyncIterator in saved ? saved[Symbol.asyncIterator]() : saved[Symbol.iterator]();
+  const first = partOf(parts);
+  // `draw` throws it to its reader. Until then it must not count as an unhandled rejection.
+  first.catch(() => undefined);
+  return draw(parts, first, isUnchanged);
+}
+
+async function partOf(
+  parts: Iterator<Uint8Array> | AsyncIterator<Uint8Array>,
+): Promise<IteratorResult<Uint8Array>> {
+  try {
+    return await parts.next();
+  } catch (error) {
+    throw thrownBy('snapshot', error);
+  }
+}
+
+async function* draw(
+  parts: Iterator<Uint8Array> | AsyncIterator<Uint8Array>,
+  first: Promise<IteratorResult<Uint8Array>>,
+  isUnchanged: () => boolean,
+): AsyncGenerator<Uint8Array> {
+  let isOver = false;
+  try {
+    for (let next = await first, at = 0; next.done !== true; next = await partOf(parts), at++) {
+      if (!(next.value instanceof Uint8Array))
+        throw notSaved('', `part ${at} of its stream is no Uint8Array`);
+      requireUnchanged(isUnchanged);
+      // A copy: the machine may go on writing into its own bytes.
+      yield new Uint8Array(next.value);
+    }
+    isOver = true;
+  } finally {
+    if (!isOver) await parts.return?.();
+  }
+}
+
+function requireUnchanged(isUnchanged: () => boolean): void {
+  if (isUnchanged()) return;
+  throw new CodedError(
+    'ERR_MODULE_INVALID',
+    'commands were applied before snapshot() had given all of its parts, so these may not be of one moment. ' +
+      'Give them without waiting in between, or keep the state in a SnapshotMap',
+    {},
+  );
+}
+
+/** The bytes of a snapshot: the length of the header, the header, then the body, in chunks of any size. */
+export async function* joined(
+  header: Uint8Array,
+  body: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const head = new Uint8Array(4 + header.byteLength);
+  new DataView(head.buffer).setUint32(0, header.byteLength);
+  head.set(header, 4);
+  yield head;
+  yield* body;
+}
+
+/** What stands behind the header in the bytes of `joined`. */
+export async function bodyOf(chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const chunk of chunks) parts.push(chunk);
+  return Buffer.concat(parts.slice(1));
+}
+
+/** Reads a stream of chunks by length. */
+export class SnapshotChunks {
+  readonly #iterator: AsyncIterator<Uint8Array>;
+  #current: Uint8Array = new Uint8Array(0);
+
+  constructor(chunks: AsyncIterable<Uint8Array>) {
+    this.#iterator = chunks[Symbol.asyncIterator]();
+  }
+
+  /** Allocates as the bytes come, and not `lengthBytes` at once: a damaged length may be huge. */
+  async take(lengthBytes: number): Promise<Uint8Array> {
+    const parts: Uint8Array[] = [];
+    for (let left = lengthBytes; left > 0; ) {
+      if (this.#current.byteLength === 0 && !(await this.#next())) {
+        throw new CodedError('ERR_FRAME_INVALID', 'snapshot: ends in the middle', {});
+      }
+      const part = this.#current.subarray(0, left);
+      parts.push(part);
+      left -= part.byteLength;
+      this.#current = this.#current.subarray(part.byteLength);
+    }
+    return gathered(parts);
+  }
+
+  async *rest(): AsyncIterable<Uint8Array> {
+    if (this.#current.byteLength > 0) yield this.#current;
+    while (await this.#next()) yield this.#current;
+  }
+
+  async all(): Promise<Uint8Array> {
+    const parts: Uint8Array[] = [];
+    for await (const part of this.rest()) parts.push(part);
+    return gathered(parts);
+  }
+
+  async #next(): Promise<boolean> {
+    const { done, value } = await this.#iterator.next();
+    if (done === true) return false;
+    this.#current = value;
+    return true;
+  }
+}
+
+/**
+ * Lets `restore` read the chunks.
+ * @throws CodedError ERR_MODULE_INVALID when it comes back while it still reads: commands would be applied to half a state
+ */
+export async function readBy(
+  restore: (chunks: AsyncIterableIterator<Uint8Array>) => unknown,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const iterator = chunks[Symbol.asyncIterator]();
+  let isReading = false;
+  const watched: AsyncIterableIterator<Uint8Array> = {
+    async next() {
+      isReading = true;
+      const result = await iterator.next();
+      isReading = false;
+      return result;
+    },
+    async return() {
+      return (await iterator.return?.()) ?? { done: true, value: undefined };
+    },
+    [Symbol.asyncIterator]: () => watched,
+  };
+  await restore(watched);
+  if (!isReading) return;
+  throw new CodedError(
+    'ERR_MODULE_INVALID',
+    'restore() of the state machine came back before it had read its snapshot: it has to return its promise, or await it',
+    { method: 'restore' },
+  );
+}
+
+/** In a buffer of their own. */
+function gathered(parts: readonly Uint8Array[]): Uint8Array {
+  return new Uint8Array(Buffer.concat(parts));
+}

@@ -1,0 +1,190 @@
+/** Calls and answers that are too deep or too large fail alone. The replicas are played by the test. */
+import { decodeValue, valueDepthMax } from '@quorate/core';
+import fc from 'fast-check';
+import { beforeEach, describe, expect, test } from 'vitest';
+import type { ReplicaMessage } from '../../src/format/message.ts';
+import { outcomeOf, type Question, SessionByHand } from './session-by-hand.ts';
+
+let hand: SessionByHand;
+
+beforeEach(() => {
+  hand = new SessionByHand();
+  hand.leads('a');
+});
+
+const nested = (levels: number): never =>
+  Array.from({ length: levels }).reduce((inner) => [inner], 1 as unknown) as never;
+
+/** Sends what waits, and answers each command of the only batch with its place in it. */
+function answerOneBatch(): readonly unknown[] {
+  hand.answerOpening();
+  const batch = hand.next();
+  expect(hand.asked).toEqual([]);
+  if (batch.payload?.type !== 'batch') throw new Error(`unexpected ${batch.payload?.type}`);
+  const { commands } = batch.payload;
+  hand.answerBatch(batch, [...commands.keys()]);
+  return commands;
+}
+
+describe('a command', () => {
+  test('as deep as it may be goes with its neighbours', async () => {
+    const calls = ['before', nested(valueDepthMax), 'behind'].map((command) => hand.session.propose(command));
+    expect(answerOneBatch()).toEqual(['before', nested(valueDepthMax), 'behind']);
+    expect(await Promise.all(calls)).toEqual([0, 1, 2]);
+  });
+
+  test('that is deeper is refused at once, by the limit, and its neighbours go on', async () => {
+    const before = hand.session.propose('before');
+    const deep = hand.session.propose(nested(valueDepthMax + 1));
+    const behind = hand.session.propose('behind');
+    const waits = new Promise((resolve) => setImmediate(resolve, 'waits'));
+    expect(await Promise.race([deep.catch((error: unknown) => error), waits])).toMatchObject({
+      code: 'ERR_OPTION_INVALID',
+      message: expect.stringContaining(`nesting deeper than ${valueDepthMax} `),
+    });
+    expect(hand.asked).toEqual([]);
+    expect(answerOneBatch()).toEqual(['before', 'behind']);
+    expect(await Promise.all([before, behind])).toEqual([0, 1]);
+  });
+
+  test('that is changed after the call to what cannot be encoded is refused alone', async () => {
+    const changed: unknown[] = [1];
+    const calls = ['before', changed as never, 'behind'].map((command) =>
+      outcomeOf(hand.session.propose(command)),
+    );
+    changed.push(() => 1);
+    expect(answerOneBatch()).toEqual(['before', 'behind']);
+    expect(await Promise.all(calls)).toEqual([0, 'ERR_OPTION_INVALID', 1]);
+  });
+
+  test.each([2, 3, 4, 5, 6, 7])(
+    'that throws when it is looked at for the %sth time is settled',
+    async (nth) => {
+      let looked = 0;
+      const command = {
+        get field(): number {
+          looked += 1;
+          if (looked === nth) throw new Error('not this time');
+          return looked;
+        },
+      } as never;
+      const call = outcomeOf(hand.session.propose(command));
+      hand.answerOpening();
+      hand.clock.endTurn();
+      if (hand.asked.length > 0) hand.answerBatch(hand.next(), ['taken']);
+      expect(['taken', 'ERR_OPTION_INVALID']).toContain(await call);
+    },
+  );
+});
+
+test('a query that is too deep is refused at once, and its neighbours go on', async () => {
+  const calls = ['before', nested(valueDepthMax + 1), nested(valueDepthMax)].map((query) =>
+    outcomeOf(hand.session.query(query)),
+  );
+  hand.answerQueries(hand.next(), ['first', 'deepest']);
+  expect(await Promise.all(calls)).toEqual(['first', 'ERR_OPTION_INVALID', 'deepest']);
+});
+
+describe('results that come in parts', () => {
+  function send(...commands: string[]): { readonly calls: Promise<unknown>[]; readonly batch: Question } {
+    const calls = commands.map((command) => outcomeOf(hand.session.propose(command)));
+    hand.answerOpening();
+    return { calls, batch: hand.next() };
+  }
+
+  test('reach each caller, in whatever order they come, and then nothing is asked again', async () => {
+    const { calls, batch } = send('p', 'q', 'r', 's');
+    hand.answerPart(batch, 3, [4]);
+    hand.answerPart(batch, 0, [1, 2]);
+    expect(await Promise.all([calls[0], calls[1], calls[3]])).toEqual([1, 2, 4]);
+    hand.answerPart(batch, 2, [3]);
+    expect(await calls[2]).toBe(3);
+    hand.clock.advance(2_000);
+    expect(hand.asked).toEqual([]);
+    hand.session.propose('next').catch(() => undefined);
+    expect(hand.next().payload).toMatchObject({ batch: 2, acknowledgedBelow: 2 });
+  });
+
+  test('are asked for again when one was lost, and not while they come', async () => {
+    const { calls, batch } = send('p', 'q');
+    hand.clock.advance(500);
+    hand.answerPart(batch, 0, [1]);
+    hand.clock.advance(500);
+    expect(hand.asked).toEqual([]);
+    hand.clock.advance(200);
+    const again = hand.next();
+    expect(again.message).toEqual({ ...batch.message, request: again.request });
+    hand.answerPart(again, 0, ['another']);
+    hand.answerPart(again, 1, [2]);
+    expect(await Promise.all(calls)).toEqual([1, 2]);
+  });
+
+  test('of which the last is missing at the deadline leave that outcome unknown', async () => {
+    const { calls, batch } = send('p', 'q');
+    hand.answerPart(batch, 0, [1]);
+    hand.clock.advance(6_000);
+    expect(await Promise.all(calls)).toEqual([1, 'ERR_OUTCOME_UNKNOWN']);
+  });
+});
+
+describe('answers to queries', () => {
+  const queriesOf = ({ message }: Question): unknown =>
+    decodeValue((message as ReplicaMessage & { type: 'read' }).queries);
+
+  test('that do not fit one message come with the next, and each query is asked until it has its own', async () => {
+    const calls = ['p', 'q', 'r'].map((query) => hand.session.query(query));
+    const first = hand.next();
+    expect(queriesOf(first)).toEqual(['p', 'q', 'r']);
+    hand.answerQueries(first, [1, 2]);
+    const second = hand.next();
+    expect(queriesOf(second)).toEqual(['r']);
+    hand.answerQueries(second, [3]);
+    expect(await Promise.all(calls)).toEqual([1, 2, 3]);
+  });
+
+  test('of which one is too large alone is ERR_OVERLOADED, by the limit, and the others come', async () => {
+    const [large, small] = ['large', 'small'].map((query) => hand.session.query(query));
+    hand.answerQueries(hand.next(), 1);
+    await expect(large).rejects.toMatchObject({
+      code: 'ERR_OVERLOADED',
+      message: expect.stringMatching(/too large.* at most \d+ bytes/),
+    });
+    hand.answerQueries(hand.next(), ['answer']);
+    expect(await small).toBe('answer');
+  });
+
+  test('that do not come in time are missing for every query, asked already or not', async () => {
+    const calls = ['p', 'q'].map((query) => outcomeOf(hand.session.query(query, { timeoutMs: 100 })));
+    hand.answerQueries(hand.next(), [1]);
+    hand.clock.advance(200);
+    expect(await Promise.all(calls)).toEqual([1, 'ERR_NO_QUORUM']);
+  });
+});
+
+test('whatever is proposed or asked, it is settled, and its neighbours go on', async () => {
+  const anything = fc.anything({
+    withBigInt: true,
+    withDate: true,
+    withMap: true,
+    withSet: true,
+    withSparseArray: true,
+    withTypedArray: true,
+    withNullPrototype: true,
+  });
+  await fc.assert(
+    fc.asyncProperty(anything, async (value) => {
+      hand = new SessionByHand();
+      hand.leads('a');
+      const calls = ['before', value as never, 'behind'].map((input) =>
+        outcomeOf(hand.session.propose(input)),
+      );
+      const queries = ['before', value as never].map((input) => outcomeOf(hand.session.query(input)));
+      const asked = hand.next();
+      const isCarried = answerOneBatch().length === 3;
+      hand.answerQueries(asked, isCarried ? [0, 1] : [0]);
+      expect(await Promise.all([...calls, ...queries])).toEqual(
+        isCarried ? [0, 1, 2, 0, 1] : [0, 'ERR_OPTION_INVALID', 1, 0, 'ERR_OPTION_INVALID'],
+      );
+    }),
+  );
+});

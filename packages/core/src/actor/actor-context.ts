@@ -1,0 +1,167 @@
+/** The context that an actor's factory is given, and the resources that end with that life of the actor. */
+
+import type { NodeId } from '../brand.ts';
+import { type Clock, delayMsMax, type Timer } from '../clock.ts';
+import { optionInvalid } from '../coded-error.ts';
+import type { SignsOfLife } from '../link/link.ts';
+import type { Log } from '../log.ts';
+import type { Random } from '../random.ts';
+import type { ActorRef } from './actor-ref.ts';
+import { type Address, parseAddress } from './address.ts';
+import type { ActorContext, ActorDefinition, ActorTimers, SpawnOptions } from './behavior.ts';
+import type { Party } from './death-watch.ts';
+
+/** A message in a mailbox. `ask` is 0 for a tell. */
+export interface Letter {
+  readonly fromNode: NodeId;
+  readonly fromName: string;
+  readonly ask: number;
+  readonly message: unknown;
+}
+
+/** What a context needs of its actor. */
+export interface ContextCell {
+  readonly name: string;
+  readonly options: SpawnOptions;
+  readonly mailbox: { readonly depth: number };
+  /** Runs a task in a turn of the actor. */
+  perform(task: () => void): void;
+  stash(): void;
+  unstashAll(): void;
+  stopSoon(): void;
+}
+
+/** What a context needs of its node. */
+export interface ActorContextHost<Cell extends ContextCell> {
+  readonly node: NodeId;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  refFrom(sender: string, node: NodeId, name: string): ActorRef;
+  spawnUnder(
+    parent: Cell | undefined,
+    name: string,
+    definition: ActorDefinition,
+    options: SpawnOptions,
+  ): Cell;
+  watch(watcher: string, target: Party): void;
+  unwatch(watcher: string, target: Party): void;
+  incarnationOf(peer: NodeId): number | undefined;
+  signsOfLife(peer: NodeId): SignsOfLife | undefined;
+}
+
+/** What belongs to one life. */
+export interface LifeResources {
+  readonly context: ActorContext;
+  /** The message that `receive` is handling, until it is stashed. */
+  current: Letter | undefined;
+  readonly stashed: Letter[];
+  /** The actors that this life watches and that have not ended. */
+  readonly watched: Map<Address, Party>;
+  /** Cancels timers and watches. */
+  release(): void;
+}
+
+export function contextFor<Cell extends ContextCell>(
+  cell: Cell,
+  host: ActorContextHost<Cell>,
+): LifeResources {
+  const timers = new LifeTimers(cell, host.clock);
+  const watched = new Map<Address, Party>();
+  const ref = (address: Address): ActorRef<never, never> => {
+    const { node, name } = parseAddress(address);
+    return host.refFrom(cell.name, node, name) as ActorRef<never, never>;
+  };
+  const context: ActorContext = {
+    self: host.refFrom(cell.name, host.node, cell.name),
+    node: host.node,
+    argument: cell.options.argument,
+    mailboxDepth: () => cell.mailbox.depth,
+    spawn(name, definition, options = {}) {
+      const child = host.spawnUnder(cell, name, definition as ActorDefinition, options);
+      return host.refFrom(cell.name, host.node, child.name) as ActorRef<never, never>;
+    },
+    watch({ address }) {
+      const target = parseAddress(address);
+      watched.set(address, target);
+      host.watch(cell.name, target);
+    },
+    unwatch({ address }) {
+      watched.delete(address);
+      host.unwatch(cell.name, parseAddress(address));
+    },
+    incarnationOf: (peer) => host.incarnationOf(peer),
+    signsOfLife: (peer) => host.signsOfLife(peer),
+    timers,
+    log: host.log,
+    clock: host.clock,
+    random: host.random.fork(cell.name),
+    stash: () => cell.stash(),
+    unstashAll: () => cell.unstashAll(),
+    stop: () => cell.stopSoon(),
+    actor: ref,
+  };
+  return {
+    context,
+    current: undefined,
+    stashed: [],
+    watched,
+    release() {
+      timers.cancelAll();
+      for (const target of watched.values()) host.unwatch(cell.name, target);
+    },
+  };
+}
+
+class LifeTimers implements ActorTimers {
+  readonly #cell: ContextCell;
+  readonly #clock: Clock;
+  readonly #running = new Set<Timer>();
+
+  constructor(cell: ContextCell, clock: Clock) {
+    this.#cell = cell;
+    this.#clock = clock;
+  }
+
+  after(delayMs: number, run: () => void): Timer {
+    if (!(delayMs >= 0 && delayMs <= delayMsMax)) {
+      throw optionInvalid('delayMs', delayMs, `milliseconds from 0 to ${delayMsMax}`);
+    }
+    let isCancelled = false;
+    const inner = this.#clock.after(delayMs, () => {
+      this.#running.delete(timer);
+      // The task may have waited since the timer fired, and the timer may have been cancelled meanwhile.
+      this.#cell.perform(() => {
+        if (!isCancelled) run();
+      });
+    });
+    const timer = {
+      cancel: () => {
+        isCancelled = true;
+        this.#running.delete(timer);
+        inner.cancel();
+      },
+    };
+    this.#running.add(timer);
+    return timer;
+  }
+
+  every(periodMs: number, run: () => void): Timer {
+    if (!(periodMs > 0 && periodMs <= delayMsMax)) {
+      throw optionInvalid('periodMs', periodMs, `milliseconds > 0, at most ${delayMsMax}`);
+    }
+    let next: Timer;
+    const arm = (): void => {
+      next = this.after(periodMs, () => {
+        arm();
+        run();
+      });
+    };
+    arm();
+    return { cancel: () => next.cancel() };
+  }
+
+  cancelAll(): void {
+    for (const timer of [...this.#running]) timer.cancel();
+  }
+}

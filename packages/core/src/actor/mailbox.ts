@@ -1,0 +1,118 @@
+/**
+ * A mailbox has two queues: a bounded one for messages, and an unbounded one for signals and timers.
+ *
+ * An unbounded queue of messages would hide an overload from its sender until the memory is full. The other queue needs
+ * no bound, because it holds at most one signal for each watch and one entry for each timer, and a signal must never be
+ * lost.
+ */
+import { optionInvalid } from '../coded-error.ts';
+
+/**
+ * What happens to a message beyond the capacity. `reject`: it is refused; an ask fails with `ERR_OVERLOADED`, and the
+ * sender of a tell gets an `overloaded` signal. `drop-newest`: the same without the signal. `drop-oldest`: it is
+ * accepted, and the message that has waited longest is lost. Lost tells become dead letters.
+ */
+export type OverflowPolicy = 'reject' | 'drop-newest' | 'drop-oldest';
+
+/** All overflow policies. */
+export const overflowPolicies: readonly OverflowPolicy[] = ['reject', 'drop-newest', 'drop-oldest'];
+
+export const mailboxCapacityDefault = 10_000;
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function checkMailboxOptions(options: { capacity?: number; overflow?: OverflowPolicy }): void {
+  const { capacity, overflow } = options;
+  if (capacity !== undefined && !(Number.isSafeInteger(capacity) && capacity >= 1)) {
+    throw optionInvalid('mailbox.capacity', capacity, 'a whole number >= 1');
+  }
+  if (overflow !== undefined && !overflowPolicies.includes(overflow)) {
+    throw optionInvalid('mailbox.overflow', overflow, overflowPolicies.join(', '));
+  }
+}
+
+/** A first-in first-out queue that does not shift its array each time. */
+class Queue<T> {
+  #items: (T | undefined)[] = [];
+  #head = 0;
+
+  get length(): number {
+    return this.#items.length - this.#head;
+  }
+
+  push(item: T): void {
+    this.#items.push(item);
+  }
+
+  shift(): T | undefined {
+    if (this.#head === this.#items.length) return undefined;
+    const item = this.#items[this.#head];
+    this.#items[this.#head++] = undefined;
+    if (this.#head === this.#items.length) {
+      this.#items = [];
+      this.#head = 0;
+    } else if (this.#head >= 1_024 && this.#head * 2 >= this.#items.length) {
+      this.#items = this.#items.slice(this.#head);
+      this.#head = 0;
+    }
+    return item;
+  }
+
+  prepend(items: readonly T[]): void {
+    this.#items = [...items, ...this.#items.slice(this.#head)];
+    this.#head = 0;
+  }
+}
+
+export class Mailbox<Letter, Task> {
+  readonly capacity: number;
+  readonly overflow: OverflowPolicy;
+  readonly #letters = new Queue<Letter>();
+  readonly #tasks = new Queue<Task>();
+  /** How many letters were refused or dropped. */
+  displaced = 0;
+
+  constructor(options: { capacity?: number; overflow?: OverflowPolicy }) {
+    this.capacity = options.capacity ?? mailboxCapacityDefault;
+    this.overflow = options.overflow ?? 'reject';
+  }
+
+  /** How many letters wait: at most `capacity`, not counting those that were put back. */
+  get depth(): number {
+    return this.#letters.length;
+  }
+
+  get isEmpty(): boolean {
+    return this.#letters.length === 0 && this.#tasks.length === 0;
+  }
+
+  /** Adds a letter. Returns the letter that is lost because of the capacity: this one, an older one, or none. */
+  offer(letter: Letter): Letter | undefined {
+    if (this.#letters.length < this.capacity) {
+      this.#letters.push(letter);
+      return undefined;
+    }
+    this.displaced++;
+    if (this.overflow !== 'drop-oldest') return letter;
+    const oldest = this.#letters.shift();
+    this.#letters.push(letter);
+    return oldest;
+  }
+
+  take(): Letter | undefined {
+    return this.#letters.shift();
+  }
+
+  /** Puts letters back at the head. They were accepted before, so the capacity does not apply. */
+  putBack(letters: readonly Letter[]): void {
+    if (letters.length > 0) this.#letters.prepend(letters);
+  }
+
+  /** Adds a signal or timer. */
+  offerTask(task: Task): void {
+    this.#tasks.push(task);
+  }
+
+  takeTask(): Task | undefined {
+    return this.#tasks.shift();
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * The control plane: the calls from the app's thread to a node's worker, and the worker's reports.
+ *
+ * It uses comlink, over the worker's own port and another for reports. Messages between actors never take this way.
+ * Errors cross as data, because a port removes their class and code.
+ */
+import type { MessagePort } from 'node:worker_threads';
+import type { SpawnOptions } from '../actor/behavior.ts';
+import type { ActorFailure, DeadLetter, NodeInspection, NodeLimits } from '../actor/node-runtime.ts';
+import type { NodeId } from '../brand.ts';
+import { type ErrorData, errorFromData, errorToData } from '../coded-error.ts';
+import type { LinkConditions } from '../link/conditions.ts';
+import type { LogFields, LogLevel } from '../log.ts';
+
+/** A result, or an error as data. */
+export type Outcome<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: ErrorData };
+
+/** The calls that a worker answers. */
+export interface NodeControl {
+  /** Answers when the worker has started. */
+  ready(): Outcome<void>;
+  attach(peer: NodeId, port: MessagePort, incarnation: number): Outcome<void>;
+  /** The thread of `peer` has ended. */
+  peerEnded(peer: NodeId, reason: string): Outcome<void>;
+  setConditions(peer: NodeId, conditions: Partial<LinkConditions>): Outcome<void>;
+  /** Loads the module and starts the actor; answers when its factory has succeeded. */
+  spawn(name: string, moduleUrl: string, options: SpawnOptions): Promise<Outcome<void>>;
+  inspect(): Outcome<NodeInspection>;
+  /** Blocks the thread until the flag in `NodeSettings.pauseFlags` is cleared. */
+  pause(): Outcome<void>;
+  stop(): Promise<Outcome<void>>;
+}
+
+/** A dead letter without its message, which is only shown in at most 200 characters. */
+export interface DeadLetterReport extends Omit<DeadLetter, 'message'> {
+  readonly message: string;
+}
+
+export type NodeReport =
+  | { readonly type: 'dead-letter'; readonly letter: DeadLetterReport }
+  | { readonly type: 'actor-failed'; readonly failure: ActorFailure }
+  | { readonly type: 'frame-invalid'; readonly peer: NodeId; readonly error: ErrorData }
+  | { readonly type: 'log'; readonly level: LogLevel; readonly line: string; readonly fields: LogFields }
+  /** How many reports were dropped because too many came at once. */
+  | { readonly type: 'suppressed'; readonly count: number };
+
+/** Receives the reports in the app's thread. */
+export interface ReportSink {
+  take(reports: readonly NodeReport[]): void;
+}
+
+/** What a worker is started with. */
+export interface NodeSettings {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly seed: number;
+  readonly limits: NodeLimits;
+  readonly isLogging: boolean;
+  readonly pauseFlags: Int32Array;
+  /** The thread writes its number here for `process-end.ts`. */
+  readonly threadNumber: Int32Array;
+  readonly reports: MessagePort;
+}
+
+/** Index in `pauseFlags`: 1 while the node should be paused. The next one is 1 while its thread is blocked. */
+export const pauseWanted = 0;
+export const pauseBlocked = 1;
+
+/** Runs `act` and returns its result, or its error as data. */
+export function outcomeOf<T>(act: () => T): Outcome<T> {
+  try {
+    return { ok: true, value: act() };
+  } catch (error) {
+    return { ok: false, error: errorToData(error) };
+  }
+}
+
+export async function outcomeOfAsync<T>(act: () => Promise<T>): Promise<Outcome<T>> {
+  try {
+    return { ok: true, value: await act() };
+  } catch (error) {
+    return { ok: false, error: errorToData(error) };
+  }
+}
+
+/** The result of an outcome. @throws CodedError its error */
+export function unwrap<T>(outcome: Outcome<T>): T {
+  if (outcome.ok) return outcome.value;
+  throw errorFromData(outcome.error);
+}

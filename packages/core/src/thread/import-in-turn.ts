@@ -1,0 +1,25 @@
+/**
+ * Imports modules one after the other. A CommonJS module of the app requires Quorate, which is ESM, and on Node 20 that
+ * fails while another import is still reading the same files.
+ */
+import { systemClock } from '../clock.ts';
+import { inTime } from '../deadline.ts';
+
+/** An import that takes longer has read its files and awaits something at its top level, perhaps for ever. */
+const turnMsMax = 3_000;
+
+/** By URL, what the first import of a module waits for. Later ones read nothing, and hold up nobody. */
+const turns = new Map<string, Promise<unknown>>();
+let lastTurnEnded: Promise<unknown> = Promise.resolve();
+
+export async function importInTurn(url: string): Promise<Readonly<Record<string, unknown>>> {
+  const known = turns.get(url);
+  const turn = known ?? lastTurnEnded;
+  const imported = turn.then(() => import(url));
+  if (known === undefined) {
+    turns.set(url, turn);
+    const settled = imported.catch(() => undefined);
+    lastTurnEnded = turn.then(() => inTime(systemClock, turnMsMax, settled, () => undefined));
+  }
+  return imported;
+}

@@ -1,0 +1,37 @@
+/** Starts our threads, whatever flags the app was started with, and explains why one could not start. */
+import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { CodedError, messageOf } from '../coded-error.ts';
+import { missingPermission } from './permission.ts';
+
+// At the import, because in a bundle other modules would fail first, with errors that name no remedy. A bundle that
+// starts no threads leaves this file out.
+if (!/\/thread\.[jt]s(\?|$)/.test(import.meta.url)) {
+  const line =
+    'quorate is bundled into this file, but its threads need its own files. Leave it out of the bundle: ' +
+    "--external:quorate for esbuild, ssr: { external: ['quorate'] } for vite";
+  throw new CodedError('ERR_THREAD_REFUSED', line);
+}
+
+/**
+ * Starts a thread that runs the module at `entry`. It inherits the flags of the process, unless `options` say
+ * otherwise.
+ *
+ * The module is imported by a line of code instead of being the thread's main file, because Node refuses a main file in
+ * an app that runs from `--eval` or standard input.
+ * @throws CodedError `ERR_THREAD_REFUSED`
+ */
+export function startThread(entry: URL, options: WorkerOptions): Worker {
+  // An error thrown outside of the promise ends the thread, whatever `--unhandled-rejections` says.
+  const source = `import(${JSON.stringify(entry.href)}).catch((error) => setImmediate(() => { throw error; }))`;
+  try {
+    return new Worker(source, { ...options, eval: true });
+  } catch (cause) {
+    const line = `no thread could be started: ${threadFailureOf(cause)}`;
+    throw new CodedError('ERR_THREAD_REFUSED', line, {}, { cause });
+  }
+}
+
+/** Why a thread did not start, or ended. */
+export function threadFailureOf(error: unknown): string {
+  return missingPermission(error) ?? messageOf(error);
+}

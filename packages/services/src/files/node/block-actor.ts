@@ -1,0 +1,62 @@
+/** The actor that keeps the blocks of a node, as the module that each node loads. */
+import { defineServiceActor } from '@quorate/consensus';
+import { assertNever, CodedError, freeIfLarge, nodeOf } from '@quorate/core';
+import type { BlockMessage } from '../block-message.ts';
+import { isBlockName } from './block-disk.ts';
+import { BlockKeeper } from './block-keeper.ts';
+
+/** For the option `actors` of a simulated cluster, under `blockActorName`. */
+export const blockActor = defineServiceActor<BlockMessage, unknown>((context) => {
+  const keeper = new BlockKeeper(context);
+  return {
+    async receive(message, from) {
+      const answer = await handle(keeper, message);
+      // On the same node bytes go by reference, and stay the sender's.
+      if (nodeOf(from) === context.node) return answer;
+      if (message.type === 'put') freeIfLarge(message.bytes);
+      // By then the answer is packed.
+      if (answer instanceof Uint8Array) context.clock.defer(() => freeIfLarge(answer));
+      return answer;
+    },
+    stopped: () => keeper.stop(),
+  };
+});
+
+export default blockActor;
+
+function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
+  switch (message.type) {
+    case 'put':
+      return keeper.put(checked(message.name), message.bytes, message.mark);
+    case 'get':
+      return keeper.get(checked(message.name));
+    case 'verify':
+      return keeper.verify(checked(message.name));
+    case 'copy':
+      return keeper.copy(checked(message.name), message.sources, message.marks);
+    case 'list':
+      return keeper.list(message.from);
+    case 'probe':
+      return keeper.probe();
+    case 'poll':
+      return keeper.poll(message.scrubEveryMs);
+    case 'changed':
+      return keeper.expectRemoval();
+    case 'leave':
+      return keeper.leave();
+    case 'begin':
+      return keeper.begin(message.token);
+    case 'remove':
+      return keeper.remove(message.round, message.uploads, message.names.map(checked));
+    case 'settle':
+      return keeper.settle(message.round, message.settled);
+    default:
+      return assertNever(message, 'message');
+  }
+}
+
+/** A name becomes part of a path. */
+function checked(name: string): string {
+  if (isBlockName(name)) return name;
+  throw new CodedError('ERR_FRAME_INVALID', 'the name of a block is 64 hexadecimal digits', {});
+}

@@ -1,0 +1,214 @@
+/** What a node does with its blocks. */
+import type { ServiceContext } from '@quorate/consensus';
+import { CodedError, freeIfLarge, hasCode } from '@quorate/core';
+import {
+  askBlocks,
+  type BlockMessage,
+  type BlockPage,
+  type OpenUploads,
+  type RoundId,
+  type Settled,
+} from '../block-message.ts';
+import { blockNameOf } from '../manifest.ts';
+import { BlockDisk, byLane, folderOf, type Lane } from './block-disk.ts';
+import { RemovalGuard } from './removal-guard.ts';
+import { RemovalRoom } from './removal-room.ts';
+import { Scrubber } from './scrubber.ts';
+
+const pageNamesMin = 4_096;
+const foldersAtOnce = 16;
+const fetchTimeoutMs = 3_000;
+
+export class BlockKeeper {
+  readonly #context: ServiceContext<BlockMessage, unknown>;
+  readonly #disk: BlockDisk;
+  readonly #guard: RemovalGuard;
+  readonly #removalRoom: RemovalRoom;
+  readonly #scrubber: Scrubber;
+  /** They stay on the disk until a good copy replaces them. */
+  readonly #damaged = new Set<string>();
+  #hasChanged = true;
+  #settled: Settled | null = null;
+  #isLeaving = false;
+  #isStopped = false;
+
+  constructor(context: ServiceContext<BlockMessage, unknown>) {
+    const { fileSystem, directory, random, clock } = context;
+    this.#context = context;
+    this.#disk = new BlockDisk(fileSystem, directory);
+    this.#guard = new RemovalGuard(`${random.next()} ${clock.nowMs()}`);
+    this.#removalRoom = new RemovalRoom(context.diskReserve, clock);
+    this.#scrubber = new Scrubber(clock, (folder) => this.#scrub(folder));
+  }
+
+  put(name: string, bytes: Uint8Array, mark: number): Promise<null> {
+    return this.#inTurn(name, async (lane) => {
+      // The fence keeps a manifest from relying on this copy. Rejecting it lets the upload use another node right away.
+      if (this.#isLeaving) throw new CodedError('ERR_OVERLOADED', 'the node is handing over its blocks', {});
+      const staged = lane.stage(bytes);
+      if ((await blockNameOf(staged, this.#context.clock)) !== name)
+        throw new CodedError('ERR_FRAME_INVALID', `block ${name} has arrived with other bytes`, { name });
+      this.#guard.mark(name, mark);
+      await this.#write(lane, name, staged);
+      return this.noteChange();
+    });
+  }
+
+  get(name: string): Promise<Uint8Array | null> {
+    return this.#inTurn(name, async (lane) => (await lane.read(name))?.slice() ?? null);
+  }
+
+  verify(name: string): Promise<boolean> {
+    return this.#inTurn(name, async (lane) => {
+      const bytes = await lane.read(name).catch((error: unknown) => {
+        if (hasCode(error, 'ERR_DISK_FAILED')) return 'unreadable' as const;
+        throw error;
+      });
+      if (bytes instanceof Uint8Array && (await blockNameOf(bytes, this.#context.clock)) === name) {
+        await lane.sync(name);
+        this.#damaged.delete(name);
+        return true;
+      }
+      if (!this.#damaged.has(name)) this.noteChange();
+      if (bytes === undefined) this.#damaged.delete(name);
+      else this.#damaged.add(name);
+      return false;
+    });
+  }
+
+  async copy(name: string, sources: readonly string[], marks: readonly number[]): Promise<boolean> {
+    const { peers, clock } = this.#context;
+    for (const mark of marks) this.#guard.mark(name, mark);
+    for (const source of sources) {
+      const bytes = await askBlocks(
+        peers,
+        source,
+        { type: 'get', name },
+        { timeoutMs: fetchTimeoutMs },
+      ).catch(() => null);
+      if (bytes === null) continue;
+      if ((await blockNameOf(bytes, clock)) === name) {
+        await this.#inTurn(name, (lane) => this.#write(lane, name, lane.stage(bytes)));
+        freeIfLarge(bytes);
+        return true;
+      }
+      void askBlocks(peers, source, { type: 'verify', name }, { timeoutMs: fetchTimeoutMs }).catch(
+        () => false,
+      );
+    }
+    return false;
+  }
+
+  async list(from: string): Promise<BlockPage> {
+    const names: string[] = [];
+    const folders = (await this.#disk.folders()).filter((folder) => folder >= from);
+    while (folders.length > 0 && names.length < pageNamesMin) {
+      await this.#inFewTurns(folders.splice(0, foldersAtOnce), async (lane, folder) => {
+        for (const name of await lane.list(folder)) names.push(name);
+      });
+    }
+    return { names, damaged: names.filter((name) => this.#damaged.has(name)), next: folders[0] ?? null };
+  }
+
+  async probe(): Promise<null> {
+    await this.#disk.drained();
+    await this.#disk.folders();
+    return null;
+  }
+
+  async poll(scrubEveryMs: number): Promise<Settled | null> {
+    void this.#context.diskReserve.fill().catch(() => undefined);
+    await this.#disk.requireWorking();
+    void this.#scrubber.goOn(scrubEveryMs);
+    return this.#hasChanged ? null : this.#settled;
+  }
+
+  expectRemoval(): null {
+    this.#removalRoom.begin();
+    return this.noteChange();
+  }
+
+  noteChange(): null {
+    this.#hasChanged = true;
+    return null;
+  }
+
+  leave(): null {
+    this.#isLeaving = true;
+    return this.noteChange();
+  }
+
+  begin(token: number): string {
+    const life = this.#guard.begin(token);
+    this.#hasChanged = false;
+    this.#settled = null;
+    this.#isLeaving = false;
+    return life;
+  }
+
+  /** @returns the names that stay */
+  async remove(round: RoundId, uploads: OpenUploads, names: readonly string[]): Promise<string[]> {
+    this.#guard.requireLatest(round);
+    this.#guard.noteEnded(uploads);
+    this.#removalRoom.end();
+    const kept: string[] = [];
+    await this.#inFewTurns(names, async (lane, name) => {
+      // A later round may have counted on this copy since.
+      this.#guard.requireLatest(round);
+      if (this.#context.isBackingUp() || this.#guard.mayBeNeeded(name, uploads)) return void kept.push(name);
+      await lane.remove(name).then(
+        () => this.#damaged.delete(name),
+        () => kept.push(name),
+      );
+    });
+    return kept;
+  }
+
+  settle(round: RoundId, settled: Settled): null {
+    this.#guard.requireLatest(round);
+    this.#settled = settled;
+    return null;
+  }
+
+  /** The next life must not meet a write or a removal of this one. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#removalRoom.end();
+    return this.#disk.drained();
+  }
+
+  async #write(lane: Lane, name: string, staged: Uint8Array): Promise<void> {
+    await this.#context.diskReserve.requireRoom(staged.length);
+    await lane.write(name, staged);
+    this.#damaged.delete(name);
+  }
+
+  async #scrub(folder: string): Promise<void> {
+    // One round in each pass finds what nobody has told: a block that has vanished, or garbage whose notice was lost.
+    if (folder === '00') this.noteChange();
+    for (const name of await this.#inTurn(folder, (lane) => lane.list(folder))) await this.verify(name);
+  }
+
+  /** A turn for each name would wait behind all uploads each time, and the round would give the node up. */
+  async #inFewTurns(
+    namesOrFolders: readonly string[],
+    work: (lane: Lane, name: string) => Promise<void>,
+  ): Promise<void> {
+    await Promise.all(
+      byLane(namesOrFolders).map(async (names) => {
+        const [first] = names;
+        if (first === undefined) return;
+        await this.#inTurn(first, async (lane) => {
+          for (const name of names) await work(lane, name);
+        });
+      }),
+    );
+  }
+
+  #inTurn<T>(nameOrFolder: string, work: (lane: Lane) => Promise<T>): Promise<T> {
+    return this.#disk.inTurn(folderOf(nameOrFolder), async (lane) => {
+      if (this.#isStopped) throw new CodedError('ERR_STOPPED', 'the block actor has stopped', {});
+      return work(lane);
+    });
+  }
+}

@@ -1,0 +1,168 @@
+/** Moves the blocks off the nodes that leave the cluster or are wiped, and fills the nodes that have joined. */
+import type { HandOver } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
+import { pause, whenAborted } from '../../client/abort.ts';
+import { Call } from '../../client/call.ts';
+import { commandKind } from '../../message.ts';
+import { namedPaths } from '../check-report.ts';
+import { forEachAtOnce } from '../turns.ts';
+import { setFence } from '../write-fence.ts';
+import type { RepairSettings } from './node-poll.ts';
+import { NodeSurvey } from './node-survey.ts';
+import { ReferenceReader, type References } from './references.ts';
+import type { RepairTurn } from './repair-lock.ts';
+import { RepairRound } from './repair-round.ts';
+import { isInterrupted, type Repairer, type RepairerParts } from './repairer.ts';
+
+const blocksAtOnce = 8;
+/** A node may just be starting, and a message may have been lost. */
+const passesMax = 3;
+const betweenPassesMs = 300;
+
+export interface HandOverParts extends RepairerParts {
+  readonly repairer: Repairer;
+  readonly settings: RepairSettings;
+}
+
+/** One phase of a change of members. */
+export class BlockHandOver {
+  readonly #parts: HandOverParts;
+  readonly #step: HandOver;
+
+  constructor(parts: HandOverParts, step: HandOver) {
+    this.#parts = parts;
+    this.#step = step;
+  }
+
+  /** The lock is held until the phase is over, so that no round of repair moves a block back. */
+  async run(): Promise<void> {
+    const { group, lock, repairer, settings } = this.#parts;
+    const { phase, signal } = this.#step;
+    lock.prioritize(signal);
+    // The next round lifts the fence, and lets the nodes of a failed change accept blocks again.
+    whenAborted(signal, () => repairer.lookSoon());
+    for (;;) {
+      const call = new Call(group.clock, {}).endsWith(signal).endsWith(group.stopped);
+      whenAborted(call.signal, () => group.clock.defer(() => call[Symbol.dispose]()));
+      try {
+        const turn = await lock.hold(settings.ttlMs, call);
+        return await (phase === 'fill' ? this.#fill(turn) : this.#drain(turn));
+      } catch (error) {
+        call.throwIfAborted();
+        if (!isInterrupted(error)) throw error;
+        call.abort(error);
+      }
+    }
+  }
+
+  async #fill(turn: RepairTurn): Promise<void> {
+    const { group, poller, repairer, settings } = this.#parts;
+    const { members, onProgress } = this.#step;
+    for (let pass = 1; ; pass++) {
+      const poll = await poller.poll(settings, turn.call);
+      await repairer.repairAll(poll, turn, ({ done, total }) => onProgress(done, total));
+      // The leader may not have heard a new member yet. One that is really down is not waited for.
+      const missing = members.filter((node) => !poll.reachable.includes(node));
+      if (pass === passesMax || (await this.#answering(missing, turn.call)).length === 0) return;
+      await pause(group.clock, betweenPassesMs, turn.call.signal);
+    }
+  }
+
+  /** @throws CodedError ERR_DATA_LOST */
+  async #drain(turn: RepairTurn): Promise<void> {
+    const { group, poller } = this.#parts;
+    const { call, lease } = turn;
+    // Nodes that are known to be silent would each cost a timeout, so they are asked only if something is missing.
+    let silent = await poller.silentNodes(call);
+    for (let pass = 1; ; pass++) {
+      const { stranded, isComplete } = await this.#pass(silent, turn);
+      if (stranded.length === 0 && (isComplete || pass === passesMax)) break;
+      if (pass === passesMax) throw strandedError(stranded);
+      if (stranded.length > 0) silent = [];
+      await pause(group.clock, betweenPassesMs, call.signal);
+    }
+    // If the lease has lasted, no other round has lifted the fence or removed a copy that this one has counted.
+    const confirm = [commandKind.commit, { keys: [], ranges: [] }, [], { lease }] as const;
+    await call.step((options) => group.proposeUntilKnown(confirm, options));
+  }
+
+  /** @returns the files that would be lost, and whether every copy that was wanted has been made */
+  async #pass(
+    silent: readonly string[],
+    { token, lease, call }: RepairTurn,
+  ): Promise<{ stranded: string[]; isComplete: boolean }> {
+    const { group, actors } = this.#parts;
+    const { phase, members, lost, onProgress } = this.#step;
+    const leaving = this.#step.leaving.filter((node) => !lost.includes(node));
+    const asked = [...members, ...leaving].filter((node) => !silent.includes(node));
+    const answering = await this.#answering(asked, call);
+    const reachable = members.filter((node) => answering.includes(node));
+    const outsiders = leaving.filter((node) => answering.includes(node));
+    const survey = new NodeSurvey(actors, { reachable, outsiders }, call);
+    survey.onListed = () => onProgress(0, survey.copies.size);
+    if (phase === 'leave') {
+      await Promise.all(outsiders.map((node) => survey.ask(node, { type: 'leave' })));
+      await setFence(group, members, lease, call);
+    }
+    const round = await RepairRound.begin({
+      clock: group.clock,
+      survey,
+      members,
+      placed: reachable,
+      token,
+      readReferences: () => new ReferenceReader(group).read(call),
+    });
+    const { blocks } = round.references;
+    const isUnknown = leaving.some((node) => !survey.outsiders.has(node));
+    const onLeavers = (name: string): boolean => leaving.some((node) => survey.copies.get(name)?.get(node));
+    const atRisk = [...blocks].filter(
+      ([name]) => isUnknown || onLeavers(name) || survey.intactHoldersOf(name).length === 0,
+    );
+    const stranded = new Set<string>();
+    let done = 0;
+    await forEachAtOnce(atRisk, blocksAtOnce, async ([name, { replicas, paths }]) => {
+      // The copies of a node that does not answer cannot be moved, so the repair replaces them after the change.
+      const isSafe = await round.secure(name, onLeavers(name) ? replicas : 0);
+      if (!isSafe && (isUnknown || onLeavers(name) || (await hidesCopy(survey, leaving, name))))
+        for (const path of paths) stranded.add(path);
+      onProgress(++done, atRisk.length);
+    });
+    if (phase === 'leave') await this.#moveUploads(round, survey, round.references);
+    const haveAllAnswered = members.every((node) => silent.includes(node) || survey.reachable.has(node));
+    return {
+      stranded: [...stranded],
+      isComplete: atRisk.length === 0 || (haveAllAnswered && round.isComplete),
+    };
+  }
+
+  /** No manifest names the blocks of an open upload yet. With one copy of each, it can store them again before it commits. */
+  async #moveUploads(round: RepairRound, survey: NodeSurvey, { blocks, uploads }: References): Promise<void> {
+    if (uploads.marks.length === 0) return;
+    const unnamed = [...survey.copies.keys()].filter(
+      (name) => !blocks.has(name) && survey.intactHoldersOf(name).length === 0,
+    );
+    let done = 0;
+    await forEachAtOnce(unnamed, blocksAtOnce, async (name) => {
+      await round.secure(name, 1, uploads.marks);
+      this.#step.onProgress(++done, unnamed.length);
+    });
+  }
+
+  async #answering(nodes: readonly string[], call: Call): Promise<string[]> {
+    return [...(await this.#parts.poller.ask(nodes, this.#parts.settings, call)).keys()];
+  }
+}
+
+/** A folder that cannot be read is listed as empty, so a block without any copy counts as lost only if it is really absent. */
+async function hidesCopy(survey: NodeSurvey, leaving: readonly string[], name: string): Promise<boolean> {
+  for (const node of leaving) {
+    const isDamaged = survey.copies.get(name)?.get(node) === false;
+    if (!isDamaged && (await survey.ask(node, { type: 'get', name })) !== null) return true;
+  }
+  return false;
+}
+
+function strandedError(paths: readonly string[]): CodedError {
+  const line = `no remaining member has received an intact copy of ${namedPaths(paths)}`;
+  return new CodedError('ERR_DATA_LOST', line, { paths });
+}

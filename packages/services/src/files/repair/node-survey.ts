@@ -1,0 +1,97 @@
+/** The nodes as one round of repair finds them. A node that stops answering is left alone for the rest of the round. */
+import type { Call } from '../../client/call.ts';
+import { rendezvousOrder } from '../../shard/rendezvous-hash.ts';
+import { isOfDisk } from '../block-client.ts';
+import {
+  type AnswerTo,
+  askBlocks,
+  type BlockActors,
+  type BlockMessage,
+  type BlockPage,
+} from '../block-message.ts';
+import type { Poll } from './node-poll.ts';
+
+/** For each attempt: the first is short, because the message may have been lost. */
+const timeoutsMs = [2_000, 10_000];
+
+export class NodeSurvey {
+  /** The members that have answered so far. */
+  readonly reachable: Set<string>;
+  /** Other nodes that have answered so far. Their copies do not count, and are only read. */
+  readonly outsiders: Set<string>;
+  /** By block, the nodes with a copy, and whether that is intact as far as the node knows. */
+  readonly copies = new Map<string, Map<string, boolean>>();
+  /** Whether something was left undone that another round may do. */
+  hasFailures = false;
+  /** Called after each page of a listing, which takes minutes in a large store. */
+  onListed: () => void = () => undefined;
+  readonly #actors: BlockActors;
+  readonly #call: Call;
+
+  constructor(actors: BlockActors, nodes: Pick<Poll, 'reachable' | 'outsiders'>, call: Call) {
+    this.#actors = actors;
+    this.reachable = new Set(nodes.reachable);
+    this.outsiders = new Set(nodes.outsiders);
+    this.#call = call;
+  }
+
+  /** Undefined if the node does not answer, or fails. */
+  async ask<Message extends BlockMessage>(
+    node: string,
+    message: Message,
+  ): Promise<AnswerTo<Message> | undefined> {
+    for (const timeoutMs of timeoutsMs) {
+      if (!this.reachable.has(node) && !this.outsiders.has(node)) return undefined;
+      try {
+        return await askBlocks(this.#actors, node, message, { timeoutMs, signal: this.#call.signal });
+      } catch (error) {
+        this.#call.throwIfAborted();
+        if (!isOfDisk(error)) continue;
+        this.hasFailures = true;
+        return undefined;
+      }
+    }
+    this.#giveUp(node);
+    return undefined;
+  }
+
+  async listAll(): Promise<void> {
+    await Promise.all([...this.reachable, ...this.outsiders].map((node) => this.#list(node)));
+  }
+
+  note(name: string, node: string, isIntact: boolean): void {
+    this.copies.set(name, (this.copies.get(name) ?? new Map<string, boolean>()).set(node, isIntact));
+  }
+
+  /** The reachable members with a copy, good or bad. */
+  holdersOf(name: string): string[] {
+    return [...(this.copies.get(name)?.keys() ?? [])].filter((node) => this.reachable.has(node));
+  }
+
+  intactHoldersOf(name: string): string[] {
+    return this.holdersOf(name).filter((node) => this.copies.get(name)?.get(node));
+  }
+
+  /** The nodes that can give an intact copy: first the members, in an order that spreads the load, then the others. */
+  sourcesOf(name: string): string[] {
+    const outside = [...this.outsiders].filter((node) => this.copies.get(name)?.get(node));
+    return [...rendezvousOrder(name, this.intactHoldersOf(name)), ...rendezvousOrder(name, outside)];
+  }
+
+  async #list(node: string): Promise<void> {
+    for (let from: string | null = ''; from !== null; ) {
+      const page: BlockPage | undefined = await this.ask(node, { type: 'list', from });
+      if (page === undefined) return this.#giveUp(node);
+      for (const name of page.names) this.note(name, node, true);
+      for (const name of page.damaged) this.note(name, node, false);
+      from = page.next;
+      this.onListed();
+    }
+  }
+
+  #giveUp(node: string): void {
+    this.hasFailures = true;
+    this.reachable.delete(node);
+    this.outsiders.delete(node);
+  }
+}

@@ -1,0 +1,64 @@
+/** What the commands and queries of jobs carry. These are stored formats, as those of `message.ts` are. */
+import type { StoredValue } from './value.ts';
+
+/** What a job is opened with. */
+export interface JobTerms {
+  /** Chosen by the caller, so that an opening which is repeated finds its job. */
+  readonly key: string;
+  /** Relative to the root of the app. */
+  readonly module: string;
+  readonly retries: number;
+  /** The job ends with this lease of its caller. 0 for a job with an id, which outlives its callers. */
+  readonly lease: number;
+  /** Of the module and the input of a job with an id; otherwise empty. */
+  readonly hash: string;
+}
+
+export type Put = readonly [key: string, value: StoredValue];
+
+/** What a task threw, or why it ended without that. */
+export interface Failure {
+  readonly name: string;
+  readonly message: string;
+  readonly code: string | null;
+  readonly stack: string | null;
+}
+
+/** How an attempt ended. `invalid`: the module is no task, so no further attempt is made. */
+export type Outcome =
+  | readonly ['complete', result: StoredValue, puts: readonly Put[]]
+  | readonly ['fail' | 'invalid', failure: Failure];
+
+/** `release` gives back a task that was not begun. */
+export type News = Outcome | readonly ['progress', value: StoredValue] | readonly ['release'];
+
+/** From a worker, about one attempt. */
+export type Report = readonly [job: number, index: number, attempt: number, news: News];
+
+export type Assignment = readonly [
+  job: number,
+  index: number,
+  attempt: number,
+  module: string,
+  input: StoredValue,
+  /** How long the worker waits before it reports a failure, which delays the retry. */
+  backOffMs: number,
+];
+
+export interface Taken {
+  readonly assignments: readonly Assignment[];
+  readonly hasMore: boolean;
+}
+
+/** For the caller. The positions of a job grow, with gaps where progress was replaced. */
+export type JobEvent =
+  | readonly [position: number, index: number, type: 'result' | 'progress', value: StoredValue]
+  | readonly [position: number, index: number, type: 'fail' | 'invalid', failure: Failure, attempts: number];
+
+/** What a caller reads. `suspended` asks it to resume the job. */
+export type JobNews = readonly JobEvent[] | 'suspended';
+
+/** A failure that no code has thrown. */
+export function failureOf(message: string): Failure {
+  return { name: 'Error', message, code: null, stack: null };
+}

@@ -1,0 +1,163 @@
+/**
+ * The latest changes, as replicated state. Each has a position, counted from 1, which is the same on every replica: so a
+ * watcher can go on from its position anywhere, and loses and doubles nothing.
+ */
+import { NotYet } from '@quorate/consensus';
+import {
+  type ChangePage,
+  type ChangeRow,
+  type HistoryLimits,
+  type HistoryName,
+  type Refusal,
+  refusal,
+} from '../message.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+import { HistorySegment } from './history-segment.ts';
+import type { MachineContext } from './machine-context.ts';
+import { PrefixFloors } from './prefix-floors.ts';
+
+export const defaultHistoryLimits: HistoryLimits = { changesMax: 100_000, bytesMax: 32 * 2 ** 20 };
+
+/** For each of so many shards: less than for one, since a node carries many, and enough for one that gets most writes. */
+export function historyLimitsOf(shards: number): HistoryLimits {
+  const { changesMax, bytesMax } = defaultHistoryLimits;
+  return {
+    changesMax: Math.ceil(changesMax / Math.min(shards, 8)),
+    bytesMax: Math.ceil(bytesMax / Math.min(shards, 4)),
+  };
+}
+
+const pageChangesMax = 4_096;
+const pageBytesMax = 2 ** 20;
+/**
+ * Whenever this share of the history is new, every watcher is told how far it is, though nothing has changed under its
+ * prefix. So it can go on under a leader that has not followed its prefix.
+ */
+const progressShare = 1 / 8;
+
+export class History {
+  #limits: HistoryLimits;
+  readonly #context: MachineContext;
+  readonly #keyTopic: string;
+  readonly #progressTopic: string;
+  /** The oldest first. The first may begin with changes that count as dropped. */
+  readonly #segments: HistorySegment[] = [];
+  readonly #prefixFloors = new PrefixFloors();
+  /** The position of the newest change that was dropped. */
+  #floor = 0;
+  #end = 0;
+  #bytes = 0;
+  #progressPosition = 0;
+  #bytesSinceProgress = 0;
+
+  constructor(name: HistoryName, context: MachineContext, limits: HistoryLimits) {
+    this.#context = context;
+    this.#limits = limits;
+    this.#keyTopic = `${name}/`;
+    this.#progressTopic = `progress/${name}`;
+  }
+
+  get limits(): HistoryLimits {
+    return this.#limits;
+  }
+
+  /** Lowers the limits, from the next change on. */
+  limit({ changesMax, bytesMax }: HistoryLimits): void {
+    const present = this.#limits;
+    this.#limits = {
+      changesMax: Math.min(changesMax, present.changesMax),
+      bytesMax: Math.min(bytesMax, present.bytesMax),
+    };
+  }
+
+  /** The oldest position after which all changes are kept. */
+  get floor(): number {
+    return this.#floor;
+  }
+
+  /** The position of the newest change, after which a watch of this prefix begins. */
+  startFor(prefix: string): number {
+    this.#prefixFloors.floorOf(prefix, this.#floor);
+    return this.#end;
+  }
+
+  /** @param value undefined for a deletion */
+  record(key: string, revision: number, value: StoredValue | undefined): void {
+    const { changesMax, bytesMax } = this.#limits;
+    const bytes = key.length + sizeOf(value);
+    this.#openSegment().push(key, revision, value, bytes);
+    this.#end += 1;
+    this.#bytes += bytes;
+    this.#bytesSinceProgress += bytes;
+    while (this.#end - this.#floor > changesMax || this.#bytes > bytesMax) this.#dropOldest();
+    this.#context.entry.notify(this.#keyTopic + key);
+    const isProgressDue =
+      this.#end - this.#progressPosition >= progressShare * changesMax ||
+      this.#bytesSinceProgress >= progressShare * bytesMax;
+    if (isProgressDue) this.#tellProgress();
+  }
+
+  changesAfter(position: number, prefix: string): ChangePage | Refusal | NotYet {
+    if (position < this.#prefixFloors.floorOf(prefix, this.#floor)) {
+      const line =
+        'the watch is too far behind: its next changes are no longer kept. Watch anew with { initial: true }';
+      return refusal('ERR_COMPACTED', line, { oldest: String(this.#floor) });
+    }
+    const rows: ChangeRow[] = [];
+    let bytes = 0;
+    for (const segment of this.#segments) {
+      if (segment.end <= position) continue;
+      for (const row of segment.rowsBetween(position, this.#end, prefix)) {
+        rows.push(row);
+        bytes += segment.bytesAt(row[0]);
+        if (rows.length === pageChangesMax || bytes >= pageBytesMax) return { rows, through: row[0] };
+      }
+    }
+    if (rows.length > 0 || position < this.#progressPosition) return { rows, through: this.#end };
+    return new NotYet({ prefix: this.#keyTopic + prefix }, this.#progressTopic);
+  }
+
+  /** Drops all changes, and goes on after `position`: a watcher with an earlier cursor has to begin anew. */
+  skipTo(position: number): void {
+    this.#segments.length = 0;
+    this.#bytes = 0;
+    this.#end = Math.max(this.#end, position);
+    this.#floor = this.#end;
+  }
+
+  /** As of this call: segments only grow. */
+  rows(): Iterable<ChangeRow> {
+    return rowsOf([...this.#segments], this.#floor, this.#end);
+  }
+
+  add([position, key, revision, value]: ChangeRow): void {
+    if (this.#segments.length === 0) [this.#floor, this.#end] = [position - 1, position - 1];
+    this.record(key, revision, ownCopyOf(value));
+  }
+
+  #openSegment(): HistorySegment {
+    const last = this.#segments[this.#segments.length - 1];
+    if (last !== undefined && !last.isFull) return last;
+    const next = new HistorySegment(this.#end);
+    this.#segments.push(next);
+    return next;
+  }
+
+  #dropOldest(): void {
+    const oldest = this.#segments[0] as HistorySegment;
+    this.#floor += 1;
+    this.#bytes -= oldest.bytesAt(this.#floor);
+    this.#prefixFloors.dropped(oldest.keyAt(this.#floor), this.#floor);
+    if (oldest.end === this.#floor) this.#segments.shift();
+  }
+
+  #tellProgress(): void {
+    this.#progressPosition = this.#end;
+    this.#bytesSinceProgress = 0;
+    this.#context.entry.notify(this.#progressTopic);
+  }
+}
+
+function* rowsOf(segments: readonly HistorySegment[], floor: number, end: number): Generator<ChangeRow> {
+  for (const segment of segments) yield* segment.rowsBetween(floor, end, '');
+}

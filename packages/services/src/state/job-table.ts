@@ -1,0 +1,316 @@
+/**
+ * The jobs in the replicated state: which tasks wait, which worker has which attempt, and what came of them.
+ *
+ * A task leaves the table in the command that writes its puts and its result. So whatever is reported of it later, or by an
+ * attempt that is not the present one, finds nothing to change.
+ */
+import { NotYet } from '@quorate/consensus';
+import { invariant } from '@quorate/core';
+import {
+  type Assignment,
+  type Failure,
+  failureOf,
+  type JobEvent,
+  type JobNews,
+  type JobTerms,
+  type Put,
+  type Report,
+  type Taken,
+} from '../job-messages.ts';
+import { type Refusal, refusal } from '../message.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+import { firstBatch } from './batch.ts';
+import { Deadlines } from './deadlines.ts';
+import { Job, type JobRow, type Task } from './job.ts';
+import type { MachineContext } from './machine-context.ts';
+
+export type JobTableRow =
+  | readonly ['job', row: JobRow]
+  | readonly ['task', task: Task]
+  | readonly ['event', job: number, event: JobEvent]
+  | readonly ['turn', job: number]
+  | readonly ['suspended', job: number];
+
+/** Writes the puts of a task. @returns why it has written none */
+export type WritePuts = (puts: readonly Put[]) => Failure | undefined;
+
+// These decide the results of commands, so they never change.
+const resultKeptMs = 3_600_000;
+const lossesMax = 10;
+const backOffMs = { first: 100, max: 10_000 };
+
+const queuedTopic = 'jobs/queued';
+
+export class JobTable {
+  readonly #context: MachineContext;
+  readonly #writePuts: WritePuts;
+  readonly #jobs = new Map<number, Job>();
+  readonly #byKey = new Map<string, Job>();
+  readonly #byCaller = new Map<number, Set<Job>>();
+  readonly #byWorker = new Map<number, Set<Task>>();
+  /** The jobs with queued tasks. They take turns, so that a long job does not hold up a short one. */
+  readonly #turns = new Set<Job>();
+  /** The jobs that get no turn until their caller has shown that it is alive. */
+  readonly #suspended = new Set<Job>();
+  readonly #deadlines = new Deadlines<number>();
+
+  constructor(context: MachineContext, writePuts: WritePuts) {
+    this.#context = context;
+    this.#writePuts = writePuts;
+  }
+
+  // --- callers ----------------------------------------------------------------------------------
+
+  /** @returns the number of the job, which no other has or will have */
+  open(terms: JobTerms, inputs: readonly StoredValue[]): number | Refusal {
+    const known = this.#byKey.get(terms.key);
+    if (known === undefined) {
+      const job = new Job([this.#context.nextRevision(), terms, 0, 0, null]);
+      this.#addJob(job);
+      this.#addInputs(job, inputs);
+      return job.number;
+    }
+    if (known.terms.hash === terms.hash) return known.number;
+    return refusal('ERR_CONFLICT', `the job with ${terms.key} has another task or input`, {});
+  }
+
+  /** It may come twice: inputs that the job has already are passed over. A job with an id takes no more. */
+  submit(number: number, first: number, inputs: readonly StoredValue[], read: number): Refusal | undefined {
+    const job = this.#jobs.get(number);
+    if (job === undefined || job.terms.lease === 0) return jobEnded(number);
+    job.dropEventsThrough(read);
+    this.#addInputs(job, inputs.slice(job.submitted - first));
+    return undefined;
+  }
+
+  /** Cancels what is unfinished. The result of a job with an id stays, or its effect could be had twice. */
+  end(number: number): void {
+    const job = this.#jobs.get(number);
+    if (job?.endsAtMs === null) this.#remove(job);
+  }
+
+  /** Suspends the jobs that belong to a caller, and tells the callers. */
+  suspendAll(): void {
+    for (const job of this.#jobs.values()) {
+      if (job.terms.lease === 0) continue;
+      this.#suspended.add(job);
+      this.#turns.delete(job);
+      this.#context.entry.notify(topicOf(job.number));
+    }
+  }
+
+  resume(number: number): void {
+    const job = this.#jobs.get(number);
+    if (job !== undefined && this.#suspended.delete(job) && job.queued.size > 0) this.#giveTurn(job);
+  }
+
+  eventsAfter(number: number, after: number): JobNews | Refusal | NotYet {
+    const job = this.#jobs.get(number);
+    if (job === undefined) return jobEnded(number);
+    if (this.#suspended.has(job)) return 'suspended';
+    const events = job.eventsAfter(after);
+    return events.length > 0 ? events : new NotYet(topicOf(number));
+  }
+
+  // --- workers ----------------------------------------------------------------------------------
+
+  take(worker: number, count: number): Taken {
+    const assignments = firstBatch(this.#inTurns(count), ({ input }) => sizeOf(input)).map((task) =>
+      this.#assign(task, worker),
+    );
+    return { assignments, hasMore: this.#turns.size > 0 };
+  }
+
+  report([number, index, attempt, news]: Report): void {
+    const task = this.#jobs.get(number)?.tasks.get(index);
+    if (task === undefined || !this.isPresentAttempt(task, attempt)) return;
+    const job = this.#jobOf(task);
+    if (news[0] === 'release') return this.#queue(task);
+    if (news[0] === 'progress') {
+      job.addProgress(task, news[1]);
+      return this.#context.entry.notify(topicOf(number));
+    }
+    if (news[0] === 'complete') {
+      const refused = news[2].length === 0 ? undefined : this.#writePuts(news[2]);
+      if (refused === undefined) job.addResult(task, news[1]);
+      else job.addFailure({ ...task, failures: task.failures + 1 }, 'fail', refused);
+      return this.#finish(task);
+    }
+    task.failures += 1;
+    if (news[0] === 'fail' && this.hasRetries(task, task.failures)) return this.#queue(task);
+    job.addFailure(task, news[0], news[1]);
+    this.#finish(task);
+  }
+
+  isPresentAttempt(task: Task, attempt: number): boolean {
+    return task.worker !== 0 && task.attempt === attempt;
+  }
+
+  hasRetries(task: Task, failures: number): boolean {
+    return failures <= this.#jobOf(task).terms.retries;
+  }
+
+  hasQueued(): true | NotYet {
+    return this.#turns.size > 0 || new NotYet(queuedTopic);
+  }
+
+  endedAmong(numbers: readonly number[]): number[] {
+    return numbers.filter((number) => !this.#jobs.has(number));
+  }
+
+  // --- time -------------------------------------------------------------------------------------
+
+  get wakeAtMs(): number {
+    return this.#deadlines.earliestMs;
+  }
+
+  dropDueResults(): void {
+    for (const job of this.#deadlines.dueAt(this.#context.entry.leaseTimeMs))
+      this.#remove(this.#jobOf({ job }));
+  }
+
+  /** The jobs of a caller end, and the tasks of a worker go to others. */
+  leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
+    for (const job of this.#byCaller.get(lease) ?? []) this.#remove(job);
+    // Sorted, because a replica that has restored a snapshot has them in another order.
+    const tasks = [...(this.#byWorker.get(lease) ?? [])].sort((a, b) => a.job - b.job || a.index - b.index);
+    for (const task of tasks) {
+      if (cause === 'expired') task.losses += 1;
+      if (task.losses < lossesMax) this.#queue(task);
+      else {
+        this.#jobOf(task).addFailure(task, 'fail', failureOf(`its worker was lost ${lossesMax} times`));
+        this.#finish(task);
+      }
+    }
+    this.#byCaller.delete(lease);
+    this.#byWorker.delete(lease);
+  }
+
+  // --- snapshots --------------------------------------------------------------------------------
+
+  rows(): readonly JobTableRow[] {
+    const rows: JobTableRow[] = [];
+    for (const job of this.#jobs.values()) {
+      rows.push(['job', job.row]);
+      for (const task of job.tasks.values()) rows.push(['task', { ...task }]);
+      for (const event of job.events.values()) rows.push(['event', job.number, event]);
+    }
+    for (const { number } of this.#turns) rows.push(['turn', number]);
+    for (const { number } of this.#suspended) rows.push(['suspended', number]);
+    return rows;
+  }
+
+  add(row: JobTableRow): void {
+    if (row[0] === 'job') this.#addJob(new Job(row[1]));
+    else if (row[0] === 'event') this.#jobOf({ job: row[1] }).addEvent(row[2]);
+    else if (row[0] === 'turn') this.#turns.add(this.#jobOf({ job: row[1] }));
+    else if (row[0] === 'suspended') this.#suspended.add(this.#jobOf({ job: row[1] }));
+    else {
+      const task = { ...row[1], input: ownCopyOf(row[1].input) };
+      this.#jobOf(task).tasks.set(task.index, task);
+      if (task.worker === 0) this.#jobOf(task).queued.set(task.index, task);
+      else addTo(this.#byWorker, task.worker, task);
+    }
+  }
+
+  #addJob(job: Job): void {
+    this.#jobs.set(job.number, job);
+    this.#byKey.set(job.terms.key, job);
+    if (job.terms.lease !== 0) addTo(this.#byCaller, job.terms.lease, job);
+    if (job.endsAtMs !== null) this.#deadlines.add(job.endsAtMs, job.number);
+  }
+
+  #addInputs(job: Job, inputs: readonly StoredValue[]): void {
+    for (const given of inputs) {
+      const [index, input] = [job.submitted++, ownCopyOf(given)];
+      const task = {
+        job: job.number,
+        index,
+        input,
+        attempt: 0,
+        failures: 0,
+        losses: 0,
+        worker: 0,
+        progressAt: 0,
+      };
+      job.tasks.set(index, task);
+      this.#queue(task);
+    }
+  }
+
+  #jobOf({ job }: Pick<Task, 'job'>): Job {
+    const found = this.#jobs.get(job);
+    invariant(found !== undefined, 'what belongs to a job goes with it');
+    return found;
+  }
+
+  /** A task leaves the queue when the one after it is asked for, so one that does not fit into a batch stays. */
+  *#inTurns(count: number): Generator<Task> {
+    let left = count;
+    for (const job of this.#turns) {
+      const [, task] = job.queued.first() ?? [];
+      if (left-- <= 0 || task === undefined) return;
+      yield task;
+      job.queued.delete(task.index);
+      this.#turns.delete(job);
+      if (job.queued.size > 0) this.#turns.add(job);
+    }
+  }
+
+  #assign(task: Task, worker: number): Assignment {
+    task.attempt += 1;
+    task.worker = worker;
+    addTo(this.#byWorker, worker, task);
+    const { job, index, attempt, input, failures } = task;
+    const delayMs = Math.min(backOffMs.first * 2 ** failures, backOffMs.max);
+    const { module } = this.#jobOf(task).terms;
+    return [job, index, attempt, module, input, this.hasRetries(task, failures + 1) ? delayMs : 0];
+  }
+
+  #queue(task: Task): void {
+    const job = this.#jobOf(task);
+    this.#byWorker.get(task.worker)?.delete(task);
+    task.worker = 0;
+    job.queued.set(task.index, task);
+    if (!this.#suspended.has(job)) this.#giveTurn(job);
+  }
+
+  #giveTurn(job: Job): void {
+    if (this.#turns.size === 0) this.#context.entry.notify(queuedTopic);
+    this.#turns.add(job);
+  }
+
+  #finish(task: Task): void {
+    const job = this.#jobOf(task);
+    const { entry } = this.#context;
+    this.#byWorker.get(task.worker)?.delete(task);
+    job.tasks.delete(task.index);
+    entry.notify(topicOf(job.number));
+    if (job.terms.lease !== 0) return;
+    job.endsAtMs = entry.leaseTimeMs + resultKeptMs;
+    this.#deadlines.add(job.endsAtMs, job.number);
+  }
+
+  #remove(job: Job): void {
+    for (const task of job.tasks.values()) this.#byWorker.get(task.worker)?.delete(task);
+    this.#jobs.delete(job.number);
+    this.#byKey.delete(job.terms.key);
+    this.#byCaller.get(job.terms.lease)?.delete(job);
+    this.#turns.delete(job);
+    this.#suspended.delete(job);
+    if (job.endsAtMs !== null) this.#deadlines.delete(job.endsAtMs, job.number);
+    this.#context.entry.notify(topicOf(job.number));
+  }
+}
+
+function addTo<Item>(sets: Map<number, Set<Item>>, lease: number, item: Item): void {
+  sets.set(lease, (sets.get(lease) ?? new Set<Item>()).add(item));
+}
+
+function topicOf(job: number): string {
+  return `job/${job}`;
+}
+
+function jobEnded(job: number): Refusal {
+  return refusal('ERR_NOT_FOUND', `job ${job} has ended`, { job });
+}

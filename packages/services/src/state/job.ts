@@ -1,0 +1,91 @@
+/** One job in the replicated state: its unfinished tasks, and the events that its caller has not read. */
+import { SortedMap } from '@quorate/consensus';
+import type { Failure, JobEvent, JobTerms } from '../job-messages.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+import { firstBatch } from './batch.ts';
+
+/** Its fields are a stored format. */
+export interface Task {
+  readonly job: number;
+  readonly index: number;
+  readonly input: StoredValue;
+  /** Grows each time that a worker takes it. */
+  attempt: number;
+  failures: number;
+  /** How often the lease of its worker has expired. */
+  losses: number;
+  /** The lease of its worker; 0 while it is queued. */
+  worker: number;
+  /** The position of its latest progress; 0 for none. */
+  progressAt: number;
+}
+
+export type JobRow = readonly [
+  number: number,
+  terms: JobTerms,
+  submitted: number,
+  lastPosition: number,
+  endsAtMs: number | null,
+];
+
+export class Job {
+  readonly number: number;
+  readonly terms: JobTerms;
+  readonly tasks = new Map<number, Task>();
+  readonly queued = new SortedMap<number, Task>();
+  /** By position, in its order. */
+  readonly events = new Map<number, JobEvent>();
+  /** How many inputs it was given. */
+  submitted: number;
+  /** When the result of a job with an id goes; null until there is one. */
+  endsAtMs: number | null;
+  #lastPosition: number;
+
+  constructor([number, terms, submitted, lastPosition, endsAtMs]: JobRow) {
+    this.number = number;
+    this.terms = terms;
+    this.submitted = submitted;
+    this.#lastPosition = lastPosition;
+    this.endsAtMs = endsAtMs;
+  }
+
+  get row(): JobRow {
+    return [this.number, this.terms, this.submitted, this.#lastPosition, this.endsAtMs];
+  }
+
+  addResult({ index }: Task, result: StoredValue): void {
+    this.addEvent([++this.#lastPosition, index, 'result', result]);
+  }
+
+  addFailure({ index, failures, losses }: Task, type: 'fail' | 'invalid', failure: Failure): void {
+    this.addEvent([++this.#lastPosition, index, type, failure, failures + losses]);
+  }
+
+  /** Only the latest of a task is kept. */
+  addProgress(task: Task, value: StoredValue): void {
+    this.events.delete(task.progressAt);
+    task.progressAt = ++this.#lastPosition;
+    this.addEvent([task.progressAt, task.index, 'progress', value]);
+  }
+
+  addEvent(event: JobEvent): void {
+    const [position, index, type, value] = event;
+    const hasValue = type === 'result' || type === 'progress';
+    this.events.set(position, hasValue ? [position, index, type, ownCopyOf(value)] : event);
+  }
+
+  eventsAfter(after: number): JobEvent[] {
+    if (after >= this.#lastPosition) return [];
+    const unread = [...this.events.values()].filter(([position]) => position > after);
+    return firstBatch(unread, ([, , type, value]) =>
+      type === 'result' || type === 'progress' ? sizeOf(value) : 0,
+    );
+  }
+
+  dropEventsThrough(through: number): void {
+    for (const position of this.events.keys()) {
+      if (position > through) return;
+      this.events.delete(position);
+    }
+  }
+}

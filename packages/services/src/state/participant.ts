@@ -1,0 +1,243 @@
+/**
+ * A shard's part in two-phase commit, as replicated state: the transactions that it has prepared, with their locks and
+ * their writes. In a transaction's home shard that entry is also its record, which holds the decision.
+ *
+ * No record means aborted. That is true also for a prepare that comes late, because a transaction gets its id from its
+ * record: no other shard can hear of it before the record is durable.
+ */
+import { NotYet } from '@quorate/consensus';
+import {
+  type Decision,
+  type LockedDetails,
+  type ReadSet,
+  type Refusal,
+  refusal,
+  type TransactionId,
+  type Unfinished,
+  type Write,
+} from '../message.ts';
+import { ownCopyOf } from '../value.ts';
+import { type Access, KeyLocks } from './key-locks.ts';
+import type { LeaseTable } from './lease-table.ts';
+import type { MachineContext } from './machine-context.ts';
+import { type Prepared, PreparedTable } from './prepared-table.ts';
+import { Reservations } from './reservations.ts';
+import type { Store } from './store.ts';
+
+/** From this age on, in lease time, whoever meets a transaction ends it. */
+export const overdueAfterMs = 2_000;
+
+const overdueAtOnce = 256;
+
+export class Participant {
+  readonly #context: MachineContext;
+  readonly #store: Store;
+  readonly #leases: LeaseTable;
+  readonly #prepared = new PreparedTable();
+  readonly #locks = new KeyLocks<Prepared>();
+  /** Leases that have ended while keys of theirs were locked. Those keys go when they are unlocked. */
+  readonly endedLeases = new Set<number>();
+  readonly reservations: Reservations;
+
+  constructor(context: MachineContext, store: Store, leases: LeaseTable) {
+    this.#context = context;
+    this.#store = store;
+    this.#leases = leases;
+    this.reservations = new Reservations(context);
+  }
+
+  // --- the protocol -----------------------------------------------------------------------------
+
+  /**
+   * Locks what the caller has checked, and keeps the writes.
+   * @param given with the number 0 at home, which gives the transaction its number
+   */
+  prepare(given: TransactionId, others: readonly number[], access: Access): TransactionId | Refusal {
+    const reserved = this.reservations.check(access);
+    if (reserved !== undefined) return reserved;
+    const revision = this.#context.nextRevision();
+    const id = given[1] === 0 ? ([given[0], revision] as const) : given;
+    const dueAtMs = this.#context.entry.leaseTimeMs + overdueAfterMs;
+    this.add({
+      reads: access.reads,
+      writes: access.writes,
+      id,
+      revision,
+      others,
+      isCommitted: false,
+      dueAtMs,
+    });
+    return id;
+  }
+
+  /** At home. The first decision stands. */
+  decide(id: TransactionId, commits: boolean): Decision {
+    const record = this.#prepared.get(id);
+    if (record === undefined) return [false, []];
+    if (!record.isCommitted) {
+      this.#end(record, commits);
+      if (commits) record.isCommitted = true;
+      else this.forget(id);
+    }
+    return [record.isCommitted, record.others];
+  }
+
+  /** In the other shards. It may come twice, or for a transaction that was never prepared here. */
+  finish(id: TransactionId, commits: boolean): void {
+    const prepared = this.#prepared.get(id);
+    if (prepared === undefined) return;
+    this.#end(prepared, commits);
+    this.forget(id);
+  }
+
+  /** At home, when all others have finished. */
+  forget(id: TransactionId): void {
+    this.#prepared.delete(id);
+  }
+
+  // --- who meets a lock: each check gives undefined if none is in the way -----------------------
+
+  /** @param through only the locks count that were taken up to this revision */
+  checkGet(key: string, through = Number.POSITIVE_INFINITY): Refusal | undefined {
+    if (this.#prepared.size === 0) return undefined;
+    const isExpired = this.endedLeases.size > 0 && this.endedLeases.has(this.#store.get(key)?.lease ?? 0);
+    const holder = isExpired ? this.#locks.holderOf(key) : this.#locks.writerOf(key);
+    return holder === undefined || holder.revision > through
+      ? undefined
+      : this.#locked('the key', key, holder);
+  }
+
+  checkList(prefix: string, after: string | null): Refusal | undefined {
+    if (this.#prepared.size === 0) return undefined;
+    const writer = this.#locks.writerUnder(prefix, after);
+    if (writer !== undefined) return this.#locked('a key under', prefix, writer);
+    const expired = [...this.endedLeases].flatMap((lease) => this.#store.keysOf(lease));
+    return firstRefusal(expired, (key) => (key.startsWith(prefix) ? this.checkGet(key) : undefined));
+  }
+
+  checkReads({ keys, ranges }: ReadSet): Refusal | undefined {
+    if (this.#prepared.size === 0) return undefined;
+    return (
+      firstRefusal(keys, ([key]) => this.checkGet(key)) ??
+      firstRefusal(ranges, ([prefix, after]) => this.checkList(prefix, after))
+    );
+  }
+
+  /** For commands only: a key that others have locked shared is reserved for the next attempt. */
+  checkWrites(keys: readonly string[]): Refusal | undefined {
+    for (let at = 0; at < keys.length && this.#prepared.size > 0; at++) {
+      const key = keys[at] as string;
+      const holder = this.#locks.holderOf(key);
+      if (holder === undefined) continue;
+      if (holder !== this.#locks.writerOf(key)) this.reservations.reserve('write', key);
+      return this.#locked('the key', key, holder);
+    }
+    this.reservations.release('write', keys);
+    return undefined;
+  }
+
+  /** Waits until the transaction holds no locks here, or is overdue. */
+  progressOf(id: TransactionId): 'ended' | 'overdue' | NotYet {
+    const prepared = this.#prepared.get(id);
+    if (prepared === undefined || prepared.isCommitted) return 'ended';
+    return prepared.dueAtMs === null ? 'overdue' : new NotYet(topicOf(id));
+  }
+
+  /** @param after only transactions count as overdue that were prepared after this revision */
+  unfinished(after = 0): Unfinished {
+    const overdue = this.#prepared.overdueAfter(after);
+    const page = { count: this.#prepared.size, overdue: overdue.slice(0, overdueAtOnce).map(({ id }) => id) };
+    if (overdue.length <= overdueAtOnce) return page;
+    return { ...page, next: (overdue[overdueAtOnce - 1] as Prepared).revision };
+  }
+
+  // --- time -------------------------------------------------------------------------------------
+
+  get wakeAtMs(): number {
+    return this.#prepared.nextDue?.dueAtMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Time decides nothing here: it only tells those who wait to ask the home shard. */
+  markOverdue(): void {
+    const { entry } = this.#context;
+    while (this.wakeAtMs <= entry.leaseTimeMs) {
+      const prepared = this.#prepared.nextDue as Prepared;
+      this.#prepared.markOverdue(prepared);
+      entry.notify(topicOf(prepared.id));
+    }
+  }
+
+  /** Deletes the keys of the lease. A locked one has to stay as it was prepared, so it goes later. */
+  leaseEnded(lease: number): void {
+    const isLocked = (key: string): boolean => this.#locks.holderOf(key) !== undefined;
+    if (this.#store.leaseEnded(lease, isLocked)) this.endedLeases.delete(lease);
+    else this.endedLeases.add(lease);
+  }
+
+  // --- snapshots --------------------------------------------------------------------------------
+
+  rows(): readonly Prepared[] {
+    return this.#prepared.all().map((prepared) => ({ ...prepared }));
+  }
+
+  add({ reads, writes, id, revision, others, isCommitted, dueAtMs }: Prepared): void {
+    const prepared = {
+      reads,
+      writes: writes.map(ownCopyOfWrite),
+      id,
+      revision,
+      others,
+      isCommitted,
+      dueAtMs,
+    };
+    this.#prepared.add(prepared);
+    if (!prepared.isCommitted) this.#locks.lock(prepared);
+  }
+
+  #end(prepared: Prepared, commits: boolean): void {
+    const leases = this.#endedLeasesOf(prepared);
+    this.#locks.unlock(prepared);
+    if (commits) {
+      this.#store.writeAll(prepared.writes);
+      for (const { 2: lease } of prepared.writes)
+        if (lease !== undefined && this.#leases.check(lease) !== undefined) leases.push(lease);
+    }
+    if (leases.length > 0) for (const lease of new Set(leases)) this.leaseEnded(lease);
+    this.#context.entry.notify(topicOf(prepared.id));
+  }
+
+  /** Those whose keys its locks may have kept. */
+  #endedLeasesOf({ reads, writes }: Prepared): number[] {
+    if (this.endedLeases.size === 0) return [];
+    if (reads.ranges.length > 0) return [...this.endedLeases];
+    const leases = [...reads.keys, ...writes].map(([key]) => this.#store.get(key)?.lease ?? 0);
+    return leases.filter((lease) => this.endedLeases.has(lease));
+  }
+
+  #locked(what: string, key: string, { id }: Prepared): Refusal {
+    const line = `${what} ${JSON.stringify(key)} is locked by a transaction that shard ${id[0]} decides`;
+    const details: LockedDetails = { key, transaction: id, revision: this.#context.revision };
+    return refusal('ERR_LOCK_HELD', line, { ...details });
+  }
+}
+
+function topicOf(id: TransactionId): string {
+  return `transaction/${id[0]}/${id[1]}`;
+}
+
+function ownCopyOfWrite(write: Write): Write {
+  if (!(write[1] instanceof Uint8Array)) return write;
+  const [key, , ...lease] = write;
+  return [key, ownCopyOf(write[1]), ...lease];
+}
+
+function firstRefusal<Item>(
+  items: readonly Item[],
+  check: (item: Item) => Refusal | undefined,
+): Refusal | undefined {
+  for (const item of items) {
+    const refused = check(item);
+    if (refused !== undefined) return refused;
+  }
+  return undefined;
+}

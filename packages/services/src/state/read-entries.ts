@@ -1,0 +1,21 @@
+/** Answers the reads that transactions have made together. */
+import type { EntryColumns } from '../message.ts';
+import { type StoredValue, sizeOf } from '../value.ts';
+import type { Participant } from './participant.ts';
+import type { Store } from './store.ts';
+
+const answerBytesMax = 4 * 2 ** 20;
+
+export function readEntries(store: Store, participant: Participant, keys: readonly string[]): EntryColumns {
+  const revisions: (number | null)[] = [];
+  const values: StoredValue[] = [];
+  let bytes = 0;
+  for (const key of keys) {
+    const isAnswered = bytes < answerBytesMax && participant.checkGet(key) === undefined;
+    const entry = isAnswered ? store.get(key) : undefined;
+    revisions.push(isAnswered ? (entry?.revision ?? 0) : null);
+    values.push(entry?.value ?? null);
+    bytes += sizeOf(entry?.value);
+  }
+  return [revisions, values];
+}

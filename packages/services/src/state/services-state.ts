@@ -1,0 +1,368 @@
+/**
+ * The replicated state of all services: it hands each command and query to the part that it concerns. The parts share the
+ * leases and one revision, so one command can check a lock and write a key.
+ */
+import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
+import { BatchReader, resultInBatch } from '../command-batch.ts';
+import { type Failure, failureOf, type Put } from '../job-messages.ts';
+import {
+  type ChangeRow,
+  type Command,
+  type Conditions,
+  commandKind,
+  type EntryRow,
+  type HistoryLimits,
+  type HistoryName,
+  type Layout,
+  noConditions,
+  type Query,
+  type ReadSet,
+  type Refusal,
+  refusal,
+  unsharded,
+  type Write,
+} from '../message.ts';
+import { History } from './history.ts';
+import { JobTable, type JobTableRow } from './job-table.ts';
+import { type LeaseRow, LeaseTable } from './lease-table.ts';
+import { type LockRow, LockTable } from './lock-table.ts';
+import { MachineContext } from './machine-context.ts';
+import { Participant } from './participant.ts';
+import type { Prepared } from './prepared-table.ts';
+import { readEntries } from './read-entries.ts';
+import type { ReservationRow } from './reservations.ts';
+import { Store, type StoredEntry, type StoreRow } from './store.ts';
+import { Tree } from './tree.ts';
+import { checkReads, checkRevision } from './validation.ts';
+
+export class ServicesState {
+  readonly #context = new MachineContext();
+  readonly #leases = new LeaseTable(this.#context);
+  readonly #histories: Readonly<Record<HistoryName, History>>;
+  readonly #kv: Store;
+  readonly #tree: Tree;
+  readonly #locks: LockTable;
+  readonly #participant: Participant;
+  readonly #jobs = new JobTable(this.#context, (puts) => this.#writePuts(puts));
+  /** In the root group. Null: a client has asked, and none has fixed it yet. */
+  #layout: Layout | null | undefined;
+  /** In a restored cluster. It is saved because a history without changes has no rows that say where it stands. */
+  #countFrom: number | undefined;
+
+  constructor(limits: HistoryLimits) {
+    const context = this.#context;
+    this.#histories = {
+      kv: new History('kv', context, limits),
+      names: new History('names', context, limits),
+    };
+    this.#kv = new Store(context, this.#histories.kv);
+    this.#tree = new Tree(context, this.#histories.names);
+    this.#locks = new LockTable(context, this.#tree);
+    this.#participant = new Participant(context, this.#kv, this.#leases);
+  }
+
+  get revision(): number {
+    return this.#context.revision;
+  }
+
+  /** Frequent commands are taken apart by index, because an array pattern runs an iterator. */
+  apply(command: Command, entry: WakeContext): unknown {
+    this.#context.entry = entry;
+    switch (command[0]) {
+      case commandKind.batch: {
+        const results: unknown[] = [];
+        for (const batch = new BatchReader(command[1]); batch.hasMore; ) {
+          const next = batch.command();
+          results.push(resultInBatch(next, this.apply(next, entry)));
+        }
+        return results;
+      }
+      case commandKind.put: {
+        const { 1: key, 2: value, 3: conditions = noConditions } = command;
+        return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
+      }
+      case commandKind.putAll: {
+        const [, keys, values] = command;
+        const locked = this.#participant.checkWrites(keys);
+        if (locked !== undefined) return locked;
+        for (let at = 0; at < keys.length; at++) this.#kv.put(keys[at] as string, values[at] ?? null);
+        return this.revision - keys.length + 1;
+      }
+      case commandKind.delete: {
+        const [, key, conditions] = command;
+        return this.#checkWrite(key, conditions) ?? this.#kv.delete(key);
+      }
+      case commandKind.commit: {
+        const { 1: reads, 2: writes, 3: conditions } = command;
+        return (
+          this.#checkHeld(conditions) ?? this.#checkTransaction(reads, writes) ?? this.#kv.writeAll(writes)
+        );
+      }
+      case commandKind.prepare: {
+        const { 1: id, 2: others, 3: reads, 4: writes } = command;
+        return (
+          this.#checkTransaction(reads, writes) ?? this.#participant.prepare(id, others, { reads, writes })
+        );
+      }
+      case commandKind.decide: {
+        const { 1: id, 2: commits, 3: conditions } = command;
+        return this.#checkHeld(conditions) ?? this.#participant.decide(id, commits);
+      }
+      case commandKind.finish:
+        return this.#participant.finish(command[1], command[2]);
+      case commandKind.forget:
+        return this.#participant.forget(command[1]);
+      case commandKind.reserve: {
+        const [, prefix, isReserved] = command;
+        const { reservations } = this.#participant;
+        return isReserved ? reservations.reserve('list', prefix) : reservations.release('list', [prefix]);
+      }
+      case commandKind.layOut:
+        return this.#layOut(command[1]);
+      case commandKind.limitHistory:
+        this.#histories.kv.limit(command[1]);
+        return undefined;
+      case commandKind.grant:
+        return this.#leases.grant(command[1]);
+      case commandKind.renew:
+        return this.#leases.renew(command[1]);
+      case commandKind.revoke:
+        return this.#endLeases([command[1]], 'revoked');
+      case commandKind.acquire: {
+        const { 1: lease, 2: number, 3: wish } = command;
+        return this.#leases.check(lease) ?? this.#locks.acquire(lease, number, wish);
+      }
+      case commandKind.release: {
+        const { 1: lease, 2: number } = command;
+        return this.#leases.check(lease) ?? this.#locks.release(lease, number);
+      }
+      case commandKind.writeNode: {
+        const [, path, contents, conditions] = command;
+        return this.#checkHeld(conditions) ?? this.#tree.write(path, contents, conditions);
+      }
+      case commandKind.deleteNode: {
+        const [, path, conditions] = command;
+        return this.#checkHeld(conditions) ?? this.#tree.delete(path, conditions);
+      }
+      case commandKind.openJob: {
+        const [, terms, inputs] = command;
+        return this.#leases.check(terms.lease || undefined) ?? this.#jobs.open(terms, inputs);
+      }
+      case commandKind.submit:
+        return this.#jobs.submit(command[1], command[2], command[3], command[4]);
+      case commandKind.endJob:
+        return this.#jobs.end(command[1]);
+      case commandKind.suspendJobs:
+        return this.#jobs.suspendAll();
+      case commandKind.resumeJob:
+        return this.#jobs.resume(command[1]);
+      case commandKind.work: {
+        const [, lease, reports, count] = command;
+        for (const report of reports) this.#jobs.report(report);
+        return this.#leases.check(lease) ?? this.#jobs.take(lease, count);
+      }
+      default:
+        throw optionInvalid('command', (command satisfies never)[0], 'a command of the services');
+    }
+  }
+
+  query(query: Query): unknown {
+    switch (query[0]) {
+      case 'get': {
+        const [, key, locksThrough] = query;
+        const entry = this.#kv.get(key);
+        return (
+          this.#participant.checkGet(key, locksThrough ?? undefined) ??
+          (entry === undefined ? null : entryRowOf(key, entry))
+        );
+      }
+      case 'getAll':
+        return readEntries(this.#kv, this.#participant, query[1]);
+      case 'list': {
+        const [, prefix, after, ignoresLocks, divisor] = query;
+        return (
+          (ignoresLocks === true ? undefined : this.#participant.checkList(prefix, after)) ??
+          this.#kv.page(prefix, after, entryRowOf, divisor)
+        );
+      }
+      case 'size':
+        return this.#kv.size;
+      case 'validate':
+        return this.#checkHeld(query[2]) ?? this.#checkReads(query[1]);
+      case 'transaction':
+        return this.#participant.progressOf(query[1]);
+      case 'unfinished':
+        return this.#participant.unfinished(query[1]);
+      case 'oldest':
+        return this.#histories.kv.floor;
+      case 'position':
+        return [this.#histories[query[1]].startFor(query[2]), this.revision];
+      case 'changes': {
+        const [, history, prefix, after] = query;
+        return this.#histories[history].changesAfter(after, prefix);
+      }
+      case 'grants':
+        return this.#leases.check(query[1]) ?? this.#locks.grantsAfter(query[1], query[2]);
+      case 'hasRequest':
+        return this.#leases.check(query[1]) ?? this.#locks.hasRequest(query[1], query[2]);
+      case 'holders':
+        return this.#locks.holdersOf(query[1], query[2]);
+      case 'sequencer': {
+        const [, path, mode, token] = query;
+        const held = this.#locks.heldWith(token);
+        return held?.space === 'names' && held.name === path && held.mode === mode;
+      }
+      case 'node':
+        return this.#tree.read(query[1]);
+      case 'children':
+        return this.#tree.children(query[1], query[2]);
+      case 'jobEvents':
+        return this.#jobs.eventsAfter(query[1], query[2]);
+      case 'queuedTasks':
+        return this.#jobs.hasQueued();
+      case 'endedJobs':
+        return this.#jobs.endedAmong(query[1]);
+      default:
+        throw optionInvalid('query', (query satisfies never)[0], 'a query of the services');
+    }
+  }
+
+  wakeAtMs(): number {
+    return Math.min(
+      this.#leases.wakeAtMs,
+      this.#locks.wakeAtMs,
+      this.#participant.wakeAtMs,
+      this.#jobs.wakeAtMs,
+    );
+  }
+
+  wake(entry: WakeContext): void {
+    this.#context.entry = entry;
+    this.#endLeases(this.#leases.due(), 'expired');
+    this.#locks.endDueDelays();
+    this.#participant.markOverdue();
+    this.#jobs.dropDueResults();
+  }
+
+  /** Leases, tokens, jobs and transactions are numbered by the revision, and cursors by the histories. */
+  countFrom(floor: number): void {
+    // It is told again after an upgrade, and watchers must keep their cursors then.
+    if (floor === this.#countFrom) return;
+    // A state that was never used must not count as one that is older than shards: see `#layOut`.
+    if (this.revision === 0) this.#layout ??= null;
+    this.#context.revision = Math.max(this.revision, floor);
+    this.#skipHistoriesTo(floor);
+  }
+
+  #skipHistoriesTo(floor: number): void {
+    this.#countFrom = floor;
+    for (const history of Object.values(this.#histories)) history.skipTo(floor);
+  }
+
+  /** The names of the tables and the fields of their rows are a stored format. A new part adds a table. */
+  snapshot(): AsyncIterable<Uint8Array> {
+    return snapshotTables({
+      revision: [this.revision],
+      countFrom: this.#countFrom === undefined ? [] : [this.#countFrom],
+      leases: this.#leases.rows(),
+      entries: this.#kv.rows(),
+      changes: this.#histories.kv.rows(),
+      locks: this.#locks.rows(),
+      nodes: this.#tree.store.rows(),
+      events: this.#histories.names.rows(),
+      layout: this.#layout === undefined ? [] : [this.#layout],
+      historyLimits: [this.#histories.kv.limits],
+      transactions: this.#participant.rows(),
+      reservations: this.#participant.reservations.rows(),
+      endedLeases: [...this.#participant.endedLeases],
+      jobs: this.#jobs.rows(),
+    });
+  }
+
+  /** Fills a state that is new. */
+  restore(saved: unknown): Promise<void> {
+    return restoreTables(saved, {
+      revision: (revision: number) => {
+        this.#context.revision = revision;
+      },
+      countFrom: (floor: number) => this.#skipHistoriesTo(floor),
+      leases: (row: LeaseRow) => this.#leases.add(row),
+      entries: (row: StoreRow) => this.#kv.add(row),
+      changes: (row: ChangeRow) => this.#histories.kv.add(row),
+      locks: (row: LockRow) => this.#locks.add(row),
+      nodes: (row: StoreRow) => this.#tree.store.add(row),
+      events: (row: ChangeRow) => this.#histories.names.add(row),
+      layout: (layout: Layout | null) => {
+        this.#layout = layout;
+      },
+      historyLimits: (limits: HistoryLimits) => this.#histories.kv.limit(limits),
+      transactions: (row: Prepared) => this.#participant.add(row),
+      reservations: (row: ReservationRow) => this.#participant.reservations.add(row),
+      endedLeases: (lease: number) => void this.#participant.endedLeases.add(lease),
+      jobs: (row: JobTableRow) => this.#jobs.add(row),
+    });
+  }
+
+  #checkWrite(key: string, conditions: Conditions): Refusal | undefined {
+    return (
+      this.#checkHeld(conditions) ??
+      this.#participant.checkWrites([key]) ??
+      checkRevision(this.#kv, key, conditions.ifRevision)
+    );
+  }
+
+  #checkHeld({ lease, leases, lock }: Conditions): Refusal | undefined {
+    if (lock === undefined || this.#locks.heldWith(lock[1])?.name === lock[0])
+      return this.#leases.check(lease) ?? this.#leases.checkAll(leases);
+    const [name, token] = lock;
+    return refusal('ERR_LEASE_EXPIRED', `the lock ${JSON.stringify(name)} is not held with token ${token}`, {
+      name,
+      token,
+    });
+  }
+
+  #checkReads(reads: ReadSet): Refusal | undefined {
+    return checkReads(this.#kv, reads) ?? this.#participant.checkReads(reads);
+  }
+
+  /** Undefined if a transaction could commit here and now. */
+  #checkTransaction(reads: ReadSet, writes: readonly Write[]): Refusal | undefined {
+    let refused = this.#checkReads(reads) ?? this.#participant.checkWrites(writes.map((write) => write[0]));
+    for (const write of writes) refused ??= this.#leases.check(write[2]);
+    return refused;
+  }
+
+  #layOut(wanted: Layout | null): Layout | null {
+    // Clients ask before they do anything else. So a state that was used without that is older than shards.
+    if (this.#layout === undefined && this.revision > 0) this.#layout = unsharded;
+    this.#layout ??= wanted;
+    return this.#layout;
+  }
+
+  /** Keys in the root group are those of an unsharded store, which has no prepared transactions that could lock them. */
+  #writePuts(puts: readonly Put[]): Failure | undefined {
+    this.#layout ??= unsharded;
+    if (this.#layout.replicas !== null)
+      return failureOf(
+        'a task cannot put into a sharded store: return the value, and let the caller write it',
+      );
+    this.#kv.writeAll(puts);
+    return undefined;
+  }
+
+  /** Keys and files go before the locks, so that the next holder finds nothing of the last. */
+  #endLeases(leases: readonly number[], cause: 'expired' | 'revoked'): void {
+    for (const lease of leases) {
+      this.#leases.end(lease);
+      this.#participant.leaseEnded(lease);
+      this.#tree.store.leaseEnded(lease);
+      this.#jobs.leaseEnded(lease, cause);
+    }
+    this.#locks.leasesEnded(leases, cause);
+  }
+}
+
+function entryRowOf(key: string, { revision, value }: StoredEntry): EntryRow {
+  return [key, revision, value];
+}

@@ -1,0 +1,18 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { ValueColumn } from '../../src/state/value-column.ts';
+
+const short = fc.string({ unit: 'binary', maxLength: 32 });
+const other = fc.oneof(fc.constantFrom(undefined, null, true, 7, 'long'.repeat(17)), fc.uint8Array());
+const value = fc.oneof({ arbitrary: short, weight: 60 }, { arbitrary: other, weight: 1 });
+
+test('each value is read as it was pushed, whether its run was joined or not', () => {
+  fc.assert(
+    fc.property(fc.array(value, { maxLength: 200, size: 'max' }), (values) => {
+      const column = new ValueColumn(200);
+      for (const pushed of values) column.push(pushed);
+      expect(values.map((_, at) => column.at(at))).toEqual(values);
+    }),
+    { seed: 1 },
+  );
+});

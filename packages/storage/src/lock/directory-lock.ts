@@ -1,0 +1,234 @@
+/**
+ * The directory lock: only one process at a time uses a directory, and the lock of a killed process can be taken over.
+ *
+ * Node has no `flock`. But the kernel closes a listening socket when its process dies, so the holder of the lock
+ * listens on a Unix domain socket in the directory (`lock-claim.ts`). If others can connect to it, the holder is alive.
+ * What it means when they cannot is decided in `lock-judgement.ts`; a holder that may be alive keeps its lock.
+ *
+ * The lock itself is a name: `lock.0.sock`, a symbolic link to the holder's socket. Creating it is exclusive. A holder
+ * that dies leaves the link behind, and two processes that both remove it could remove a new, live lock. So the link of
+ * level n is removed only by a process that holds the lock of level n + 1 and has found the holder dead since: nobody
+ * else may remove the link meanwhile, so the link that it removes is the one it looked at. To rename the dead link and
+ * check afterwards would need one level only, but a live lock could be missing for a moment.
+ *
+ * In release 0.1 that name is the socket itself, without a record. Both versions connect to the same names and remove
+ * them by the same rule, so they exclude each other if both reach the directory by the same path. Through different
+ * mounts, such as a disk and a network mount of it, that is not certain (decision 10).
+ */
+import { readlink, rm, symlink, unlink } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { CodedError } from '@quorate/core';
+import { asDiskError } from '../disk/disk-error.ts';
+import { nodeFileSystem } from '../disk/node-file-system.ts';
+import {
+  type Claim,
+  claimAt,
+  errno,
+  type HolderFacts,
+  type LockPlace,
+  lookAtHolder,
+  makeClaim,
+  openPlace,
+  removeClaim,
+  socketOf,
+} from './lock-claim.ts';
+import type { LockHolder } from './lock-holder.ts';
+
+/** The lock of this process on a directory. */
+export interface DirectoryLock {
+  /** Set when the lock was taken from a holder on another machine, or from one that may still run. */
+  readonly warning: string | undefined;
+  /** Releases the lock. May be called twice. The end of the process releases it, too. */
+  release(): Promise<void>;
+}
+
+/** How a directory is locked. */
+export interface DirectoryLockOptions {
+  /**
+   * Takes the lock over from a holder that does not answer and that this machine cannot check. Set it only where
+   * something else prevents two processes from using the directory. Default false.
+   */
+  readonly takeOverLock?: boolean;
+}
+
+/** Levels above the first exist only for a moment, so as many dead ones as this are no accident. */
+const levelsMax = 8;
+/** How often the holder may disappear while we look at it, before the directory is reported as in use. */
+const attemptsMax = 20;
+
+/**
+ * Locks the directory for this process, and creates it if it does not exist. The lock does not keep the process alive.
+ * It needs a file system with sockets and symbolic links, so it does not work on Windows.
+ * @throws ERR_DIRECTORY_IN_USE another process (or another part of this one) holds the lock, or may hold it:
+ *   `details.isKnown` is false when that cannot be told from here. ERR_DISK_FULL, ERR_DISK_FAILED the directory cannot
+ *   be written
+ */
+export async function lockDirectory(
+  directory: string,
+  { takeOverLock = false }: DirectoryLockOptions = {},
+): Promise<DirectoryLock> {
+  const path = resolve(directory);
+  try {
+    await nodeFileSystem().makeDirectory(path);
+    const place = await openPlace(path);
+    try {
+      return await lockPlace(place, takeOverLock);
+    } finally {
+      await place.close();
+    }
+  } catch (error) {
+    throw asDiskError(error, 'lock', path);
+  }
+}
+
+async function lockPlace(place: LockPlace, takeOverLock: boolean): Promise<DirectoryLock> {
+  const claim = await makeClaim(place);
+  const attempt = { place, claim, takeOverLock };
+  let warning: string | undefined;
+  try {
+    warning = await takeLevel(attempt, 0);
+  } catch (error) {
+    await claim.withdraw();
+    throw error;
+  }
+  let released: Promise<void> | undefined;
+  const release = async (): Promise<void> => {
+    // The name first, because once the socket is closed the name may belong to another holder.
+    await letGo(place, 0);
+    await claim.withdraw();
+  };
+  return {
+    warning,
+    release() {
+      released ??= release();
+      return released;
+    },
+  };
+}
+
+interface Attempt {
+  readonly place: LockPlace;
+  readonly claim: Claim;
+  readonly takeOverLock: boolean;
+}
+
+function nameOf(level: number): string {
+  return `lock.${level}.sock`;
+}
+
+/** @returns a warning about the previous holder, if the app should know of it */
+async function takeLevel(attempt: Attempt, level: number): Promise<string | undefined> {
+  let warning: string | undefined;
+  for (let count = 0; count < attemptsMax && level <= levelsMax; count++) {
+    if (await tryTake(attempt, level)) return warning;
+    const found = await find(attempt, level);
+    if (found === undefined) continue;
+    if (!mayTakeOver(attempt, found)) throw inUse(attempt, level, found);
+    if (await removeDead(attempt, level)) warning = warningOf(attempt, found);
+  }
+  throw inUse(attempt, level, { state: 'alive', holder: undefined });
+}
+
+/** Returns false when the name is taken. */
+async function tryTake({ place, claim }: Attempt, level: number): Promise<boolean> {
+  const path = `${place.path}/${nameOf(level)}`;
+  try {
+    await symlink(socketOf(claim.name), path);
+    return true;
+  } catch (error) {
+    if (errno(error) !== 'EEXIST') throw error;
+    // A network file system that repeats a request may report our own link as a conflict.
+    return (await targetOf(path)) === socketOf(claim.name);
+  }
+}
+
+interface Found extends HolderFacts {
+  /** Undefined for a holder of release 0.1. */
+  readonly claim: string | undefined;
+}
+
+/** The holder of this level; undefined when it is free or has changed hands meanwhile. */
+async function find({ place, claim: own }: Attempt, level: number): Promise<Found | undefined> {
+  const name = nameOf(level);
+  const target = await targetOf(`${place.path}/${name}`);
+  if (target === undefined) return undefined;
+  const claim = claimAt(target);
+  const socket = claim === undefined ? name : target;
+  const facts = await lookAtHolder(place, { socket, claim }, own);
+  // A holder removes the name before it closes its socket. So if the name still leads there, the holder was not just
+  // releasing the lock when we looked.
+  return (await targetOf(`${place.path}/${name}`)) === target ? { ...facts, claim } : undefined;
+}
+
+/** The target of the link at `path`; '' for what is no link, undefined when there is nothing. */
+async function targetOf(path: string): Promise<string | undefined> {
+  try {
+    return await readlink(path);
+  } catch (error) {
+    if (errno(error) === 'EINVAL') return '';
+    if (errno(error) === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+function mayTakeOver({ takeOverLock }: Attempt, { state }: HolderFacts): boolean {
+  return state === 'dead' || (state === 'unknown' && takeOverLock);
+}
+
+/** Removes the name of a dead holder, once it is safe and the holder is still dead. */
+async function removeDead(attempt: Attempt, level: number): Promise<boolean> {
+  const { place } = attempt;
+  await takeLevel(attempt, level + 1);
+  try {
+    const found = await find(attempt, level);
+    if (found === undefined || !mayTakeOver(attempt, found)) return false;
+    // `force`, because a holder that was taken for dead by `takeOverLock` may be releasing the lock itself.
+    await rm(`${place.path}/${nameOf(level)}`, { force: true });
+    if (found.claim !== undefined) await removeClaim(place, found.claim);
+    return true;
+  } finally {
+    await letGo(place, level + 1);
+  }
+}
+
+/** Removes our name. If that fails, our claim is removed all the same, which makes the lock that of a dead holder. */
+async function letGo({ path }: LockPlace, level: number): Promise<void> {
+  await unlink(`${path}/${nameOf(level)}`).catch(() => undefined);
+}
+
+function inUse({ place, claim }: Attempt, level: number, { state, holder }: HolderFacts): CodedError {
+  const { path } = place;
+  const isKnown = state === 'alive';
+  const isSelf = isKnown && isSameProcess(holder, claim.self);
+  const who = isSelf
+    ? 'this process itself: whatever has it open here has to be stopped first'
+    : saidOf(holder);
+  const message = isKnown
+    ? `${path} is in use by ${who}`
+    : `${path} is locked by ${who}, which does not answer, and nobody can tell from here whether it still runs. ` +
+      `If it does not, remove ${path}/${nameOf(level)}, or start with takeOverLock: true`;
+  const { pid, host } = holder ?? {};
+  return new CodedError('ERR_DIRECTORY_IN_USE', message, { directory: path, isKnown, pid, host });
+}
+
+function warningOf({ place, claim }: Attempt, { state, holder }: HolderFacts): string | undefined {
+  const taken = `the lock of ${place.path} was taken over from ${saidOf(holder)}`;
+  if (state === 'unknown') return `${taken}, which did not answer: whether it still runs is not known`;
+  if (holder === undefined || holder.boot === claim.self.boot) return undefined;
+  return `${taken}, which ended with the machine or container that it ran on`;
+}
+
+/** A process id alone may belong to a process in another container, or to one that has ended. */
+function isSameProcess(holder: LockHolder | undefined, self: LockHolder): boolean {
+  return (
+    holder?.pid === self.pid &&
+    holder.host === self.host &&
+    holder.boot === self.boot &&
+    holder.pidNamespace === self.pidNamespace &&
+    holder.startTicks === self.startTicks
+  );
+}
+
+function saidOf(holder: LockHolder | undefined): string {
+  return holder === undefined ? 'another process' : `process ${holder.pid} on ${holder.host}`;
+}
