@@ -66,7 +66,9 @@ export class StateMarks {
     }
     const beganMs = clock.nowMs();
     const hash = Buffer.concat([Buffer.from(state.stateHash(), 'hex'), Buffer.from(nodeVersion)]);
-    this.#slowHashes = clock.nowMs() - beganMs > slowHashMs ? this.#slowHashes + 1 : 0;
+    // Without a digest the hash is cheap, and only a busy processor makes it look slow.
+    const wasSlow = state.hasDigest && clock.nowMs() - beganMs > slowHashMs;
+    this.#slowHashes = wasSlow ? this.#slowHashes + 1 : 0;
     this.#markedIndex = index;
     return { type: 'state-hash', group, epoch: epoch.number, index, hash };
   };
