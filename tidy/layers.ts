@@ -16,22 +16,115 @@ export const bannedNames = ['utils', 'util', 'helpers', 'helper', 'common', 'mis
 /** A file that is longer is worth a look: it may have two jobs. No more than a hint, as sense decides and not size. */
 export const fileLinesUsual = 500;
 
-/** The same inside of the package of the protocols: what the files of a folder, or a file beside them, may import. */
-export const mayImportInConsensus: Readonly<Record<string, readonly string[]>> = {
-  'protocol.ts': [],
-  'state-machine.ts': [],
-  quorum: [],
-  leadership: ['protocol.ts', 'quorum'],
-  raft: ['protocol.ts', 'quorum', 'leadership'],
-  'multi-paxos': ['protocol.ts', 'quorum', 'leadership'],
-  synod: ['quorum'],
-  learner: ['protocol.ts'],
-  replica: ['protocol.ts', 'state-machine.ts', 'quorum', 'leadership', 'learner'],
-  'snapshot-map.ts': ['replica'],
-  'snapshot-tables.ts': ['replica'],
-  'sorted-map.ts': ['snapshot-tables.ts'],
-  conformance: ['protocol.ts', 'quorum', 'leadership', 'replica'],
-  cluster: ['protocol.ts', 'state-machine.ts', 'quorum', 'raft', 'multi-paxos', 'replica'],
+/** No folder of sources has more files, except those of the protocols. */
+export const folderFilesMax = 25;
+
+/** The layers inside one package. */
+export interface Layers {
+  /** What every folder may import. These import only each other. */
+  readonly basics: readonly string[];
+  /** What the files of a folder, or a file beside the folders, may import as well. */
+  readonly mayImport: Readonly<Record<string, readonly string[]>>;
+  /** Single imports against the table, as `importer -> imported`. */
+  readonly exceptions?: readonly string[];
+}
+
+const services = ['state', 'client', 'shard', 'lease', 'watch'];
+
+export const layersIn: Readonly<Record<string, Layers>> = {
+  core: {
+    basics: [
+      'abort-signal.ts',
+      'brand.ts',
+      'call-apart.ts',
+      'clock.ts',
+      'coded-error.ts',
+      'concurrency.ts',
+      'deadline.ts',
+      'disposal.ts',
+      'invariant.ts',
+      'listeners.ts',
+      'log.ts',
+      'printable.ts',
+      'random.ts',
+      'system-error.ts',
+    ],
+    mayImport: {
+      wire: [],
+      link: [],
+      actor: ['wire', 'link'],
+      thread: ['link', 'actor'],
+      'system-options.ts': ['actor'],
+      'system.ts': ['link', 'actor', 'thread', 'system-options.ts'],
+    },
+  },
+  storage: {
+    basics: ['disk'],
+    mayImport: {
+      wal: [],
+      lock: [],
+      'sealed-file.ts': [],
+      'directory.ts': ['sealed-file.ts'],
+      'snapshot-file.ts': ['wal'],
+      'snapshot-store.ts': ['snapshot-file.ts'],
+      'inspection.ts': ['wal', 'lock', 'snapshot-file.ts', 'snapshot-store.ts'],
+    },
+  },
+  consensus: {
+    basics: ['protocol.ts', 'state-machine.ts', 'quorum'],
+    mayImport: {
+      leadership: [],
+      learner: [],
+      synod: [],
+      raft: ['leadership'],
+      'multi-paxos': ['leadership'],
+      'algorithm.ts': ['raft', 'multi-paxos'],
+      conformance: ['leadership', 'format'],
+      format: [],
+      state: ['format'],
+      replica: ['format', 'state', 'leadership', 'learner'],
+      client: ['format'],
+      groups: ['format', 'client', 'algorithm.ts'],
+      node: ['format', 'state', 'replica', 'client', 'groups', 'algorithm.ts'],
+      membership: ['format', 'client', 'groups'],
+      cluster: ['format', 'state', 'client', 'groups', 'membership', 'algorithm.ts'],
+    },
+    exceptions: [
+      // A restore writes the first snapshot of each node, before any node runs.
+      'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
+      // This is the URL that a thread is told to load, not an import.
+      'cluster/cluster.ts -> node/node-actor.ts',
+    ],
+  },
+  services: {
+    basics: ['limits.ts', 'value.ts', 'message.ts', 'job-messages.ts', 'command-batch.ts', 'collections'],
+    mayImport: {
+      state: [],
+      'machine.ts': ['state'],
+      client: ['machine.ts'],
+      shard: ['state', 'client'],
+      watch: ['client'],
+      lease: ['client', 'shard'],
+      available: ['client'],
+      transactions: services,
+      kv: [...services, 'transactions'],
+      lock: services,
+      names: [...services, 'lock'],
+      files: [...services, 'lock'],
+      compute: [...services, 'files'],
+    },
+  },
+  simulation: {
+    basics: ['algorithms.ts'],
+    mayImport: {
+      history: [],
+      'histories.ts': ['history'],
+      cluster: [],
+      seeds: ['history', 'cluster'],
+      workload: ['cluster'],
+      scenario: ['history', 'cluster'],
+    },
+  },
 };
 
 /** What nothing that runs inside of a protocol's `step` may use: time, chance and the outside come in as inputs. */
@@ -48,18 +141,23 @@ export const bannedInProtocols = [
   /\b(crypto|fetch|console|globalThis|setInterval|queueMicrotask|require|import)[.(]/,
 ];
 
-/** All that such code may import from a package, types aside: pure functions of `@quorate/core`. */
+/** All that such code may import from a package, types aside: pure functions and data structures. */
 export const mayImportInProtocols = [
   'CodedError',
+  'NotYet',
+  'SortedMap',
   'assertNever',
   'bytes',
   'flag',
   'integer',
   'invariant',
   'list',
+  'optionInvalid',
   'optional',
+  'restoreTables',
   'schemaViolation',
   'seededRandom',
+  'snapshotTables',
   'text',
   'tuple',
 ];
@@ -71,4 +169,6 @@ export const protocolFolders = [
   'packages/consensus/src/quorum',
   'packages/consensus/src/leadership',
   'packages/consensus/src/learner',
+  // Not a protocol, but it has to give the same results on every replica and in every release.
+  'packages/services/src/state',
 ];

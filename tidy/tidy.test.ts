@@ -6,8 +6,9 @@ import {
   bannedInProtocols,
   bannedNames,
   fileLinesUsual,
+  folderFilesMax,
+  layersIn,
   mayImport,
-  mayImportInConsensus,
   mayImportInProtocols,
   protocolFolders,
 } from './layers.ts';
@@ -72,20 +73,32 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('the folders of the protocols import only what lies below them', () => {
-    const folder = 'packages/consensus/src/';
-    const wrong = sources
-      .filter(({ path }) => path.startsWith(folder) && path !== `${folder}index.ts`)
-      .flatMap((source) =>
-        filesImportedBy(source)
-          .filter((target) => {
-            const from = source.path.slice(folder.length).split('/')[0] as string;
-            const to = target.slice(folder.length).split('/')[0] as string;
-            return from !== to && mayImportInConsensus[from]?.includes(to) !== true;
-          })
-          .map((target) => `${source.path} -> ${target}`),
-      );
-    expect(wrong).toEqual([]);
+  test.each(Object.entries(layersIn))(
+    'the folders of %s import only what lies below them',
+    (name, layers) => {
+      const folder = `packages/${name}/src/`;
+      const partOf = (path: string): string => path.split('/')[0] as string;
+      const wrong = sources
+        .filter(({ path }) => path.startsWith(folder) && !/\/src\/(index|internal)\.ts$/.test(path))
+        .flatMap((source) => {
+          const from = source.path.slice(folder.length);
+          const allowed = [partOf(from), ...layers.basics, ...(layers.mayImport[partOf(from)] ?? [])];
+          return filesImportedBy(source)
+            .map((target) => target.slice(folder.length))
+            .filter((to) => !allowed.includes(partOf(to)))
+            .map((to) => `${from} -> ${to}`);
+        });
+      expect(wrong).toEqual(layers.exceptions ?? []);
+    },
+  );
+
+  test('no folder has too many files, except those of the protocols', () => {
+    const counts = new Map<string, number>();
+    for (const { path } of sources) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
+    const crowded = [...counts].filter(
+      ([folder, count]) => count > folderFilesMax && !/\/(raft|multi-paxos)$/.test(folder),
+    );
+    expect(crowded).toEqual([]);
   });
 
   test('no file imports itself by way of others', () => {

@@ -1,8 +1,8 @@
 /** The algorithm of a simulation: a built-in name, or the module of a protocol by its path or URL. */
 import { pathToFileURL } from 'node:url';
-import { algorithms, loadProtocol, type Protocol } from '@quorate/consensus';
+import { algorithms, type Protocol } from '@quorate/consensus';
+import { loadProtocol } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
-import type { VirtualTime } from './cluster/virtual-time.ts';
 
 /** An algorithm that has been found and loaded. */
 export interface Algorithm {
@@ -54,7 +54,7 @@ export async function loadAlgorithm(algorithm: string | URL): Promise<Algorithm>
 
 /** An import takes real time. Virtual time stands still meanwhile, or the run would depend on how long it took. */
 export function loadSimulatedProtocol(
-  time: VirtualTime,
+  time: { standStillFor<T>(work: () => Promise<T>): Promise<T> },
   source: string,
 ): Promise<Protocol<unknown, unknown>> {
   if (isBuiltIn(source)) return loadProtocol(source);
