@@ -247,7 +247,7 @@ function exported(entry: string): { readonly name: string; readonly file: string
 }
 
 function namesIn(braces: string): string[] {
-  const names = braces.replaceAll(/[{}]|\btype /g, '').split(',');
+  const names = braces.replaceAll(/\/\*.*?\*\/|[{}]|\btype /g, '').split(',');
   return names.map((name) => name.trim().split(' as ')[0] as string).filter((name) => name !== '');
 }
 

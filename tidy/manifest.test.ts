@@ -35,9 +35,11 @@ test.each(['dependencies', 'peerDependencies'] as const)('the root has their %s,
 test('`@quorate/consensus` is `quorate`, and each other library is a subpath of its name', () => {
   const libraries = packages.filter(({ name }) => name === 'consensus' || `./${name}` in manifest.exports);
   const entries = libraries.flatMap((one) =>
-    Object.entries(one.manifest.exports ?? {}).map(([subpath, targets]) => {
+    Object.entries(one.manifest.exports ?? {}).flatMap(([subpath, targets]) => {
+      // The internals of the other packages are reached by relative imports only.
+      if (subpath === './internal' && one.name !== 'consensus') return [];
       const entry = one.name === 'consensus' ? subpath : `./${one.name}${subpath.slice(1)}`;
-      return [entry, fromRoot(one.name, targets)] as const;
+      return [[entry, fromRoot(one.name, targets)] as const];
     }),
   );
   expect(manifest.exports).toEqual({ ...Object.fromEntries(entries), './package.json': './package.json' });

@@ -6,10 +6,10 @@
 import {
   type ApplyContext,
   defaultTuning,
-  loadProtocol,
   type StateMachine,
   type StateMachineDefinition,
 } from '@quorate/consensus';
+import { loadProtocol } from '@quorate/consensus/internal';
 import { hasCode, messageOf, type NodeId, type Random, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { calmNetwork } from '../src/cluster/circumstances.ts';

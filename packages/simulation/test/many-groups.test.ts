@@ -1,12 +1,7 @@
 // @module-tag slow
 /** Nodes with many groups: idle groups quiesce, and still none stays without a leader. */
-import {
-  type Client,
-  defaultTuning,
-  loadProtocol,
-  type Session,
-  type StateMachineDefinition,
-} from '@quorate/consensus';
+import { defaultTuning, type Session, type StateMachineDefinition } from '@quorate/consensus';
+import { type Client, loadProtocol } from '@quorate/consensus/internal';
 import { type NodeId, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { calmNetwork } from '../src/cluster/circumstances.ts';

@@ -1,5 +1,6 @@
 /** Three simulated nodes that add up numbers, and that a test ends and starts with other code or on other disks. */
-import { defaultTuning, defineStateMachine, loadProtocol, type OpenNodeOptions } from '@quorate/consensus';
+import { defaultTuning, defineStateMachine } from '@quorate/consensus';
+import { loadProtocol, type OpenNodeOptions } from '@quorate/consensus/internal';
 import { type NodeId, seededRandom } from '@quorate/core';
 import { calmNetwork } from '../src/cluster/circumstances.ts';
 import { SimulatedCluster } from '../src/cluster/simulated-cluster.ts';

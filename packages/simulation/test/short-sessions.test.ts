@@ -1,7 +1,8 @@
 /** Many short sessions leave nothing behind: not in the replicated state, and not in the client. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { defaultTuning, loadProtocol } from '@quorate/consensus';
+import { defaultTuning } from '@quorate/consensus';
+import { loadProtocol } from '@quorate/consensus/internal';
 import { type NodeId, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { calmNetwork } from '../src/cluster/circumstances.ts';

@@ -5,7 +5,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DiskTraceLine, traceNowMs } from '@quorate/consensus';
+import type { DiskTraceLine } from '@quorate/consensus';
+import { traceNowMs } from '@quorate/consensus/internal';
 import { describe, expect, test } from 'vitest';
 import { type Acknowledgement, type AuditInput, auditDurability, readTrace } from './durability-audit.ts';
 import { algorithms, leaderOf, startLedger, temporaryDirectory, withOutstanding } from './running-cluster.ts';

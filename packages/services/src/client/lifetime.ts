@@ -1,5 +1,6 @@
 /** The time from the opening of a service until it is closed, or its cluster stops. */
-import { type CallOptions, type GroupSource, timeoutMsOf } from '@quorate/consensus';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, disposalNote } from '@quorate/core';
 import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';

@@ -2,15 +2,14 @@
 import {
   type CallOptions,
   type ClusterStatus,
-  defaultSessionLimitsOfClient,
   type Group,
   type GroupSource,
   type OpenGroupOptions,
   type QueryOptions,
   registerStateMachine,
   type StateMachineDefinition,
-  timeoutMsOf,
 } from '@quorate/consensus';
+import { defaultSessionLimitsOfClient, timeoutMsOf } from '@quorate/consensus/internal';
 import { type Clock, hasCode } from '@quorate/core';
 import { asPutAll, type BatchedCommand, canBeBatched, writeCommand } from '../command-batch.ts';
 import machine, { type ServicesMachine } from '../machine.ts';

@@ -1,6 +1,6 @@
 /** Runs the code of a task once, and keeps its puts for the command that completes it. */
 import { Readable } from 'node:stream';
-import { timeoutMsOf } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, encodableText, messageOf } from '@quorate/core';
 import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { ByteRange } from '../files/download.ts';

@@ -1,6 +1,7 @@
 /** Jobs as the app uses them. */
 import { createHash } from 'node:crypto';
-import { type ActorSource, type CallOptions, type ServiceActors, timeoutMsOf } from '@quorate/consensus';
+import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';

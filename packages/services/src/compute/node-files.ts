@@ -1,5 +1,6 @@
 /** Reads files of the store for the tasks of one node. */
-import { type ServiceContext, serviceActorsOf } from '@quorate/consensus';
+import type { ServiceContext } from '@quorate/consensus';
+import { serviceActorsOf } from '@quorate/consensus/internal';
 import { Call } from '../client/call.ts';
 import { Lifetime } from '../client/lifetime.ts';
 import { ServiceGroup } from '../client/service-group.ts';

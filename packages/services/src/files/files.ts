@@ -1,12 +1,7 @@
 /** The file store as the app uses it. */
 import type { Readable, Writable } from 'node:stream';
-import {
-  type ActorSource,
-  type CallOptions,
-  registerNeededFiles,
-  registerService,
-  timeoutMsOf,
-} from '@quorate/consensus';
+import { type ActorSource, type CallOptions, registerNeededFiles, registerService } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import type { Call } from '../client/call.ts';

@@ -1,11 +1,6 @@
 /** The key-value store as the app uses it. */
-import {
-  type CallOptions,
-  type Consistency,
-  consistencies,
-  type GroupSource,
-  timeoutMsOf,
-} from '@quorate/consensus';
+import { type CallOptions, type Consistency, consistencies, type GroupSource } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, callApart, type Random, seededRandom } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';

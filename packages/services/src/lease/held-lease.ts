@@ -2,7 +2,8 @@
  * A lease of a `Kv` on the client's side. The root group gives it its id. In a sharded store it takes a further lease in each
  * shard that it is used in, and when one of them is lost, all are given up.
  */
-import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
+import type { CallOptions } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { whenAborted } from '../client/abort.ts';
 import { abortedBy, type Call } from '../client/call.ts';

@@ -1,5 +1,6 @@
 /** A granted lock on the client's side: it tells the app before it can be lost. */
-import { type CallOptions, timeoutMsOf } from '@quorate/consensus';
+import type { CallOptions } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';

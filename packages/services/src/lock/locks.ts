@@ -1,5 +1,6 @@
 /** Locks, semaphores and barriers as the app uses them. */
-import { type CallOptions, type GroupSource, timeoutMsOf } from '@quorate/consensus';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { Call, CallLimits } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';

@@ -1,5 +1,6 @@
 /** The name service as the app uses it: a tree of small files with advisory locks, as in Chubby. */
-import { type CallOptions, type GroupSource, timeoutMsOf } from '@quorate/consensus';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { CallLimits } from '../client/call.ts';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';

@@ -3,14 +3,8 @@
  * the loss and delay of links, the speed of disks and threads, the drift of clocks, and limits: small ones fill pages,
  * chunks, windows and segments, which happens rarely in production.
  */
-import {
-  type ClientOptions,
-  type Consistency,
-  clockRateRatioMax,
-  defaultTuning,
-  type OpenNodeOptions,
-  type ReplicaTuning,
-} from '@quorate/consensus';
+import { type Consistency, clockRateRatioMax, defaultTuning, type ReplicaTuning } from '@quorate/consensus';
+import type { ClientOptions, OpenNodeOptions } from '@quorate/consensus/internal';
 import { optionInvalid, type Random } from '@quorate/core';
 import { drawWeighted } from './fault-plan.ts';
 import type { NetworkConditions } from './simulated-network.ts';

@@ -1,6 +1,7 @@
 /** Checks a simulated cluster after every step: the safety properties of each group and epoch. Also records who led when. */
 
-import type { OpenedReplica, Reign } from '@quorate/consensus';
+import type { Reign } from '@quorate/consensus';
+import type { OpenedReplica } from '@quorate/consensus/internal';
 import type { NodeId } from '@quorate/core';
 import { isBuiltIn } from '../algorithms.ts';
 import { EpochInvariants, type EpochNodeView } from './epoch-invariants.ts';

@@ -2,19 +2,18 @@
  * The app that runs a simulated cluster, in place of `Cluster`. Admin operations, the lifecycle of nodes and the record
  * of the cluster are the production modules; the threads, clocks and disks below them are simulated.
  */
+import type { HandOverStep, ReplicaTuning } from '@quorate/consensus';
 import {
   type Client,
   ClusterRecord,
   EpochControl,
   type FirstEpoch,
   type GroupMachines,
-  type HandOverStep,
   NamedGroups,
   NodeLifecycle,
   nodeArgument,
   openClusterDirectory,
-  type ReplicaTuning,
-} from '@quorate/consensus';
+} from '@quorate/consensus/internal';
 import { CodedError, type NodeId, type Random } from '@quorate/core';
 import { MemoryFileSystem } from '@quorate/storage';
 import type { SimulatedCluster } from './simulated-cluster.ts';

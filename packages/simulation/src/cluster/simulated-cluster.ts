@@ -6,7 +6,7 @@ import {
   type OpenedReplica,
   type OpenNodeOptions,
   replicaActorName,
-} from '@quorate/consensus';
+} from '@quorate/consensus/internal';
 import { defineActor, invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedNetwork, type Sorter } from './simulated-network.ts';

@@ -1,5 +1,6 @@
 /** The state machines of named groups. A simulation loads no modules: it is given the definitions. */
-import type { GroupMachines, StateMachineDefinition } from '@quorate/consensus';
+import type { StateMachineDefinition } from '@quorate/consensus';
+import type { GroupMachines } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 
 export class SimulatedMachines implements GroupMachines {

@@ -5,16 +5,15 @@
  * recovery. Only the clock, the links and the disk below the disk port are simulated.
  */
 
+import type { ServiceActorDefinition, StateMachineDefinition } from '@quorate/consensus';
 import {
   type FirstEpoch,
   nodeActorName,
   type OpenedReplica,
   type OpenNodeOptions,
   openNode,
-  type ServiceActorDefinition,
   ServiceHost,
-  type StateMachineDefinition,
-} from '@quorate/consensus';
+} from '@quorate/consensus/internal';
 import {
   type ActorContext,
   CodedError,

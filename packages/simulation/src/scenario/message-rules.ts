@@ -4,7 +4,8 @@
  * A frame carries all messages that its sender had for one receiver in one turn. When a rule may apply to one of
  * them, each message is sent on in a frame of its own.
  */
-import { decodeReplicaMessage, type Protocol } from '@quorate/consensus';
+import type { Protocol } from '@quorate/consensus';
+import { decodeReplicaMessage } from '@quorate/consensus/internal';
 import {
   assertNever,
   decodeFrame,

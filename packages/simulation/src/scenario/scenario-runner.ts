@@ -4,12 +4,12 @@
  */
 
 import {
-  type Client,
   defaultTuning,
   type Protocol,
   type ReplicaTuning,
   type StateMachineDefinition,
 } from '@quorate/consensus';
+import type { Client } from '@quorate/consensus/internal';
 import { errorToData, invariant, type NodeId, optionInvalid, seededRandom } from '@quorate/core';
 import { loadSimulatedProtocol } from '../algorithms.ts';
 import registers, { type RegisterAudit } from '../cluster/registers.ts';

@@ -4,7 +4,8 @@
  * They share the nodes, the disks and the faults with the group that the workload uses. No command that they
  * acknowledged may be lost, and when all faults have ended each of them has to answer again.
  */
-import type { Client, Session } from '@quorate/consensus';
+import type { Session } from '@quorate/consensus';
+import type { Client } from '@quorate/consensus/internal';
 import { invariant, type NodeId, type Random } from '@quorate/core';
 import type { RegisterAnswer, RegisterAudit, RegisterCommand, RegisterQuery } from '../cluster/registers.ts';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.ts';

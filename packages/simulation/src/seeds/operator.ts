@@ -7,7 +7,8 @@
  * say; and when all faults have ended, every order must succeed.
  */
 
-import { type CallOptions, type Client, type EpochOrder, majoritySize } from '@quorate/consensus';
+import { type CallOptions, type EpochOrder, majoritySize } from '@quorate/consensus';
+import type { Client } from '@quorate/consensus/internal';
 import { errorToData, hasCode, type NodeId, type Random } from '@quorate/core';
 import { isBuiltIn } from '../algorithms.ts';
 import { drawWeighted } from '../cluster/fault-plan.ts';

@@ -6,8 +6,8 @@
  * command once; and what the clients were told must be linearizable.
  */
 
-import type { OpenedReplica } from '@quorate/consensus';
 import { majoritySize } from '@quorate/consensus';
+import type { OpenedReplica } from '@quorate/consensus/internal';
 import { errorToData, type NodeId, optionInvalid, type Random, seededRandom } from '@quorate/core';
 import { isBuiltIn, loadAlgorithm, loadSimulatedProtocol } from '../algorithms.ts';
 import { type Circumstances, calmNetwork, drawCircumstances } from '../cluster/circumstances.ts';

@@ -2,7 +2,8 @@
  * The workload of a simulation: processes that read, write and compare-and-set, each one operation after the other, and
  * the history of their calls and answers.
  */
-import type { Client, Consistency, Session } from '@quorate/consensus';
+import type { Consistency, Session } from '@quorate/consensus';
+import type { Client } from '@quorate/consensus/internal';
 import { hasCode, type NodeId, type Random } from '@quorate/core';
 import { drawWeighted } from '../cluster/fault-plan.ts';
 import type { RegisterAnswer, RegisterCommand, RegisterQuery } from '../cluster/registers.ts';

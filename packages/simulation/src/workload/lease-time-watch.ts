@@ -3,13 +3,8 @@
  * no more than the fastest clock of a node. So no lease ends early for a holder that counts from the sending of its renewal.
  */
 import { crc32 } from 'node:zlib';
-import {
-  decodePayload,
-  type Entry,
-  type OpenedReplica,
-  type Proposal,
-  type Protocol,
-} from '@quorate/consensus';
+import type { Entry, Proposal, Protocol } from '@quorate/consensus';
+import { decodePayload, type OpenedReplica } from '@quorate/consensus/internal';
 import type { VirtualTime } from '../cluster/virtual-time.ts';
 
 /** Stamps are whole milliseconds. */

@@ -7,13 +7,11 @@ import {
   type ServiceActorDefinition,
   type StateMachineDefinition,
 } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { algorithmSource } from '../algorithms.ts';
 import type { Calmable } from '../cluster/circumstances.ts';
 import { type StrikeKind, strikeKinds } from '../cluster/fault-plan.ts';
-
-// biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
-export type AnyDefinition = StateMachineDefinition<any, any, any, any>;
 
 /** Equal options and an equal workload give equal runs, on every machine. */
 export interface ClusterSimulationOptions<D extends AnyDefinition = StateMachineDefinition> {

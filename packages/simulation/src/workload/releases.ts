@@ -1,7 +1,7 @@
 /** Which state machines each process of a simulation starts with: those of the options, until others are deployed. */
-import type { GroupMachines } from '@quorate/consensus';
+import type { AnyDefinition, GroupMachines } from '@quorate/consensus/internal';
 import { SimulatedMachines } from '../cluster/simulated-machines.ts';
-import type { AnyDefinition, ClusterSimulationOptions } from './options.ts';
+import type { ClusterSimulationOptions } from './options.ts';
 
 /** The state machines of one release of an app, as the options of `simulateCluster` name them. */
 export type Release = Pick<ClusterSimulationOptions<AnyDefinition>, 'stateMachine' | 'stateMachines'>;

@@ -1,12 +1,13 @@
 /** Runs any workload against any state machine, in virtual time and under the faults of a seed. */
 
 import type { StateMachineDefinition } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/internal';
 import { messageOf, optionInvalid } from '@quorate/core';
 import { loadAlgorithm } from '../algorithms.ts';
 import type { StrikeCounts } from '../cluster/fault-injector.ts';
 import type { FaultCounts } from '../cluster/simulated-cluster.ts';
 import type { NetworkCounts } from '../cluster/simulated-network.ts';
-import { type AnyDefinition, type ClusterSimulationOptions, checkOptions } from './options.ts';
+import { type ClusterSimulationOptions, checkOptions } from './options.ts';
 import { WorkloadCluster } from './workload-cluster.ts';
 import { WorkloadRun } from './workload-run.ts';
 

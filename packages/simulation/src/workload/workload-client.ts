@@ -17,6 +17,7 @@ import type {
   SpawnServiceOptions,
   StateMachineDefinition,
 } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/internal';
 import {
   backUp,
   Controller,
@@ -26,11 +27,11 @@ import {
   serviceActorsOf,
   statusOf,
   votersOf,
-} from '@quorate/consensus';
+} from '@quorate/consensus/internal';
 import { type Clock, type NodeId, optionInvalid } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import type { ClientNode } from '../cluster/simulated-cluster.ts';
-import { type AnyDefinition, withAlgorithmSource } from './options.ts';
+import { withAlgorithmSource } from './options.ts';
 import type { WorkloadRun } from './workload-run.ts';
 
 type GroupCalls<D extends AnyDefinition> = Pick<

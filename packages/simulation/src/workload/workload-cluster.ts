@@ -1,8 +1,9 @@
 /** A simulated cluster as a workload sees it. */
 import type { ChangeOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/internal';
 import type { Random } from '@quorate/core';
 import { appName } from '../cluster/simulated-app.ts';
-import { type AnyDefinition, checkAmong, checkRelease, withAlgorithmSource } from './options.ts';
+import { checkAmong, checkRelease, withAlgorithmSource } from './options.ts';
 import type { Release } from './releases.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import { WorkloadClient } from './workload-client.ts';

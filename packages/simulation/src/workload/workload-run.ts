@@ -8,6 +8,7 @@ import {
   type ReplicaTuning,
   type ServiceActorDefinition,
 } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/internal';
 import {
   CodedError,
   checkName,
@@ -30,7 +31,7 @@ import { type ClientNode, memberNames, SimulatedCluster } from '../cluster/simul
 import { Trace } from '../cluster/trace.ts';
 import { VirtualTime } from '../cluster/virtual-time.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
-import { type AnyDefinition, type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
+import { type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
 import { Releases } from './releases.ts';
 
 /** The time without faults between two plans, in which a workload gets on. */

@@ -1,5 +1,6 @@
 /** The verb that shows the logs of nodes side by side. */
-import { decodePayload, type Entry, type LogIndex } from '@quorate/consensus';
+import type { Entry, LogIndex } from '@quorate/consensus';
+import { decodePayload } from '@quorate/consensus/internal';
 import type { RegisterCommand } from '../../cluster/registers.ts';
 import type { SimulatedNode } from '../../cluster/simulated-node.ts';
 import type { ScenarioRunner } from '../scenario-runner.ts';

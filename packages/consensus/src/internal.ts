@@ -1,0 +1,29 @@
+/**
+ * `quorate/internal`: the parts from which the simulation and the services are built. Apps do not need them, and what
+ * `quorate` does not also export may change in any version.
+ */
+export { loadProtocol } from './algorithm.ts';
+export { Client, type ClientOptions } from './client/client.ts';
+export { defaultSessionLimitsOfClient, type SessionLimitsOfClient } from './client/session-limits.ts';
+export { timeoutMsOf } from './client/waiting-call.ts';
+export { backUp } from './cluster/backup/back-up.ts';
+export { Controller } from './cluster/controller.ts';
+export { nodeArgument } from './cluster/node-argument.ts';
+export { NodeLifecycle } from './cluster/node-lifecycle.ts';
+export { checkSpawn } from './cluster/service-spawner.ts';
+export type { FirstEpoch } from './format/epoch.ts';
+export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/message.ts';
+export { decodeClientMessage, decodeReplicaMessage } from './format/message-codec.ts';
+export { nodeActorName, replicaActorName } from './format/names.ts';
+export { decodePayload } from './format/payload.ts';
+export { statusOf, votersOf } from './groups/cluster-status.ts';
+export { type GroupMachines, NamedGroups } from './groups/named-groups.ts';
+export { serviceActorsOf } from './groups/service-actor.ts';
+export { openClusterDirectory } from './membership/cluster-directory.ts';
+export { ClusterRecord } from './membership/cluster-record.ts';
+export { EpochControl } from './membership/epoch-control.ts';
+export { traceNowMs } from './node/disk-trace.ts';
+export { type OpenNodeOptions, openNode } from './node/open-node.ts';
+export { ServiceHost } from './node/service-host.ts';
+export type { OpenedReplica } from './replica/open-replica.ts';
+export type { AnyDefinition } from './state-machine.ts';
