@@ -5,11 +5,11 @@ import { encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 import { StateMarks } from '../../src/replica/state-marks.ts';
 import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine, type StateMachine } from '../../src/state-machine.ts';
+import { defineStateMachine } from '../../src/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 /** The indexes that are marked when six entries are synced one by one, and each hash seems to take a millisecond. */
-function markedWith(extra: Pick<StateMachine, 'digest'>): number[] {
+function markedWith(extra: { readonly digest?: () => number }): number[] {
   const machine = defineStateMachine({ version: 1 }, () => ({
     apply: () => null,
     query: () => null,
