@@ -42,6 +42,13 @@ export function onAbort(signal: AbortSignal, aborted: () => void): () => void {
   };
 }
 
+/** Like `onAbort`, but calls `listener` immediately if the signal is already aborted. */
+export function whenAborted(signal: AbortSignal, listener: () => void): () => void {
+  if (!signal.aborted) return onAbort(signal, listener);
+  listener();
+  return () => undefined;
+}
+
 function listenTo(signal: AbortSignal, first: () => void): Listening {
   const listeners = new Set([first]);
   const tellAll = (): void => {

@@ -1,4 +1,6 @@
-/** Runs a task for many items with limited concurrency. */
+/** Limits how many tasks run concurrently, and pauses between them. */
+import { whenAborted } from './abort-signal.ts';
+import type { Clock } from './clock.ts';
 
 /** Runs `task` for each item, at most `atOnce` at a time. Never rejects: the result says how each task ended. */
 export async function eachOf<T, R>(
@@ -20,20 +22,66 @@ export async function eachOf<T, R>(
   return outcomes;
 }
 
-/** For tasks that come one by one: gives a function that runs them in their order, at most `atOnce` at a time. */
-export function limitedTo(atOnce: number): <R>(task: () => Promise<R>) => Promise<R> {
-  const waiting: (() => void)[] = [];
-  let unfinished = 0;
-  return async (task) => {
-    unfinished += 1;
-    if (unfinished > atOnce) await new Promise<void>((resolve) => waiting.push(resolve));
+/** Runs tasks in the order in which they arrive, at most `limit` at a time. */
+export class Turns {
+  readonly #limit: number;
+  readonly #waiting = new Set<() => void>();
+  #running = 0;
+
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  /** The number of tasks that are running or waiting. */
+  get length(): number {
+    return this.#running + this.#waiting.size;
+  }
+
+  /** @param signal cancels the wait for a turn; the promise then rejects with its reason */
+  async run<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    if (this.#running < this.#limit) this.#running += 1;
+    else await this.#wait(signal);
     try {
-      return await task();
+      return await work();
     } finally {
-      unfinished -= 1;
-      waiting.shift()?.();
+      const [next] = this.#waiting;
+      if (next === undefined) this.#running -= 1;
+      else this.#waiting.delete(next);
+      next?.();
     }
-  };
+  }
+
+  #wait(signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const begin = (): void => {
+        stopListening?.();
+        resolve();
+      };
+      this.#waiting.add(begin);
+      const stopListening =
+        signal &&
+        whenAborted(signal, () => {
+          this.#waiting.delete(begin);
+          reject(signal.reason);
+        });
+    });
+  }
+}
+
+/** Resolves after the delay, or as soon as the signal is aborted. Never rejects. */
+export function pause(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = clock.after(delayMs, () => {
+      stopListening?.();
+      resolve();
+    });
+    const stopListening =
+      signal &&
+      whenAborted(signal, () => {
+        timer.cancel();
+        resolve();
+      });
+  });
 }
 
 /** The first outcome that is a failure. */

@@ -1,2 +1,4 @@
 /** For the other packages of Quorate only. Anything here may change in any version. */
-export { eachOf, failureIn, limitedTo } from './concurrency.ts';
+
+export { whenAborted } from './abort-signal.ts';
+export { eachOf, failureIn, pause, Turns } from './concurrency.ts';

@@ -8,10 +8,10 @@
  */
 import type { ClusterEvents, ClusterStatus } from '@quorate/consensus';
 import { type Clock, CodedError, invariant, type Random } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { leaderKill, leaderPause, partition, type Scene, type Struck } from '../faults/faults.ts';
 import type { LoadedCluster } from '../outage/audited-load.ts';
 import { awaitWhole, leaderOfWhole } from '../outage/wholeness.ts';
-import { pause } from '../pause.ts';
 import type { FailoverMeasure, FailoverTrial } from './result.ts';
 
 /** A way to lose the leader. */

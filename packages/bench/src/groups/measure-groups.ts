@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cluster } from '@quorate/consensus';
 import { CodedError, errorToData, systemClock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { undoOnInterrupt, withStarted, withTemporaryDirectory } from '../cleanup.ts';
 import { distinctTexts } from '../load/register-command.ts';
 import type registers from '../load/register-machine.ts';
-import { pause } from '../pause.ts';
 import { killIfLeft } from '../watchdog.ts';
 import type { GroupsLoad, GroupsRow } from './result.ts';
 

@@ -3,7 +3,7 @@
  * Each of them ends when its signal is aborted and every operation that was outstanding has ended.
  */
 import type { Clock, Timer } from '@quorate/core';
-import { pause } from '../pause.ts';
+import { pause } from '@quorate/core/internal';
 import { carryOut, type Meter, type Outcome, type Workload } from './workload.ts';
 
 /** What both loops that are measured are given. */

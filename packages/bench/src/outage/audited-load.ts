@@ -9,10 +9,10 @@
 import { join } from 'node:path';
 import type { Cluster, ClusterOptions } from '@quorate/consensus';
 import { type Clock, systemClock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { withTemporaryDirectory } from '../cleanup.ts';
 import { closedLoop, pacedReaders } from '../load/loops.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
-import { pause } from '../pause.ts';
 import type { Layout } from '../result.ts';
 import type { LoadedGroup, Migration, OpenWorkload } from '../workloads/kind.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';

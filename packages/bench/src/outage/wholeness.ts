@@ -3,7 +3,7 @@
  */
 import type { Cluster, ClusterStatus } from '@quorate/consensus';
 import { type Clock, CodedError } from '@quorate/core';
-import { pause } from '../pause.ts';
+import { pause } from '@quorate/core/internal';
 
 type Status = Pick<ClusterStatus, 'leader' | 'nodes'>;
 

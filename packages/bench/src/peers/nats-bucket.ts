@@ -1,7 +1,7 @@
 /** A key-value bucket of JetStream with a replica on each member, reached at its leader. */
 import { CodedError, messageOf, systemClock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import type { KV, NatsConnection, NatsError } from 'nats';
-import { pause } from '../pause.ts';
 import { startMsMax } from './member-processes.ts';
 import { members } from './peer.ts';
 

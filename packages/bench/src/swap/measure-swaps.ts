@@ -1,12 +1,12 @@
 /** Swaps the algorithm of a cluster under load, there and back, and measures how long each swap stalls it. */
 
 import { CodedError, seededRandom } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { algorithmName, loadAlgorithmNames } from '../algorithm-names.ts';
 import { accountOf } from '../outage/account.ts';
 import { type ClusterLayout, type LoadedCluster, underAuditedLoad } from '../outage/audited-load.ts';
 import { summaryOf } from '../outage/distribution.ts';
 import { awaitWhole } from '../outage/wholeness.ts';
-import { pause } from '../pause.ts';
 import type { OnProgress } from '../progress.ts';
 import type { Swap, SwapConditions, SwapSeries } from './result.ts';
 

@@ -1,10 +1,11 @@
 /** What `actors` counts and what it refuses to count, with libraries whose speed and faults are known. */
+
+import { pause } from '@quorate/core/internal';
 import { expect, test } from 'vitest';
 import { type Numbered, newCounter } from '../../src/actors/counter.ts';
 import type { Library } from '../../src/actors/library.ts';
 import { measureActors } from '../../src/actors/measure-actors.ts';
 import { actorTables, rowsOfOperation } from '../../src/actors/result.ts';
-import { pause } from '../../src/pause.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { rowsOf, wideLines } from '../terminal-text.ts';
 

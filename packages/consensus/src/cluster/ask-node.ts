@@ -1,5 +1,6 @@
 /** Asks the actor of a node until it answers, because it may not be open yet, and a link with faults loses messages. */
-import { type ActorSystem, hasCode, type NodeId, onAbort, systemClock } from '@quorate/core';
+import { type ActorSystem, hasCode, type NodeId, systemClock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { nodeActorName } from '../format/names.ts';
 
 export interface Asking {
@@ -28,19 +29,6 @@ export async function askNode(
       if (!unansweredCodes.some((code) => hasCode(error, code)) || stopped.aborted || !isWanted())
         throw error;
     }
-    await pause(waitMs, stopped);
+    await pause(systemClock, waitMs, stopped);
   }
-}
-
-/** Ends early when `stopped` is aborted. */
-export function pause(delayMs: number, stopped: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      unwatch();
-      resolve();
-    };
-    const timer = systemClock.after(delayMs, end);
-    const unwatch = onAbort(stopped, end);
-  });
 }

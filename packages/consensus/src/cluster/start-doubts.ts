@@ -1,8 +1,9 @@
 /** What a start needs to know of replicas whose state is in doubt: see `replica/state-repair.ts`. */
-import { errorFromData, type NodeId } from '@quorate/core';
+import { errorFromData, type NodeId, systemClock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { acceptOption } from '../format/mismatch.ts';
 import type { Doubts, DoubtsMessage } from '../format/node-message.ts';
-import { type Asking, askNode, pause } from './ask-node.ts';
+import { type Asking, askNode } from './ask-node.ts';
 
 interface StartDoubtsParts extends Asking {
   readonly nodes: () => readonly NodeId[];
@@ -33,7 +34,8 @@ export class StartDoubts {
     const { stopped, nodes, isOpen } = this.#parts;
     const over = AbortSignal.any([stopped, AbortSignal.timeout(timeoutMs)]);
     for (const node of nodes().filter(isOpen))
-      while (!over.aborted && (await this.#ask(node, over))?.isAnyInDoubt === true) await pause(pollMs, over);
+      while (!over.aborted && (await this.#ask(node, over))?.isAnyInDoubt === true)
+        await pause(systemClock, pollMs, over);
     const when = over.aborted
       ? `not all replicas had the accepted state after ${timeoutMs} ms. Once they have, `
       : '';

@@ -16,7 +16,7 @@ import {
   onAbort,
   type Timer,
 } from '@quorate/core';
-import { limitedTo } from '@quorate/core/internal';
+import { Turns } from '@quorate/core/internal';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf } from '../client/waiting-call.ts';
 import {
   type ChangeOptions,
@@ -294,7 +294,7 @@ export class AdminOperations {
   #last: Promise<unknown> = Promise.resolve();
   /** The ends of the steps that share a turn. */
   readonly #sharing = new Set<Promise<unknown>>();
-  readonly #limits = { catalog: limitedTo(sharingMax.catalog), move: limitedTo(sharingMax.move) };
+  readonly #limits = { catalog: new Turns(sharingMax.catalog), move: new Turns(sharingMax.move) };
   #isStopped = false;
   #stopError: CodedError | undefined;
 
@@ -341,7 +341,7 @@ export class AdminOperations {
     kind: keyof typeof sharingMax = 'catalog',
   ): Promise<T> {
     const done = this.#last.then(() =>
-      this.#limits[kind](() => {
+      this.#limits[kind].run(() => {
         operation.begin();
         return step();
       }),

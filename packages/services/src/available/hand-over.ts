@@ -4,7 +4,7 @@
  */
 import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
 import { CodedError, hasCode } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import { latestWritesOf } from './latest-writes.ts';
 import { answers, type Request } from './message.ts';
 import { type NodeStatus, Nodes, patienceMs } from './nodes.ts';

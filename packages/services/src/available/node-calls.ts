@@ -1,7 +1,7 @@
 /** Sends a request until a node answers it: the node that the caller chose, or any. */
 import type { ServiceActors } from '@quorate/consensus';
 import { type Clock, CodedError, inTime, type Schema } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { invalid } from '../limits.ts';
 import { CallQueue } from './call-queue.ts';

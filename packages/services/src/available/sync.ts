@@ -1,6 +1,6 @@
 /** Waits until each node has finished a pull from each other node that it began after the call. */
 import { type Clock, CodedError } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { type Answer, answers } from './message.ts';
 import type { NodeCalls } from './node-calls.ts';

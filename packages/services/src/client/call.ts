@@ -1,8 +1,8 @@
 /** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
 import type { CallOptions } from '@quorate/consensus';
 import { abortReasonOf, type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
+import { whenAborted } from '@quorate/core/internal';
 import { type Link, LinkedList } from '../collections/linked-list.ts';
-import { whenAborted } from './abort.ts';
 import { Outcome, type Receiver } from './outcome.ts';
 import { type Expiring, SharedDeadline } from './shared-deadline.ts';
 

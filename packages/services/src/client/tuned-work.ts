@@ -1,6 +1,6 @@
 /** Background work of the controller, with the options that the app has given in this process or else the defaults. */
 import { type Clock, CodedError } from '@quorate/core';
-import { pause } from './abort.ts';
+import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';
 
 /** How long a controller has to start the work before an open service does it instead. */

@@ -3,7 +3,7 @@
  * Only a window of inputs is between being read and being yielded.
  */
 import { type Clock, CodedError, type Timer } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { firstBatch } from '../state/batch.ts';
 import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';

@@ -1,7 +1,7 @@
 /** The actor that runs tasks on each node. While there are none it has one waiting query, and no lease or thread. */
 import { defineServiceActor, type ServiceActorDefinition, type ServiceContext } from '@quorate/consensus';
 import { CodedError, messageOf } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { openRoot } from '../shard/layout.ts';
 import type { TaskRunner } from './task-runner.ts';

@@ -4,7 +4,7 @@
  * It runs in the node's thread and the tasks do not, so nothing that a task does keeps the lease from being renewed.
  */
 import { CodedError } from '@quorate/core';
-import { pause, whenAborted } from '../client/abort.ts';
+import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { Taken } from '../job-messages.ts';

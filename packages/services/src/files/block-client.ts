@@ -1,12 +1,11 @@
 /** Writes and reads single blocks. A block belongs on the first nodes of its rendezvous order, and may be on any. */
 import { majoritySize } from '@quorate/consensus';
 import { type Clock, CodedError, hasCode, messageOf } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause, Turns } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
 import { askBlocks, type BlockActors, type BlockMessage } from './block-message.ts';
 import { blockNameOf } from './manifest.ts';
-import { Turns } from './turns.ts';
 import { areSameTargets, type Targets, type WriteFence } from './write-fence.ts';
 
 /** Of all uploads of a client together, and likewise of its readers. */

@@ -2,8 +2,8 @@
 import { CodedError, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import type { BlockClient, BlockWrite } from './block-client.ts';
+import { forEachAtOnce } from './loops.ts';
 import type { Block } from './manifest.ts';
-import { forEachAtOnce } from './turns.ts';
 import { areSameTargets, fenceKey, type Targets, type WriteFence } from './write-fence.ts';
 
 const movedAtOnce = 4;

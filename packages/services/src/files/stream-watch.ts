@@ -4,7 +4,7 @@
  * A stream counts as abandoned when it has been idle for `idleTimeoutMs`, when the other end of its pipe is gone and it
  * has been idle for `ttlMs`, or when it has been garbage collected.
  */
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { type IdleLimits, IdleTimer } from './idle-timer.ts';
 

@@ -6,7 +6,7 @@
  * makes a checkpoint every few seconds: one command pins the blocks stored so far, as a reader does, and opens a new mark.
  */
 import { CodedError, type Timer } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';

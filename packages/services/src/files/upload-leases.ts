@@ -3,7 +3,7 @@
  * one command. A lease takes no uploads after a short while, because its blocks cannot be collected until it ends.
  */
 import { hasCode, type Timer } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';

@@ -2,7 +2,7 @@
 import { type CallOptions, type Consistency, consistencies, type GroupSource } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, callApart, type Random, seededRandom } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
 import { type Entry, entryOf } from '../client/entry.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';

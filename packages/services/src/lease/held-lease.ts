@@ -5,7 +5,7 @@
 import type { CallOptions } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import { abortedBy, type Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { Shards } from '../shard/shards.ts';

@@ -6,7 +6,7 @@
  */
 import { type CallOptions, clockRateRatioMax } from '@quorate/consensus';
 import { CodedError, hasCode, type Timer } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { checkWhole } from '../limits.ts';

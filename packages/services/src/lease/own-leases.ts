@@ -1,6 +1,6 @@
 /** The leases that one `Kv`, `Locks` or `Files` has taken, until the cluster has ended them: also those that were given up. */
 import type { CallOptions } from '@quorate/consensus';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';

@@ -1,6 +1,6 @@
 /** The lock requests of one lease on the client's side. However an acquire fails, it leaves nothing in the queue. */
 import { CodedError, hasCode } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { ServiceGroup } from '../client/service-group.ts';

@@ -4,7 +4,7 @@
  */
 import { type GroupSource, type MemberStatus, majoritySize } from '@quorate/consensus';
 import { CodedError, messageOf } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { PlacementPlan } from './placement.ts';

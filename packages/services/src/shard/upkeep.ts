@@ -1,6 +1,6 @@
 /** Replaces the copies of shards on lost nodes. The controller of a cluster runs it, whether or not a `Kv` is open. */
 import { type ControlledService, type GroupSource, registerService } from '@quorate/consensus';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { TunedWork } from '../client/tuned-work.ts';

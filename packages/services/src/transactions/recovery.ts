@@ -6,7 +6,7 @@
  * prepares are swept now and then. An idle client sweeps nothing.
  */
 import { type CodedError, hasCode } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { Outcome, type Receiver } from '../client/outcome.ts';
 import {

@@ -3,7 +3,7 @@
  * Within one shard that is one command; over several it is two-phase commit.
  */
 import { CodedError, hasCode, messageOf, type Random } from '@quorate/core';
-import { pause } from '../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { heldLease, leaseIn } from '../lease/held-lease.ts';
 import { type Conditions, commandKind, type Write } from '../message.ts';

@@ -3,7 +3,7 @@
  * generator it can be ended while it waits.
  */
 import { CodedError } from '@quorate/core';
-import { whenAborted } from '../client/abort.ts';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call, CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 

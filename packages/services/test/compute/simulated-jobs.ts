@@ -1,7 +1,7 @@
 /** Jobs on a simulated cluster: the real state machine, client and worker actor, with tasks that take virtual time. */
 import { basename } from 'node:path';
+import { pause } from '@quorate/core/internal';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
-import { pause } from '../../src/client/abort.ts';
 import { runAttempt } from '../../src/compute/attempt.ts';
 import { NodeFiles } from '../../src/compute/node-files.ts';
 import { defineWorkerActor, workersName } from '../../src/compute/worker-actor.ts';

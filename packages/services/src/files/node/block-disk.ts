@@ -5,7 +5,7 @@
  */
 import type { ServiceContext } from '@quorate/consensus';
 import { CodedError, hasCode } from '@quorate/core';
-import { Turns } from '../turns.ts';
+import { Turns } from '@quorate/core/internal';
 import { BlockFolders } from './block-folders.ts';
 
 type FileSystem = ServiceContext['fileSystem'];

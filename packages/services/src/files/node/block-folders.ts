@@ -1,7 +1,7 @@
 /** Makes the folders of the blocks, so that they and those above them survive a power failure. */
 import type { ServiceContext } from '@quorate/consensus';
+import { Turns } from '@quorate/core/internal';
 import { parentOf } from '../../state/path.ts';
-import { Turns } from '../turns.ts';
 
 /** One for all lanes, because a call of any of them may make the folders above. */
 export class BlockFolders {

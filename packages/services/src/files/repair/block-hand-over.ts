@@ -1,11 +1,11 @@
 /** Moves the blocks off the nodes that leave the cluster or are wiped, and fills the nodes that have joined. */
 import type { HandOver } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
-import { pause, whenAborted } from '../../client/abort.ts';
+import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
 import { commandKind } from '../../message.ts';
 import { namedPaths } from '../check-report.ts';
-import { forEachAtOnce } from '../turns.ts';
+import { forEachAtOnce } from '../loops.ts';
 import { setFence } from '../write-fence.ts';
 import type { RepairSettings } from './node-poll.ts';
 import { NodeSurvey } from './node-survey.ts';

@@ -8,8 +8,8 @@ import type { ServiceGroup } from '../../client/service-group.ts';
 import type { ChangePage, EntryRow, Page, Position, Query } from '../../message.ts';
 import type { StoredValue } from '../../value.ts';
 import type { OpenUploads } from '../block-message.ts';
+import { breaksFor } from '../loops.ts';
 import { blocksOf, decodeManifest, keyPrefix } from '../manifest.ts';
-import { breaksFor } from '../turns.ts';
 import { decodeFence, fenceKey } from '../write-fence.ts';
 
 export interface NeededBlock {

@@ -8,7 +8,7 @@ import type { Clock } from '@quorate/core';
 import { rendezvousOrder } from '../../shard/rendezvous-hash.ts';
 import type { RoundId, Settled } from '../block-message.ts';
 import { type CheckProgress, type CheckReport, type LackingBlock, problemOf } from '../check-report.ts';
-import { breaksFor, forEachAtOnce } from '../turns.ts';
+import { breaksFor, forEachAtOnce } from '../loops.ts';
 import type { NodeSurvey } from './node-survey.ts';
 import type { References } from './references.ts';
 

@@ -3,12 +3,12 @@
  * remember whether they have, so any number of controllers cost one round for a change, and none while nothing changes.
  */
 import { CodedError, hasCode, inTime } from '@quorate/core';
-import { pause } from '../../client/abort.ts';
+import { pause } from '@quorate/core/internal';
 import type { Call } from '../../client/call.ts';
 import type { ServiceGroup } from '../../client/service-group.ts';
 import type { BlockActors } from '../block-message.ts';
 import type { CheckProgress, CheckReport } from '../check-report.ts';
-import { forEachAtOnce } from '../turns.ts';
+import { forEachAtOnce } from '../loops.ts';
 import { setFence } from '../write-fence.ts';
 import type { NodePoller, Poll, RepairSettings } from './node-poll.ts';
 import { NodeSurvey } from './node-survey.ts';
