@@ -1,0 +1,290 @@
+/**
+ * A client's subscription to the status reports of a group's replicas, and what follows from them: who leads, which
+ * epoch is established, and whether a majority has failed.
+ */
+import {
+  type ActorContext,
+  type ActorRef,
+  atDeadline,
+  CodedError,
+  type NodeId,
+  type Timer,
+} from '@quorate/core';
+import type { ReplicaStatus } from '../format/message.ts';
+import { encodeReplicaMessage } from '../format/message-codec.ts';
+import { acceptOption } from '../format/mismatch.ts';
+import { majoritySize } from '../quorum/majority.ts';
+import type { ClientRequests } from './client-requests.ts';
+import type { Elected, LeaderView } from './leader-view.ts';
+import { unanswered } from './waiting-call.ts';
+
+export interface StatusWatchOptions {
+  /** The shortest pause before a retry, in milliseconds. */
+  readonly backOffMs: number;
+  readonly onLeader?: (leader: Elected) => void;
+  /** Why a whole node cannot answer, such as `is down (killed)`; undefined when that is not known. */
+  readonly outageOf?: (node: NodeId) => string | undefined;
+  /** Whether the replicas open some time after their nodes, as those of a named group do. Default: false. */
+  readonly opensLate?: boolean;
+  /** The nodes of the cluster, which are asked where the group is when its known members do not answer. */
+  readonly clusterNodes?: () => readonly NodeId[];
+}
+
+export interface StatusWatchParts {
+  readonly context: Pick<ActorContext, 'clock' | 'timers'>;
+  readonly view: LeaderView;
+  readonly requests: Pick<ClientRequests, 'size' | 'leaderChanged'>;
+  readonly replica: (node: NodeId) => ActorRef;
+}
+
+/** How often the subscription is renewed while a caller waits, because the first message may have been lost. */
+const renewWatchMs = 1_000;
+
+/** A caller that waits until the status reports fulfil a condition. */
+interface ReportWaiter {
+  readonly isFulfilled: () => boolean;
+  readonly timeoutError: () => CodedError;
+  readonly signal: AbortSignal | undefined;
+  readonly deadline: Timer;
+  readonly resolve: () => void;
+  readonly reject: (error: CodedError) => void;
+}
+
+/** The methods that wait are documented on `Client`. */
+export class StatusWatch {
+  readonly #parts: StatusWatchParts;
+  readonly #options: StatusWatchOptions;
+  readonly #view: LeaderView;
+  readonly #waiters = new Set<ReportWaiter>();
+  /** For the replicas that may not be open yet: see {@link watch}. */
+  readonly #watchTimers = new Map<NodeId, Timer>();
+  readonly #startedMs: number;
+  #failure: CodedError | undefined;
+  #renewal: Timer | undefined;
+  #announced = '';
+  #stopError: CodedError | undefined;
+
+  constructor(parts: StatusWatchParts, options: StatusWatchOptions) {
+    this.#parts = parts;
+    this.#options = options;
+    this.#view = parts.view;
+    this.#startedMs = parts.context.clock.nowMs();
+  }
+
+  /** Why there is no quorum, for as long as a majority of the replicas has failed. */
+  get failure(): CodedError | undefined {
+    return this.#failure;
+  }
+
+  /** Whether the watch was stopped because the group was removed. */
+  get isRemoved(): boolean {
+    return this.#stopError?.code === 'ERR_NOT_FOUND';
+  }
+
+  /** Rejects the callers that wait, and those that come later. */
+  stop(error: CodedError): void {
+    this.#stopError = error;
+    this.#settleWaiters();
+  }
+
+  // --- subscribing ------------------------------------------------------------------------------
+
+  /** Asks the replica of `node` for status reports. */
+  watch(node: NodeId): void {
+    // No call waits for a node that is not a member, and the clients of all groups ask every node that joins.
+    this.#watchUntilHeard(
+      node,
+      this.#view.nodes.includes(node) ? this.#options.backOffMs / 2 : renewWatchMs / 2,
+    );
+  }
+
+  /** A message to a replica that is not open yet is lost, so it is resent at growing intervals. */
+  #watchUntilHeard(node: NodeId, pauseMs: number): void {
+    if (this.isRemoved) return;
+    this.#parts.replica(node).tell(encodeReplicaMessage({ type: 'watch-status' }));
+    if (this.#options.opensLate !== true) return;
+    this.#watchTimers.get(node)?.cancel();
+    const timer = this.#parts.context.timers.after(pauseMs, () => {
+      if (this.#view.statuses().has(node) || this.#view.isDown(node)) return;
+      if (pauseMs === renewWatchMs && !this.#view.nodes.includes(node)) return;
+      this.#watchUntilHeard(node, Math.min(1.5 * pauseMs, renewWatchMs));
+    });
+    this.#watchTimers.set(node, timer);
+  }
+
+  /** The node was restarted, so its replica no longer counts as failed and has lost the subscription. */
+  nodeUp(node: NodeId): void {
+    this.#failure = this.#majorityFailure();
+    this.watch(node);
+  }
+
+  nodeRemoved(node: NodeId): void {
+    this.#watchTimers.get(node)?.cancel();
+    this.#watchTimers.delete(node);
+  }
+
+  /** Keeps renewing the subscriptions, but only while a caller waits, so that the client of an idle group costs nothing. */
+  renewSoon(): void {
+    if (this.#renewal !== undefined || this.#stopError !== undefined) return;
+    const { clock, timers } = this.#parts.context;
+    const leftMs = renewWatchMs - ((clock.nowMs() - this.#startedMs) % renewWatchMs);
+    // A timer may fire a little early, and must not run twice because of that.
+    this.#renewal = timers.after(leftMs < 1 ? leftMs + renewWatchMs : leftMs, () => {
+      this.#renewal = undefined;
+      this.#settleWaiters();
+      if (this.#isIdle) return;
+      for (const node of new Set([...this.#view.nodes, ...(this.#options.clusterNodes?.() ?? [])]))
+        this.watch(node);
+      this.renewSoon();
+    });
+  }
+
+  /** Cancels the next renewal if no caller needs it. */
+  cancelIdleRenewal(): void {
+    if (!this.#isIdle) return;
+    this.#renewal?.cancel();
+    this.#renewal = undefined;
+  }
+
+  /** After a majority has failed no request is in flight, but the client still has to notice when it recovers. */
+  get #isIdle(): boolean {
+    return this.#parts.requests.size + this.#waiters.size === 0 && this.#failure === undefined;
+  }
+
+  // --- reports ----------------------------------------------------------------------------------
+
+  heard(status: ReplicaStatus): void {
+    const nodesBefore = this.#view.nodes;
+    if (this.#view.heard(status)) this.#parts.requests.leaderChanged();
+    for (const node of this.#view.nodes) if (!nodesBefore.includes(node)) this.watch(node);
+    this.#announce();
+    this.#settleWaiters();
+    this.#failure = this.#majorityFailure();
+    if (this.#failure !== undefined) this.renewSoon();
+  }
+
+  #announce(): void {
+    const { elected } = this.#view;
+    if (elected === undefined) return;
+    const { node, reign, epoch } = elected;
+    const announced = `${node}/${reign}/${epoch}`;
+    if (announced === this.#announced) return;
+    this.#announced = announced;
+    this.#options.onLeader?.(elected);
+  }
+
+  /** The nodes that cannot answer, each with its reason. */
+  outages(): readonly string[] {
+    return this.#view.nodes.flatMap((node) => {
+      const failure = this.#view.statuses().get(node)?.failure;
+      const why =
+        this.#options.outageOf?.(node) ?? (failure && `has failed (${failure.code}: ${failure.message})`);
+      return why === undefined ? [] : [`${node} ${why}`];
+    });
+  }
+
+  /** The error for all calls once a majority of the replicas has failed, because waiting cannot help then. */
+  #majorityFailure(): CodedError | undefined {
+    const { nodes } = this.#view;
+    const failed = [...this.#view.statuses().values()].filter(
+      ({ node, role }) => role === 'failed' && nodes.includes(node),
+    );
+    const first = failed[0]?.failure;
+    if (first === undefined || nodes.length - failed.length >= majoritySize(nodes.length)) return undefined;
+    const names = failed.map(({ node }) => node).join(', ');
+    // A status carries no details, but the message names the option whenever that option solves the problem.
+    const details = { nodes: names, ...(first.message.includes(acceptOption) && { option: acceptOption }) };
+    return new CodedError(first.code, `no quorum: ${names} failed: ${first.message}`, details);
+  }
+
+  // --- waiting ----------------------------------------------------------------------------------
+
+  leaderIn(epoch: number, deadlineMs: number, signal: AbortSignal | undefined): Promise<void> {
+    return this.#await({
+      isFulfilled: () => this.#isLedIn(epoch),
+      timeoutError: () => this.#noLeaderError(),
+      deadlineMs,
+      signal,
+    });
+  }
+
+  heardIn(node: NodeId, deadlineMs: number, signal: AbortSignal | undefined): Promise<void> {
+    return this.#await({
+      isFulfilled: () => this.#view.statuses().get(node)?.epoch === this.#view.epoch,
+      timeoutError: () =>
+        new CodedError('ERR_NO_QUORUM', `${node} did not enter the newest epoch in time`, { node }),
+      deadlineMs,
+      signal,
+    });
+  }
+
+  establishedIn(epoch: number, deadlineMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const line = `epoch ${epoch} was decided, and a majority of its members was not seen to enter it in time`;
+    return this.#await({
+      isFulfilled: () => this.#isLedIn(epoch) && this.#isEntered(),
+      timeoutError: () => new CodedError('ERR_OUTCOME_UNKNOWN', line, { epoch }),
+      deadlineMs,
+      signal,
+    });
+  }
+
+  async serving(signal: AbortSignal): Promise<void> {
+    await this.#await({
+      isFulfilled: () => this.#isLedIn(0) || this.#majorityFailure() !== undefined,
+      timeoutError: () => this.#noLeaderError(),
+      deadlineMs: Number.POSITIVE_INFINITY,
+      signal,
+    });
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  #noLeaderError(): CodedError {
+    return unanswered('ERR_NO_QUORUM', 'no leader in time', this.outages());
+  }
+
+  #await({
+    deadlineMs,
+    ...wanted
+  }: Pick<ReportWaiter, 'isFulfilled' | 'timeoutError' | 'signal'> & {
+    readonly deadlineMs: number;
+  }): Promise<void> {
+    if (!this.isRemoved && wanted.isFulfilled()) return Promise.resolve();
+    if (this.#stopError !== undefined) return Promise.reject(this.#stopError);
+    const { clock } = this.#parts.context;
+    return new Promise((resolve, reject) => {
+      const deadline = atDeadline(clock, deadlineMs - clock.nowMs(), () => {
+        this.#waiters.delete(waiter);
+        reject(wanted.timeoutError());
+      });
+      const waiter: ReportWaiter = { ...wanted, deadline, resolve, reject };
+      this.#waiters.add(waiter);
+      this.renewSoon();
+    });
+  }
+
+  #isLedIn(epoch: number): boolean {
+    const { leader, epoch: newest } = this.#view;
+    return leader !== undefined && newest >= epoch;
+  }
+
+  /** Whether a majority of the members is in the newest epoch. Learners do not count: they may hold none of it yet. */
+  #isEntered(): boolean {
+    const members = this.#view.present?.members ?? [];
+    const entered = members.filter((member) => {
+      const status = this.#view.statuses().get(member);
+      return status?.epoch === this.#view.epoch && status.role !== 'learner' && status.role !== 'absent';
+    });
+    return members.length > 0 && entered.length >= majoritySize(members.length);
+  }
+
+  #settleWaiters(): void {
+    for (const waiter of this.#waiters) {
+      const isFulfilled = waiter.isFulfilled();
+      if (!isFulfilled && waiter.signal?.aborted !== true && this.#stopError === undefined) continue;
+      this.#waiters.delete(waiter);
+      waiter.deadline.cancel();
+      if (isFulfilled) waiter.resolve();
+      else waiter.reject(this.#stopError ?? waiter.timeoutError());
+    }
+  }
+}
