@@ -6,7 +6,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, workspacePackages } from './workspace.js';
 
-const emitted = /\.(js|d\.ts)(\.map)?$/;
+const emitted = /\.(js|d\.ts)$/;
 
 export function removeStaleOutputs() {
   for (const { folder } of workspacePackages()) prune(join(folder, 'dist'), join(folder, 'src'));

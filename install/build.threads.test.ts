@@ -1,4 +1,4 @@
-/** @module-tag slow */
+// @module-tag slow
 /** The build scripts, with the real turbo and compiler, on a workspace of a few lines. */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,9 @@
 /** What is installed, and with what: made once, in a temporary folder. */
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { root } from '../build/workspace.js';
 import { App } from './app.ts';
 
@@ -10,7 +13,7 @@ export async function pack(folder: string): Promise<string> {
   return join(folder, stdout.trim());
 }
 
-/** @returns the git URL of a bare repository with the files of the checkout, committed or not */
+/** @returns the path of a bare repository with the files of the checkout, committed or not */
 export async function bareRepository(folder: string): Promise<string> {
   const repository = join(folder, 'quorate.git');
   const user = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
@@ -19,14 +22,29 @@ export async function bareRepository(folder: string): Promise<string> {
   await checkout.run('git', 'init', '--bare', repository);
   await checkout.run('git', ...ofCheckout, 'add', '--all');
   await checkout.run('git', ...ofCheckout, 'commit', '--message=Quorate');
-  return `git+${pathToFileURL(repository)}`;
+  return repository;
+}
+
+/** Serves a bare repository on loopback as static files, which git can clone. Yarn 4 accepts no `git+file:` URL. */
+export async function serveRepository(repository: string): Promise<{ url: string; close(): Promise<void> }> {
+  await new App(repository).run('git', 'update-server-info');
+  const server = createServer((request, response) => {
+    const { pathname } = new URL(request.url ?? '', 'http://127.0.0.1');
+    readFile(join(repository, pathname.replace('/quorate.git', ''))).then(
+      (bytes) => response.end(bytes),
+      () => response.writeHead(404).end(),
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return { url: `http://127.0.0.1:${port}/quorate.git`, close: () => server[Symbol.asyncDispose]() };
 }
 
 /** Installs a package from the registry. @returns the folder of its commands */
 export async function installTool(folder: string, specifier: string): Promise<string> {
   const tool = new App(join(folder, specifier.replaceAll(/\W/g, '-')));
-  // The package `node` gets its program by a script.
-  tool.write('package.json', { allowScripts: { node: true } });
+  // These packages get their programs by a script.
+  tool.write('package.json', { allowScripts: { node: true, pnpm: true, bun: true } });
   await tool.run('npm', 'install', specifier);
   return join(tool.folder, 'node_modules/.bin');
 }

@@ -1,10 +1,11 @@
 /** The tarball, unpacked beside links to the dependencies that it declares: what needs no registry. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { root } from '../build/workspace.js';
+import { root, workspacePackages } from '../build/workspace.js';
 import { App } from './app.ts';
+import { brokenReferences, filesIn } from './references.ts';
 import { pack } from './sources.ts';
 import {
   bundleWithEsbuild,
@@ -31,13 +32,28 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(app.folder, { recursive: true, force: true }));
 
-test('it holds no sources, maps or tests, and no code that names a package of the workspace', () => {
-  const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
-  expect(files.filter((file) => /(?<!\.d)\.ts$|\.map$|\/test\//.test(file))).toEqual([]);
+test('it holds no tests, no sources but the examples, and no code that names a package of the workspace', () => {
+  const files = filesIn(installed);
+  expect(files.filter((file) => /^(?!examples\/).*(?<!\.d)\.ts$|\.map$|\btest[./]/.test(file))).toEqual([]);
   const code = files.filter((file) => /\.[jt]s$/.test(file));
   expect(code.length).toBeGreaterThan(500);
   const naming = code.filter((file) => /['"]@quorate\//.test(readFileSync(join(installed, file), 'utf8')));
   expect(naming).toEqual([]);
+});
+
+test('its documents and its code refer only to files that it contains', () => {
+  expect(brokenReferences(installed, filesIn(installed))).toEqual([]);
+});
+
+test('so do those of each package of the workspace, when it is packed alone', async () => {
+  const { stdout } = await new App(root).run('npm', 'pack', '--workspaces', '--dry-run', '--json');
+  const tarballs: { name: string; files: { path: string }[] }[] = JSON.parse(stdout);
+  const broken = workspacePackages().flatMap(({ folder, manifest }) => {
+    const files = tarballs.find(({ name }) => name === manifest.name)?.files.map(({ path }) => path) ?? [];
+    expect(files).toContain('README.md');
+    return brokenReferences(folder, files).map((reference) => `${manifest.name}/${reference}`);
+  });
+  expect(broken).toEqual([]);
 });
 
 test('the examples of the README run beside each other', async () => {

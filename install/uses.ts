@@ -7,7 +7,7 @@ import type { App } from './app.ts';
 
 const ofCheckout = (path: string): string => join(root, 'node_modules', path);
 export const tsc = ofCheckout('typescript/bin/tsc');
-const esbuild = ofCheckout('.bin/esbuild');
+export const esbuild = ofCheckout('.bin/esbuild');
 const vite = ofCheckout('vite/bin/vite.js');
 
 const modules = ['main', 'counter', 'square'];

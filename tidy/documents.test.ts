@@ -125,7 +125,7 @@ test('every member of a class that is named exists', () => {
 test('every error code that is named exists', () => {
   const codes = read('packages/core/src/coded-error.ts');
   const missing = inAll((text) =>
-    [...text.matchAll(/\bERR_[A-Z_]+\b/g)]
+    [...text.matchAll(/\bERR_(?!PNPM_)[A-Z_]+\b/g)]
       .map(([code]) => code)
       .filter((code) => !codes.includes(`  ${code}: `)),
   );
