@@ -93,7 +93,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       // A restore writes the first snapshot of each node, before any node runs.
       'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
       // This is the URL that a thread is told to load, not an import.
-      'cluster/cluster.ts -> node/node-actor.ts',
+      'cluster/local/local-nodes.ts -> node/node-actor.ts',
     ],
   },
   services: {

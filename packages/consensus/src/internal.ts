@@ -17,6 +17,8 @@ export { decodeClientMessage, decodeReplicaMessage } from './format/message-code
 export { nodeActorName, replicaActorName } from './format/names.ts';
 export { decodePayload } from './format/payload.ts';
 export { statusOf, votersOf } from './groups/cluster-status.ts';
+export { Connection } from './groups/connection.ts';
+export { epochsOf, GroupClients } from './groups/group-clients.ts';
 export { type GroupMachines, NamedGroups } from './groups/named-groups.ts';
 export { serviceActorsOf } from './groups/service-actor.ts';
 export { openClusterDirectory } from './membership/cluster-directory.ts';

@@ -1,6 +1,7 @@
 /**
  * Locks the storage of a cluster for this process: before anything is read, and until nothing can write there any more.
  */
+import { randomUUID } from 'node:crypto';
 import { fsyncSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
@@ -26,7 +27,10 @@ export interface LockedStorage {
 }
 
 /** @throws CodedError ERR_DIRECTORY_IN_USE, ERR_LOG_CORRUPT, ERR_FOREIGN_DATA, ERR_DISK_FAILED */
-export async function lockStorage(options: CheckedOptions, wanted: ClusterIdentity): Promise<LockedStorage> {
+export async function lockStorage(
+  options: CheckedOptions,
+  wanted: ClusterIdentity = newIdentity(options),
+): Promise<LockedStorage> {
   const { storage } = options;
   const nothing = async (): Promise<void> => undefined;
   if (storage === 'memory')
@@ -71,6 +75,11 @@ export async function lockStorage(options: CheckedOptions, wanted: ClusterIdenti
     await lock.release();
     throw error;
   }
+}
+
+function newIdentity({ algorithm, acceptQuorum, groups, members }: CheckedOptions): ClusterIdentity {
+  const quorum = acceptQuorum === undefined ? {} : { acceptQuorum };
+  return { clusterId: randomUUID(), epoch: 1, algorithm, ...quorum, groups, members, joining: [] };
 }
 
 /** Refuses to use a directory when nothing written there could be made durable. */

@@ -1,7 +1,7 @@
 /**
  * The cluster as an app embeds it: nodes in worker threads, their directory, and a client in the app's thread.
  *
- * This file starts and stops the parts and knows no protocol. Commands do not pass through it: the client sends them
+ * This file has the documented API and connects the parts; `local/` runs the nodes. Commands do not pass through it: the client sends them
  * over a direct port to the leader's thread.
  */
 import { randomUUID } from 'node:crypto';
@@ -11,9 +11,6 @@ import {
   type Clock,
   CodedError,
   disposalNote,
-  inTime,
-  messageOf,
-  type NodeId,
   type NodeInspection,
   optionInvalid,
   systemClock,
@@ -22,22 +19,19 @@ import { nodeFileSystem } from '@quorate/storage';
 import type { Client } from '../client/client.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import type { Session } from '../client/session.ts';
+import { Traffic } from '../client/traffic.ts';
 import type { CallOptions } from '../client/waiting-call.ts';
 import type { MemberStatus } from '../format/message.ts';
-import { isMismatch } from '../format/mismatch.ts';
-import { clientNodeName, nodeActorName } from '../format/names.ts';
+import { clientNodeName } from '../format/names.ts';
 import type { ChangeOptions } from '../groups/change-options.ts';
-import { type ClusterStatus, statusOf, votersOf } from '../groups/cluster-status.ts';
+import type { ClusterStatus } from '../groups/cluster-status.ts';
+import { Connection } from '../groups/connection.ts';
 import type { EpochOrder } from '../groups/epoch-order.ts';
-import { Group } from '../groups/group.ts';
-import { GroupClients } from '../groups/group-clients.ts';
-import { NamedGroups, type OpenGroupOptions } from '../groups/named-groups.ts';
+import type { Group } from '../groups/group.ts';
+import type { GroupClients } from '../groups/group-clients.ts';
+import type { OpenGroupOptions } from '../groups/named-groups.ts';
 import type { ActorSource, ServiceActors, SpawnServiceOptions } from '../groups/service-actor.ts';
-import { type ClusterIdentity, nodesOf } from '../membership/cluster-directory.ts';
-import { ClusterRecord } from '../membership/cluster-record.ts';
-import { EpochControl } from '../membership/epoch-control.ts';
-import { nonVotingWarning } from '../membership/non-voting.ts';
-import { majoritySize } from '../quorum/majority.ts';
+import { nodesOf } from '../membership/cluster-directory.ts';
 import type {
   AnswerOf,
   AnyDefinition,
@@ -46,15 +40,16 @@ import type {
   ResultOf,
   StateMachineDefinition,
 } from '../state-machine.ts';
+import { appClients } from './app-clients.ts';
 import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
 import type { BackupOptions, RestoreOptions } from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
-import { ServiceMemories } from './backup/service-memories.ts';
-import { lockStorage, releaseAfter } from './cluster-lock.ts';
+import type { LockedStorage } from './cluster-lock.ts';
+import { lockStorage } from './cluster-lock.ts';
 import { Controller } from './controller.ts';
-import { ClusterFaults } from './faults.ts';
-import { MachineModules } from './machine-modules.ts';
+import type { ClusterFaults } from './faults.ts';
+import { LocalNodes } from './local/local-nodes.ts';
 import {
   type ClusterEvents,
   statusEvents,
@@ -64,28 +59,14 @@ import {
 import type { ClusterHealth } from './monitoring/cluster-health.ts';
 import { logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
-import { beginsWithoutVote, nodeArgument } from './node-argument.ts';
-import { NodeLifecycle } from './node-lifecycle.ts';
-import { NodeRestarts, replacingInMemory } from './node-restarts.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
-import { SavingControl, settleMsOf } from './saving-control.ts';
-import { ServiceSpawner } from './service-spawner.ts';
-import { StartDoubts } from './start-doubts.ts';
-import { openedInTime, requireOpened } from './start-timeout.ts';
+import { settleMsOf } from './saving-control.ts';
 
 interface Parts {
   readonly system: ActorSystem;
-  /** The identity in the directory at the start. */
-  readonly identity: ClusterIdentity;
+  readonly locked: LockedStorage;
   readonly options: CheckedOptions;
-  readonly release: () => Promise<void>;
 }
-
-/** How long a start waits for the remaining nodes once a majority has opened. */
-const slowDiskMs = 5_000;
-
-/** The time that `stop` has at least for releasing the directory, whatever it took to end the threads. */
-const lettingGoMs = 1_000;
 
 /** A replicated state machine of type `D`, embedded in this process. */
 export class Cluster<D extends AnyDefinition = StateMachineDefinition>
@@ -98,20 +79,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly faults: ClusterFaults;
   readonly #parts: Parts;
   readonly #clients: GroupClients;
-  readonly #groups = new Map<number, Group<AnyDefinition>>();
-  readonly #modules: MachineModules;
-  readonly #named: NamedGroups;
-  readonly #services: ServiceSpawner;
-  readonly #memories: ServiceMemories;
+  readonly #connection: Connection;
+  readonly #nodes: LocalNodes;
   readonly #controller: Controller;
-  readonly #saving: SavingControl;
-  readonly #doubts: StartDoubts;
-  readonly #stopped = new AbortController();
-  readonly #record: ClusterRecord;
-  readonly #lifecycle: NodeLifecycle;
-  readonly #epochs: EpochControl;
-  readonly #restarts: NodeRestarts;
   readonly #monitor: ClusterMonitor;
+  readonly #stopped = new AbortController();
   /** Of the option `stateMachine`, as the nodes have loaded it at the start. */
   #version: number | undefined;
   #stopping: Promise<void> | undefined;
@@ -119,102 +91,66 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   private constructor(parts: Parts) {
     super();
     this.#parts = parts;
-    const { storage, tuning } = parts.options;
-    const onDisk =
-      storage === 'memory' ? undefined : { fileSystem: nodeFileSystem(), directory: storage.directory };
-    const warn = (message: string): void => this.#emit('warning', { message });
-    this.#record = new ClusterRecord(parts.identity, onDisk);
-    this.#clients = new GroupClients({
-      system: parts.system,
-      tuning,
-      record: this.#record,
-      outageOf: (node) => this.#lifecycle.outageOf(node),
-      ...statusEvents(this.#emit.bind(this), (group) => this.#named.nameOf(group)),
-    });
-    this.#lifecycle = new NodeLifecycle({
-      system: parts.system,
-      record: this.#record,
-      storage: onDisk,
-      openReplicas: (node) => this.#openReplicas(node),
-      nodeRemoved: (node) => this.#clients.nodeRemoved(node),
-      warn,
-    });
+    const { system, locked, options } = parts;
+    const { groups } = locked.identity;
+    const { clock, stopped } = this;
     // Any number of libraries and calls may wait for the end.
-    setMaxListeners(0, this.stopped);
-    const asking = {
-      system: parts.system,
-      nodes: () => this.#lifecycle.nodes,
-      retryAfterMs: 2 * tuning.electionTimeoutMs[1],
-      stopped: this.stopped,
-    };
-    this.#modules = new MachineModules({ ...asking, modules: parts.options.stateMachines });
-    this.#memories = new ServiceMemories(onDisk);
-    this.#services = new ServiceSpawner({
-      ...asking,
-      memories: this.#memories,
-      voters: () => votersOf(this.#clients.of(0), this.#record.identity.members),
+    setMaxListeners(0, stopped);
+    const emit = this.#emit.bind(this);
+    const nameOf = (group: number): string | undefined => named.nameOf(group);
+    const traffic = new Traffic(clock);
+    const clients = appClients({
+      runtime: system.local,
+      members: () => this.#nodes.record.identity.members,
+      groups,
+      tuning: options.tuning,
+      traffic,
+      outageOf: (node) => this.#nodes.lifecycle.outageOf(node),
+      ...statusEvents(emit, nameOf),
     });
-    const isServing = (node: NodeId): boolean => this.#lifecycle.isServing(node);
-    this.#saving = new SavingControl({ ...asking, isServing, options: parts.options });
-    this.#doubts = new StartDoubts({ ...asking, isOpen: (node) => this.#lifecycle.isOpen(node) });
-    this.#named = new NamedGroups({
-      client: (group) => this.#clients.of(group),
-      machines: this.#modules,
-      clock: systemClock,
+    this.#clients = clients;
+    this.#connection = new Connection({
+      clock,
+      client: (group) => clients.of(group),
+      machines: {
+        keys: () => this.#nodes.modules.keys(),
+        resolve: (key, module) => this.#nodes.modules.resolve(key, module),
+      },
+      nodes: () => this.#nodes.lifecycle,
+      recorded: (group) => {
+        const { identity } = this.#nodes.record;
+        // The record follows group 0. The other groups may still be in the epoch that the directory had at the start.
+        return { ...(group === 0 ? identity : locked.identity), members: identity.members };
+      },
+      reconfigure: (group, order, given) => this.#nodes.epochs.reconfigureGroup(group, order, given),
       onChange: () => this.#controller.update(),
     });
-    this.#controller = new Controller(this, this.#named);
-    this.#epochs = new EpochControl({
+    const { named }: Connection = this.#connection;
+    this.#controller = new Controller(this, named);
+    this.#nodes = new LocalNodes({
+      ...parts,
+      clients,
+      named,
       handOvers: async (operation) => {
-        await operation.wait(() => this.#named.refresh(operation.untilGivenUp()));
-        return new Map([...this.#services.handOvers, ...this.#controller.handOvers()]);
+        await operation.wait(() => named.refresh(operation.untilGivenUp()));
+        return this.#controller.handOvers();
       },
-      named: this.#named,
-      client: (group) => this.#clients.of(group),
-      record: this.#record,
-      lifecycle: this.#lifecycle,
-      clock: systemClock,
-      electionTimeoutMs: tuning.electionTimeoutMs[1],
-      warn,
+      emit,
+      isDownHeard: () => this.listenerCount('node-down') > 0,
+      stopped,
     });
-    this.#restarts = new NodeRestarts({
-      clock: systemClock,
-      options: parts.options.restart,
-      lifecycle: this.#lifecycle,
-      failureOf: (node) => this.#lifecycle.failureOf(node) ?? this.#clients.failureOf(node),
-      inMemory: onDisk ? undefined : replacingInMemory(this.#epochs, this.#lifecycle, parts.options),
-      warn,
-      givenUp: (node) => this.#emit('node-given-up', node),
-    });
+    this.faults = this.#nodes.faults;
     this.#monitor = new ClusterMonitor({
-      ...asking,
-      clock: systemClock,
-      clients: this.#clients,
-      lifecycle: this.#lifecycle,
-      nameOf: (group) => this.#named.nameOf(group),
+      system,
+      clock,
+      stopped,
+      clients,
+      traffic,
+      lifecycle: this.#nodes.lifecycle,
+      nameOf,
       serviceProblems: (timeoutMs) => this.#controller.problems(timeoutMs),
-      versionOf: (group) => (group < parts.identity.groups ? this.#version : this.#clients.versionOf(group)),
-      electionTimeoutMs: tuning.electionTimeoutMs[1],
-    });
-    this.faults = new ClusterFaults({
-      restarts: this.#restarts,
-      stopped: this.stopped,
-      system: parts.system,
-      lifecycle: this.#lifecycle,
-      startTimeoutMs: parts.options.startTimeoutMs,
-      stopTimeoutMs: parts.options.stopTimeoutMs,
-    });
-    parts.system.on('node-down', ({ node, reason, error }) => {
-      const cause = error === undefined ? reason : `${reason}: ${error.message}`;
-      this.#lifecycle.noteEnd(node as NodeId, cause);
-      this.#restarts.nodeDown(node, reason, { cause, isHeard: this.listenerCount('node-down') > 0 });
-      if (parts.options.tuning.peerDownHints) this.#clients.nodeDown(node as NodeId);
-      this.#emit('node-down', { node, reason, error: error?.message });
-    });
-    parts.system.on('node-up', ({ node }) => {
-      this.#clients.nodeUp(node as NodeId);
-      this.#restarts.nodeUp(node);
-      this.#emit('node-up', { node });
+      versionOf: (group) => (group < groups ? this.#version : clients.versionOf(group)),
+      electionTimeoutMs: options.tuning.electionTimeoutMs[1],
     });
   }
 
@@ -244,64 +180,24 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     options: ClusterOptions,
   ): Promise<Cluster<D>> {
     const checked = checkOptions(options);
-    const { algorithm, acceptQuorum, groups, members } = checked;
-    const wanted = {
-      clusterId: randomUUID(),
-      epoch: 1,
-      algorithm,
-      ...(acceptQuorum === undefined ? {} : { acceptQuorum }),
-      groups,
-      members,
-      joining: [],
-    };
-    const { storage, identity, release, abandon, warnings } = await lockStorage(checked, wanted);
-    let system: ActorSystem | undefined;
-    let cluster: Cluster<D> | undefined;
+    const locked = await lockStorage(checked);
+    let nodes: LocalNodes | undefined;
     try {
-      // Warnings during the start are kept until the app has the cluster and can listen.
-      let early: { readonly node: string; readonly message: string }[] | undefined = [];
-      const warn = (node: string, message: string): void => {
-        if (early !== undefined) early.push({ node, message });
-        else if (cluster !== undefined) cluster.#emit('warning', { message });
-      };
-      system = await ActorSystem.start({
-        nodes: nodesOf(identity),
+      const system = await ActorSystem.start({
+        nodes: nodesOf(locked.identity),
         localNode: clientNodeName,
-        log: warningsOnly(warn),
+        log: warningsOnly((node, message) => nodes?.warned(node, message)),
         stopTimeoutMs: checked.stopTimeoutMs - settleMsOf(checked),
       });
-      const parts = { system, identity, options: { ...checked, storage }, release };
-      const started = new Cluster<D>(parts);
-      cluster = started;
-      started.#clients.of(0);
-      const failures = await started.#openNodes();
-      started.#version = await started.#modules.versionAtStart(checked);
-      started.#saving.started();
-      if (checked.acceptReplayedState)
-        failures.push(await started.#doubts.awaitAcceptance(checked.startTimeoutMs));
-      // A node that could not be opened has its own warning in `failures`.
-      const said = early
-        .filter(({ node }) => started.#lifecycle.failureOf(node as NodeId) === undefined)
-        .map(({ message }) => message);
-      early = undefined;
-      for (const message of [...warnings, ...failures, ...said])
-        systemClock.defer(() => started.#emit('warning', { message }));
-      started.#controller.watchRegistrations();
-      const named = started.#watchNamedGroups();
-      for (const node of identity.joining) void started.#warnOfNonVoting(node, named);
-      return started;
+      const cluster = new Cluster<D>({ system, locked, options: checked });
+      nodes = cluster.#nodes;
+      cluster.#version = await nodes.open();
+      cluster.#controller.watchRegistrations();
+      nodes.checkJoiners(cluster.#watchNamedGroups());
+      return cluster;
     } catch (error) {
-      if (cluster !== undefined) cluster.#restarts.stop();
-      await system?.stop();
-      const ownWrites = cluster === undefined ? Promise.resolve() : cluster.#epochs.stop();
-      // The identity is removed only when no thread can write any more, or data would remain that belongs to no
-      // cluster.
-      const abandoned =
-        system === undefined
-          ? abandon()
-          : releaseAfter({ system, ownWrites }, abandon, checked.stopTimeoutMs);
       // The app has to see why the start failed, and not what went wrong while cleaning up.
-      await abandoned.catch(() => undefined);
+      await (nodes ?? locked).abandon().catch(() => undefined);
       throw error;
     }
   }
@@ -328,11 +224,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * `stateMachine` option. @throws CodedError `ERR_OPTION_INVALID`
    */
   group(number: number): Group<D> {
-    const { groups } = this.#record.identity;
+    const { groups } = this.#nodes.record.identity;
     if (!Number.isInteger(number) || number < 0 || number >= groups) {
       throw optionInvalid('group', number, `a whole number in 0..${groups - 1}`);
     }
-    return this.#group(number);
+    return this.#connection.numbered(number, this.#version);
   }
 
   /**
@@ -353,7 +249,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     name: string,
     options: OpenGroupOptions,
   ): Promise<Group<G>> {
-    return this.#group(await this.#named.open(name, options));
+    return this.#connection.open(name, options);
   }
 
   /**
@@ -365,7 +261,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   removed. `ERR_OUTCOME_UNKNOWN`: the group may have been.
    */
   removeGroup(name: string, options: CallOptions = {}): Promise<boolean> {
-    return this.#named.remove(name, options);
+    return this.#connection.named.remove(name, options);
   }
 
   /**
@@ -373,7 +269,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * @throws CodedError `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`
    */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
-    return this.#named.members(options);
+    return this.#connection.named.members(options);
   }
 
   /**
@@ -389,24 +285,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     module: URL,
     options: SpawnServiceOptions = {},
   ): Promise<ServiceActors<M, R>> {
-    return this.#services.spawn(name, module, options);
-  }
-
-  #group<G extends AnyDefinition>(number: number): Group<G> {
-    let group = this.#groups.get(number);
-    if (group === undefined) {
-      const client = this.#clients.of(number);
-      if (number < this.#record.identity.groups) client.callUnder(this.#version);
-      group = new Group({
-        number,
-        name: this.#named.nameOf(number),
-        client,
-        epochs: this.#epochs,
-        status: () => this.#statusOf(client, number),
-      });
-      this.#groups.set(number, group);
-    }
-    return group as Group<G>;
+    return this.#nodes.services.spawn(name, module, options);
   }
 
   /** See {@link Group.propose}. */
@@ -496,7 +375,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   nodes that leave keep running until the call is retried. `status()` shows what became of it.
    */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
-    return this.#epochs.reconfigure(order, options);
+    return this.#nodes.epochs.reconfigure(order, options);
   }
 
   /**
@@ -522,7 +401,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   ended.
    */
   async replace(node: string, options: ChangeOptions = {}): Promise<number> {
-    return this.#epochs.replace(node, options);
+    return this.#nodes.epochs.replace(node, options);
   }
 
   /**
@@ -536,19 +415,15 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   `ERR_STOPPED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
    */
   backup(folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
-    const { clusterId, groups } = this.#record.identity;
+    const { clusterId, groups } = this.#nodes.record.identity;
     const parts = {
+      ...this.#connection.reach(this.#parts.system.local),
       clusterId,
       groups,
       fileSystem: nodeFileSystem(),
-      clock: systemClock,
       stopped: this.stopped,
       nonce: randomUUID,
-      memories: () => this.#memories.sources(),
-      named: this.#named,
-      client: (group: number) => this.#clients.of(group),
-      nodes: () => this.#lifecycle.nodes,
-      nodeActor: (node: NodeId) => this.#parts.system.local.ref(`${node}/${nodeActorName}`),
+      memories: () => this.#nodes.memories.sources(),
     };
     return backUp(parts, folder, options);
   }
@@ -598,116 +473,16 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
 
   #stopWith(line: string): Promise<void> {
     const error = new CodedError('ERR_STOPPED', line, {});
-    this.#stopping ??= this.#stop(error);
+    this.#stopping ??= this.#nodes.stop(error);
     this.#stopped.abort(error);
     return this.#stopping;
-  }
-
-  async #stop(error: CodedError): Promise<void> {
-    const { system, release, options } = this.#parts;
-    const untilMs = systemClock.nowMs() + options.stopTimeoutMs;
-    // Changes under way are given up first, or they would take the end of clients and threads for failures of nodes.
-    this.#restarts.stop();
-    const ownWrites = this.#epochs.stop(error);
-    this.#clients.stop(error);
-    await this.#saving.prepareStop();
-    await system.stop();
-    const leftMs = Math.max(lettingGoMs, untilMs - systemClock.nowMs());
-    const hanging = await releaseAfter({ system, ownWrites }, release, leftMs);
-    if (hanging.length === 0) return;
-    const message = `the disk of ${hanging.join(', ')} hangs: the directory stays locked until it answers`;
-    this.#emit('warning', { message });
-  }
-
-  async #openReplicas(node: NodeId): Promise<void> {
-    const { options } = this.#parts;
-    const argument = nodeArgument(node, this.#record.identity, options, this.#clients.epochs());
-    await this.#parts.system.spawn(
-      `${node}/${nodeActorName}`,
-      new URL('../node/node-actor.js', import.meta.url),
-      {
-        // Below the limit of the start, so that a module that does not load is reported as the cause.
-        argument: {
-          ...argument,
-          stateMachines: this.#modules.supplied,
-          services: this.#services.spawned,
-          isStarting: this.#saving.isStarting,
-          acceptReplayedState: options.acceptReplayedState,
-          loadUntilMs: systemClock.wallMs() + 0.9 * options.startTimeoutMs,
-        },
-        mailbox: { capacity: 1_000_000 },
-      },
-    );
-    await this.#record.noteDisk(node);
-    this.#clients.watch(node);
-  }
-
-  /** @returns warnings about the nodes that do not serve, or not yet, although a majority does */
-  async #openNodes(): Promise<string[]> {
-    const { nodes } = this.#lifecycle;
-    const { identity } = this.#record;
-    const { startTimeoutMs: limitMs, storage } = this.#parts.options;
-    const needed = majoritySize(identity.members.length);
-    const nonVoting = identity.members.filter(
-      (node) => beginsWithoutVote(identity, node) && !identity.joining.includes(node),
-    );
-    const openings = nodes.map((node) => ({
-      node,
-      opened: this.#lifecycle.open(node).then(() => this.#doubts.requireMatch(node)),
-      isMember: identity.members.includes(node),
-    }));
-    const outcomes = await openedInTime(openings, needed, { slowMs: slowDiskMs, limitMs }, systemClock);
-    requireOpened(openings, outcomes, { needed, limitMs, isOnDisk: storage !== 'memory' });
-    const warnings = nonVoting.map(
-      (node) =>
-        `node ${node} was never seen to open its disk: if that is blank, it has no vote until replace()`,
-    );
-    const unopened = openings.flatMap(({ node, opened }, at) => {
-      const outcome = outcomes[at];
-      if (outcome?.status === 'fulfilled') return [];
-      // A replica that is left out for a mismatch has its own warning.
-      if (outcome?.status === 'rejected')
-        return isMismatch(outcome.reason) ? [] : [cannotServe(node, outcome.reason)];
-      opened.catch((error) => {
-        if (this.#stopping !== undefined || isMismatch(error)) return;
-        this.#emit('warning', { message: cannotServe(node, error) });
-      });
-      return [`node ${node} has not opened its disk in ${slowDiskMs} ms: the others serve without it`];
-    });
-    return [...warnings, ...unopened];
   }
 
   /** Starts the clients of the named groups that run, so that their events are told before the app opens them. */
   async #watchNamedGroups(): Promise<readonly Client[]> {
     // This fails only when the cluster stops or group 0 has failed, which has events of its own.
-    const groups = await this.#named.resolvable().catch(() => []);
+    const groups = await this.#connection.named.resolvable().catch(() => []);
     return this.stopped.aborted ? [] : groups.map((group) => this.#clients.of(group));
-  }
-
-  /** A node that is still joining may have no vote, if the process that added it ended in the middle. */
-  async #warnOfNonVoting(node: NodeId, named: Promise<readonly Client[]>): Promise<void> {
-    const groups = Array.from({ length: this.#record.identity.groups }, (_, group) =>
-      this.#clients.of(group),
-    );
-    const deadlineMs = systemClock.nowMs() + this.#parts.options.startTimeoutMs;
-    groups.push(...(await inTime(systemClock, this.#parts.options.startTimeoutMs, named, () => [])));
-    const message = await nonVotingWarning(node, groups, deadlineMs);
-    // Deferred, so that the app can listen first, even when everything was known at the end of the start.
-    systemClock.defer(() => {
-      if (message !== undefined && this.#stopping === undefined) this.#emit('warning', { message });
-    });
-  }
-
-  #statusOf(client: Client, group = 0): ClusterStatus {
-    const { identity } = this.#record;
-    // The record follows group 0. The other groups may still be in the epoch that the directory had at the start.
-    const { epoch, algorithm } = group === 0 ? identity : this.#parts.identity;
-    return statusOf(
-      client,
-      { epoch, algorithm, members: identity.members },
-      this.#lifecycle,
-      this.#named.placementOf(group),
-    );
   }
 
   #emit<Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]): void {
@@ -715,8 +490,4 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     if (log !== undefined) logEvent(log, name, ...event);
     tellListeners(this, name, ...event);
   }
-}
-
-function cannotServe(node: string, error: unknown): string {
-  return `node ${node} cannot serve: ${messageOf(error)}`;
 }

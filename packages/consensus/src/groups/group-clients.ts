@@ -1,40 +1,51 @@
-/** The clients of a cluster's groups: an actor for each in the app's thread, started when it is first needed. */
-import { randomUUID } from 'node:crypto';
+/** The clients of a cluster's groups in one thread: an actor for each, started when it is first needed. */
 import {
-  type ActorSystem,
+  type ActorDefinition,
   type CodedError,
   defineActor,
   invariant,
   type NodeId,
-  systemClock,
+  type SpawnOptions,
 } from '@quorate/core';
-import { Client } from '../client/client.ts';
-import type { Elected } from '../client/leader-view.ts';
-import { Traffic } from '../client/traffic.ts';
+import { Client, type ClientOptions } from '../client/client.ts';
 import type { FirstEpoch } from '../format/epoch.ts';
 import type { ReplicaStatus } from '../format/message.ts';
 import { replicaActorName } from '../format/names.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 
 export interface GroupClientsParts {
-  readonly system: ActorSystem;
-  readonly tuning: ReplicaTuning;
-  readonly record: { readonly identity: { readonly members: readonly NodeId[]; readonly groups: number } };
-  readonly onStatus: (group: number, status: ReplicaStatus) => void;
-  readonly onLeader: (group: number, leader: Elected) => void;
-  readonly outageOf: (node: NodeId) => string | undefined;
+  /** Starts an actor in this thread, and calls its factory before it returns. */
+  readonly spawn: (
+    name: string,
+    definition: ActorDefinition<unknown, void>,
+    options: SpawnOptions,
+  ) => unknown;
+  /** Of the cluster. */
+  readonly members: () => readonly NodeId[];
+  /** How many numbered groups there are. */
+  readonly groups: number;
+  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs'>;
+  /** A fresh random string on each call. */
+  readonly nonce: () => string;
+  /** Further options for the client of a group. They override the defaults. */
+  readonly optionsOf?: (group: number) => Partial<ClientOptions>;
+  /** Called within the factory of each client's actor. */
+  readonly onStart?: (client: Client) => void;
 }
 
 export class GroupClients {
-  readonly traffic = new Traffic(systemClock);
   readonly #parts: GroupClientsParts;
   readonly #clients = new Map<number, Client>();
-  readonly #batches = { inFlight: 0 };
   readonly #down = new Set<NodeId>();
   #stopError: CodedError | undefined;
 
   constructor(parts: GroupClientsParts) {
     this.#parts = parts;
+  }
+
+  /** The clients that were started so far, by group. */
+  get started(): ReadonlyMap<number, Client> {
+    return this.#clients;
   }
 
   /** The client of an existing group. */
@@ -46,17 +57,6 @@ export class GroupClients {
     this.#clients.set(group, client);
     for (const node of this.#down) client.nodeDown(node);
     return client;
-  }
-
-  /** The present epochs of the groups, as far as their replicas have reported them. */
-  epochs(): ReadonlyMap<number, FirstEpoch> {
-    const epochs = new Map<number, FirstEpoch>();
-    for (const [group, { epoch: present }] of this.#clients) {
-      if (present === undefined) continue;
-      const { epoch, algorithm, acceptQuorum, members } = present;
-      epochs.set(group, { number: epoch, algorithm, acceptQuorum, members });
-    }
-    return epochs;
   }
 
   /** The groups that have a client and are not known to be removed. */
@@ -109,31 +109,36 @@ export class GroupClients {
   }
 
   #start(group: number): Client {
-    const { system, tuning, record, onStatus, onLeader, outageOf } = this.#parts;
+    const { spawn, members, groups, tuning, nonce, optionsOf, onStart } = this.#parts;
     const replica = replicaActorName(group);
     let client: Client | undefined;
     const definition = defineActor<unknown, void>((context) => {
       client = new Client(context, {
-        nodes: record.identity.members,
+        nodes: members(),
         replica: (from, node) => from.actor(`${node}/${replica}`),
-        batches: this.#batches,
-        traffic: this.traffic,
-        nonce: randomUUID,
+        nonce,
         retryAfterMs: 2 * tuning.electionTimeoutMs[1],
         backOffMs: tuning.heartbeatMs / 2,
-        onStatus: (status) => onStatus(group, status),
-        onLeader: (leader) => {
-          this.traffic.elections += 1;
-          onLeader(group, leader);
-        },
-        outageOf,
-        clusterNodes: () => record.identity.members,
-        opensLate: group >= record.identity.groups,
+        clusterNodes: members,
+        opensLate: group >= groups,
+        ...optionsOf?.(group),
       });
+      onStart?.(client);
       return client.behavior();
     });
-    system.local.spawn(`client-${group}`, definition, { mailbox: { capacity: 1_000_000 } });
-    invariant(client !== undefined, 'an actor of the app begins its life when it is spawned');
+    spawn(`client-${group}`, definition, { mailbox: { capacity: 1_000_000 } });
+    invariant(client !== undefined, 'the factory of an actor has run when spawn returns');
     return client;
   }
+}
+
+/** The current epochs of the groups, as far as their replicas have reported them to these clients. */
+export function epochsOf(clients: ReadonlyMap<number, Client>): ReadonlyMap<number, FirstEpoch> {
+  const epochs = new Map<number, FirstEpoch>();
+  for (const [group, { epoch: current }] of clients) {
+    if (current === undefined) continue;
+    const { epoch, algorithm, acceptQuorum, members } = current;
+    epochs.set(group, { number: epoch, algorithm, acceptQuorum, members });
+  }
+  return epochs;
 }

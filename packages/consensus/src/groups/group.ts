@@ -27,10 +27,8 @@ export interface GroupParts {
   readonly number: number;
   readonly name: string | undefined;
   readonly client: Client;
-  readonly epochs: {
-    readonly nodes: readonly NodeId[];
-    reconfigureGroup(group: number, order: EpochOrder, options: ChangeOptions): Promise<number>;
-  };
+  readonly nodes: () => readonly NodeId[];
+  readonly reconfigure: (order: EpochOrder, options: ChangeOptions) => Promise<number>;
   readonly status: () => ClusterStatus;
 }
 
@@ -100,9 +98,9 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
    * - `ERR_OUTCOME_UNKNOWN`: no answer in time.
    */
   async transferLeadership(node: string, options: CallOptions = {}): Promise<void> {
-    const { client, epochs } = this.#parts;
-    const to = epochs.nodes.find((name) => name === node);
-    if (to === undefined) throw optionInvalid('node', node, epochs.nodes.join(', '));
+    const { client, nodes } = this.#parts;
+    const to = nodes().find((name) => name === node);
+    if (to === undefined) throw optionInvalid('node', node, nodes().join(', '));
     await client.transfer(to, options);
   }
 
@@ -114,6 +112,6 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
    * @throws CodedError as `Cluster.reconfigure`
    */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
-    return this.#parts.epochs.reconfigureGroup(this.#parts.number, order, options);
+    return this.#parts.reconfigure(order, options);
   }
 }

@@ -1,22 +1,13 @@
 /** The named groups for code that runs on a node: clients like those of the app, as children of the node's actor. */
 import { setMaxListeners } from 'node:events';
-import {
-  type ActorContext,
-  type Clock,
-  CodedError,
-  defineActor,
-  invariant,
-  type NodeId,
-  optionInvalid,
-} from '@quorate/core';
-import { Client } from '../client/client.ts';
+import { type ActorContext, type Clock, CodedError, type NodeId, optionInvalid } from '@quorate/core';
 import type { CallOptions } from '../client/waiting-call.ts';
 import type { MemberStatus } from '../format/message.ts';
-import { replicaActorName } from '../format/names.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
-import { statusOf } from '../groups/cluster-status.ts';
+import { Connection } from '../groups/connection.ts';
+import { GroupClients } from '../groups/group-clients.ts';
 import type { GroupSource } from '../groups/group-source.ts';
-import { NamedGroups, type OpenGroupOptions } from '../groups/named-groups.ts';
+import type { OpenGroupOptions } from '../groups/named-groups.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 
 export interface NodeGroupsParts {
@@ -30,29 +21,45 @@ type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 
 export class NodeGroups implements GroupSource {
   readonly clock: Clock;
-  readonly #context: ActorContext;
-  readonly #parts: NodeGroupsParts;
-  readonly #named: NamedGroups;
+  readonly #node: NodeId;
+  readonly #connection: Connection;
   readonly #stopping = new AbortController();
-  readonly #clients = new Map<number, Client>();
-  readonly #groups = new Map<number, OpenedGroup>();
 
-  constructor(context: ActorContext, parts: NodeGroupsParts) {
-    this.clock = context.clock;
-    this.#context = context;
-    this.#parts = parts;
+  constructor(context: ActorContext, { members, loadMachine, tuning }: NodeGroupsParts) {
+    const { node, clock, random } = context;
+    this.clock = clock;
+    this.#node = node;
     setMaxListeners(0, this.stopped);
-    this.#named = new NamedGroups({
-      client: (group) => this.#client(group),
+    const clients = new GroupClients({
+      spawn: (name, definition, options) => context.spawn(name, definition, options),
+      members,
+      // Of the numbered groups, a service actor uses only the one that holds the catalog.
+      groups: 1,
+      tuning,
+      nonce: () => `${random.next()} ${random.next()}`,
+    });
+    this.#connection = new Connection({
+      clock,
+      client: (group) => clients.of(group),
       machines: {
         keys: () => [],
         // The app supplies the modules, and the opening waits until it has.
         resolve: (key) => ({
-          version: async () => (await parts.loadMachine(key)).version,
+          version: async () => (await loadMachine(key)).version,
           supply: () => undefined,
         }),
       },
-      clock: context.clock,
+      nodes: () => ({
+        nodes: members(),
+        isUp: () => true,
+        isBeginning: () => false,
+        failureOf: () => undefined,
+      }),
+      recorded: () => ({ epoch: 1, algorithm: '', members: members() }),
+      reconfigure: (group) => {
+        const name = this.#connection.named.nameOf(group);
+        throw optionInvalid('group', name, 'a placed group; the app changes the others');
+      },
     });
   }
 
@@ -61,72 +68,15 @@ export class NodeGroups implements GroupSource {
   }
 
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
-    return this.#named.members(options);
+    return this.#connection.named.members(options);
   }
 
   async openGroup(name: string, options: OpenGroupOptions): Promise<OpenedGroup> {
     this.stopped.throwIfAborted();
-    const number = await this.#named.open(name, options);
-    const group = this.#groups.get(number) ?? this.#group(number);
-    this.#groups.set(number, group);
-    return group;
+    return this.#connection.open(name, options);
   }
 
   stop(): void {
-    this.#stopping.abort(new CodedError('ERR_STOPPED', `node ${this.#context.node} has stopped`, {}));
-  }
-
-  #group(number: number): OpenedGroup {
-    const client = this.#client(number);
-    const session = client.lastingSession();
-    return {
-      propose: (command, options) => session.propose(command, options),
-      query: (query, options) => session.query(query, options),
-      session: (name) => client.session(name),
-      status: () => {
-        const members = this.#parts.members();
-        const threads = {
-          nodes: members,
-          isUp: () => true,
-          isBeginning: () => false,
-          failureOf: () => undefined,
-        };
-        const algorithm = client.epoch?.algorithm ?? '';
-        return statusOf(client, { epoch: 1, algorithm, members }, threads, this.#named.placementOf(number));
-      },
-      reconfigure: async (order, options = {}) => {
-        if (this.#named.placementOf(number) === undefined)
-          throw optionInvalid(
-            'group',
-            this.#named.nameOf(number),
-            'a placed group; the app changes the others',
-          );
-        return this.#named.placed.reconfigure(number, order, options);
-      },
-    };
-  }
-
-  #client(group: number): Client {
-    const { members, tuning } = this.#parts;
-    const { node, random } = this.#context;
-    if (!this.#clients.has(group)) {
-      const definition = defineActor<unknown, void>((context) => {
-        const client = new Client(context, {
-          nodes: members(),
-          replica: (from, to) => from.actor(`${to}/${replicaActorName(group)}`),
-          nonce: () => `${random.next()} ${random.next()}`,
-          retryAfterMs: 2 * tuning.electionTimeoutMs[1],
-          backOffMs: tuning.heartbeatMs / 2,
-          clusterNodes: members,
-          opensLate: group > 0,
-        });
-        this.#clients.set(group, client);
-        return client.behavior();
-      });
-      this.#context.spawn(`client-${group}`, definition, { mailbox: { capacity: 1_000_000 } });
-    }
-    const client = this.#clients.get(group);
-    invariant(client !== undefined, `an actor of ${node} begins its life when it is spawned`);
-    return client;
+    this.#stopping.abort(new CodedError('ERR_STOPPED', `node ${this.#node} has stopped`, {}));
   }
 }

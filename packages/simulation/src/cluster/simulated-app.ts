@@ -7,7 +7,7 @@ import {
   type Client,
   ClusterRecord,
   EpochControl,
-  type FirstEpoch,
+  epochsOf,
   type GroupMachines,
   NamedGroups,
   NodeLifecycle,
@@ -171,8 +171,7 @@ class AppProcess {
 
   client(group: number): Client {
     const { cluster } = this.#options;
-    const client =
-      this.clients.get(group) ?? cluster.clientOf(cluster.addClientNode(clientName(group)), group);
+    const client = this.clients.get(group) ?? cluster.addClientNode(clientName(group)).clients.of(group);
     this.clients.set(group, client);
     return client;
   }
@@ -202,20 +201,9 @@ class AppProcess {
     const { cluster, tuning } = this.#options;
     const { record } = this.#parts;
     const settings = { stateMachine: new URL('simulated:registers'), storage: 'memory', tuning } as const;
-    const { diskId, epoch, joins } = nodeArgument(node, record.identity, settings, this.#located());
+    const { diskId, epoch, joins } = nodeArgument(node, record.identity, settings, epochsOf(this.clients));
     await cluster.node(node).open({ diskId, epoch, joins });
     await record.noteDisk(node);
     for (const client of this.clients.values()) client.watch(node);
-  }
-
-  /** The present epoch of each group, as far as its client knows it. */
-  #located(): ReadonlyMap<number, FirstEpoch> {
-    const located = new Map<number, FirstEpoch>();
-    for (const [group, { epoch: present }] of this.clients) {
-      if (present === undefined) continue;
-      const { epoch, algorithm, acceptQuorum, members } = present;
-      located.set(group, { number: epoch, algorithm, acceptQuorum, members });
-    }
-    return located;
   }
 }

@@ -1,13 +1,13 @@
 /** The simulated cluster: nodes, network and clients in one virtual time, and the faults that can be put on them. */
 import {
-  Client,
+  type Client,
   type ClientOptions,
   type FirstEpoch,
+  GroupClients,
   type OpenedReplica,
   type OpenNodeOptions,
-  replicaActorName,
 } from '@quorate/consensus/internal';
-import { defineActor, invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
+import { invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedNetwork, type Sorter } from './simulated-network.ts';
 import {
@@ -61,8 +61,7 @@ export interface ClientNode {
   readonly runtime: NodeRuntime;
   readonly clock: NodeClock;
   readonly random: Random;
-  /** By group. */
-  readonly clients: Map<number, Client>;
+  readonly clients: GroupClients;
   /** Which life of a client of this name it is: 1 for the first. */
   readonly life: number;
 }
@@ -299,7 +298,7 @@ export class SimulatedCluster {
 
   /** Adds the client of one group, on a node of its own: see {@link addClientNode}. */
   addClient(name: NodeId, group: number = this.group): Promise<Client> {
-    return Promise.resolve(this.clientOf(this.addClientNode(name), group));
+    return Promise.resolve(this.addClientNode(name).clients.of(group));
   }
 
   /**
@@ -313,37 +312,35 @@ export class SimulatedCluster {
     const clock = new NodeClock(this.#options.time, { rate: this.#options.clockRateOf?.(name) ?? 1 });
     const random = this.#options.random.fork(life === 1 ? `client ${name}` : `client ${name} ${life}`);
     const runtime = new NodeRuntime({ node: name, clock, random });
-    const clientNode = { name, runtime, clock, random, clients: new Map(), life };
+    const clientNode = { name, runtime, clock, random, clients: this.#clientsIn(runtime, random), life };
     this.#clients.set(name, clientNode);
     return clientNode;
   }
 
-  /** The client of a group, started when it is first needed. The first one links its node to all members. */
-  clientOf({ name, runtime, random, clients }: ClientNode, group: number): Client {
+  /** The first client of a process links it to all members. */
+  #clientsIn(runtime: NodeRuntime, random: Random): GroupClients {
     const { clientLimits, modulesOf, replica } = this.#options;
-    const [min, max] = replica.tuning.electionTimeoutMs;
-    const isFirst = clients.size === 0;
-    const definition = defineActor<unknown, void>((context) => {
-      const client = new Client(context, {
-        nodes: this.members,
-        replica: (from, node) => from.actor(`${node}/${replicaActorName(group)}`),
-        nonce: () => `${name} ${random.next()} ${random.next()}`,
-        retryAfterMs: 2 * max,
-        backOffMs: min / 6,
-        opensLate: group >= (replica.groups ?? 1),
-        ...((modulesOf ?? replica.loadMachine) === undefined ? {} : { clusterNodes: () => this.members }),
+    const { node: name } = runtime;
+    const hasNamedGroups = (modulesOf ?? replica.loadMachine) !== undefined;
+    const isFirst = (): boolean => clients.started.size === 0;
+    const clients: GroupClients = new GroupClients({
+      // Traces and the transcripts of scenarios call the first one `client`.
+      spawn: (actor, definition, options) => runtime.spawn(isFirst() ? 'client' : actor, definition, options),
+      members: () => this.members,
+      groups: replica.groups ?? 1,
+      tuning: replica.tuning,
+      nonce: () => `${name} ${random.next()} ${random.next()}`,
+      optionsOf: () => ({
+        backOffMs: replica.tuning.electionTimeoutMs[0] / 6,
+        ...(hasNamedGroups ? {} : { clusterNodes: () => [] }),
         ...(clientLimits === undefined ? {} : { limits: clientLimits }),
-      });
-      clients.set(group, client);
-      if (isFirst) for (const node of this.#nodes.values()) this.#connect(name, node);
-      for (const member of this.members) client.watch(member);
-      return client.behavior();
+      }),
+      onStart: (client) => {
+        if (isFirst()) for (const node of this.#nodes.values()) this.#connect(name, node);
+        for (const member of this.members) client.watch(member);
+      },
     });
-    if (!clients.has(group))
-      runtime.spawn(isFirst ? 'client' : `client-${group}`, definition, { mailbox: { capacity: 100_000 } });
-    const client = clients.get(group);
-    invariant(client !== undefined, 'an actor begins its life when it is spawned');
-    return client;
+    return clients;
   }
 
   /** Links the present life of a client with the present life of a node. */
@@ -380,7 +377,7 @@ export class SimulatedCluster {
   /** A client that is paused is told when it resumes. */
   #tellClients(tell: (client: Client) => void, on: Iterable<ClientNode> = this.#clients.values()): void {
     for (const { clock, clients } of on) {
-      for (const client of clients.values()) clock.whenRunning(() => tell(client));
+      for (const client of clients.started.values()) clock.whenRunning(() => tell(client));
     }
   }
 }

@@ -11,15 +11,15 @@ import type { OpenedReplica } from '@quorate/consensus/internal';
 import { errorToData, type NodeId, optionInvalid, type Random, seededRandom } from '@quorate/core';
 import { isBuiltIn, loadAlgorithm, loadSimulatedProtocol } from '../algorithms.ts';
 import { type Circumstances, calmNetwork, drawCircumstances } from '../cluster/circumstances.ts';
-import { FaultInjector, type StrikeCounts } from '../cluster/fault-injector.ts';
+import type { FaultInjector, StrikeCounts } from '../cluster/fault-injector.ts';
 import { drawFaultPlan, type FaultPlan, type Strike } from '../cluster/fault-plan.ts';
 import type { RegisterAudit } from '../cluster/registers.ts';
 import registers from '../cluster/registers.ts';
 import { describeReplicas, haveAllApplied } from '../cluster/run-judgement.ts';
 import { runPhase } from '../cluster/run-phase.ts';
-import { SafetyWatch } from '../cluster/safety-watch.ts';
+import type { SafetyWatch } from '../cluster/safety-watch.ts';
 import { appName, SimulatedApp } from '../cluster/simulated-app.ts';
-import { type FaultCounts, memberNames, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import { type FaultCounts, memberNames, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import type { NetworkCounts } from '../cluster/simulated-network.ts';
 import type { SimulatedNode } from '../cluster/simulated-node.ts';
 import { Trace } from '../cluster/trace.ts';
@@ -31,6 +31,7 @@ import { observedRegisters } from './observed-registers.ts';
 import { noOrders, Operator, type OrderCounts } from './operator.ts';
 import { plant } from './planted-bugs.ts';
 import { type CountsByLevel, SimulatedWorkload } from './simulated-workload.ts';
+import { type WatchedCluster, watchedCluster } from '../cluster/watched-cluster.ts';
 
 /** One seed, and what to do otherwise than it says. Equal options give equal runs, on every machine. */
 export interface SimulationOptions {
@@ -234,28 +235,16 @@ class SimulationRun {
       lullMs: circumstances.lullMs,
       ...workloadFor(options),
     });
-    this.cluster = this.#newCluster();
+    const { cluster, injector, safety } = this.#newCluster();
+    this.cluster = cluster;
+    this.faultInjector = injector;
+    this.#watch = safety;
     this.#idleGroups = new IdleGroups({
       cluster: this.cluster,
       groups: Array.from({ length: circumstances.groups - 1 }, (_, group) => group),
       time,
       trace,
       random: random.fork('resting groups'),
-    });
-    this.#watch = new SafetyWatch(this.cluster, ({ node }, group) => {
-      if (group === this.cluster.group) this.faultInjector.leaderSeen(node);
-    });
-    this.faultInjector = new FaultInjector({
-      cluster: this.cluster,
-      time,
-      clients: clientNames,
-      leader: () => this.cluster.leader(),
-      networkConditions: this.#networkConditions(),
-      revive: (name) => (this.#app ?? this.cluster).revive(name),
-      restartClient: (name) => {
-        this.workload.abandon(name);
-        this.#startClient(name);
-      },
     });
   }
 
@@ -278,9 +267,8 @@ class SimulationRun {
 
   /** @returns what did not hold, or undefined */
   async toTheEnd(): Promise<string | undefined> {
-    const { cluster, workload } = this;
+    const { workload } = this;
     const { operations = 1_000 } = this.#parts.options;
-    cluster.network.setNetworkConditions(this.#networkConditions());
     this.#startNodes();
     for (const name of clientNames) this.#startClient(name);
     this.#idleGroups.start();
@@ -390,18 +378,27 @@ class SimulationRun {
 
   // --- parts ------------------------------------------------------------------------------------
 
-  #newCluster(): SimulatedCluster {
+  #newCluster(): WatchedCluster {
     const { options, source, circumstances, random, time, trace } = this.#parts;
-    const { datasyncMs, tellsOfExits, groups, tuning, sessionLimits, clientLimits } = circumstances;
-    return new SimulatedCluster({
+    const { groups, tuning, sessionLimits, clientLimits } = circumstances;
+    return watchedCluster({
       time,
       random: random.fork('cluster'),
       trace,
       algorithm: options.algorithm,
       members: this.#members,
       group: groups - 1,
-      latency: { writeMs: [0.01, 0.1], datasyncMs, slowRate: 0.01 },
-      tellsOfExits,
+      circumstances,
+      struckGroup: () => groups - 1,
+      faults: {
+        clients: clientNames,
+        networkConditions: this.#networkConditions(),
+        revive: (name) => (this.#app ?? this.cluster).revive(name),
+        restartClient: (name) => {
+          this.workload.abandon(name);
+          this.#startClient(name);
+        },
+      },
       clockRateOf: (name) => this.#ofNode(circumstances.clockRates, name),
       clientLimits,
       machine: ({ node, spend }) => {
@@ -414,7 +411,7 @@ class SimulationRun {
         });
       },
       failed: (node, error) => {
-        if (this.faultInjector.explains(node, error) || this.#operator?.explains(node, error)) return;
+        if (this.#operator?.explains(node, error)) return;
         const { message, stack } = errorToData(error);
         this.#failure ??= `${node} stopped: ${stack ?? message}`;
       },

@@ -20,15 +20,13 @@ import type {
 import type { AnyDefinition } from '@quorate/consensus/internal';
 import {
   backUp,
+  Connection,
   Controller,
   checkSpawn,
-  NamedGroups,
-  nodeActorName,
   serviceActorsOf,
-  statusOf,
   votersOf,
 } from '@quorate/consensus/internal';
-import { type Clock, type NodeId, optionInvalid } from '@quorate/core';
+import { type Clock, optionInvalid } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import type { ClientNode } from '../cluster/simulated-cluster.ts';
 import { withAlgorithmSource } from './options.ts';
@@ -47,11 +45,10 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   readonly stopped: AbortSignal;
   readonly #run: WorkloadRun;
   readonly #node: ClientNode;
-  readonly #named: NamedGroups;
+  readonly #connection: Connection;
   readonly #handOvers = new Map<string, HandOverStep>();
   /** Of the `stateMachine` with which this client has started. */
   readonly #version: number | undefined;
-  readonly #groups = new Map<number, GroupCalls<AnyDefinition>>();
 
   constructor(run: WorkloadRun, name: string) {
     const { node, stopped } = run.addClient(name);
@@ -60,39 +57,46 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     this.stopped = stopped;
     this.#run = run;
     this.#node = node;
-    const client = (group: number) => run.cluster.clientOf(node, group);
     const { machine, machines } = run.releases.of(name);
     this.#version = machine?.version;
-    this.#named = new NamedGroups({
-      client,
+    this.#connection = new Connection({
+      client: (group) => node.clients.of(group),
+      nodes: () => run.app.lifecycle,
+      recorded: () => ({ ...run.app.orders.identity, epoch: 1 }),
+      reconfigure: (group, order, options) => run.app.orders.reconfigureGroup(group, order, options),
+      resolveOrder: withAlgorithmSource,
       machines,
       clock: node.clock,
       onChange: () => controller.update(),
     });
     // Every client is a controller, so that runs also show that several controllers at once are harmless.
-    const controller: Controller = new Controller(this, this.#named);
+    const controller: Controller = new Controller(this, this.#connection.named);
     run.handOvers.set(name, {
       spawned: this.#handOvers,
       controlled: async (signal) => {
-        await this.#named.refresh({ signal, timeoutMs: 2 ** 31 });
+        await this.#connection.named.refresh({ signal, timeoutMs: 2 ** 31 });
         return controller.handOvers();
       },
     });
   }
 
+  get #first(): Group<D> {
+    return this.#connection.numbered(0, this.#version);
+  }
+
   /** As `Cluster.propose`. */
   propose(command: CommandOf<D>, options?: CallOptions): Promise<ResultOf<D>> {
-    return this.#group<D>(0).propose(command, options);
+    return this.#first.propose(command, options);
   }
 
   /** As `Cluster.query`. */
   query(query: QueryOf<D>, options?: QueryOptions): Promise<AnswerOf<D>> {
-    return this.#group<D>(0).query(query, options);
+    return this.#first.query(query, options);
   }
 
   /** As `Cluster.session`. */
   session(name?: string): ReturnType<Group<D>['session']> {
-    return this.#group<D>(0).session(name);
+    return this.#first.session(name);
   }
 
   /** As `Cluster.openGroup`, with the keys of the option `stateMachines`. */
@@ -101,17 +105,17 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     options: OpenGroupOptions,
   ): Promise<GroupCalls<G>> {
     this.stopped.throwIfAborted();
-    return this.#group<G>(await this.#named.open(name, options));
+    return this.#connection.open<G>(name, options);
   }
 
   /** As `Cluster.removeGroup`. */
   removeGroup(name: string, options: CallOptions = {}): Promise<boolean> {
-    return this.#named.remove(name, options);
+    return this.#connection.named.remove(name, options);
   }
 
   /** As `Cluster.members`. */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
-    return this.#named.members(options);
+    return this.#connection.named.members(options);
   }
 
   /** As `Cluster.spawn`, with the actor of this name in the option `actors`. */
@@ -126,7 +130,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     if (definition === undefined) throw optionInvalid('name', name, 'a key of the option actors');
     this.stopped.throwIfAborted();
     // The first client of a process makes its links.
-    const first = cluster.clientOf(this.#node, 0);
+    const first = this.#node.clients.of(0);
     if (options.handOver !== undefined) this.#handOvers.set(name, options.handOver);
     cluster.spawn(name, { definition, argument });
     const spawned = serviceActorsOf(
@@ -149,20 +153,16 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   /** As `Cluster.backup`, into a folder of `fileSystem`, such as a `MemoryFileSystem`: no real disk answers here. */
   backup(fileSystem: FileSystem, folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
     const { cluster, memories } = this.#run;
-    const { clock, random, runtime } = this.#node;
+    const { random, runtime } = this.#node;
     const parts = {
       clusterId: cluster.clusterId,
       groups: 1,
       fileSystem,
-      clock,
       stopped: this.stopped,
       nonce: () => `${random.next()} ${random.next()}`,
       memories: async () =>
         new Map([...memories.values(), memories.get(this.name) ?? []].flatMap((saves) => [...saves])),
-      named: this.#named,
-      client: (group: number) => cluster.clientOf(this.#node, group),
-      nodes: () => cluster.members,
-      nodeActor: (node: NodeId) => runtime.ref(`${node}/${nodeActorName}`),
+      ...this.#connection.reach(runtime),
     };
     return backUp(parts, folder, options);
   }
@@ -171,36 +171,5 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   async sleep(durationMs: number): Promise<void> {
     if (!(durationMs >= 0)) throw optionInvalid('durationMs', durationMs, 'a number of milliseconds >= 0');
     await new Promise<void>((resolve) => this.clock.after(durationMs, resolve));
-  }
-
-  #group<G extends AnyDefinition>(number: number): GroupCalls<G> {
-    let group = this.#groups.get(number);
-    if (group === undefined) {
-      const client = this.#run.cluster.clientOf(this.#node, number);
-      if (number === 0) client.callUnder(this.#version);
-      const session = client.lastingSession();
-      group = {
-        propose: (command, options) => session.propose(command, options),
-        query: (query, options) => session.query(query, options),
-        session: (name) => client.session(name),
-        status: () => {
-          const { orders, lifecycle } = this.#run.app;
-          return statusOf(
-            client,
-            { ...orders.identity, epoch: 1 },
-            lifecycle,
-            this.#named.placementOf(number),
-          );
-        },
-        reconfigure: async (given, options = {}) => {
-          const order = withAlgorithmSource(given);
-          return this.#named.placementOf(number) === undefined
-            ? this.#run.app.orders.reconfigureGroup(number, order, options)
-            : this.#named.placed.reconfigure(number, order, options);
-        },
-      };
-      this.#groups.set(number, group);
-    }
-    return group;
   }
 }

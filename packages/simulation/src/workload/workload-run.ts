@@ -1,38 +1,24 @@
 /** The parts of one run of `simulateCluster`: the cluster, its clients, the faults of the seed and the checks. */
 
 import { setMaxListeners } from 'node:events';
-import {
-  defaultTuning,
-  type HandOverStep,
-  type MemorySaving,
-  type ReplicaTuning,
-  type ServiceActorDefinition,
-} from '@quorate/consensus';
+import { defaultTuning, type HandOverStep, type MemorySaving, type ReplicaTuning, type ServiceActorDefinition } from '@quorate/consensus';
 import type { AnyDefinition } from '@quorate/consensus/internal';
-import {
-  CodedError,
-  checkName,
-  errorToData,
-  invariant,
-  type NodeId,
-  optionInvalid,
-  type Random,
-  seededRandom,
-} from '@quorate/core';
+import { CodedError, checkName, errorToData, invariant, type NodeId, optionInvalid, type Random, seededRandom } from '@quorate/core';
 import { algorithmSource, loadSimulatedProtocol } from '../algorithms.ts';
 import { calmable, calmNetwork, drawCircumstances } from '../cluster/circumstances.ts';
-import { FaultInjector } from '../cluster/fault-injector.ts';
+import type { FaultInjector } from '../cluster/fault-injector.ts';
 import { drawFaultPlan, type StrikeKind } from '../cluster/fault-plan.ts';
 import { describeReplicas, haveAllApplied } from '../cluster/run-judgement.ts';
 import { runPhase } from '../cluster/run-phase.ts';
-import { SafetyWatch } from '../cluster/safety-watch.ts';
+import type { SafetyWatch } from '../cluster/safety-watch.ts';
 import { appName, SimulatedApp } from '../cluster/simulated-app.ts';
-import { type ClientNode, memberNames, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import { type ClientNode, memberNames, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import { Trace } from '../cluster/trace.ts';
 import { VirtualTime } from '../cluster/virtual-time.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
 import { type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
 import { Releases } from './releases.ts';
+import { watchedCluster } from '../cluster/watched-cluster.ts';
 
 /** The time without faults between two plans, in which a workload gets on. */
 const betweenPlansMs = 1_500;
@@ -88,23 +74,27 @@ export class WorkloadRun {
     this.releases = new Releases(options);
     this.actors = new Map(Object.entries(options.actors ?? {}));
     this.#strikeKinds = faults === true ? workloadStrikeKinds : faults || [];
-    const { tuning, clockRates, datasyncMs, tellsOfExits, networkConditions } = drawCircumstances(
-      this.random.fork('circumstances'),
-      calm,
-    );
+    const circumstances = drawCircumstances(this.random.fork('circumstances'), calm);
+    const { tuning, clockRates, networkConditions } = circumstances;
     // Limits that refuse commands stay as in production: the small ones of a seed suit only the smallest commands.
     this.#tuning = { ...tuning, uncommittedBytesMax: defaultTuning.uncommittedBytesMax, ...options.tuning };
     this.#leaseTime = new LeaseTimeWatch(time);
     const clockRateOf = (name: NodeId): number =>
       isOfApp(name) ? 1 : (clockRates[seededRandom(seed).fork(name).below(clockRates.length)] as number);
-    this.cluster = new SimulatedCluster({
+    const { cluster, injector, safety } = watchedCluster({
       time,
       random: this.random.fork('cluster'),
       trace: this.trace,
       algorithm,
       members: memberNames(nodes),
-      latency: { writeMs: [0.01, 0.1], datasyncMs, slowRate: 0.01 },
-      tellsOfExits,
+      circumstances,
+      struckGroup: () => this.#struckGroup,
+      faults: {
+        clients: this.#clientNames,
+        networkConditions,
+        revive: (node) => this.app.revive(node),
+        restartClient: () => invariant(false, 'the seed restarts no client of a workload'),
+      },
       clockRateOf,
       failed: (node, error) => this.#failed(node, error),
       modulesOf: (node) => {
@@ -122,19 +112,9 @@ export class WorkloadRun {
         },
       },
     });
-    this.cluster.network.setNetworkConditions(networkConditions);
-    this.injector = new FaultInjector({
-      cluster: this.cluster,
-      time,
-      clients: this.#clientNames,
-      leader: () => this.cluster.leader(this.#struckGroup),
-      networkConditions,
-      revive: (node) => this.app.revive(node),
-      restartClient: () => invariant(false, 'the seed restarts no client of a workload'),
-    });
-    this.#safety = new SafetyWatch(this.cluster, ({ node }, group) => {
-      if (group === this.#struckGroup) this.injector.leaderSeen(node);
-    });
+    this.cluster = cluster;
+    this.injector = injector;
+    this.#safety = safety;
   }
 
   get app(): SimulatedApp {
@@ -215,7 +195,7 @@ export class WorkloadRun {
     for (const { clock, clients, stopping } of this.clients.values()) {
       clock.whenRunning(() => {
         stopping.abort(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
-        for (const client of clients.values()) client.stop();
+        for (const client of clients.started.values()) client.stop();
       });
     }
     const { cluster } = this;
@@ -292,7 +272,6 @@ export class WorkloadRun {
   }
 
   #failed(node: NodeId, error: unknown): void {
-    if (this.injector.explains(node, error)) return;
     const { code, message } = errorToData(error);
     this.#failure ??= `${node} stopped with ${code}: ${message}`;
   }

@@ -1,6 +1,6 @@
 /** The events of a cluster, and how the reports of its nodes become events. */
 import { callApart, type ErrorCode, type Log, type LogFields, messageOf, silentLog } from '@quorate/core';
-import type { GroupClientsParts } from '../../groups/group-clients.ts';
+import type { AppClientsParts } from '../app-clients.ts';
 
 /** The group that an event is about. */
 interface OfGroup {
@@ -28,6 +28,8 @@ export interface ClusterEvents {
   warning: [{ readonly message: string }];
 }
 
+export type Emit = <Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]) => void;
+
 /** Turns the warnings of the nodes into the cluster's `warning` event. */
 export function warningsOnly(tell: (node: string, message: string) => void): Log {
   const warn = (line: string, { node, ...fields }: LogFields = {}): void => {
@@ -53,9 +55,9 @@ export function tellListeners<Name extends keyof ClusterEvents>(
 
 /** Turns the status reports of replicas into events of the cluster. */
 export function statusEvents(
-  emit: <Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]) => void,
+  emit: Emit,
   nameOf: (group: number) => string | undefined,
-): Pick<GroupClientsParts, 'onStatus' | 'onLeader'> {
+): Pick<AppClientsParts, 'onStatus' | 'onLeader'> {
   const failed = new Set<string>();
   const ofGroup = (group: number): OfGroup => {
     const name = nameOf(group);

@@ -9,6 +9,7 @@ import {
   type NodeId,
   onAbort,
 } from '@quorate/core';
+import type { Traffic } from '../../client/traffic.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import { nodeActorName } from '../../format/names.ts';
 import type { NodeMetrics, NodeReports, OperationMetrics, ReportMessage } from '../../format/node-message.ts';
@@ -40,6 +41,7 @@ export interface ClusterMonitorParts {
   readonly system: Pick<ActorSystem, 'local' | 'on'>;
   readonly clock: Clock;
   readonly clients: GroupClients;
+  readonly traffic: Traffic;
   readonly lifecycle: Pick<Nodes, 'nodes' | 'isOpen' | 'outageOf'>;
   readonly nameOf: (group: number) => string | undefined;
   /** Of the group's state machine, as the app has it. */
@@ -71,10 +73,10 @@ export class ClusterMonitor {
 
   /** See `Cluster.metrics`. */
   async metrics(options: CallOptions): Promise<ClusterMetrics> {
-    const { clients, clock } = this.#parts;
+    const { clients, traffic, clock } = this.#parts;
     const withinMs = withinMsOf(options);
     const answers = [...(await this.#unlessEnded(options, () => this.#askNodes('report-metrics', withinMs)))];
-    const { commands, reads, commandsInFlight, elections } = clients.traffic;
+    const { commands, reads, commandsInFlight, elections } = traffic;
     return {
       commands: commands.read(clock.nowMs()),
       reads: reads.read(clock.nowMs()),
