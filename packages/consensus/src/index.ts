@@ -15,10 +15,10 @@ export type {
 export type { RestoreSummary } from './cluster/backup/restore.ts';
 export { Cluster } from './cluster/cluster.ts';
 export { type ControlledService, registerService } from './cluster/controller.ts';
-export type { ClusterFaults, LinkFault } from './cluster/faults.ts';
 export { inspectDirectory } from './cluster/inspection/inspect-directory.ts';
 export type { DirectoryReport } from './cluster/inspection/report.ts';
-export { registerStateMachine } from './cluster/machine-modules.ts';
+export type { ClusterFaults, LinkFault } from './cluster/local/faults.ts';
+export { registerStateMachine } from './cluster/local/machine-modules.ts';
 export type { ClusterEvents } from './cluster/monitoring/cluster-events.ts';
 export type { ClusterHealth } from './cluster/monitoring/cluster-health.ts';
 export type { ClusterLogger } from './cluster/monitoring/cluster-log.ts';

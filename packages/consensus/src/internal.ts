@@ -8,9 +8,9 @@ export { defaultSessionLimitsOfClient, type SessionLimitsOfClient } from './clie
 export { timeoutMsOf } from './client/waiting-call.ts';
 export { backUp } from './cluster/backup/back-up.ts';
 export { Controller } from './cluster/controller.ts';
-export { nodeArgument } from './cluster/node-argument.ts';
-export { NodeLifecycle } from './cluster/node-lifecycle.ts';
-export { checkSpawn } from './cluster/service-spawner.ts';
+export { nodeArgument } from './cluster/local/node-argument.ts';
+export { NodeLifecycle } from './cluster/local/node-lifecycle.ts';
+export { checkSpawn } from './cluster/local/service-spawner.ts';
 export type { FirstEpoch } from './format/epoch.ts';
 export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/message.ts';
 export { decodeClientMessage, decodeReplicaMessage } from './format/message-codec.ts';

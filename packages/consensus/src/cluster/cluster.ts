@@ -45,11 +45,12 @@ import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
 import type { BackupOptions, RestoreOptions } from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
-import type { LockedStorage } from './cluster-lock.ts';
-import { lockStorage } from './cluster-lock.ts';
 import { Controller } from './controller.ts';
-import type { ClusterFaults } from './faults.ts';
+import type { LockedStorage } from './local/cluster-lock.ts';
+import { lockStorage } from './local/cluster-lock.ts';
+import type { ClusterFaults } from './local/faults.ts';
 import { LocalNodes } from './local/local-nodes.ts';
+import { settleMsOf } from './local/saving-control.ts';
 import {
   type ClusterEvents,
   statusEvents,
@@ -60,7 +61,6 @@ import type { ClusterHealth } from './monitoring/cluster-health.ts';
 import { logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
-import { settleMsOf } from './saving-control.ts';
 
 interface Parts {
   readonly system: ActorSystem;

@@ -4,7 +4,7 @@ import type { DiskConditions } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
 import { queryOptionNames } from '../../src/client/queries.ts';
 import { type CallOptions, timeoutMsOf } from '../../src/client/waiting-call.ts';
-import { checkDiskConditions } from '../../src/cluster/faults.ts';
+import { checkDiskConditions } from '../../src/cluster/local/faults.ts';
 import { scriptedNodes } from '../cluster/scripted-nodes.ts';
 
 /** The refused option, or the other outcome. */

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeId } from '@quorate/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { lockStorage, releaseAfter } from '../../src/cluster/cluster-lock.ts';
+import { lockStorage, releaseAfter } from '../../src/cluster/local/cluster-lock.ts';
 import { checkOptions } from '../../src/cluster/options.ts';
 
 let directory: string;

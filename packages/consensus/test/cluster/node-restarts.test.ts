@@ -2,7 +2,11 @@
 import { CodedError, type ErrorCode, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { manualClock } from '../../../core/test/manual-clock.ts';
-import { type GivenUpNode, NodeRestarts, type NodeRestartsParts } from '../../src/cluster/node-restarts.ts';
+import {
+  type GivenUpNode,
+  NodeRestarts,
+  type NodeRestartsParts,
+} from '../../src/cluster/local/node-restarts.ts';
 import { checkRestart, type RestartOptions } from '../../src/cluster/restart-options.ts';
 
 const a = 'a' as NodeId;

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { CodedError, type ErrorCode, type NodeId, seededRandom, systemClock } from '@quorate/core';
 import { MemoryFileSystem, openNodeDirectory, readNodeDirectory } from '@quorate/storage';
 import type { CallOptions } from '../../src/client/waiting-call.ts';
-import { NodeLifecycle } from '../../src/cluster/node-lifecycle.ts';
+import { NodeLifecycle } from '../../src/cluster/local/node-lifecycle.ts';
 import type { EpochChange, ReplicaStatus } from '../../src/format/message.ts';
 import { type ClusterIdentity, openClusterDirectory } from '../../src/membership/cluster-directory.ts';
 import { ClusterRecord } from '../../src/membership/cluster-record.ts';

@@ -24,6 +24,7 @@ import type { NetworkCounts } from '../cluster/simulated-network.ts';
 import type { SimulatedNode } from '../cluster/simulated-node.ts';
 import { Trace } from '../cluster/trace.ts';
 import { VirtualTime } from '../cluster/virtual-time.ts';
+import { type WatchedCluster, watchedCluster } from '../cluster/watched-cluster.ts';
 import { checkLinearizability } from '../history/linearizability.ts';
 import { AppliedOrder } from './applied-order.ts';
 import { IdleGroups, isForIdleGroup } from './idle-groups.ts';
@@ -31,7 +32,6 @@ import { observedRegisters } from './observed-registers.ts';
 import { noOrders, Operator, type OrderCounts } from './operator.ts';
 import { plant } from './planted-bugs.ts';
 import { type CountsByLevel, SimulatedWorkload } from './simulated-workload.ts';
-import { type WatchedCluster, watchedCluster } from '../cluster/watched-cluster.ts';
 
 /** One seed, and what to do otherwise than it says. Equal options give equal runs, on every machine. */
 export interface SimulationOptions {

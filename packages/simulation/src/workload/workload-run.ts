@@ -1,9 +1,24 @@
 /** The parts of one run of `simulateCluster`: the cluster, its clients, the faults of the seed and the checks. */
 
 import { setMaxListeners } from 'node:events';
-import { defaultTuning, type HandOverStep, type MemorySaving, type ReplicaTuning, type ServiceActorDefinition } from '@quorate/consensus';
+import {
+  defaultTuning,
+  type HandOverStep,
+  type MemorySaving,
+  type ReplicaTuning,
+  type ServiceActorDefinition,
+} from '@quorate/consensus';
 import type { AnyDefinition } from '@quorate/consensus/internal';
-import { CodedError, checkName, errorToData, invariant, type NodeId, optionInvalid, type Random, seededRandom } from '@quorate/core';
+import {
+  CodedError,
+  checkName,
+  errorToData,
+  invariant,
+  type NodeId,
+  optionInvalid,
+  type Random,
+  seededRandom,
+} from '@quorate/core';
 import { algorithmSource, loadSimulatedProtocol } from '../algorithms.ts';
 import { calmable, calmNetwork, drawCircumstances } from '../cluster/circumstances.ts';
 import type { FaultInjector } from '../cluster/fault-injector.ts';
@@ -15,10 +30,10 @@ import { appName, SimulatedApp } from '../cluster/simulated-app.ts';
 import { type ClientNode, memberNames, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import { Trace } from '../cluster/trace.ts';
 import { VirtualTime } from '../cluster/virtual-time.ts';
+import { watchedCluster } from '../cluster/watched-cluster.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
 import { type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
 import { Releases } from './releases.ts';
-import { watchedCluster } from '../cluster/watched-cluster.ts';
 
 /** The time without faults between two plans, in which a workload gets on. */
 const betweenPlansMs = 1_500;

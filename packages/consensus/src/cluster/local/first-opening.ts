@@ -5,9 +5,9 @@ import { isMismatch } from '../../format/mismatch.ts';
 import type { ClusterIdentity } from '../../membership/cluster-directory.ts';
 import { nonVotingWarning } from '../../membership/non-voting.ts';
 import { majoritySize } from '../../quorum/majority.ts';
-import { beginsWithoutVote } from '../node-argument.ts';
 import type { CheckedOptions } from '../options.ts';
-import { openedInTime, requireOpened } from '../start-timeout.ts';
+import { beginsWithoutVote } from './node-argument.ts';
+import { openedInTime, requireOpened } from './start-timeout.ts';
 
 export interface OpeningParts {
   readonly nodes: readonly NodeId[];

@@ -11,18 +11,18 @@ import type { HandOverStep } from '../../groups/service-hand-over.ts';
 import { ClusterRecord } from '../../membership/cluster-record.ts';
 import { EpochControl } from '../../membership/epoch-control.ts';
 import { ServiceMemories } from '../backup/service-memories.ts';
-import { type LockedStorage, releaseAfter } from '../cluster-lock.ts';
-import { ClusterFaults } from '../faults.ts';
-import { MachineModules } from '../machine-modules.ts';
 import type { Emit } from '../monitoring/cluster-events.ts';
-import { nodeArgument } from '../node-argument.ts';
-import { NodeLifecycle } from '../node-lifecycle.ts';
-import { NodeRestarts, replacingInMemory } from '../node-restarts.ts';
 import type { CheckedOptions } from '../options.ts';
-import { SavingControl } from '../saving-control.ts';
-import { ServiceSpawner } from '../service-spawner.ts';
-import { StartDoubts } from '../start-doubts.ts';
+import { type LockedStorage, releaseAfter } from './cluster-lock.ts';
+import { ClusterFaults } from './faults.ts';
 import { joinerWarning, openNodes } from './first-opening.ts';
+import { MachineModules } from './machine-modules.ts';
+import { nodeArgument } from './node-argument.ts';
+import { NodeLifecycle } from './node-lifecycle.ts';
+import { NodeRestarts, replacingInMemory } from './node-restarts.ts';
+import { SavingControl } from './saving-control.ts';
+import { ServiceSpawner } from './service-spawner.ts';
+import { StartDoubts } from './start-doubts.ts';
 
 export interface LocalNodesParts {
   readonly system: ActorSystem;

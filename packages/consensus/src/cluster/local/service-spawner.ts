@@ -13,14 +13,14 @@ import {
   systemClock,
   valueLimits,
 } from '@quorate/core';
-import { type CallOptions, requireEncodable, timeoutMsOf } from '../client/waiting-call.ts';
-import type { SpawnMessage } from '../format/node-message.ts';
-import { AdminOperations } from '../groups/admin-operation.ts';
-import { type ServiceActors, type SpawnServiceOptions, serviceActorsOf } from '../groups/service-actor.ts';
-import type { HandOverStep } from '../groups/service-hand-over.ts';
+import { type CallOptions, requireEncodable, timeoutMsOf } from '../../client/waiting-call.ts';
+import type { SpawnMessage } from '../../format/node-message.ts';
+import { AdminOperations } from '../../groups/admin-operation.ts';
+import { type ServiceActors, type SpawnServiceOptions, serviceActorsOf } from '../../groups/service-actor.ts';
+import type { HandOverStep } from '../../groups/service-hand-over.ts';
+import type { ServiceMemories } from '../backup/service-memories.ts';
+import { checkModule } from '../options.ts';
 import { askNode } from './ask-node.ts';
-import type { ServiceMemories } from './backup/service-memories.ts';
-import { checkModule } from './options.ts';
 
 export interface ServiceSpawnerParts {
   readonly system: Pick<ActorSystem, 'local' | 'isUp'>;

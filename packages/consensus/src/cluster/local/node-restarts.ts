@@ -4,11 +4,11 @@
  * It never ends a thread by itself. A replica that has failed in a living thread waits for an operator.
  */
 import { type Clock, type ErrorCode, messageOf, type NodeId, type Timer } from '@quorate/core';
-import type { EpochControl } from '../membership/epoch-control.ts';
-import { majoritySize } from '../quorum/majority.ts';
-import type { ClusterEvents } from './monitoring/cluster-events.ts';
+import type { EpochControl } from '../../membership/epoch-control.ts';
+import { majoritySize } from '../../quorum/majority.ts';
+import type { ClusterEvents } from '../monitoring/cluster-events.ts';
+import type { RestartOptions } from '../restart-options.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
-import type { RestartOptions } from './restart-options.ts';
 
 /** A dead node for which no further attempt is made. */
 export type GivenUpNode = ClusterEvents['node-given-up'][0];

@@ -5,10 +5,10 @@
  */
 import { join } from 'node:path';
 import type { NodeId } from '@quorate/core';
-import type { FirstEpoch } from '../format/epoch.ts';
-import type { NodeArgument } from '../format/node-message.ts';
-import type { ClusterIdentity } from '../membership/cluster-directory.ts';
-import type { CheckedOptions } from './options.ts';
+import type { FirstEpoch } from '../../format/epoch.ts';
+import type { NodeArgument } from '../../format/node-message.ts';
+import type { ClusterIdentity } from '../../membership/cluster-directory.ts';
+import type { CheckedOptions } from '../options.ts';
 
 /**
  * Whether a blank node begins as a learner. That holds for a joining node, and for a member of a later epoch whose disk

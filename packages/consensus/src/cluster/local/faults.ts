@@ -14,8 +14,8 @@ import {
   systemClock,
 } from '@quorate/core';
 import type { DiskConditions, DiskOperationKind, FaultErrno } from '@quorate/storage';
-import { clientNodeName, nodeActorName } from '../format/names.ts';
-import type { DiskFaultMessage } from '../format/node-message.ts';
+import { clientNodeName, nodeActorName } from '../../format/names.ts';
+import type { DiskFaultMessage } from '../../format/node-message.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
 import type { NodeRestarts } from './node-restarts.ts';
 

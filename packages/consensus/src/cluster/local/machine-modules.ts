@@ -3,10 +3,10 @@
  * differ between machines. Modules are loaded by the nodes, and never in the app's thread.
  */
 import { type ActorSystem, checkName, inTime, type NodeId, optionInvalid, systemClock } from '@quorate/core';
-import type { MachineMessage } from '../format/node-message.ts';
-import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
+import type { MachineMessage } from '../../format/node-message.ts';
+import type { GroupMachine, GroupMachines } from '../../groups/named-groups.ts';
+import { type CheckedOptions, checkModule } from '../options.ts';
 import { askNode } from './ask-node.ts';
-import { type CheckedOptions, checkModule } from './options.ts';
 
 const registered = new Map<string, string>();
 

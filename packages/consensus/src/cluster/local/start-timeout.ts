@@ -3,7 +3,7 @@
  * other nodes from serving nor block the app for ever.
  */
 import { atDeadline, type Clock, CodedError, type ErrorCode, hasCode, type Timer } from '@quorate/core';
-import { isMismatch } from '../format/mismatch.ts';
+import { isMismatch } from '../../format/mismatch.ts';
 
 /** A node that is opening. */
 export interface Opening {

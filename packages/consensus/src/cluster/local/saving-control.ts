@@ -1,9 +1,9 @@
 /** Tells the nodes that the start of the cluster has succeeded, and that it is about to stop: see `node-saving.ts`. */
 import type { ActorSystem, NodeId } from '@quorate/core';
-import { nodeActorName } from '../format/names.ts';
-import type { SavingMessage } from '../format/node-message.ts';
+import { nodeActorName } from '../../format/names.ts';
+import type { SavingMessage } from '../../format/node-message.ts';
+import type { CheckedOptions } from '../options.ts';
 import { askNode } from './ask-node.ts';
-import type { CheckedOptions } from './options.ts';
 
 type StopOptions = Pick<CheckedOptions, 'storage' | 'stopTimeoutMs' | 'tuning'>;
 

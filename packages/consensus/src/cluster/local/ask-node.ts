@@ -1,7 +1,7 @@
 /** Asks the actor of a node until it answers, because it may not be open yet, and a link with faults loses messages. */
 import { type ActorSystem, hasCode, type NodeId, systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { nodeActorName } from '../format/names.ts';
+import { nodeActorName } from '../../format/names.ts';
 
 export interface Asking {
   readonly system: Pick<ActorSystem, 'local'>;

@@ -11,8 +11,8 @@ import {
   nodesOf,
   openClusterDirectory,
   withdrawIdentity,
-} from '../membership/cluster-directory.ts';
-import type { CheckedOptions } from './options.ts';
+} from '../../membership/cluster-directory.ts';
+import type { CheckedOptions } from '../options.ts';
 
 export interface LockedStorage {
   /** The storage with its real path, which no later change of a symbolic link can redirect. */

@@ -15,11 +15,11 @@ import {
   type NodeId,
 } from '@quorate/core';
 import { eachOf, failureIn } from '@quorate/core/internal';
-import { type AdminOperation, blankMember } from '../groups/admin-operation.ts';
-import { nodesOf, setFolderAside } from '../membership/cluster-directory.ts';
-import type { ClusterRecord, ClusterStorage } from '../membership/cluster-record.ts';
-import { withoutKeys } from '../membership/cluster-record.ts';
-import type { Failure, Nodes } from '../membership/nodes.ts';
+import { type AdminOperation, blankMember } from '../../groups/admin-operation.ts';
+import { nodesOf, setFolderAside } from '../../membership/cluster-directory.ts';
+import type { ClusterRecord, ClusterStorage } from '../../membership/cluster-record.ts';
+import { withoutKeys } from '../../membership/cluster-record.ts';
+import type { Failure, Nodes } from '../../membership/nodes.ts';
 
 export interface NodeLifecycleParts {
   readonly system: Pick<ActorSystem, 'nodes' | 'isUp' | 'kill' | 'restart' | 'addNode' | 'removeNode'>;
