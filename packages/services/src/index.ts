@@ -1,4 +1,9 @@
-/** The public surface of `@quorate/services`. */
+/**
+ * The built-in services: a key-value store, locks, a name service, file storage, jobs and an eventually
+ * consistent store, as well as consistent hashing and load balancing.
+ *
+ * @module
+ */
 
 export { availableActor, availableActorName } from './available/actor.ts';
 export {

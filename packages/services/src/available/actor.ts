@@ -1,4 +1,4 @@
-/** The actor of `AvailableKv` on each node: a copy of all keys in memory, which answers without asking anybody. */
+/** The actor of `AvailableKv` on each node. It keeps all keys in memory and responds without a quorum. */
 import { defineServiceActor, type ServiceActorDefinition, type ServiceContext } from '@quorate/consensus';
 import { type ActorRef, nodeOf } from '@quorate/core';
 import { AntiEntropy, comparePeriodMs } from './anti-entropy.ts';
@@ -8,10 +8,10 @@ import { answerTransfer } from './pages.ts';
 import { Store, tables } from './store.ts';
 import { Writer } from './writer.ts';
 
-/** A read ends with the value that reaches this. Only values written side by side can be more. */
+/** A read stops after the value that reaches this size. Only concurrent writes can make a key larger. */
 const readBytesMax = 8 * 2 ** 20;
 
-/** So many tombstones are dropped in one turn, so that the node's thread stays responsive. */
+/** Limits the tombstones that are dropped in one turn, so that the node's thread stays responsive. */
 const dropsMax = 4_096;
 
 export class AvailableNode {
@@ -107,10 +107,13 @@ export class AvailableNode {
   }
 }
 
-/** The name under which `AvailableKv` spawns its actor. */
+/** The name under which {@link AvailableKv} spawns its actor. */
 export const availableActorName = 'quorate-available';
 
-/** For the option `actors` of a simulated cluster, under {@link availableActorName}. */
+/**
+ * The actor that stores the keys of {@link AvailableKv} on each node. You need it only for a simulated
+ * cluster: pass `actors: { [availableActorName]: availableActor }`.
+ */
 export const availableActor: ServiceActorDefinition<Request> = defineServiceActor<Request, unknown>(
   (context) => new AvailableNode(context),
   { accepts: anyRequest },

@@ -1,4 +1,4 @@
-/** The store that answers without a quorum, as the app uses it. */
+/** The public API of the store that works without a quorum. */
 import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
 import { CodedError, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
@@ -16,23 +16,32 @@ import { nextPutId } from './put-id.ts';
 import { untilAllHavePulled } from './sync.ts';
 import { parseVersion, versionOf } from './version.ts';
 
-/** Who answers a call. */
+/** Options for {@link AvailableKv.get}. */
 export interface AvailableReadOptions extends CallOptions {
-  /** Only this node is asked. Default: any that answers. */
+  /** Sends the call only to this node. By default, the client uses any node that responds. */
   readonly node?: string | undefined;
 }
 
-/** What a write replaces. */
+/** Options for {@link AvailableKv.put} and {@link AvailableKv.delete}. */
 export interface AvailableWriteOptions extends AvailableReadOptions {
-  /** Of a `get` of the same key: the values that it gave go, and all others stay. */
+  /**
+   * The version from an earlier `get` of the same key. The write removes the values that this `get` returned,
+   * and keeps all others.
+   */
   readonly version?: string | undefined;
 }
 
-/** What one node has under a key. */
+/** The values that one node has for a key, as returned by {@link AvailableKv.get}. */
 export interface Versioned<T> {
-  /** None if the key does not exist; several if none of them replaced the others. Newest first. */
+  /**
+   * The values, newest first. Empty if the key does not exist. There are several (siblings) if none of the
+   * writes replaced the others.
+   */
   readonly values: T[];
-  /** Opaque text that is safe in JSON and in a URL. */
+  /**
+   * Pass this to `put` or `delete` to replace these values. It is an opaque string that is safe in JSON and
+   * URLs.
+   */
   readonly version: string;
 }
 
@@ -57,15 +66,42 @@ async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<S
 }
 
 /**
- * Keys and values as in `Kv`, in the memory of every node and without consensus: one living node is enough. Beside their
- * own errors, all calls throw `ERR_OPTION_INVALID` before anything is sent, `ERR_ASK_TIMEOUT` if no node answers in time,
- * `ERR_ABORTED` and `ERR_STOPPED`; none of these has had an effect.
+ * An eventually consistent key-value store that keeps working as long as one node is reachable. It does not
+ * use consensus: every node keeps a copy of all keys and accepts writes independently. A read can be stale,
+ * and can return several values for your app to merge.
+ *
+ * The data is kept only in memory, and is lost when the cluster stops. Keys and values have the same limits
+ * as in {@link Kv}.
+ *
+ * Calls other than `sync` time out after 5 seconds. Besides the errors listed for each method, they can fail
+ * with these, after which the call has had no effect:
+ *
+ * - `ERR_OPTION_INVALID`: an argument is invalid. Nothing was sent.
+ * - `ERR_ASK_TIMEOUT`: no node responded in time.
+ * - `ERR_ABORTED`: `signal` aborted.
+ * - `ERR_STOPPED`: this object is closed, or the cluster has stopped.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'quorate';
+ * import { AvailableKv } from 'quorate/services';
+ *
+ * await using cluster = await Cluster.start({ nodes: 3, storage: { directory: './data' } });
+ * await using available = await AvailableKv.open(cluster);
+ *
+ * const { values, version } = await available.get<string[]>('cart');
+ * const merged = new Set([...values.flat(), 'pen']);
+ * await available.put('cart', [...merged], { version }); // replaces the values that were read
+ * ```
  */
 export class AvailableKv implements AsyncDisposable {
   readonly #lifetime: Lifetime<ActorSource>;
   readonly #calls: NodeCalls;
 
-  /** A cluster has one such store, which lasts until the cluster stops. The first call after a restore loads its keys. */
+  /**
+   * Opens the store. A cluster has one, which lasts until the cluster stops. After a backup has been
+   * restored, the first call loads the saved keys.
+   */
   static async open(cluster: ActorSource, options: CallOptions = {}): Promise<AvailableKv> {
     using call = openingCall(cluster, options, allowed.plain);
     if (typeof cluster.spawn !== 'function') throw invalid('cluster', cluster, 'one that has `spawn`');
@@ -84,7 +120,14 @@ export class AvailableKv implements AsyncDisposable {
     this.#calls = calls;
   }
 
-  /** What one node has; others may have newer values. */
+  /**
+   * Reads a key from one node. Other nodes may have newer values.
+   *
+   * @example
+   * ```ts
+   * const { values, version } = await available.get<string[]>('cart', { node: 'a' });
+   * ```
+   */
   async get<T = unknown>(key: string, options: AvailableReadOptions = {}): Promise<Versioned<T>> {
     using call = this.#callFor(key, options, allowed.read);
     const { node } = options;
@@ -95,8 +138,18 @@ export class AvailableKv implements AsyncDisposable {
   }
 
   /**
-   * Resolves when one node has the value in its memory. Without `version` it replaces nothing.
-   * @throws CodedError `ERR_CONFLICT` if it replaces nothing and the key has 100 values or 8 MiB; `ERR_OUTCOME_UNKNOWN`
+   * Writes a value. Resolves once one node has it in memory. Without `version`, the write replaces nothing
+   * and adds a sibling to the existing values.
+   *
+   * @throws `ERR_CONFLICT` if the write replaces nothing and the key would exceed 100 values or 8 MiB.
+   * @throws `ERR_OUTCOME_UNKNOWN` if the write was sent but not answered. It may have been applied, but at
+   *   most once.
+   *
+   * @example
+   * ```ts
+   * const { version } = await available.get('status/ann');
+   * await available.put('status/ann', 'online', { version });
+   * ```
    */
   async put(key: string, value: unknown, options: AvailableWriteOptions = {}): Promise<void> {
     using call = this.#callFor(key, options, allowed.write);
@@ -118,8 +171,16 @@ export class AvailableKv implements AsyncDisposable {
   }
 
   /**
-   * Removes the values of `version`; without it, those that the answering node has.
-   * @throws CodedError ERR_OUTCOME_UNKNOWN
+   * Removes the values that were read with `version`. Without `version`, it removes the values that the
+   * responding node has.
+   *
+   * @throws `ERR_OUTCOME_UNKNOWN` if the deletion was sent but not answered.
+   *
+   * @example
+   * ```ts
+   * const { version } = await available.get('cart');
+   * await available.delete('cart', { version }); // keeps values that were put after the read
+   * ```
    */
   async delete(key: string, options: AvailableWriteOptions = {}): Promise<void> {
     using call = this.#callFor(key, options, allowed.write);
@@ -130,7 +191,16 @@ export class AvailableKv implements AsyncDisposable {
     );
   }
 
-  /** Resolves when every node has all that any node had at the call. It needs all of them, and has no deadline unless given one. */
+  /**
+   * Waits until every node has everything that any node had at the time of the call. All nodes must be
+   * reachable. There is no default timeout.
+   *
+   * @example
+   * ```ts
+   * await available.put('cart', ['pen']);
+   * await available.sync({ timeoutMs: 10_000 }); // every node now has the write
+   * ```
+   */
   async sync(options: CallOptions = {}): Promise<void> {
     this.#lifetime.admit(options, allowed.plain);
     using call = this.#lifetime.call(options);
@@ -141,11 +211,12 @@ export class AvailableKv implements AsyncDisposable {
     for (const [node, writtenMs] of latest) if (writtenMs <= beganMs) latest.delete(node);
   }
 
-  /** Ends the calls that are under way. The data stays on the nodes. */
+  /** Closes this object and ends its calls in flight. The data stays on the nodes. */
   async close(): Promise<void> {
     this.#lifetime.close();
   }
 
+  /** Calls {@link close}. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#lifetime.dispose();
     return this.close();

@@ -3,15 +3,23 @@ import type { CallOptions } from '@quorate/consensus';
 import { checkName, checkWhole, invalid } from '../limits.ts';
 import { type Conditions, noConditions } from '../message.ts';
 
-/** A lock as a write names it: a `Lock`, or its name and token from elsewhere. */
+/**
+ * Identifies the lock that guards a write. Pass a {@link Lock}, or a name and token that you received from
+ * its holder.
+ */
 export interface LockToken {
+  /** The name of the lock. */
   readonly name: string;
+  /** The fencing token of the grant. */
   readonly token: number;
 }
 
-/** For a write that a lock guards. */
+/** Options for a write that can be guarded by a lock. */
 export interface GuardOptions extends CallOptions {
-  /** Checked in the command that writes: `ERR_LEASE_EXPIRED` if this lock is no longer held. */
+  /**
+   * Applies the write only if this lock is still held, and otherwise fails with `ERR_LEASE_EXPIRED`. The
+   * check and the write are atomic.
+   */
   readonly lock?: LockToken;
 }
 

@@ -1,12 +1,17 @@
-/** An entry as the app gets it. */
+/** The entries that reads return. */
 import type { EntryRow } from '../message.ts';
 import { fromStored } from '../value.ts';
 
-/** A key with its value. */
+/** A key with its value and revision. */
 export interface Entry<T = unknown> {
+  /** The key. */
   readonly key: string;
+  /** The decoded value. It is not checked against `T`. */
   readonly value: T;
-  /** Of the write that gave it this value. A later write to any key of its shard has a higher one. */
+  /**
+   * The revision of the write that set this value. Any later write in the same shard has a higher revision.
+   * Pass it as `ifRevision` for a compare-and-set.
+   */
   readonly revision: number;
 }
 

@@ -26,13 +26,19 @@ import { Batcher, type BatchOptions } from './batcher.ts';
 import { Call } from './call.ts';
 import { accepted, Outcome, type Receiver } from './outcome.ts';
 
-/** The name of the root group, and the key of the state machine. A shard's group has this name, a dash and its number. */
+/**
+ * The name of the services' root group, and the key under which their state machine is registered. The group
+ * of a shard has this name followed by a dash and the shard's number.
+ */
 export const servicesGroupName = 'quorate-services';
 
 // At the import, so that a cluster which is started later opens the group that its directory holds.
 registerStateMachine(servicesGroupName, new URL('../machine.js', import.meta.url));
 
-/** For the option `stateMachines` of a simulated cluster, which loads no modules. */
+/**
+ * The state machines that the services need. A simulated cluster does not load modules, so pass this as its
+ * `stateMachines` option.
+ */
 export const serviceStateMachines: Readonly<Record<string, StateMachineDefinition>> = {
   [servicesGroupName]: machine,
 };

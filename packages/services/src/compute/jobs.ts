@@ -1,4 +1,4 @@
-/** Jobs as the app uses them. */
+/** The public API of jobs. */
 import { createHash } from 'node:crypto';
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
@@ -18,26 +18,38 @@ import { modulePathOf } from './module-path.ts';
 import { type WorkerMessage, workersName } from './worker-actor.ts';
 import { settingsOf, type WorkerOptions } from './worker-settings.ts';
 
-/** How the workers are set up. */
+/** Options for {@link Jobs.open}. */
 export interface JobsOptions extends WorkerOptions, CallOptions {}
 
-/** What `run` and `map` share. They have no deadline unless one is given. */
+/** The options that {@link Jobs.run} and {@link Jobs.map} share. There is no default timeout. */
 export interface TaskOptions extends CallOptions {
-  /** How often a task that throws is tried again: 0 to 100. Default 3. The loss of its node does not count. */
+  /**
+   * How many times to retry a task that throws, from 0 to 100. Losing the node that runs the task does not
+   * use up a retry. Default: 3.
+   */
   readonly retries?: number;
-  /** Gets what a task gives to `progress`, and the place of its input. */
+  /**
+   * Receives the values that a task passes to {@link TaskContext.progress}, with the index of the task's
+   * input.
+   */
   onProgress?(value: unknown, index: number): void;
 }
 
-/** The options of `Jobs.run`. */
+/** Options for {@link Jobs.run}. */
 export interface RunOptions extends TaskOptions {
-  /** Calls with the same id share one job, which outlives its callers; its result or failure is kept for an hour. */
+  /**
+   * Deduplicates the job and makes it independent of its caller. All calls with the same id share one job,
+   * which keeps running when its callers are gone. Its result or failure is kept for one hour.
+   */
   readonly id?: string;
 }
 
-/** The options of `Jobs.map`. */
+/** Options for {@link Jobs.map}. */
 export interface MapOptions extends TaskOptions {
-  /** Default true. False: each result comes as soon as it is there. */
+  /**
+   * Whether results arrive in input order. With `false`, each result arrives as soon as it is ready. Default:
+   * `true`.
+   */
   readonly ordered?: boolean;
 }
 
@@ -47,12 +59,31 @@ const allowed = {
   map: optionNames('retries', 'onProgress', 'ordered'),
 };
 
-/** Long, since it only clears up after a dead caller. The holder need not give up first: the cluster says when it has ended. */
+/**
+ * The TTL is long because the lease only cleans up after a dead caller. The grace period is unlimited because
+ * the caller can wait for the cluster to report that the lease has ended.
+ */
 const callerLease = { ttlMs: 60_000, graceMs: Number.POSITIVE_INFINITY };
 
 /**
- * Runs tasks in threads beside the nodes. Inputs and results are MessagePack values of at most 1 MiB. The code of a task may
- * run more than once; its result and its puts count once.
+ * Runs tasks in worker threads on the nodes of the cluster. Failed tasks are retried, and the tasks of a lost
+ * node move to other nodes. Inputs and results are MessagePack values of up to 1 MiB.
+ *
+ * A task's code can run more than once, but its result and its `put` calls are applied exactly once. Any
+ * other side effect must be idempotent.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'quorate';
+ * import { Jobs } from 'quorate/services';
+ *
+ * await using cluster = await Cluster.start({ nodes: 3, storage: { directory: './data' } });
+ * await using jobs = await Jobs.open(cluster);
+ *
+ * // square.js: export default defineTask((n) => n * n);
+ * const square = new URL('./square.js', import.meta.url);
+ * console.log(await jobs.run<number>(square, 7)); // 49
+ * ```
  */
 export class Jobs implements AsyncDisposable {
   readonly #lifetime: Lifetime;
@@ -62,7 +93,17 @@ export class Jobs implements AsyncDisposable {
   #granting: Promise<LeaseKeeper> | undefined;
   #lastJob = 0;
 
-  /** Starts the workers of all nodes, which then serve until the cluster stops. */
+  /**
+   * Opens the job service. The first call starts a worker on every node, and the workers run until the
+   * cluster stops.
+   *
+   * @throws `ERR_OPTION_INVALID` if an option differs from the value that the first call set.
+   *
+   * @example
+   * ```ts
+   * const jobs = await Jobs.open(cluster, { concurrency: 2, heapMiB: 256 });
+   * ```
+   */
   static async open(cluster: ActorSource, options: JobsOptions = {}): Promise<Jobs> {
     using call = openingCall(cluster, options, allowed.open);
     if (typeof cluster.spawn !== 'function')
@@ -85,13 +126,25 @@ export class Jobs implements AsyncDisposable {
   }
 
   /**
-   * Runs the task once with this input. The signal cancels the job; so do the deadline and `close`, unless it has an id.
-   * @param task the module whose default export `defineTask` has made
-   * @throws CodedError
-   * - `ERR_TASK_FAILED`: every attempt failed; `cause` is what the last threw. `ERR_MODULE_INVALID`: it is no task.
-   * - `ERR_CONFLICT`: the job with this id has another task or input.
-   * - `ERR_ASK_TIMEOUT`, `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_LEASE_EXPIRED`: the task may have had its effect.
-   * - `ERR_OPTION_INVALID`, `ERR_OVERLOADED`.
+   * Runs a task with one input. There is no default timeout.
+   *
+   * Aborting `signal` cancels the job. A job without an `id` is also cancelled by the timeout and by
+   * {@link close}. After `ERR_ASK_TIMEOUT`, `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED` or
+   * `ERR_LEASE_EXPIRED`, the task may still have taken effect.
+   *
+   * @param task The URL of a module whose default export was created by {@link defineTask}.
+   * @returns The result of the task.
+   * @throws `ERR_TASK_FAILED` if every attempt failed. `cause` describes what the last attempt threw.
+   * @throws `ERR_MODULE_INVALID` if the module does not load or does not export a task.
+   * @throws `ERR_CONFLICT` if a job with this `id` exists with a different task or input.
+   * @throws `ERR_OVERLOADED` if too many calls are in flight.
+   * @throws `ERR_OPTION_INVALID` if an argument is invalid.
+   *
+   * @example
+   * ```ts
+   * const resize = new URL('./resize.js', import.meta.url);
+   * const path = await jobs.run<string>(resize, '/photos/7.jpg', { id: 'resize-7', retries: 5 });
+   * ```
    */
   async run<Out = unknown>(task: URL, input: unknown, options: RunOptions = {}): Promise<Out> {
     const { module, retries } = this.#admit(task, options, allowed.run);
@@ -115,9 +168,19 @@ export class Jobs implements AsyncDisposable {
   }
 
   /**
-   * Runs the task with each input, and yields the results. It begins with the loop over it, and reads at most 2,048 inputs
-   * ahead of that. Leaving the loop, or any error, cancels the rest.
-   * @throws CodedError from the iterator as {@link run} does; `details.index` of `ERR_TASK_FAILED` is the place of the input
+   * Runs a task once for each input, and yields the results. The job starts when you begin iterating, and
+   * reads at most 2,048 inputs ahead of your loop. Leaving the loop, or any error, cancels the remaining
+   * tasks.
+   *
+   * @param task The URL of a module whose default export was created by {@link defineTask}.
+   * @throws The errors of {@link run}, from the iterator. For `ERR_TASK_FAILED`, `details.index` is the index
+   *   of the input.
+   *
+   * @example
+   * ```ts
+   * const square = new URL('./square.js', import.meta.url);
+   * for await (const result of jobs.map<number>(square, [1, 2, 3])) console.log(result); // 1, 4, 9
+   * ```
    */
   map<Out = unknown>(
     task: URL,
@@ -132,7 +195,10 @@ export class Jobs implements AsyncDisposable {
     return this.#map(work, inputs, options);
   }
 
-  /** Cancels the jobs of this object that have no id. The threads of the nodes end as soon as they have no task. */
+  /**
+   * Closes this object and cancels its jobs that have no `id`. The nodes' task threads exit as soon as they
+   * are idle.
+   */
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
@@ -146,7 +212,7 @@ export class Jobs implements AsyncDisposable {
     await this.#lease?.revoke(options);
   }
 
-  /** As {@link close}, but throws nothing: jobs that could not be cancelled end with their lease. */
+  /** Like {@link close}, but never rejects. Jobs that could not be cancelled end when their lease expires. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#lifetime.dispose();
     return this.close().catch(() => undefined);
@@ -173,7 +239,7 @@ export class Jobs implements AsyncDisposable {
     yield* new Mapping({ job, call, clock, ordered, onProgress, threads }).over<Out>(inputs);
   }
 
-  /** All jobs of this object without an id share one lease. After that was lost, the next takes a new one. */
+  /** All jobs of this object without an id share one lease. If it is lost, the next job gets a new one. */
   async #ownedByLease(call: Call): Promise<Owner> {
     let lease = this.#lease;
     if (lease === undefined || lease.ended.aborted)

@@ -1,36 +1,71 @@
-/** A task as its author writes it. */
+/** The API for writing tasks. */
 import type { Readable } from 'node:stream';
 import { moduleInvalid } from '@quorate/core';
 import type { ReadStreamOptions } from '../files/options.ts';
 import { checkFunction } from '../limits.ts';
 
-/** What one attempt of a task is given. Its functions need no `this`. */
+/** The second argument of a task function. Each attempt gets its own context, which you can destructure. */
 export interface TaskContext {
-  /** Aborts when the job is cancelled, or the task has gone to another node. Its thread is ended a second later. */
+  /**
+   * Aborts when the job is cancelled or the task has been reassigned to another node. The task's thread is
+   * terminated one second later.
+   */
   readonly signal: AbortSignal;
-  /** Tells the caller's `onProgress` a value of at most 1 KiB. Of values in quick succession only the latest arrives. */
+  /**
+   * Sends a value of up to 1 KiB to the caller's `onProgress`. If you send several in quick succession, only
+   * the latest is delivered.
+   */
   progress(value: unknown): void;
   /**
-   * Writes a key of the `Kv` in the command that completes the task: once, or not at all if the attempt fails. At most
-   * 1,000 keys and 4 MiB. In a sharded store the task fails.
+   * Writes a key of the {@link Kv} atomically with the completion of the task. The write is applied exactly
+   * once, and a failed attempt writes nothing.
+   *
+   * A task can put up to 1,000 keys and 4 MiB. In a sharded store, calling this makes the task fail.
    */
   put(key: string, value: unknown): void;
-  /** Reads a file of the store through this node, as `Files.readFile` does. The app has to have opened `Files`. */
+  /**
+   * Reads a file through the node that runs the task, as {@link Files.readFile} does. The app must have
+   * opened `Files` since the cluster started.
+   */
   readFile(path: string): Promise<Buffer>;
+  /** Reads a file and decodes it as text. */
   readFile(path: string, encoding: BufferEncoding): Promise<string>;
-  /** As `Files.createReadStream`. It ends with the attempt at the latest. */
+  /**
+   * Streams a file, as {@link Files.createReadStream} does. The stream ends when the attempt ends, at the
+   * latest.
+   */
   createReadStream(path: string, options?: Pick<ReadStreamOptions, 'start' | 'end' | 'encoding'>): Readable;
 }
 
 const definitionMark = Symbol.for('quorate.task');
 
-/** What the module of a task exports as its default. Made by {@link defineTask} only. */
+/** The default export of a task module. Only {@link defineTask} can create one. */
 export interface TaskDefinition<In = unknown, Out = unknown> {
   readonly [definitionMark]: true;
+  /** The function that was passed to {@link defineTask}. */
   run(input: In, context: TaskContext): Out | Promise<Out>;
 }
 
-/** Defines a task for `Jobs`. Its code may run more than once; what it returns and puts counts once. */
+/**
+ * Defines a task for {@link Jobs}. Make the result the default export of a module, and pass that module's URL
+ * to {@link Jobs.run} or {@link Jobs.map}.
+ *
+ * `run` can be called more than once for the same input, but its result and its `put` calls are applied
+ * exactly once.
+ *
+ * @throws `ERR_OPTION_INVALID` if `run` is not a function.
+ *
+ * @example
+ * ```ts
+ * import { defineTask } from 'quorate/services';
+ *
+ * export default defineTask(async (path: string, { readFile, put }) => {
+ *   const lines = (await readFile(path, 'utf8')).split('\n').length;
+ *   put(`lines${path}`, lines); // written once, even if the task is retried
+ *   return lines;
+ * });
+ * ```
+ */
 export function defineTask<In, Out>(
   run: (input: In, context: TaskContext) => Out | Promise<Out>,
 ): TaskDefinition<In, Out> {

@@ -1,17 +1,26 @@
-/** How the workers of a cluster are set up. The first `Jobs.open` after its start decides that. */
+/** The settings of a cluster's workers. The first `Jobs.open` after the cluster starts decides them. */
 import { availableParallelism } from 'node:os';
 import type { GroupSource } from '@quorate/consensus';
 import type { Call } from '../client/call.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
 
-/** For a later opening, an option that is given has to be what it was. */
+/**
+ * The settings of the workers. The first {@link Jobs.open} after the cluster starts sets them. Later calls
+ * must omit them or pass the same values.
+ */
 export interface WorkerOptions {
-  /** How many tasks each node runs at a time, each in a thread: 1 to 256. Default: the cores divided by the nodes, rounded up. */
+  /**
+   * How many tasks each node runs at a time, each in its own thread, from 1 to 256. Default: the number of
+   * cores divided by the number of nodes, rounded up.
+   */
   readonly concurrency?: number;
-  /** After so long the tasks of a silent node go to others: 1 s to 1 h. Default 5,000. */
+  /**
+   * How long a node can be unresponsive before its tasks move to other nodes, from 1 second to 1 hour.
+   * Default: 5,000.
+   */
   readonly ttlMs?: number;
-  /** The heap of each thread: at least 32. A task that needs more fails. Default 1,024. */
+  /** The heap limit of each thread, at least 32 MiB. A task that exceeds it fails. Default: 1,024. */
   readonly heapMiB?: number;
 }
 

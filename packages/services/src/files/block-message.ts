@@ -1,8 +1,10 @@
-/** What the block actor of a node is asked, and what it answers. Each message may be lost, repeated or late. */
+/** The requests and responses of a node's block actor. Any message can be lost, duplicated or delayed. */
 import type { ServiceActors } from '@quorate/consensus';
 import type { AskOptions } from '@quorate/core';
 
-/** The name by which the actor is spawned, and of its folder on each node. */
+/**
+ * The name under which {@link blockActor} is spawned. It is also the name of the blocks' folder on each node.
+ */
 export const blockActorName = 'quorate-blocks';
 
 /** A round of repair as one node knows it. */

@@ -1,38 +1,46 @@
 /** What `check` and `health()` report about the blocks. */
 
-/** A block with fewer intact copies than its files ask for. */
+/** A block that has fewer intact copies than its files require. */
 export interface LackingBlock {
-  /** Its SHA-256, which is the name of its file on a node. */
+  /** The SHA-256 of the block, which is also its file name on a node's disk. */
   readonly block: string;
-  /** Intact ones, on nodes that answer. With 0 its files cannot be read. */
+  /** The number of intact copies on nodes that responded. If it is 0, the files in `paths` cannot be read. */
   readonly copies: number;
+  /** The number of copies that are missing. */
   readonly missing: number;
-  /** The files that it is part of. */
+  /** The files that contain the block. */
   readonly paths: readonly string[];
 }
 
-/** The state that a `check` has left. All is well if `lacking` is empty. */
+/** The state of the store after {@link Files.check}. The store is healthy if `lacking` is empty. */
 export interface CheckReport {
+  /** The number of files. */
   readonly files: number;
-  /** Different ones, that files or open readers need. */
+  /** The number of distinct blocks that files or open readers need. */
   readonly blocks: number;
-  /** Those with the fewest copies first. */
+  /** The blocks that have too few copies, starting with those that have the fewest. */
   readonly lacking: readonly LackingBlock[];
-  /** Members that did not answer. Their copies are not counted. */
+  /** The members that did not respond. Their copies are not counted. */
   readonly unreachable: readonly string[];
-  /** Copies that are still there though nothing needs them: garbage, and those beyond `replicas`. */
+  /**
+   * The number of copies that are no longer needed but still exist: garbage, and copies beyond `replicas`.
+   */
   readonly excess: number;
-  /** Bad copies that were found. */
+  /** The number of corrupt copies that were found. */
   readonly damaged: number;
-  /** Copies that were made, also in place of bad ones. */
+  /** The number of copies that were created, including replacements for corrupt ones. */
   readonly copied: number;
+  /** The number of copies that were deleted. */
   readonly removed: number;
 }
 
-/** A `check` verifies each copy, and then repairs the blocks that need it. */
+/** The progress of {@link Files.check}. */
 export interface CheckProgress {
+  /** A check first verifies each copy, and then repairs the blocks that need it. */
   readonly phase: 'verify' | 'repair';
+  /** The number of copies verified, or blocks repaired, so far in this phase. */
   readonly done: number;
+  /** The number of copies or blocks that this phase has to process. */
   readonly total: number;
 }
 

@@ -1,26 +1,36 @@
-/** What `stat` tells. */
+/** The metadata that `stat` returns. */
 import { lastNameOf } from '../state/path.ts';
 import type { Manifest } from './manifest.ts';
 
-/** A version of a file as the cluster has it. */
+/** One version of a file, as the cluster stores it. */
 export interface StoredFile {
   readonly manifest: Manifest;
   readonly revision: number;
 }
 
-/** A file or a directory. The numbers of a directory are 0. */
+/**
+ * The metadata of a file or directory in {@link Files}. For a directory, `size`, `mtimeMs` and `revision` are
+ * 0.
+ *
+ * @example
+ * ```ts
+ * const info = await files.stat('/reports/may.txt');
+ * if (info.isFile()) console.log(`${info.name} has ${info.size} bytes`);
+ * ```
+ */
 export class FileInfo {
+  /** The absolute path. */
   readonly path: string;
-  /** The last part of the path. */
+  /** The last segment of the path. */
   readonly name: string;
-  /** In bytes. */
+  /** The size in bytes. */
   readonly size: number;
-  /** When it was last written, by the clock of the writer, in milliseconds since 1970. */
+  /** The time of the last write, in milliseconds since the Unix epoch, according to the writer's clock. */
   readonly mtimeMs: number;
-  /** Grows with each write and rename; for `ifRevision`. */
+  /** Increases with each write and rename. Pass it as `ifRevision` for a compare-and-set. */
   readonly revision: number;
 
-  /** @param file undefined for a directory */
+  /** @param file Omitted for a directory. */
   constructor(path: string, file?: StoredFile) {
     this.path = path;
     this.name = lastNameOf(path);
@@ -29,10 +39,12 @@ export class FileInfo {
     this.revision = file?.revision ?? 0;
   }
 
+  /** Returns whether this is a file. */
   isFile(): boolean {
     return this.revision !== 0;
   }
 
+  /** Returns whether this is a directory. */
   isDirectory(): boolean {
     return !this.isFile();
   }

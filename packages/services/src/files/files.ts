@@ -1,4 +1,4 @@
-/** The file store as the app uses it. */
+/** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
 import { type ActorSource, type CallOptions, registerNeededFiles, registerService } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
@@ -59,18 +59,50 @@ const allowed = {
 };
 
 /**
- * Files in replicated blocks, named as in `node:fs/promises`. Paths are absolute; a directory exists while a file is below
- * it. No call has a deadline unless one is given. Beside their own errors, all throw `ERR_OPTION_INVALID`, `ERR_STOPPED`,
- * `ERR_NOT_FOUND` for a missing path, and `ERR_CONFLICT` for a directory in place of a file or the other way round.
+ * A replicated store for large files, with an API modelled on `node:fs/promises`. Files are split into
+ * blocks, and each block is copied to several nodes.
+ *
+ * Paths are absolute. Directories are implicit: one exists as long as there is a file below it.
+ *
+ * File operations have no default timeout. Besides the errors listed for each method, they can fail with
+ * these:
+ *
+ * - `ERR_NOT_FOUND`: the path does not exist.
+ * - `ERR_CONFLICT`: the path is a directory where a file is expected, or the reverse.
+ * - `ERR_OPTION_INVALID`: an argument is invalid.
+ * - `ERR_STOPPED`: this object is closed, or the cluster has stopped.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'quorate';
+ * import { Files } from 'quorate/services';
+ *
+ * await using cluster = await Cluster.start({ nodes: 3, storage: { directory: './data' } });
+ * await using files = await Files.open(cluster);
+ *
+ * await files.writeFile('/notes/today.txt', 'buy milk');
+ * console.log(await files.readFile('/notes/today.txt', 'utf8')); // buy milk
+ * ```
  */
 export class Files implements AsyncDisposable {
   readonly #lifetime: Lifetime;
   readonly #parts: UploadParts & DownloadParts & IdleLimits & FilesSettings;
   readonly #repairer: Repairer;
-  /** By path. Appends of one client take turns, since all but one would have to begin again. */
+  /**
+   * One queue per path. A client's appends run in sequence, because all but one would otherwise have to
+   * retry.
+   */
   readonly #appends = new Map<string, Turns>();
 
-  /** A cluster has one store. It repairs and collects the blocks in the background, also while no `Files` is open. */
+  /**
+   * Opens the cluster's file store. A cluster has one store. It repairs blocks and collects garbage in the
+   * background, even while no `Files` object is open.
+   *
+   * @example
+   * ```ts
+   * const files = await Files.open(cluster, { replicas: 2, blockBytes: 4 * 2 ** 20 });
+   * ```
+   */
   static async open(cluster: ActorSource, options: FilesOptions = {}): Promise<Files> {
     using call = openingCall(cluster, options, allowed.open);
     const settings = settingsOf(options);
@@ -101,8 +133,21 @@ export class Files implements AsyncDisposable {
   }
 
   /**
-   * Creates or replaces the file, whole or not at all. Resolves when each block is durable on a majority of its replicas.
-   * @throws CodedError `ERR_DISK_FULL`; `ERR_LEASE_EXPIRED` if this process stood still; what the source throws
+   * Atomically creates or replaces a file. Resolves once every block is durable on a majority of its
+   * replicas. If `data` is a stream or iterable that throws, the call rejects with that error.
+   *
+   * @param options The options, or just an encoding.
+   * @returns The new metadata of the file.
+   * @throws `ERR_CONFLICT` if `ifRevision` does not match.
+   * @throws `ERR_DISK_FULL` if too few nodes have space for a block.
+   * @throws `ERR_LEASE_EXPIRED` if this process stalled for `ttlMs` during the upload, or the source produced
+   *   no data for `idleTimeoutMs`.
+   *
+   * @example
+   * ```ts
+   * const { revision } = await files.writeFile('/reports/may.txt', 'first draft');
+   * await files.writeFile('/reports/may.txt', 'final version', { ifRevision: revision });
+   * ```
    */
   async writeFile(
     path: string,
@@ -117,7 +162,15 @@ export class Files implements AsyncDisposable {
     return info;
   }
 
-  /** As {@link writeFile}, but adds to the end. Appends at the same time all take effect, each in one piece. */
+  /**
+   * Appends data to a file, and creates the file if it does not exist. Concurrent appends all take effect and
+   * are never interleaved. Options, result and errors are the same as for {@link writeFile}.
+   *
+   * @example
+   * ```ts
+   * await files.appendFile('/logs/app.log', 'started\n');
+   * ```
+   */
   async appendFile(
     path: string,
     data: FileData,
@@ -137,22 +190,51 @@ export class Files implements AsyncDisposable {
     }
   }
 
-  /** As {@link writeFile}: the file appears just before `finish`. A stream that is destroyed before its end changes nothing. */
+  /**
+   * Returns a stream that atomically creates or replaces a file, as {@link writeFile} does. The file appears
+   * just before the stream emits `finish`. Destroying the stream before it ends leaves the file unchanged.
+   *
+   * @example
+   * ```ts
+   * import { createReadStream } from 'node:fs';
+   * import { pipeline } from 'node:stream/promises';
+   *
+   * await pipeline(createReadStream('./intro.mp4'), files.createWriteStream('/videos/intro.mp4'));
+   * ```
+   */
   createWriteStream(path: string, options: WriteFileOptions | BufferEncoding = {}): Writable {
     const { call, encoding, ifRevision } = this.#admitWrite(path, options);
     const upload = new Upload(this.#parts, call);
     return new FileWriteStream(upload, () => upload.replace(path, ifRevision), encoding, call, this.#parts);
   }
 
-  /** A file of less than 2 GiB. @throws CodedError `ERR_DATA_LOST` if no intact copy of a block can be reached */
+  /**
+   * Reads a whole file and decodes it as text. The file must be smaller than 2 GiB; use
+   * {@link createReadStream} for larger ones.
+   *
+   * @throws `ERR_DATA_LOST` if no intact copy of a block can be reached.
+   *
+   * @example
+   * ```ts
+   * const text = await files.readFile('/notes/today.txt', 'utf8');
+   * ```
+   */
   readFile(
     path: string,
     options: BufferEncoding | (ReadFileOptions & { readonly encoding: BufferEncoding }),
   ): Promise<string>;
+  /**
+   * Reads a whole file, which must be smaller than 2 GiB, into a `Buffer`.
+   *
+   * @throws `ERR_DATA_LOST` if no intact copy of a block can be reached.
+   */
   readFile(
     path: string,
     options?: ReadFileOptions & { readonly encoding?: null | undefined },
   ): Promise<Buffer>;
+  /**
+   * Reads a whole file. Resolves with a string if `options` has an encoding, and otherwise with a `Buffer`.
+   */
   readFile(path: string, options?: ReadFileOptions | BufferEncoding): Promise<Buffer | string>;
   async readFile(path: string, given: ReadFileOptions | BufferEncoding = {}): Promise<Buffer | string> {
     const options = optionsOf(given);
@@ -171,7 +253,18 @@ export class Files implements AsyncDisposable {
     return encoding === undefined ? whole : whole.toString(encoding);
   }
 
-  /** Gives one version of the file to its end, also if that is replaced or removed meanwhile. Each block is verified. */
+  /**
+   * Returns a stream that reads a file or a range of it. The stream reads one version of the file to the end,
+   * even if the file is replaced or removed in the meantime. Every block is verified against its hash.
+   *
+   * @param given The options, or just an encoding.
+   *
+   * @example
+   * ```ts
+   * const firstWord = files.createReadStream('/reports/may.txt', { start: 0, end: 4, encoding: 'utf8' });
+   * for await (const chunk of firstWord) console.log(chunk);
+   * ```
+   */
   createReadStream(path: string, given: ReadStreamOptions | BufferEncoding = {}): Readable {
     const options: ReadStreamOptions = optionsOf(given);
     this.#admit(path, options, allowed.readStream);
@@ -187,14 +280,32 @@ export class Files implements AsyncDisposable {
     );
   }
 
+  /**
+   * Returns the metadata of a file or directory.
+   *
+   * @example
+   * ```ts
+   * const { size, mtimeMs } = await files.stat('/reports/may.txt');
+   * ```
+   */
   async stat(path: string, options: CallOptions = {}): Promise<FileInfo> {
     this.#admit(path, options);
     using call = this.#lifetime.call(options);
     return await this.#parts.tree.stat(path, call);
   }
 
-  /** The names in a directory, ordered as `<` orders strings. */
+  /**
+   * Returns the metadata of each entry in a directory, sorted as the `<` operator sorts strings.
+   *
+   * @example
+   * ```ts
+   * for (const entry of await files.readdir('/reports', { withFileTypes: true })) {
+   *   if (entry.isFile()) console.log(entry.name, entry.size);
+   * }
+   * ```
+   */
   readdir(path: string, options: ReaddirOptions & { readonly withFileTypes: true }): Promise<FileInfo[]>;
+  /** Returns the names of the entries in a directory, sorted as the `<` operator sorts strings. */
   readdir(path: string, options?: ReaddirOptions & { readonly withFileTypes?: false }): Promise<string[]>;
   async readdir(path: string, options: ReaddirOptions = {}): Promise<FileInfo[] | string[]> {
     this.#admit(path, options, allowed.readdir);
@@ -208,7 +319,15 @@ export class Files implements AsyncDisposable {
       : entries.map((entry) => entry.path.slice(path === rootPath ? 1 : path.length + 1));
   }
 
-  /** Moves a file, which replaces one at `to`, or a directory of at most 5,000 files, in one step. */
+  /**
+   * Atomically moves a file, or a directory with up to 5,000 files. Moving a file replaces an existing file
+   * at `to`.
+   *
+   * @example
+   * ```ts
+   * await files.rename('/reports', '/archive');
+   * ```
+   */
   async rename(from: string, to: string, options: CallOptions = {}): Promise<void> {
     this.#admit(from, options);
     checkPath(to);
@@ -217,7 +336,15 @@ export class Files implements AsyncDisposable {
     this.#parts.blocks.noteChange();
   }
 
-  /** The room on the disks is freed a little later, or by {@link check}. */
+  /**
+   * Removes a file or, with `recursive`, a directory. A recursive removal is not atomic. Disk space is freed
+   * shortly afterwards; call {@link check} to free it immediately.
+   *
+   * @example
+   * ```ts
+   * await files.rm('/archive', { recursive: true, force: true });
+   * ```
+   */
   async rm(path: string, options: RmOptions = {}): Promise<void> {
     this.#admit(path, options, allowed.rm);
     const { recursive = false, force = false } = options;
@@ -231,7 +358,16 @@ export class Files implements AsyncDisposable {
     else if (!force) throw notFound(path);
   }
 
-  /** Does now what happens in the background: verifies every copy, makes those that lack, and removes those that nothing needs. */
+  /**
+   * Runs the background maintenance immediately: verifies every copy of every block, recreates missing
+   * copies, and deletes those that are no longer needed.
+   *
+   * @example
+   * ```ts
+   * const { lacking } = await files.check();
+   * for (const { paths, missing } of lacking) console.log(paths, `is missing ${missing} copies`);
+   * ```
+   */
   async check(options: CheckOptions = {}): Promise<CheckReport> {
     this.#lifetime.admit(options, allowed.check);
     const { repair = true, onProgress = () => undefined } = options;
@@ -244,14 +380,14 @@ export class Files implements AsyncDisposable {
     return await this.#repairer.check(terms, (progress) => callApart(onProgress, progress), call);
   }
 
-  /** Ends the calls and streams of this object with `ERR_STOPPED`. */
+  /** Closes this object. Its calls in flight and its open streams fail with `ERR_STOPPED`. */
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
     await this.#parts.leases.revokeAll(options);
   }
 
-  /** As {@link close}, but throws nothing: a lease that could not be revoked expires. */
+  /** Like {@link close}, but never rejects. A lease that could not be revoked is left to expire. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#lifetime.dispose();
     return this.close().catch(() => undefined);

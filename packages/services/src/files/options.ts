@@ -1,74 +1,92 @@
-/** The options of `Files` and of its calls, and their checks. */
+/** The options of `Files` and its methods, and their validation. */
 import type { CallOptions } from '@quorate/consensus';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
 import type { CheckProgress } from './check-report.ts';
 import { blockBytesMax } from './node/block-disk.ts';
 
-/** How this object writes files, and looks after all of them. */
+/**
+ * Options for {@link Files.open}. `lostAfterMs` and `scrubEveryMs` configure the background repair of the
+ * whole store; the others apply only to this object.
+ */
 export interface FilesOptions extends CallOptions {
-  /** On how many nodes each block of a file is that this object writes: 1 to 16. Default 3. */
+  /** The number of copies of each block, from 1 to 16, for the files that this object writes. Default: 3. */
   readonly replicas?: number;
-  /** 1 KiB to 8 MiB. A file has at most 25,000 blocks. Default 1 MiB. */
+  /** The block size, from 1 KiB to 8 MiB. A file can have up to 25,000 blocks. Default: 1 MiB. */
   readonly blockBytes?: number;
-  /** The copies of a node that is silent for so long are made anew on others: 1 s to 7 days. Default 30,000. */
+  /**
+   * How long a node can be unresponsive before its copies are recreated on other nodes, from 1 second to 7
+   * days. Default: 30,000.
+   */
   readonly lostAfterMs?: number;
-  /** In this time each node verifies all its blocks once: 1 s or more. Default 7 days. */
+  /** The period in which each node verifies all of its blocks once. At least 1 second. Default: 7 days. */
   readonly scrubEveryMs?: number;
-  /** How long uploads and readers outlast a process that has died or stands still: 1 s to 1 h. Default 10,000. */
+  /**
+   * How long uploads and readers outlive a process that has died or stalled, from 1 second to 1 hour.
+   * Default: 10,000.
+   */
   readonly ttlMs?: number;
-  /** An upload that gets no data for this long fails, and a stream that is not read releases its version: 1 s or more. Default 1 h. */
+  /**
+   * How long a stream can be idle. After this time, an upload that has received no data fails, and a read
+   * stream that is not being read releases its version of the file. At least 1 second. Default: 1 hour.
+   */
   readonly idleTimeoutMs?: number;
 }
 
 type Chunk = string | ArrayBufferView;
 
-/** Node's streams and web streams are async iterables. */
+/**
+ * The contents to write: a string, bytes, or an iterable or async iterable of these. That includes Node
+ * streams and web streams.
+ */
 export type FileData = Chunk | Iterable<Chunk> | AsyncIterable<Chunk>;
 
-/** For reading text. */
+/** Options for {@link Files.readFile}. */
 export interface ReadFileOptions extends CallOptions {
-  /** Without it the result is bytes. */
+  /** Decodes the contents as text in this encoding. By default, the result is bytes. */
   readonly encoding?: BufferEncoding | null | undefined;
 }
 
-/** Which bytes are read. */
+/** Options for {@link Files.createReadStream}. */
 export interface ReadStreamOptions extends ReadFileOptions {
-  /** The first byte. Default 0. */
+  /** The offset of the first byte to read. Default: 0. */
   readonly start?: number | undefined;
-  /** The last byte, inclusive. Default: the end of the file. */
+  /** The offset of the last byte to read, inclusive. Default: the end of the file. */
   readonly end?: number | undefined;
 }
 
-/** How a file is written. */
+/** Options for {@link Files.writeFile}, {@link Files.appendFile} and {@link Files.createWriteStream}. */
 export interface WriteFileOptions extends CallOptions {
-  /** Of strings. Default `utf8`. */
+  /** The encoding of data that is given as strings. Default: `'utf8'`. */
   readonly encoding?: BufferEncoding | null | undefined;
-  /** The revision that the file has to have, or 0 if it must not exist; otherwise `ERR_CONFLICT`. */
+  /**
+   * Makes the write a compare-and-set: it succeeds only if the file has this revision, and otherwise fails
+   * with `ERR_CONFLICT`. Pass 0 to require that the file does not exist.
+   */
   readonly ifRevision?: number;
 }
 
-/** As in `node:fs`. */
+/** Options for {@link Files.readdir}. */
 export interface ReaddirOptions extends CallOptions {
-  /** All files and directories below, with their relative paths. */
+  /** Whether to list all files and directories below the path, by their relative paths. Default: `false`. */
   readonly recursive?: boolean;
-  /** A `FileInfo` for each, instead of its name. */
+  /** Whether to return a {@link FileInfo} for each entry instead of its name. Default: `false`. */
   readonly withFileTypes?: boolean;
 }
 
-/** As in `node:fs`. */
+/** Options for {@link Files.rm}. */
 export interface RmOptions extends CallOptions {
-  /** Needed for a directory. */
+  /** Must be `true` to remove a directory. Default: `false`. */
   readonly recursive?: boolean;
-  /** A missing path is no error. */
+  /** Whether to ignore a path that does not exist. Default: `false`. */
   readonly force?: boolean;
 }
 
-/** What a `check` does. */
+/** Options for {@link Files.check}. */
 export interface CheckOptions extends CallOptions {
-  /** With false it only reports. Default true. */
+  /** Pass `false` to report problems without changing any block. Default: `true`. */
   readonly repair?: boolean;
-  /** Called after each copy that was verified, and each block that was repaired. */
+  /** Called after each copy has been verified, and after each block has been repaired. */
   readonly onProgress?: (progress: CheckProgress) => void;
 }
 
@@ -88,7 +106,7 @@ export function settingsOf(options: FilesOptions): FilesSettings {
   return { replicas, blockBytes, lostAfterMs, scrubEveryMs, idleTimeoutMs, ttlMs: ttlMsOf(options) };
 }
 
-/** As in `node:fs`, an encoding may stand for the options. */
+/** As in `node:fs`, an encoding can be passed in place of the options. */
 export function optionsOf<Options extends ReadFileOptions>(
   given: Options | BufferEncoding,
 ): Options | ReadFileOptions {

@@ -1,4 +1,4 @@
-/** The key-value store as the app uses it. */
+/** The public API of the key-value store. */
 import { type CallOptions, type Consistency, consistencies, type GroupSource } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, callApart, type Random, seededRandom } from '@quorate/core';
@@ -27,33 +27,45 @@ import type { Subscription } from '../watch/subscription.ts';
 import { KeyCalls } from './key-calls.ts';
 import { type Change, type WatchOptions, watchKeys } from './watch-keys.ts';
 
-/** How the store is laid out, and looked after. */
+/** Options for {@link Kv.open}. */
 export interface KvOptions extends LayoutOptions, CallOptions {
-  /** While this object is open, a node that is silent for so long loses its shards to others: 1 s to 7 days. Default 30,000. */
+  /**
+   * How long a node can be unresponsive before its shards are moved to other nodes, from 1 second to 7 days.
+   * The most recent value given in this process applies. Default: 30,000.
+   */
   readonly lostAfterMs?: number;
 }
 
-/** A `rebalance` has no deadline unless one is given. */
+/** Options for {@link Kv.rebalance}. There is no default timeout. */
 export interface RebalanceOptions extends CallOptions {
-  /** Called before the first move and after each. */
+  /** Called before the first shard moves, and again after each move. */
   readonly onProgress?: (progress: RebalanceProgress) => void;
 }
 
-/** How recent a read has to be. */
+/** Options for {@link Kv.get} and {@link Kv.list}. */
 export interface ReadOptions extends CallOptions {
-  /** Default `linearizable`. */
+  /**
+   * How up to date the result must be. Default: `'linearizable'`, which sees every write that was
+   * acknowledged before the call.
+   */
   readonly consistency?: Consistency;
 }
 
-/** What has to hold for a deletion. */
+/** Options for {@link Kv.delete}. */
 export interface DeleteOptions extends GuardOptions {
-  /** The revision that the key has to have, or 0 if it must not exist; otherwise `ERR_CONFLICT`. */
+  /**
+   * Makes the call a compare-and-set: it succeeds only if the key has this revision, and otherwise fails with
+   * `ERR_CONFLICT`. Pass 0 to require that the key does not exist.
+   */
   readonly ifRevision?: number;
 }
 
-/** What has to hold for a write. */
+/** Options for {@link Kv.put}. */
 export interface PutOptions extends DeleteOptions {
-  /** The key goes when this lease ends, unless it is written again without it. `ERR_LEASE_EXPIRED` if it has ended. */
+  /**
+   * Attaches the key to a lease, so that it is deleted when the lease ends. Writing the key again without
+   * this option detaches it. If the lease has already ended, the call fails with `ERR_LEASE_EXPIRED`.
+   */
   readonly lease?: Pick<Lease, 'id'>;
 }
 
@@ -71,9 +83,31 @@ const allowed = {
 const noOptions = {};
 
 /**
- * Keys of 1 to 1,024 bytes of UTF-8, with MessagePack values of at most 1 MiB. Beside their own errors, all calls throw
- * `ERR_OPTION_INVALID` before anything is sent, `ERR_STOPPED`, and what `Session.propose` or `Session.query` throw.
- * With shards, a call that is still waiting for a transaction at its deadline throws `ERR_LOCK_HELD`, and has no effect.
+ * A linearizable key-value store with compare-and-set, leases, watches and transactions.
+ *
+ * A key is a string of 1 to 1,024 bytes of UTF-8. A value is `null`, a boolean, a number, a string, a
+ * `Uint8Array`, or an array or plain object of these, and can take up to 1 MiB when encoded as MessagePack.
+ *
+ * Calls time out after 5 seconds unless their description says otherwise. Besides the errors listed for each
+ * method, a call can fail with the errors of `Session.propose` and `Session.query`, and with these:
+ *
+ * - `ERR_OPTION_INVALID`: an argument is invalid. Nothing was sent.
+ * - `ERR_STOPPED`: this object is closed, or the cluster has stopped.
+ * - `ERR_LOCK_HELD`: in a sharded store, a transaction was still blocking the key at the deadline. The call
+ *   had no effect.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'quorate';
+ * import { Kv } from 'quorate/services';
+ *
+ * await using cluster = await Cluster.start({ nodes: 3, storage: { directory: './data' } });
+ * await using kv = await Kv.open(cluster);
+ *
+ * await kv.put('config/color', 'green');
+ * const entry = await kv.get<string>('config/color');
+ * console.log(entry?.value); // green
+ * ```
  */
 export class Kv implements AsyncDisposable {
   readonly #shards: Shards;
@@ -82,10 +116,19 @@ export class Kv implements AsyncDisposable {
   readonly #recovery: Recovery;
   readonly #keys: KeyCalls;
   readonly #lostAfterMs: number;
-  /** For the pauses of transactions. Seeded by the clock, so that a simulated run repeats. */
+  /** Randomizes the backoff of transactions. It is seeded from the clock to keep simulations reproducible. */
   readonly #random: Random;
 
-  /** A cluster has one store, which its first opening makes. */
+  /**
+   * Opens the cluster's key-value store. A cluster has one store, which the first call creates.
+   *
+   * @throws `ERR_OPTION_INVALID` if `shards` or `replicas` differs from the layout of the existing store.
+   *
+   * @example
+   * ```ts
+   * const kv = await Kv.open(cluster, { shards: 64, replicas: 3 });
+   * ```
+   */
   static async open(cluster: GroupSource, options: KvOptions = {}): Promise<Kv> {
     using call = openingCall(cluster, options, allowed.open);
     const { lostAfterMs = lostAfterMsDefault } = options;
@@ -115,6 +158,17 @@ export class Kv implements AsyncDisposable {
     );
   }
 
+  /**
+   * Reads a key.
+   *
+   * @returns The entry, or `undefined` if the key does not exist.
+   *
+   * @example
+   * ```ts
+   * const entry = await kv.get<{ city: string }>('users/ann');
+   * if (entry !== undefined) console.log(entry.value.city, entry.revision);
+   * ```
+   */
   async get<T = unknown>(key: string, options: ReadOptions = noOptions): Promise<Entry<T> | undefined> {
     const timeoutMs = this.#lifetime.admit(options, allowed.read);
     checkName('key', key);
@@ -122,7 +176,24 @@ export class Kv implements AsyncDisposable {
     return row === null ? undefined : entryOf(row);
   }
 
-  /** Resolves with the new revision when the write is durable on a quorum. `undefined` is stored as `null`. */
+  /**
+   * Creates or replaces a key. Resolves once the write is durable on a quorum. A value of `undefined` is
+   * stored as `null`.
+   *
+   * @returns The new revision of the key.
+   * @throws `ERR_CONFLICT` if `ifRevision` does not match. `details.revision` has the current revision.
+   * @throws `ERR_LEASE_EXPIRED` if `lease` has ended or `lock` is no longer held.
+   * @throws `ERR_OUTCOME_UNKNOWN` if the write was sent but not answered. It may have been applied, but at
+   *   most once.
+   *
+   * @example
+   * ```ts
+   * const revision = await kv.put('users/ann', { city: 'Oslo' });
+   *
+   * // Compare-and-set: fails if the key has changed since the first write.
+   * await kv.put('users/ann', { city: 'Bergen' }, { ifRevision: revision });
+   * ```
+   */
   put(key: string, value: unknown, options: PutOptions = noOptions): Promise<number> {
     // Not async, because a further promise for each write shows in the throughput.
     try {
@@ -138,7 +209,19 @@ export class Kv implements AsyncDisposable {
     }
   }
 
-  /** Resolves with whether there was such a key. */
+  /**
+   * Deletes a key.
+   *
+   * @returns Whether the key existed.
+   * @throws `ERR_CONFLICT` if `ifRevision` does not match.
+   * @throws `ERR_LEASE_EXPIRED` if `lock` is no longer held.
+   * @throws `ERR_OUTCOME_UNKNOWN` if the deletion was sent but not answered.
+   *
+   * @example
+   * ```ts
+   * const existed = await kv.delete('users/ann');
+   * ```
+   */
   async delete(key: string, options: DeleteOptions = noOptions): Promise<boolean> {
     const timeoutMs = this.#lifetime.admit(options, allowed.delete);
     checkName('key', key);
@@ -146,8 +229,19 @@ export class Kv implements AsyncDisposable {
   }
 
   /**
-   * The entries whose keys begin with `prefix`, ordered as `<` orders strings. Each page, of 1,000 entries or 4 MiB, is of one
-   * moment; with shards, each shard gives smaller pages at moments of its own. It has no deadline unless one is given.
+   * Iterates over the entries whose keys start with `prefix`. Keys are sorted by UTF-16 code units, the order
+   * of the `<` operator. There is no default timeout.
+   *
+   * Entries are fetched in pages of up to 1,000 entries or 4 MiB. Each page is a consistent snapshot, but
+   * writes can happen between pages. In a sharded store, each shard returns smaller pages, and each of those
+   * is a separate snapshot.
+   *
+   * @param prefix Pass `''` to list all keys.
+   *
+   * @example
+   * ```ts
+   * for await (const { key, value } of kv.list('users/')) console.log(key, value);
+   * ```
    */
   list<T = unknown>(prefix: string, options: ReadOptions = noOptions): AsyncIterable<Entry<T>> {
     this.#lifetime.admit(options, allowed.read);
@@ -159,10 +253,22 @@ export class Kv implements AsyncDisposable {
   }
 
   /**
-   * Every change under `prefix` once, in the order of its shard, over changes of leader and restarts. Calls that this
-   * client makes after this one come after its start.
-   * @throws CodedError `ERR_COMPACTED` from the iterator, when it is more than 100,000 changes or 32 MiB behind;
-   * `details.oldest` is the oldest cursor that still works
+   * Watches the keys that start with `prefix`. Every change is delivered exactly once, including across
+   * leader changes and node restarts. The changes of each shard arrive in order.
+   *
+   * The watch starts with this call, so it sees every write that this client makes afterwards. There is no
+   * default timeout.
+   *
+   * @throws `ERR_COMPACTED` from the iterator if the watch falls more than 100,000 changes or 32 MiB behind.
+   *   `details.oldest` has the oldest cursor that still works.
+   *
+   * @example
+   * ```ts
+   * for await (const change of kv.watch('orders/', { initial: true })) {
+   *   if (change.type === 'put') console.log(change.key, 'is now', change.value);
+   *   else console.log(change.key, 'was deleted');
+   * }
+   * ```
    */
   watch<T = unknown>(prefix: string, options: WatchOptions = noOptions): Subscription<Change<T>> {
     this.#lifetime.admit(options, allowed.watch);
@@ -174,7 +280,15 @@ export class Kv implements AsyncDisposable {
     );
   }
 
-  /** A lease that is renewed until it is revoked, this object is closed, or the process ends. */
+  /**
+   * Creates a lease. It is renewed automatically until you revoke it, close this object, or the process ends.
+   *
+   * @example
+   * ```ts
+   * await using lease = await kv.lease({ ttlMs: 5_000 });
+   * await kv.put('workers/7', { port: 8080 }, { lease }); // deleted when the lease ends
+   * ```
+   */
   async lease(options: LeaseOptions = noOptions): Promise<Lease> {
     const timeoutMs = this.#lifetime.admit(options, allowed.lease);
     const ttlMs = ttlMsOf(options);
@@ -183,10 +297,30 @@ export class Kv implements AsyncDisposable {
   }
 
   /**
-   * Runs `run` as if nothing else happened meanwhile, with at most 10,000 keys and 16 MiB. After a conflict it is run again,
-   * so it should have no other effects. If it throws, nothing is written.
-   * @throws CodedError `ERR_CONFLICT` when conflicts lasted until the deadline; `ERR_ASK_TIMEOUT` when `run` did;
-   * `ERR_OPTION_INVALID` if `run` writes, and returns while other code still awaits one of its reads
+   * Runs a serializable transaction: either all of its writes are applied, or none. It can use up to 10,000
+   * keys and 16 MiB.
+   *
+   * Transactions are optimistic. If something that `run` has read changes before the commit, `run` is called
+   * again, so it should have no side effects outside the transaction. If `run` throws, nothing is written and
+   * the call rejects with that error.
+   *
+   * @returns The value that `run` returned.
+   * @throws `ERR_CONFLICT` if conflicts continued until the deadline.
+   * @throws `ERR_ASK_TIMEOUT` if `run` was still running at the deadline.
+   * @throws `ERR_OPTION_INVALID` if the transaction is too large, or if `run` writes and then returns while
+   *   other code still awaits one of its reads.
+   * @throws `ERR_OUTCOME_UNKNOWN` if the commit was sent but not answered.
+   *
+   * @example
+   * ```ts
+   * await kv.transact(async (t) => {
+   *   const ann = (await t.get<number>('account/ann'))?.value ?? 0;
+   *   const bob = (await t.get<number>('account/bob'))?.value ?? 0;
+   *   if (ann < 10) throw new Error('insufficient funds'); // nothing is written
+   *   t.put('account/ann', ann - 10);
+   *   t.put('account/bob', bob + 10);
+   * });
+   * ```
    */
   transact<R>(run: (t: Transaction) => R | Promise<R>, options: GuardOptions = noOptions): Promise<R> {
     // Not async, as `put`.
@@ -204,22 +338,46 @@ export class Kv implements AsyncDisposable {
     }
   }
 
-  /** The shard of a key, or of the name of a lock: `jumpHash` of its `{tag}`, or of all of it if it has none. */
+  /**
+   * Returns the number of the shard that holds a key or a lock name. This is the {@link jumpHash} of its
+   * `{tag}`, or of the whole key if it has no tag.
+   *
+   * @example
+   * ```ts
+   * console.log(kv.shardOf('{ann}/cart') === kv.shardOf('orders/{ann}/7')); // true
+   * ```
+   */
   shardOf(key: string): number {
     checkName('key', key);
     return this.#shards.shardOf(key);
   }
 
-  /** Where each shard is, who leads it, and where it moves. It answers also while shards have no leader. */
+  /**
+   * Reports the members and the leader of each shard, and where it is moving. It also works while shards have
+   * no leader.
+   *
+   * @example
+   * ```ts
+   * for (const { shard, leader, members } of await kv.shards()) console.log(shard, leader, members);
+   * ```
+   */
   async shards(options: CallOptions = noOptions): Promise<readonly ShardStatus[]> {
     using call = this.#lifetime.call({ ...options, timeoutMs: this.#lifetime.admit(options) });
     return await statusOfShards(this.#shards, call);
   }
 
   /**
-   * Spreads the shards evenly over the members that live, while they serve. It can be ended at any moment, and the next one
-   * goes on from there.
-   * @throws CodedError `ERR_NO_QUORUM` when no shard could be moved for 30 s; `ERR_ASK_TIMEOUT` at its deadline
+   * Spreads the shards evenly over the live members, while the store keeps serving requests. You can abort
+   * the call at any time; the next call continues where it stopped. There is no default timeout.
+   *
+   * @throws `ERR_NO_QUORUM` if no shard could be moved for 30 seconds.
+   * @throws `ERR_ASK_TIMEOUT` if `timeoutMs` elapses.
+   *
+   * @example
+   * ```ts
+   * await cluster.reconfigure({ members: ['a', 'b', 'c', 'd'] });
+   * await kv.rebalance({ onProgress: ({ moved, total }) => console.log(`${moved} of ${total}`) });
+   * ```
    */
   async rebalance(options: RebalanceOptions = noOptions): Promise<void> {
     this.#lifetime.admit(options, allowed.rebalance);
@@ -231,20 +389,26 @@ export class Kv implements AsyncDisposable {
     );
   }
 
-  /** Ends the watches of this object, and revokes its leases. The keys without a lease stay. */
+  /**
+   * Ends this object's watches and revokes its leases, which deletes the keys attached to them. All other
+   * keys are kept.
+   */
   async close(options: CallOptions = noOptions): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
     await this.#leases.revokeAll(options);
   }
 
-  /** As {@link close}, but throws nothing: a lease that could not be revoked expires. */
+  /** Like {@link close}, but never rejects. A lease that could not be revoked is left to expire. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#lifetime.dispose();
     return this.close().catch(() => undefined);
   }
 
-  /** @param key the one that the lock guards; a transaction checks its lock in whatever shard that is */
+  /**
+   * @param key The key that the lock guards. A transaction passes none, because it can check a lock in any
+   *   shard.
+   */
   #conditionsOf(options: PutOptions, key?: string): Conditions {
     const conditions = conditionsOf(options);
     const { lock } = options;

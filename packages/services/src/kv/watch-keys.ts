@@ -1,8 +1,8 @@
 /**
- * A watch of keys: the present entries if they are wanted, and then the changes.
+ * Watches keys: delivers the current entries if they were requested, and then the changes.
  *
- * The present entries come in pages of different moments. An entry that is newer than the start of the watch is left out
- * of them, because it comes as a change.
+ * Each page of current entries is a separate snapshot. An entry that was written after the watch started is
+ * left out of the pages, because it is delivered as a change.
  */
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError, hasCode, messageOf } from '@quorate/core';
@@ -19,19 +19,32 @@ import { follow, memoryOf, readAheadBytes } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
 import { type Cursor, changeCursors, cursorAt, listingCursors, parseCursor, refuseCursor } from './cursor.ts';
 
-/** A write or a deletion. The changes of one transaction in one shard have the same revision. */
+/**
+ * A write or deletion, as delivered by {@link Kv.watch}. `type` is `'put'` or `'delete'`, and `value` is the
+ * new value, or `undefined` for a deletion.
+ */
 export type Change<T = unknown> = {
+  /** The key that changed. */
   readonly key: string;
+  /**
+   * The revision of the change. All changes that one transaction makes in one shard have the same revision.
+   */
   readonly revision: number;
-  /** As `from`, it resumes right after this change, also in another process. Its content may change between versions. */
+  /**
+   * Pass this as `from` to resume right after this change, even in another process. Treat it as opaque: its
+   * format may change between versions.
+   */
   readonly cursor: string;
 } & ({ readonly type: 'put'; readonly value: T } | { readonly type: 'delete'; readonly value: undefined });
 
-/** Where a watch begins; by default with the first change after the call. */
+/** Options for {@link Kv.watch}. By default, a watch starts with the first change after the call. */
 export interface WatchOptions extends CallOptions {
-  /** The cursor of the last change that was handled. It wins over `initial`. */
+  /**
+   * Resumes an earlier watch. Pass the cursor of the last change that you handled. Takes precedence over
+   * `initial`.
+   */
   readonly from?: string | undefined;
-  /** Whether the present entries come first, each as a `put`. */
+  /** Whether to deliver the current entries first, each as a `put`. Default: `false`. */
   readonly initial?: boolean;
 }
 
@@ -96,7 +109,7 @@ async function givePresent<T>(
   }
 }
 
-/** Follows all shards side by side. */
+/** Follows all shards concurrently. */
 async function giveChanges<T>(
   groups: readonly ServiceGroup[],
   feed: Feed<Change<T>>,

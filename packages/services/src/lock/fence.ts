@@ -1,17 +1,32 @@
-/** The resource's side of fencing: it refuses a holder that has lost its lock without knowing it yet. */
+/** The resource's side of fencing: rejects a holder that has lost its lock but does not know it yet. */
 import { CodedError } from '@quorate/core';
 import { checkName, checkWhole } from '../limits.ts';
 
 /**
- * Remembers the highest token of each lock, in memory. A resource that outlives its process has to store the token with
- * its data instead.
+ * Protects an in-memory resource from stale lock holders, by remembering the highest fencing token that it
+ * has seen for each lock.
+ *
+ * The tokens are kept only in memory. A resource that outlives the process must store the token with its data
+ * instead.
+ *
+ * @example
+ * ```ts
+ * const fence = new Fence();
+ * await locks.using('printer', (lock) => {
+ *   fence.check(lock.name, lock.token); // throws if the fence has seen a newer token
+ *   console.log('printing');
+ * });
+ * ```
  */
 export class Fence {
   readonly #highest = new Map<string, number>();
 
   /**
-   * To be called in the same turn as the access that it guards.
-   * @throws CodedError `ERR_LEASE_EXPIRED` for a token older than one that was seen; `ERR_OPTION_INVALID`
+   * Checks a fencing token and records it. Access the resource synchronously after this call, with no `await`
+   * in between.
+   *
+   * @throws `ERR_LEASE_EXPIRED` if a higher token has already been seen for this lock.
+   * @throws `ERR_OPTION_INVALID` if the name or the token is invalid.
    */
   check(name: string, token: number): void {
     checkName('name', name);

@@ -1,33 +1,51 @@
-/** A lock as the app holds it, and how the app asks for one. */
+/** The public types of locks, and the validation of a lock request. */
 import type { CallOptions } from '@quorate/consensus';
 import { checkName, checkWhole, invalid } from '../limits.ts';
 import type { LockSpace, LockWish } from '../message.ts';
 import { toStored } from '../value.ts';
 
-/** A lock that was granted. */
+/** A lock that has been granted. Release it with `release()` or `await using`. */
 export interface Lock extends AsyncDisposable {
+  /** The name of the lock. */
   readonly name: string;
-  /** The fencing token: higher than that of every earlier grant in this cluster. */
+  /**
+   * The fencing token. It is higher than the token of every earlier grant in this cluster or, in a sharded
+   * store, in the same shard.
+   */
   readonly token: number;
-  /** Aborts before another can be granted the lock, also at its release. Its reason is a coded error. */
+  /**
+   * Aborts when the lock is lost or released, always before another caller can be granted it. The reason is a
+   * `CodedError`.
+   */
   readonly signal: AbortSignal;
   /**
-   * May be called again, and for a lock that was lost. If it fails, the release goes on in the background, so the end of an
-   * `await using` block throws nothing.
+   * Releases the lock. It is safe to call this more than once, and after the lock has been lost.
+   *
+   * If the call fails, the release continues in the background. Leaving an `await using` block also releases
+   * the lock, but never throws.
    */
   release(options?: CallOptions): Promise<void>;
 }
 
-/** One holder at a time, or any number that all share it. */
+/**
+ * An `'exclusive'` lock has one holder at a time. A `'shared'` lock can have any number of holders, as long
+ * as all of them use that mode.
+ */
 export type LockMode = 'exclusive' | 'shared';
 
-/** How a lock is asked for. */
+/** Options for {@link Locks.acquire}, {@link Locks.tryAcquire} and {@link Locks.using}. */
 export interface AcquireOptions extends CallOptions {
-  /** Default `exclusive`. */
+  /** Whether other holders can share the lock. Default: `'exclusive'`. */
   readonly mode?: LockMode;
-  /** If this holder's lease expires, nobody is granted the lock for so long: 0 to 3,600,000. No release causes it. */
+  /**
+   * How long the lock stays blocked after this holder's lease expires, from 0 to 3,600,000 ms. The delay does
+   * not apply when the lock is released. Default: 0 for `Locks`, and 60,000 for `Names`.
+   */
   readonly lockDelayMs?: number;
-  /** What `holders` shows of this holder, such as its address: a MessagePack value of at most 1 KiB. */
+  /**
+   * Identifies this holder in {@link Locks.holders}, for example by its address. Any MessagePack value of up
+   * to 1 KiB.
+   */
   readonly value?: unknown;
 }
 

@@ -1,4 +1,4 @@
-/** Locks, semaphores and barriers as the app uses them. */
+/** The public API of locks, semaphores and barriers. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { Call, CallLimits } from '../client/call.ts';
@@ -16,23 +16,36 @@ import { type Subscription, subscribe } from '../watch/subscription.ts';
 import { type AcquireOptions, type Lock, type LockMode, wishOf } from './lock.ts';
 import { LockRequests } from './lock-requests.ts';
 
-/** One who holds a lock, as others see it. */
+/** A holder of a lock, as reported by {@link Locks.holders}. */
 export interface Holder<T = unknown> {
+  /** The holder's fencing token. */
   readonly token: number;
+  /** The mode in which it holds the lock. */
   readonly mode: LockMode | 'semaphore';
-  /** What it gave to `acquire`; null if nothing. */
+  /** The `value` that it passed to `acquire`, or `null` if it passed none. */
   readonly value: T;
 }
 
-/** A lock that a limited number may hold at once. */
+/** A lock that a limited number of callers can hold at the same time. See {@link Locks.semaphore}. */
 export interface Semaphore {
-  /** As `Locks.acquire`. @throws CodedError `ERR_CONFLICT` if others use it with another number of permits */
+  /**
+   * Waits for a permit. Timeouts and errors are the same as for {@link Locks.acquire}.
+   *
+   * @throws `ERR_CONFLICT` if others are using this semaphore with a different number of permits.
+   */
   acquire(options?: Omit<AcquireOptions, 'mode'>): Promise<Lock>;
 }
 
-/** Lets its parties go on when all of them wait, and can then be used again. */
+/**
+ * Blocks callers until a given number of them are waiting, and then resets for the next round. See
+ * {@link Locks.barrier}.
+ */
 export interface Barrier {
-  /** @throws CodedError as `Locks.acquire`; `ERR_CONFLICT` if others wait for another number of parties */
+  /**
+   * Resolves once all parties are waiting. Timeouts and errors are the same as for {@link Locks.acquire}.
+   *
+   * @throws `ERR_CONFLICT` if others are waiting for a different number of parties.
+   */
   wait(options?: CallOptions): Promise<void>;
 }
 
@@ -45,8 +58,28 @@ const allowed = {
 const noOptions = {};
 
 /**
- * Locks with fencing tokens, granted in the order in which the requests reach the leader. They are not re-entrant. All locks of
- * this object share one lease in each shard; after that was lost, the next request takes a new one.
+ * Exclusive and shared locks with fencing tokens, as well as semaphores and barriers.
+ *
+ * Locks are fair: they are granted in the order in which requests reach the leader. They are not re-entrant.
+ * A lock name is a string of 1 to 1,024 bytes of UTF-8.
+ *
+ * All locks of one `Locks` object share one lease per shard. If that lease is lost, the next request gets a
+ * new one.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'quorate';
+ * import { Kv, Locks } from 'quorate/services';
+ *
+ * await using cluster = await Cluster.start({ nodes: 3, storage: { directory: './data' } });
+ * await using kv = await Kv.open(cluster);
+ * await using locks = await Locks.open(cluster);
+ *
+ * await locks.using('invoices', async (lock) => {
+ *   const last = (await kv.get<number>('invoices/last'))?.value ?? 0;
+ *   await kv.put('invoices/last', last + 1, { lock }); // rejected if the lock has been lost
+ * });
+ * ```
  */
 export class Locks implements AsyncDisposable {
   readonly #lifetime: Lifetime;
@@ -57,6 +90,15 @@ export class Locks implements AsyncDisposable {
   readonly #granting = new Map<ServiceGroup, Promise<LockRequests>>();
   #opening: Promise<Shards> | undefined;
 
+  /**
+   * Opens the lock service. `ttlMs` sets how long this object's locks outlive a process that has died or
+   * stalled.
+   *
+   * @example
+   * ```ts
+   * const locks = await Locks.open(cluster, { ttlMs: 5_000 });
+   * ```
+   */
   static async open(cluster: GroupSource, options: LeaseOptions = {}): Promise<Locks> {
     using call = openingCall(cluster, options, allowed.open);
     const ttlMs = ttlMsOf(options);
@@ -71,11 +113,22 @@ export class Locks implements AsyncDisposable {
   }
 
   /**
-   * Waits for the lock, without a deadline unless one is given. After any error the caller leaves the queue.
-   * @throws CodedError
-   * - `ERR_LOCK_HELD`: it was in the queue at the deadline. `ERR_NO_QUORUM`: no leader had answered by then.
-   * - `ERR_LEASE_EXPIRED`: the lease was lost while it waited.
-   * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OVERLOADED`, `ERR_OPTION_INVALID`.
+   * Waits until the lock is granted. There is no default timeout. After any error, the request is withdrawn
+   * from the queue.
+   *
+   * @throws `ERR_LOCK_HELD` if the request was still queued at the deadline.
+   * @throws `ERR_NO_QUORUM` if no leader had answered by the deadline.
+   * @throws `ERR_LEASE_EXPIRED` if the lease was lost during the wait.
+   * @throws `ERR_ABORTED` if `signal` aborts.
+   * @throws `ERR_STOPPED` if this object is closed or the cluster stops.
+   * @throws `ERR_OVERLOADED` if too many requests are in flight.
+   * @throws `ERR_OPTION_INVALID` if an argument is invalid.
+   *
+   * @example
+   * ```ts
+   * await using lock = await locks.acquire('invoices', { timeoutMs: 10_000 });
+   * await kv.put('invoices/last', 42, { lock });
+   * ```
    */
   acquire(name: string, options: AcquireOptions = noOptions): Promise<Lock> {
     // Not async, because a further promise for each request shows in the throughput.
@@ -87,13 +140,33 @@ export class Locks implements AsyncDisposable {
     }
   }
 
-  /** Undefined where {@link acquire} would have to wait. */
+  /**
+   * Acquires the lock only if that is possible without waiting. The default timeout is 5 seconds.
+   *
+   * @returns The lock, or `undefined` if {@link acquire} would have to wait.
+   *
+   * @example
+   * ```ts
+   * await using lock = await locks.tryAcquire('nightly-report');
+   * if (lock !== undefined) console.log('writing the report');
+   * ```
+   */
   async tryAcquire(name: string, options: AcquireOptions = {}): Promise<Lock | undefined> {
     const timeoutMs = this.#lifetime.admit(options, allowed.acquire);
     return this.#request({ ...wishOf('lock', name, options), waits: false }, { ...options, timeoutMs });
   }
 
-  /** Acquires the lock, runs `run`, and releases it however that ends. `timeoutMs` and `signal` end only the wait. */
+  /**
+   * Acquires the lock, calls `run`, and releases the lock whether `run` returns or throws. `timeoutMs` and
+   * `signal` apply only to the wait for the lock, which fails with the errors of {@link acquire}.
+   *
+   * @returns The value that `run` returned.
+   *
+   * @example
+   * ```ts
+   * const response = await locks.using('sync', ({ signal }) => fetch('https://example.com/sync', { signal }));
+   * ```
+   */
   async using<R>(
     name: string,
     run: (lock: Lock) => R | Promise<R>,
@@ -104,7 +177,17 @@ export class Locks implements AsyncDisposable {
     return await run(lock);
   }
 
-  /** @throws CodedError `ERR_OPTION_INVALID` */
+  /**
+   * Returns a semaphore that up to `permits` callers can hold at the same time.
+   *
+   * @throws `ERR_OPTION_INVALID` if the name is invalid or `permits` is not a positive integer.
+   *
+   * @example
+   * ```ts
+   * const downloads = locks.semaphore('downloads', 4);
+   * await using permit = await downloads.acquire();
+   * ```
+   */
   semaphore(name: string, permits: number): Semaphore {
     checkName('name', name);
     checkWhole('permits', permits, 1);
@@ -119,7 +202,17 @@ export class Locks implements AsyncDisposable {
     };
   }
 
-  /** @throws CodedError `ERR_OPTION_INVALID` */
+  /**
+   * Returns a barrier that opens each time `parties` callers are waiting at it.
+   *
+   * @throws `ERR_OPTION_INVALID` if the name is invalid or `parties` is not a positive integer.
+   *
+   * @example
+   * ```ts
+   * const start = locks.barrier('start', 2);
+   * await Promise.all([start.wait(), start.wait()]);
+   * ```
+   */
   barrier(name: string, parties: number): Barrier {
     const wish = { ...wishOf('barrier', name, {}), mode: 'barrier', count: parties } as const;
     checkWhole('parties', parties, 1);
@@ -133,7 +226,15 @@ export class Locks implements AsyncDisposable {
     };
   }
 
-  /** The present holders, oldest first, and again after each change. Changes in quick succession may come as one. */
+  /**
+   * Watches who holds a lock. Yields the current holders, oldest first, and yields them again after each
+   * change. Changes in quick succession may be combined. There is no default timeout.
+   *
+   * @example
+   * ```ts
+   * for await (const [leader] of locks.holders<string>('scheduler')) console.log('leader:', leader?.value);
+   * ```
+   */
   holders<T = unknown>(name: string, options: CallOptions = {}): Subscription<readonly Holder<T>[]> {
     this.#lifetime.admit(options);
     checkName('name', name);
@@ -153,14 +254,14 @@ export class Locks implements AsyncDisposable {
     });
   }
 
-  /** Releases all locks of this object. Its waiters get `ERR_STOPPED`. */
+  /** Releases all locks of this object. Requests that are still waiting fail with `ERR_STOPPED`. */
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
     await this.#leases.revokeAll(options);
   }
 
-  /** As {@link close}, but throws nothing: locks that could not be released expire. */
+  /** Like {@link close}, but never rejects. Locks that could not be released are left to expire. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#lifetime.dispose();
     return this.close().catch(() => undefined);
@@ -186,12 +287,17 @@ export class Locks implements AsyncDisposable {
     return present?.keeper.state === 'safe' ? present : undefined;
   }
 
-  /** Undefined also while earlier requests wait for them, so that no later one overtakes those. */
+  /**
+   * Stays undefined while earlier requests are waiting for the shards, so that later ones cannot overtake
+   * them.
+   */
   get #shards(): Shards | undefined {
     return this.#opening === undefined ? Shards.of(this.#lifetime.group) : undefined;
   }
 
-  /** Not before the first request, so that a `Kv` which is opened after this object can still choose the layout. */
+  /**
+   * Deferred until the first request, so that a `Kv` opened after this object can still choose the layout.
+   */
   #openShards(call: Call): Promise<Shards> {
     const open = async (): Promise<Shards> => {
       using shared = this.#lifetime.call({});

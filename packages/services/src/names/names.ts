@@ -1,4 +1,4 @@
-/** The name service as the app uses it: a tree of small files with advisory locks, as in Chubby. */
+/** The public API of the name service: a tree of small files with advisory locks, as in Chubby. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { CallLimits } from '../client/call.ts';
@@ -18,42 +18,63 @@ import { fromStored, type StoredValue, toStored } from '../value.ts';
 import type { Subscription } from '../watch/subscription.ts';
 import { type NameEvent, watchName } from './watch-name.ts';
 
-/** A file or directory, without its contents. */
+/** The metadata of a file or directory in {@link Names}. */
 export interface NodeInfo {
+  /** The absolute path. */
   readonly path: string;
-  /** The last part of the path. */
+  /** The last segment of the path. */
   readonly name: string;
+  /** Whether this is a file or a directory. */
   readonly type: 'file' | 'directory';
-  /** Grows with each write, also when the file was deleted in between. */
+  /**
+   * Increases with each write, even if the file was deleted in between. Pass it as `ifGeneration` for a
+   * compare-and-set.
+   */
   readonly generation: number;
+  /** Whether the file is deleted when the session that last wrote it ends. */
   readonly ephemeral: boolean;
 }
 
-/** A lock on a path. */
+/** A lock on a path, as returned by {@link Names.lock}. */
 export interface NameLock extends Lock {
-  /** Mode, token and path as one text, for the servers that the holder talks to: see `Names.check`. */
+  /**
+   * The lock's mode, token and path in one string. The holder sends it with its requests, and the receiving
+   * server verifies it with {@link Names.check}.
+   */
   readonly sequencer: string;
 }
 
-/** The terms of a session. */
+/** Options for {@link Names.open}. */
 export interface NamesOptions extends LeaseOptions {
-  /** How long a session in jeopardy tries to reach a leader before it counts as expired: 0 to 3,600,000. Default 45,000. */
+  /**
+   * How long a session in jeopardy keeps trying to reach a leader before it counts as expired, from 0 to
+   * 3,600,000 ms. Default: 45,000.
+   */
   readonly graceMs?: number;
 }
 
-/** What has to hold for a change of a file. */
+/** Options for {@link Names.delete}. */
 export interface NodeOptions extends GuardOptions {
-  /** The generation that it has to have, or 0 if it must not exist; otherwise `ERR_CONFLICT`. */
+  /**
+   * Makes the call a compare-and-set: it succeeds only if the file has this generation, and otherwise fails
+   * with `ERR_CONFLICT`. Pass 0 to require that the file does not exist.
+   */
   readonly ifGeneration?: number;
 }
 
-/** How a file is written. */
+/** Options for {@link Names.write}. */
 export interface WriteOptions extends NodeOptions {
-  /** Whether it goes with this session. Each write decides that anew. Default false. */
+  /**
+   * Whether to delete the file when this session ends. Every write sets this again, so a write without it
+   * makes the file permanent. Default: `false`.
+   */
   readonly ephemeral?: boolean;
 }
 
-/** As for `Locks`, but `lockDelayMs` is 60,000 by default. */
+/**
+ * Options for {@link Names.lock} and {@link Names.tryLock}. Unlike in `Locks`, `lockDelayMs` defaults to
+ * 60,000.
+ */
 export type NameLockOptions = Omit<AcquireOptions, 'value'>;
 
 const allowed = {
@@ -64,8 +85,26 @@ const allowed = {
 };
 
 /**
- * One session of the name service. All reads are linearizable. Once the session has expired, locks and ephemeral writes
- * throw `ERR_LEASE_EXPIRED`: open another one.
+ * A session of the name service, which stores a tree of small files with advisory locks on their paths. Use
+ * it to elect a primary and publish its address.
+ *
+ * Paths are absolute, and no segment may be empty, `.` or `..`. All reads are linearizable. Calls time out
+ * after 5 seconds, except for `lock` and `watch`.
+ *
+ * Once the session has expired, locks and ephemeral writes fail with `ERR_LEASE_EXPIRED`. Open a new session
+ * to continue.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'quorate';
+ * import { Names } from 'quorate/services';
+ *
+ * await using cluster = await Cluster.start({ nodes: 3, storage: { directory: './data' } });
+ * await using names = await Names.open(cluster);
+ *
+ * const primary = await names.lock('/billing/primary');
+ * await names.write('/billing/address', 'https://10.0.0.7:8443', { ephemeral: true, lock: primary });
+ * ```
  */
 export class Names implements AsyncDisposable {
   readonly #group: ServiceGroup;
@@ -73,6 +112,14 @@ export class Names implements AsyncDisposable {
   readonly #session: LeaseKeeper;
   readonly #locks: LockRequests;
 
+  /**
+   * Starts a session. It is renewed automatically until you call {@link close}.
+   *
+   * @example
+   * ```ts
+   * const names = await Names.open(cluster, { ttlMs: 5_000, graceMs: 20_000 });
+   * ```
+   */
   static async open(cluster: GroupSource, options: NamesOptions = {}): Promise<Names> {
     using call = openingCall(cluster, options, allowed.open);
     const ttlMs = ttlMsOf(options);
@@ -90,8 +137,20 @@ export class Names implements AsyncDisposable {
   }
 
   /**
-   * Replaces the contents of a file, a MessagePack value of at most 1 MiB. Makes the file and the directories above it.
-   * @throws CodedError `ERR_CONFLICT` also if it is a directory, or lies below a file
+   * Creates or replaces a file, and creates its parent directories.
+   *
+   * @param contents Any MessagePack value of up to 1 MiB.
+   * @returns The new metadata of the file.
+   * @throws `ERR_CONFLICT` if `ifGeneration` does not match, the path is a directory, or one of its parents
+   *   is a file.
+   * @throws `ERR_LEASE_EXPIRED` if `lock` is no longer held, or the write is ephemeral and the session has
+   *   expired.
+   *
+   * @example
+   * ```ts
+   * const { generation } = await names.write('/config/mode', 'normal');
+   * await names.write('/config/mode', 'read-only', { ifGeneration: generation });
+   * ```
    */
   async write(path: string, contents: unknown, options: WriteOptions = {}): Promise<NodeInfo> {
     this.#lifetime.admit(options, allowed.write);
@@ -104,7 +163,17 @@ export class Names implements AsyncDisposable {
     );
   }
 
-  /** The contents of a directory are null. */
+  /**
+   * Reads a file or directory. The contents of a directory are `null`.
+   *
+   * @returns The contents and metadata, or `undefined` if the path does not exist.
+   *
+   * @example
+   * ```ts
+   * const file = await names.read<string>('/config/mode');
+   * console.log(file?.contents, file?.info.generation);
+   * ```
+   */
   async read<T = unknown>(
     path: string,
     options: CallOptions = {},
@@ -116,8 +185,15 @@ export class Names implements AsyncDisposable {
   }
 
   /**
-   * The children in the order of their names, read in pages as by `Kv.list`.
-   * @throws CodedError `ERR_NOT_FOUND`; `ERR_CONFLICT` if it is a file
+   * Returns the children of a directory, sorted by name. They are fetched in pages, as in {@link Kv.list}.
+   *
+   * @throws `ERR_NOT_FOUND` if the directory does not exist.
+   * @throws `ERR_CONFLICT` if the path is a file.
+   *
+   * @example
+   * ```ts
+   * for (const { name, type } of await names.list('/config')) console.log(name, type);
+   * ```
    */
   async list(directory: string, options: CallOptions = {}): Promise<readonly NodeInfo[]> {
     const timeoutMs = this.#lifetime.admit(options);
@@ -130,7 +206,18 @@ export class Names implements AsyncDisposable {
     return children;
   }
 
-  /** Resolves with whether there was one. @throws CodedError `ERR_CONFLICT` also for a directory that is not empty */
+  /**
+   * Deletes a file or an empty directory.
+   *
+   * @returns Whether the path existed.
+   * @throws `ERR_CONFLICT` if `ifGeneration` does not match, or the directory is not empty.
+   * @throws `ERR_LEASE_EXPIRED` if `lock` is no longer held.
+   *
+   * @example
+   * ```ts
+   * const existed = await names.delete('/config/mode');
+   * ```
+   */
   async delete(path: string, options: NodeOptions = {}): Promise<boolean> {
     this.#lifetime.admit(options, allowed.delete);
     return this.#group.propose(
@@ -139,26 +226,62 @@ export class Names implements AsyncDisposable {
     );
   }
 
-  /** The events of a path, which need not exist, from this call on; each once and in order, as with `Kv.watch`. */
+  /**
+   * Watches a path, which does not have to exist, and the state of this session. The watch starts with this
+   * call. As in {@link Kv.watch}, each event is delivered exactly once and in order.
+   *
+   * @example
+   * ```ts
+   * for await (const event of names.watch('/config/mode')) {
+   *   if (event.type === 'contents-changed') console.log((await names.read('/config/mode'))?.contents);
+   * }
+   * ```
+   */
   watch(path: string, options: CallOptions = {}): Subscription<NameEvent> {
     this.#lifetime.admit(options);
     checkPath(path);
     return watchName(this.#lifetime, this.#session, path, options);
   }
 
-  /** As `Locks.acquire`. The lock is advisory: the path need not exist, and others may write it. */
+  /**
+   * Waits for a lock on a path. Timeouts and errors are the same as for {@link Locks.acquire}.
+   *
+   * The lock is advisory: the path does not have to exist, and other sessions can still write to it.
+   *
+   * @example
+   * ```ts
+   * await using primary = await names.lock('/billing/primary', { lockDelayMs: 10_000 });
+   * console.log('elected with', primary.sequencer);
+   * ```
+   */
   async lock(path: string, options: NameLockOptions = {}): Promise<NameLock> {
     this.#lifetime.admit(options, allowed.lock);
     return (await this.#request(nameWishOf(path, options), options)) as NameLock;
   }
 
-  /** Undefined where {@link lock} would have to wait. */
+  /**
+   * Acquires a lock on a path only if that is possible without waiting.
+   *
+   * @returns The lock, or `undefined` if {@link lock} would have to wait.
+   */
   async tryLock(path: string, options: NameLockOptions = {}): Promise<NameLock | undefined> {
     const timeoutMs = this.#lifetime.admit(options, allowed.lock);
     return this.#request({ ...nameWishOf(path, options), waits: false }, { ...options, timeoutMs });
   }
 
-  /** Whether the lock of this sequencer is still held. @throws CodedError `ERR_OPTION_INVALID` if it is none */
+  /**
+   * Checks whether the lock that a sequencer came from is still held.
+   *
+   * @throws `ERR_OPTION_INVALID` if the string is not a sequencer.
+   *
+   * @example
+   * ```ts
+   * const primary = await names.lock('/billing/primary');
+   * console.log(await names.check(primary.sequencer)); // true
+   * await primary.release();
+   * console.log(await names.check(primary.sequencer)); // false
+   * ```
+   */
   async check(sequencer: string, options: CallOptions = {}): Promise<boolean> {
     this.#lifetime.admit(options);
     const match =
@@ -170,14 +293,17 @@ export class Names implements AsyncDisposable {
     return this.#group.query(['sequencer', path, mode, Number(token)], options);
   }
 
-  /** Ends the session: its ephemeral files go, its locks are released without a lock-delay, and its watches end. */
+  /**
+   * Ends the session. This deletes its ephemeral files, releases its locks without a lock delay, and ends its
+   * watches.
+   */
   async close(options: CallOptions = {}): Promise<void> {
     timeoutMsOf(options);
     this.#lifetime.close();
     await this.#session.revoke(options);
   }
 
-  /** As {@link close}, but throws nothing: a session that could not be ended expires. */
+  /** Like {@link close}, but never rejects. A session that could not be ended is left to expire. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#lifetime.dispose();
     return this.close().catch(() => undefined);

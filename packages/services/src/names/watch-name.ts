@@ -7,12 +7,20 @@ import { prefixOf } from '../state/path.ts';
 import { follow } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
 
-/** What happened at a watched path, or to the session. A read after an event sees what it tells of. */
+/**
+ * An event from {@link Names.watch}. A read made after you receive an event sees the change that it reports.
+ *
+ * - `contents-changed`: the path was created or written.
+ * - `deleted`: the path was removed.
+ * - `lock-changed`: the path's lock gained or lost a holder.
+ * - `child-added`, `child-removed`: the directory gained or lost the entry named `child`.
+ * - `jeopardy`: the session may have ended. The next session event is `safe` or `expired`.
+ * - `safe`: the session has been renewed after all.
+ * - `expired`: the session has ended. This is the last event.
+ */
 export type NameEvent =
-  /** `contents-changed`: it was made or written. `lock-changed`: its lock got or lost a holder. */
   | { readonly type: 'contents-changed' | 'deleted' | 'lock-changed'; readonly path: string }
   | { readonly type: 'child-added' | 'child-removed'; readonly path: string; readonly child: string }
-  /** In `jeopardy` the session may have ended. Then comes `safe`, or `expired`, which is the last event. */
   | { readonly type: 'jeopardy' | 'safe' | 'expired'; readonly path: string };
 
 export function watchName(

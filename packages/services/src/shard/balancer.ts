@@ -7,15 +7,39 @@ import { checkNodes } from './node-list.ts';
 
 const policies = ['hash', 'round-robin', 'random', 'least-loaded'] as const;
 
-/** How a balancer chooses. */
+/** Options for a {@link Balancer}. */
 export interface BalancerOptions {
-  /** `hash`: by the key, as a `HashRing` does. `least-loaded`: the better of two drawn at random [TwoChoices]. */
+  /**
+   * How to pick a node:
+   *
+   * - `'hash'`: the node that owns the key on a {@link HashRing}.
+   * - `'round-robin'`: each node in turn.
+   * - `'random'`: a random node.
+   * - `'least-loaded'`: the less loaded of two random nodes, known as the power of two choices [TwoChoices].
+   */
   readonly policy: (typeof policies)[number];
-  /** Makes the draws repeatable. By default each balancer draws differently, so that many do not act in step. */
+  /**
+   * Makes the random choices reproducible. By default each balancer gets its own seed, so that several
+   * balancers do not all pick the same nodes.
+   */
   readonly seed?: number;
 }
 
-/** Spreads requests over nodes. The load of a node is how many of this balancer's picks of it are not `done`. */
+/**
+ * A client-side load balancer that picks a node for each request. A node's load is the number of times that
+ * this balancer has picked it without a matching call of {@link done}.
+ *
+ * @example
+ * ```ts
+ * const balancer = new Balancer(['10.0.0.1', '10.0.0.2'], { policy: 'least-loaded' });
+ * const node = balancer.pick();
+ * try {
+ *   await fetch(`http://${node}/orders`);
+ * } finally {
+ *   balancer.done(node);
+ * }
+ * ```
+ */
 export class Balancer {
   readonly #nodes: readonly string[];
   readonly #policy: BalancerOptions['policy'];
@@ -24,7 +48,11 @@ export class Balancer {
   #ring: HashRing | undefined;
   #turn = 0;
 
-  /** @throws CodedError `ERR_OPTION_INVALID` */
+  /**
+   * Creates a balancer over a fixed list of nodes.
+   *
+   * @throws `ERR_OPTION_INVALID` if `nodes` is empty or has duplicates, or an option is invalid.
+   */
   constructor(nodes: readonly string[], options: BalancerOptions) {
     checkNodes(nodes, 1);
     if (!policies.includes(options?.policy)) throw invalid('policy', options?.policy, policies.join(', '));
@@ -37,8 +65,10 @@ export class Balancer {
   }
 
   /**
-   * @param key needed by the policy `hash`, ignored by the others
-   * @throws CodedError `ERR_OPTION_INVALID`
+   * Picks a node and increases its load by one.
+   *
+   * @param key Required by the `'hash'` policy, and ignored by the others.
+   * @throws `ERR_OPTION_INVALID` if the policy is `'hash'` and the key is missing or invalid.
    */
   pick(key?: string): string {
     const node = this.#choose(key);
@@ -47,8 +77,10 @@ export class Balancer {
   }
 
   /**
-   * Says that a request to the node has ended, well or not. A load never falls below 0.
-   * @throws CodedError `ERR_OPTION_INVALID`
+   * Reports that a request to the node has finished, successfully or not. This decreases the node's load by
+   * one, but never below 0.
+   *
+   * @throws `ERR_OPTION_INVALID` if the node does not belong to this balancer.
    */
   done(node: string): void {
     this.#loads.set(node, Math.max(this.#loadOf(node) - 1, 0));

@@ -4,11 +4,17 @@ import { checkName, checkWhole, invalid } from '../limits.ts';
 import { pointCount, positionOfKey, positionsOfNode } from './ketama.ts';
 import { checkNodes } from './node-list.ts';
 
-/** How many points the nodes of a ring have. */
+/** Options for a {@link HashRing}. */
 export interface HashRingOptions {
-  /** Of a node of average weight; default 160. Four times as many halve the differences between the nodes' shares. */
+  /**
+   * The number of points (virtual nodes) for a node of average weight, from 1 to 100,000. Four times as many
+   * points halve the differences between the nodes' shares. Default: 160.
+   */
   readonly points?: number;
-  /** Relative shares by node, also of nodes that are added later. A node that is not named has the weight 1. */
+  /**
+   * The relative share of each node. Include the nodes that you plan to add later. A node that is not listed
+   * has weight 1.
+   */
   readonly weights?: Readonly<Record<string, number>>;
 }
 
@@ -19,17 +25,34 @@ interface Point {
 
 const pointsPerNodeMax = 100_000;
 
-/** The same nodes and options give the same answers in every process, in whatever order the nodes were added. */
+/**
+ * A consistent hash ring, which maps keys to nodes so that few keys move when a node is added or removed. The
+ * same nodes and options give the same results in every process, regardless of the order in which the nodes
+ * were added.
+ *
+ * @example
+ * ```ts
+ * const ring = new HashRing(['a', 'b', 'c']);
+ * console.log(ring.nodeOf('user/42'));
+ * ring.add('d'); // takes about a quarter of the keys; no other key moves
+ * ```
+ */
 export class HashRing {
   readonly #points: number;
   readonly #weights: ReadonlyMap<string, number>;
-  /** Of the weights that were given, not of the present nodes: so a node that joins changes no point of the others. */
+  /**
+   * The average of the given weights, not of the current nodes, so that adding a node moves no other points.
+   */
   readonly #averageWeight: number;
   readonly #pointsByNode = new Map<string, readonly Point[]>();
   /** Sorted at the first lookup after a change, so that many changes in a row cost one sort. */
   #sorted: readonly Point[] | undefined;
 
-  /** @throws CodedError `ERR_OPTION_INVALID` */
+  /**
+   * Creates a ring. `nodes` can be empty.
+   *
+   * @throws `ERR_OPTION_INVALID` if `nodes` has duplicates, or a name or option is invalid.
+   */
   constructor(nodes: readonly string[], options: HashRingOptions = {}) {
     checkNodes(nodes, 0);
     if (!isRecord(options)) throw invalid('options', options, 'an object with points or weights');
@@ -43,8 +66,11 @@ export class HashRing {
   }
 
   /**
-   * Keys move only to this node. Adding a node that is there changes nothing.
-   * @throws CodedError `ERR_OPTION_INVALID`
+   * Adds a node. The only keys that move are those that this node takes over. Does nothing if the node is
+   * already in the ring.
+   *
+   * @throws `ERR_OPTION_INVALID` if the name is invalid, or its weight would give it no points or more than
+   *   100,000.
    */
   add(node: string): void {
     checkName('node', node);
@@ -61,15 +87,21 @@ export class HashRing {
   }
 
   /**
-   * Only the keys of this node move. Removing a node that is not there changes nothing.
-   * @throws CodedError `ERR_OPTION_INVALID`
+   * Removes a node. Only that node's keys move. Does nothing if the node is not in the ring.
+   *
+   * @throws `ERR_OPTION_INVALID` if the name is invalid.
    */
   remove(node: string): void {
     checkName('node', node);
     if (this.#pointsByNode.delete(node)) this.#sorted = undefined;
   }
 
-  /** @throws CodedError `ERR_OPTION_INVALID`; `ERR_NOT_FOUND` if the ring is empty */
+  /**
+   * Returns the node that owns a key.
+   *
+   * @throws `ERR_NOT_FOUND` if the ring is empty.
+   * @throws `ERR_OPTION_INVALID` if the key is invalid.
+   */
   nodeOf(key: string): string {
     const [node] = this.nodesOf(key, 1);
     if (node === undefined) throw new CodedError('ERR_NOT_FOUND', 'the ring has no node; add one first');
@@ -77,9 +109,15 @@ export class HashRing {
   }
 
   /**
-   * Different nodes, nearest first: each would get the key if those before it were removed. A ring with fewer than
-   * `count` nodes gives all that it has.
-   * @throws CodedError `ERR_OPTION_INVALID`
+   * Returns `count` distinct nodes for a key, nearest first, or all nodes if the ring has fewer. Each node in
+   * the list would own the key if the nodes before it were removed.
+   *
+   * @throws `ERR_OPTION_INVALID` if the key is invalid or `count` is not a positive integer.
+   *
+   * @example
+   * ```ts
+   * const [primary, backup] = new HashRing(['a', 'b', 'c']).nodesOf('user/42', 2);
+   * ```
    */
   nodesOf(key: string, count: number): string[] {
     checkName('key', key);
@@ -94,7 +132,7 @@ export class HashRing {
   }
 }
 
-/** Between points at one position the name decides, so that the order of adding does not. */
+/** Breaks ties by node name, so that the order in which nodes were added does not matter. */
 function clockwise(one: Point, other: Point): number {
   return one.position - other.position || (one.node < other.node ? -1 : 1);
 }

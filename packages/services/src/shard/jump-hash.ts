@@ -1,4 +1,4 @@
-/** Jump consistent hash [JumpHash]: even shares without any state, for buckets that come and go at the end only. */
+/** Jump consistent hash [JumpHash], which spreads keys evenly without keeping any state. */
 import { hash } from 'node:crypto';
 import { checkName, checkWhole, invalid } from '../limits.ts';
 
@@ -7,9 +7,20 @@ const multiplierHigh = 0x27bb2ee6;
 const multiplierLow = 0x87b0b0fd;
 
 /**
- * The bucket of a key, from 0 to `buckets - 1`. Apps place data by it, so the answer for a key never changes.
- * @param key 64 bits without a sign; or a string, which counts as the first 8 bytes of its SHA-256, big-endian
- * @throws CodedError `ERR_OPTION_INVALID`
+ * Maps a key to one of `buckets` numbered buckets with jump consistent hash. Use it when buckets are added
+ * and removed only at the end. The result for a given key and bucket count is the same in every release, so
+ * you can place data by it.
+ *
+ * @param key An unsigned 64-bit `bigint` or a string. A string is converted by taking the first 8 bytes of
+ *   its SHA-256, big-endian.
+ * @param buckets The number of buckets, from 1 to 2³¹ − 1.
+ * @returns A number from 0 to `buckets - 1`.
+ * @throws `ERR_OPTION_INVALID` if an argument is invalid.
+ *
+ * @example
+ * ```ts
+ * const shard = jumpHash('user/42', 64);
+ * ```
  */
 export function jumpHash(key: bigint | string, buckets: number): number {
   checkWhole('buckets', buckets, 1, 2 ** 31 - 1);
@@ -20,7 +31,7 @@ export function jumpHash(key: bigint | string, buckets: number): number {
   return jumpHashOfText(key, buckets);
 }
 
-/** For arguments that were checked before. */
+/** Like `jumpHash`, for arguments that have already been validated. */
 export function jumpHashOfText(key: string, buckets: number): number {
   // As text, because a buffer for each digest costs more than the digest.
   const digest = hash('sha256', key, 'binary');

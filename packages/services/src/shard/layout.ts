@@ -1,6 +1,6 @@
 /**
- * Into how many shards the store is divided. The root group keeps that, and the first who opens a `Kv` or takes a lock
- * fixes it for good.
+ * How the store is divided into shards. The root group stores the layout, and the first `Kv.open` or lock
+ * request fixes it permanently.
  */
 import type { GroupSource } from '@quorate/consensus';
 import type { Call } from '../client/call.ts';
@@ -8,11 +8,14 @@ import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { checkWhole, invalid } from '../limits.ts';
 import { commandKind, type Layout, unsharded } from '../message.ts';
 
-/** How a new store is laid out. For one that exists, an option that is given has to be what it was. */
+/**
+ * The layout of a new store. It cannot be changed later: for an existing store, omit these options or pass
+ * the same values.
+ */
 export interface LayoutOptions {
-  /** 1 to 256, each a group of its own. Default 1. */
+  /** The number of shards, from 1 to 256. Each shard is a separate replicated group. Default: 1. */
   readonly shards?: number;
-  /** On how many members each shard is. Default 3; a single shard is on all members. */
+  /** The number of members that hold each shard. Default: 3, or all members if there is only one shard. */
   readonly replicas?: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Moves shards to where `placement.ts` wants them. A move is a change of the group's epoch, which has one owner at each moment
- * and leaves the old members or the new. So nothing is stored here: whoever comes next plans anew from where the shards are.
+ * Moves shards to the members that `placement.ts` chooses. A move is an epoch change of the shard's group,
+ * which has one owner at a time and ends with either the old members or the new ones. The rebalancer
+ * therefore stores nothing: each run makes a new plan from where the shards are.
  */
 import { type GroupSource, type MemberStatus, majoritySize } from '@quorate/consensus';
 import { CodedError, messageOf } from '@quorate/core';
@@ -9,9 +10,11 @@ import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { PlacementPlan } from './placement.ts';
 
-/** How many shards a `rebalance` has moved, and has to move in all. The total changes if nodes come or go meanwhile. */
+/** The progress of {@link Kv.rebalance}. */
 export interface RebalanceProgress {
+  /** The number of shards that have been moved so far. */
   readonly moved: number;
+  /** The total number of shards to move. It changes if nodes join or leave during the call. */
   readonly total: number;
 }
 

@@ -4,9 +4,17 @@ import { checkName } from '../limits.ts';
 import { checkNodes } from './node-list.ts';
 
 /**
- * The node of a key, whatever the order of the nodes. Computes one hash for each node: the score is the SHA-256 of the
- * node, a zero byte and the key.
- * @throws CodedError `ERR_OPTION_INVALID`
+ * Maps a key to one of `nodes` with rendezvous hashing. The order of the nodes does not matter.
+ *
+ * It computes one score per node, the SHA-256 of the node's name, a zero byte and the key, and returns the
+ * node with the highest score.
+ *
+ * @throws `ERR_OPTION_INVALID` if the key or a name is invalid, or `nodes` is empty or has duplicates.
+ *
+ * @example
+ * ```ts
+ * const cache = rendezvousHash('user/42', ['a', 'b', 'c']);
+ * ```
  */
 export function rendezvousHash(key: string, nodes: readonly string[]): string {
   checkName('key', key);
@@ -14,7 +22,7 @@ export function rendezvousHash(key: string, nodes: readonly string[]): string {
   return rendezvousOrder(key, nodes)[0] as string;
 }
 
-/** All nodes, the highest score first. A node that comes or goes leaves the order of the others as it is. */
+/** Sorts the nodes by descending score. Adding or removing a node does not change the order of the others. */
 export function rendezvousOrder(key: string, nodes: readonly string[]): string[] {
   return nodes
     .map((node) => ({ node, score: hash('sha256', `${node}\0${key}`, 'hex') }))

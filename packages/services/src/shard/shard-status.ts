@@ -1,21 +1,22 @@
-/** Where the shards are, for people and for monitoring. */
+/** Reports where the shards are, for operators and monitoring. */
 import type { Call } from '../client/call.ts';
 import type { Shards } from './shards.ts';
 
-/** One shard, as its replicas have last reported. */
+/** The state of one shard, as last reported by its replicas. See {@link Kv.shards}. */
 export interface ShardStatus {
-  /** From 0 on, as `Kv.shardOf` gives it. */
+  /** The number of the shard, starting at 0, as returned by {@link Kv.shardOf}. */
   readonly shard: number;
-  /** The name of its group. */
+  /** The name of the shard's replicated group. */
   readonly group: string;
-  /** The nodes that have a copy. */
+  /** The nodes that hold a replica of the shard. */
   readonly members: readonly string[];
-  /** The members that have no vote, during a `replace` or after one that failed. */
+  /** The members that cannot vote, during a `replace` or after one has failed. */
   readonly learners: readonly string[];
+  /** The shard's leader, or `undefined` if none is known. */
   readonly leader: string | undefined;
-  /** The members that it will have, while this process moves it or is about to. */
+  /** The members that the shard will have, while this process is moving it or is about to. */
   readonly movingTo: readonly string[] | undefined;
-  /** How many keys it holds; undefined if no replica answered within a second. */
+  /** The number of keys in the shard, or `undefined` if no replica responded within a second. */
   readonly keys: number | undefined;
 }
 

@@ -1,11 +1,6 @@
 /**
- * Three-phase commit [Skeen], to be compared with the two-phase commit of `Kv.transact`. No service uses it.
- *
- * However many actors crash, the others come to the same outcome in bounded time, provided that
- * - there is no partition: every message between two running actors is handled in less than `delayMsMax`, and
- * - an actor that has crashed takes no further part in its transactions. Nothing is kept on disk.
- *
- * Silence is taken for a crash. So if the first assumption fails, one side can commit while the other aborts.
+ * Three-phase commit [Skeen], for comparison with the two-phase commit of `Kv.transact`.
+ * `threePhaseCoordinator` documents its assumptions.
  */
 import {
   type ActorContext,
@@ -19,26 +14,31 @@ import {
   type Timer,
 } from '@quorate/core';
 
-/** How a transaction ends. */
+/** The outcome of a three-phase commit. */
 export type ThreePhaseOutcome = 'committed' | 'aborted';
 
-/** What the coordinator is asked. It answers with the outcome. */
+/** The request to send to {@link threePhaseCoordinator}, which responds with the outcome. */
 export interface ThreePhaseTransaction<Work = unknown> {
-  /** Never used twice. */
+  /** Identifies the transaction. Never reuse an id. */
   readonly id: string;
-  /** In the order in which they stand in for a silent coordinator; 1 to 1,000. */
+  /**
+   * The addresses of 1 to 1,000 participants, in the order in which they take over from an unresponsive
+   * coordinator.
+   */
   readonly participants: readonly Address[];
-  /** Every participant votes on it. */
+  /** The work that every participant votes on. */
   readonly work: Work;
-  /** The assumed bound on the delay of a message; 1 to 60,000. */
+  /** The assumed upper bound on the delay of a message, from 1 to 60,000 ms. */
   readonly delayMsMax: number;
 }
 
-/** What a participant guards. */
+/** The resource that a {@link threePhaseParticipant} manages. */
 export interface ThreePhaseResource<Work = unknown> {
-  /** True promises that the work can be committed. An error or a late answer counts as false. */
+  /**
+   * Return `true` to promise that the work can be committed. An error or a late response counts as `false`.
+   */
   vote(work: Work, id: string): boolean | Promise<boolean>;
-  /** Called once after each vote, whatever that was. */
+  /** Applies the outcome. Called once after each vote, whether that vote was `true` or `false`. */
   finish(outcome: ThreePhaseOutcome, work: Work, id: string): void;
 }
 
@@ -50,7 +50,20 @@ type Message<Work = unknown> =
   | { readonly type: 'enter'; readonly id: string; readonly state: UndecidedState }
   | { readonly type: 'finish'; readonly id: string; readonly outcome: ThreePhaseOutcome };
 
-/** Coordinates any number of transactions at a time. An ask fails with `ERR_OPTION_INVALID` for a malformed one. */
+/**
+ * An actor that coordinates any number of concurrent three-phase commits. Ask it with a
+ * {@link ThreePhaseTransaction}, and it responds with the outcome. The ask fails with `ERR_OPTION_INVALID` if
+ * the request is malformed.
+ *
+ * It exists for comparison with the two-phase commit of {@link Kv.transact}; no service uses it. However many
+ * actors crash, the others reach the same outcome in bounded time, under two assumptions:
+ *
+ * - There is no partition: every message between two running actors is handled in less than `delayMsMax`.
+ * - An actor that has crashed takes no further part in its transactions. Nothing is written to disk.
+ *
+ * An unresponsive actor is treated as crashed. If the first assumption is violated, one side can therefore
+ * commit while the other aborts.
+ */
 export const threePhaseCoordinator = defineActor<ThreePhaseTransaction, ThreePhaseOutcome>((context) => ({
   async receive(transaction) {
     checkTransaction(transaction);
@@ -107,7 +120,21 @@ interface Undecided<Work> {
   readonly backupTimer: Timer;
 }
 
-/** Defines a participant. `open` is called when the actor starts. */
+/**
+ * Defines an actor that takes part in the transactions of a {@link threePhaseCoordinator}.
+ *
+ * @param open Called when the actor starts. Returns the resource that votes and applies the outcome.
+ *
+ * @example
+ * ```ts
+ * import { threePhaseParticipant } from 'quorate/services';
+ *
+ * export default threePhaseParticipant<{ amount: number }>(() => ({
+ *   vote: ({ amount }) => amount <= 100,
+ *   finish: (outcome, { amount }, id) => console.log(`${id}: transfer of ${amount} ${outcome}`),
+ * }));
+ * ```
+ */
 export function threePhaseParticipant<Work>(
   open: (context: ActorContext) => ThreePhaseResource<Work>,
 ): ActorDefinition<Message<Work>, unknown> {

@@ -1,4 +1,6 @@
-/** One attempt of a transaction: it notes what was read, and keeps the writes until the end. Nothing is locked. */
+/**
+ * One attempt of a transaction. It records what was read and buffers the writes, without locking anything.
+ */
 import { CodedError } from '@quorate/core';
 import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { Call } from '../client/call.ts';
@@ -14,12 +16,25 @@ import { sizeOf, toStored } from '../value.ts';
 import type { ShardAccess } from './coordinator.ts';
 import type { Recovery } from './recovery.ts';
 
-/** What the function of `Kv.transact` gets. Reads see the transaction's own writes, with revision 0. */
+/**
+ * The object that {@link Kv.transact} passes to your function. Reads see the transaction's own writes, which
+ * have revision 0 until the commit. Using the object after the transaction has ended throws `ERR_STOPPED`.
+ */
 export interface Transaction {
+  /** Reads a key. Resolves with `undefined` if it does not exist. */
   get<T = unknown>(key: string): Promise<Entry<T> | undefined>;
-  /** In key order, without keys that the loop over it adds. A key that another adds to what was listed is a conflict too. */
+  /**
+   * Iterates in key order over the entries whose keys start with `prefix`. Keys that you add during the loop
+   * are not included. If another caller adds a key to the listed range before the commit, that counts as a
+   * conflict.
+   */
   list<T = unknown>(prefix: string): AsyncIterable<Entry<T>>;
+  /**
+   * Creates or replaces a key when the transaction commits. With `lease`, the key is deleted when that lease
+   * ends.
+   */
   put(key: string, value: unknown, options?: { readonly lease?: Pick<Lease, 'id'> }): void;
+  /** Deletes a key when the transaction commits. */
   delete(key: string): void;
 }
 

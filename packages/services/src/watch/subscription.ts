@@ -8,19 +8,35 @@ import type { Call, CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 
 /**
- * What `watch` and `holders` give. It begins with the call, and ends with the loop over it, by `close()`, or when its service
- * is closed. It throws `ERR_ABORTED` for its signal, `ERR_ASK_TIMEOUT` at its deadline, and `ERR_STOPPED` when the cluster
- * stops.
+ * The async iterator that {@link Kv.watch}, {@link Names.watch} and {@link Locks.holders} return.
+ *
+ * It starts with that call, not with the first iteration. It ends when you leave the loop over it, call
+ * `close()`, or close its service. The iterator throws:
+ *
+ * - `ERR_ABORTED` when its `signal` aborts.
+ * - `ERR_ASK_TIMEOUT` when its `timeoutMs` elapses.
+ * - `ERR_STOPPED` when the cluster stops.
+ *
+ * @example
+ * ```ts
+ * await using changes = kv.watch('orders/');
+ * await kv.put('orders/1', 'new');
+ * console.log((await changes.next()).value); // the put of orders/1
+ * ```
  */
 export interface Subscription<Item> extends AsyncIterableIterator<Item>, AsyncDisposable {
+  /**
+   * Ends the subscription and discards the items that have not been read. A loop over it ends without an
+   * error.
+   */
   close(): void;
 }
 
-/** The side of a subscription that fills it. */
+/** The producer's side of a subscription. */
 export interface Feed<Item> {
   readonly call: Call;
   push(items: readonly Item[], bytes: number): void;
-  /** Resolves when at most so many bytes wait for the consumer. */
+  /** Resolves once at most `bytesMax` bytes are waiting for the consumer. */
   drained(bytesMax: number): Promise<void>;
 }
 
@@ -30,7 +46,7 @@ interface Batch<Item> {
   next: number;
 }
 
-/** @param fill what it has pushed is delivered before its end, or before what it throws */
+/** @param fill The producer. Items that it has pushed are delivered before its completion or its error. */
 export function subscribe<Item>(
   lifetime: Lifetime,
   limits: CallLimits,

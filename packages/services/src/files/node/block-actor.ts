@@ -1,11 +1,14 @@
-/** The actor that keeps the blocks of a node, as the module that each node loads. */
+/** The actor that stores a node's blocks. Each node loads this module. */
 import { defineServiceActor } from '@quorate/consensus';
 import { assertNever, CodedError, freeIfLarge, nodeOf } from '@quorate/core';
 import type { BlockMessage } from '../block-message.ts';
 import { isBlockName } from './block-disk.ts';
 import { BlockKeeper } from './block-keeper.ts';
 
-/** For the option `actors` of a simulated cluster, under `blockActorName`. */
+/**
+ * The actor that stores the blocks of {@link Files} on each node. You need it only for a simulated cluster:
+ * pass `actors: { [blockActorName]: blockActor }`.
+ */
 export const blockActor = defineServiceActor<BlockMessage, unknown>((context) => {
   const keeper = new BlockKeeper(context);
   return {

@@ -10,7 +10,10 @@ import { NodePoller, type RepairSettings } from './node-poll.ts';
 import { RepairLock } from './repair-lock.ts';
 import { Repairer, type RepairerParts } from './repairer.ts';
 
-/** The group that has the manifests. It runs the state machine of the services, on all members. */
+/**
+ * The name of the group that stores the manifests of {@link Files}. It runs the services' state machine on
+ * all members.
+ */
 export const filesGroupName = 'quorate-files';
 
 /** What the controller and all `Files` objects of one client share. */
