@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
+import { frameworkPages, pageFiles } from '../install/page-files.ts';
 import { checkCommand } from '../packages/bench/src/commands/check.ts';
 import { failoverCommand } from '../packages/bench/src/commands/failover.ts';
 import { groupsCommand } from '../packages/bench/src/commands/groups.ts';
@@ -77,13 +78,20 @@ test('every block of TypeScript is run: it stands, part by part, in one example 
   const blocksOf = (text: string): string[] =>
     [...text.matchAll(/^ *```ts\n([\s\S]*?)^ *```/gm)].map((match) => match[1] as string);
   expect(documents.flatMap((path) => blocksOf(read(path))).length).toBeGreaterThan(5);
-  const notRun = inAll((text) =>
-    blocksOf(text).filter((block) => {
+  const notRun = inAll((text, path) =>
+    (frameworkPages.includes(path) ? [] : blocksOf(text)).filter((block) => {
       const parts = block.split(/\n\s*\n/).map(withoutLayout);
       return !run.some((program) => parts.every((part) => program.includes(part)));
     }),
   );
   expect(notRun).toEqual([]);
+});
+
+test('every block of code that needs a framework is saved as a file and run by the install test', () => {
+  const calls = read('install/frameworks.install.test.ts').matchAll(/copyFromManual\(app, ([^)]*)\)/g);
+  const copied = [...calls].flatMap(([, names = '']) => names.replaceAll("'", '').split(', '));
+  expect(copied.length).toBeGreaterThan(5);
+  expect(new Set(pageFiles().keys())).toEqual(new Set(copied));
 });
 
 test('every link leads somewhere', () => {

@@ -1,0 +1,59 @@
+/** The settings of `npm run docs:api`. The entry points come from the `exports` of the package `quorate`. */
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { Converter, ReflectionKind } from 'typedoc';
+
+const root = join(import.meta.dirname, '../..');
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
+/**
+ * The declaration file of each public entry point, with the name that an app imports. TypeDoc reads declarations
+ * instead of sources because they are what an app's editor shows, and because links between packages resolve there.
+ */
+const entryPoints = new Map(
+  Object.entries(manifest.exports)
+    .filter(([subpath]) => !/\/(internal|package\.json)$/.test(subpath))
+    .map(([subpath, targets]) => [join(root, targets.types), posix.join(manifest.name, subpath)]),
+);
+
+/** TypeDoc would name each module after the path of its file. */
+function nameModulesAsImported(app) {
+  app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
+    if (!reflection.kindOf(ReflectionKind.Module)) return;
+    const [file] = context.getSymbolFromReflection(reflection).declarations;
+    reflection.name = entryPoints.get(join(file.fileName));
+  });
+}
+
+/**
+ * Internals that were released stay exported, with a deprecation that names their own entry point. The comment is on
+ * the re-export, where TypeDoc does not read it.
+ */
+function leaveOutInternals(app) {
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
+    for (const module of context.project.children) {
+      for (const [name, { declarations }] of context.getSymbolFromReflection(module).exports) {
+        if (!/@deprecated.*\/internal`/.test(declarations[0].getFullText())) continue;
+        for (const child of module.children.filter((one) => one.name === name))
+          context.project.removeReflection(child);
+      }
+    }
+  });
+}
+
+export default {
+  name: 'Quorate API',
+  entryPoints: [...entryPoints.keys()],
+  tsconfig: 'tsconfig.json',
+  out: join(root, 'api-reference'),
+  readme: 'none',
+  plugin: [nameModulesAsImported, leaveOutInternals],
+  sortEntryPoints: false,
+  sort: ['static-first', 'alphabetical'],
+  navigation: { includeFolders: false },
+  useFirstParagraphOfCommentAsSummary: true,
+  excludeExternals: true,
+  // The build has already checked the types.
+  skipErrorChecking: true,
+  disableSources: true,
+};

@@ -1,0 +1,23 @@
+/** The pages of the manual whose code needs a framework. Each block names its file in a comment on its first line. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../build/workspace.js';
+
+export const frameworkPages = ['docs/guides/testing.md', 'docs/guides/frameworks.md'];
+
+/**
+ * @returns the content of each file on those pages, by its name. Blocks that name the same file are joined.
+ * @throws if a block of code names no file
+ */
+export function pageFiles(): Map<string, string> {
+  const files = new Map<string, string>();
+  for (const page of frameworkPages) {
+    const blocks = readFileSync(join(root, page), 'utf8').matchAll(/^```[jt]sx?\n([\s\S]*?)^```/gm);
+    for (const [, code = ''] of blocks) {
+      const [, name] = code.match(/^\/\/ (\S+\.\w+)\n/) ?? [];
+      if (name === undefined) throw new Error(`A block in ${page} does not name its file:\n${code}`);
+      files.set(name, (files.get(name) ?? '') + code);
+    }
+  }
+  return files;
+}
