@@ -5,7 +5,6 @@
  * direct port and never pass here. The app takes part as a node of its own, `local`.
  */
 import { randomInt } from 'node:crypto';
-import { MessageChannel } from 'node:worker_threads';
 import type { ActorRef } from './actor/actor-ref.ts';
 import { type Address, checkName, parseAddress } from './actor/address.ts';
 import { isActorDefinition, type SpawnOptions } from './actor/behavior.ts';
@@ -14,10 +13,9 @@ import { type ActorFailure, type NodeInspection, NodeRuntime } from './actor/nod
 import { checkRestartPolicy } from './actor/supervision.ts';
 import type { NodeId } from './brand.ts';
 import { systemClock } from './clock.ts';
-import { CodedError, type ErrorData, errorToData, optionInvalid } from './coded-error.ts';
+import { type ErrorData, errorToData, optionInvalid } from './coded-error.ts';
 import { assertNever } from './invariant.ts';
-import { checkConditions, healthy, type LinkConditions } from './link/conditions.ts';
-import { closePort } from './link/message-port.ts';
+import { checkConditions, type LinkConditions } from './link/conditions.ts';
 import { Listeners } from './listeners.ts';
 import { type Log, silentLog } from './log.ts';
 import { seededRandom } from './random.ts';
@@ -25,9 +23,9 @@ import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts
 import type { DeadLetterReport, NodeReport } from './thread/control.ts';
 import { loadModule, moduleInvalid } from './thread/module-loading.ts';
 import type { NodeDownReason } from './thread/node-down-reason.ts';
-import { answerMsMax, type NodeExit, NodeHandle, settlesWithin } from './thread/node-handle.ts';
+import { PortMesh } from './thread/port-mesh.ts';
 import { shownLetter } from './thread/reporter.ts';
-import { Wiring } from './thread/wiring.ts';
+import { Threads } from './thread/threads.ts';
 
 /** The events of {@link ActorSystem.on}. */
 export interface ActorSystemEvents {
@@ -60,44 +58,52 @@ const stopTimeoutMsDefault = 10_000;
 export class ActorSystem {
   /** The app's own node, for actors and references in the app's thread. */
   readonly local: NodeRuntime;
-  readonly #options: ActorSystemOptions;
-  readonly #seed: number;
   readonly #log: Log;
   readonly #listeners = new Listeners<ActorSystemEvents>();
-  readonly #wiring: Wiring;
-  readonly #handles = new Map<NodeId, NodeHandle>();
+  readonly #threads: Threads;
+  readonly #mesh: PortMesh;
   /** The actors that `spawn` started on workers, to be started again by `restart`. */
   readonly #placements = new Map<Address, { readonly moduleUrl: string; readonly options: SpawnOptions }>();
-  /** By `from>to`; healthy links are left out. */
-  readonly #conditions = new Map<string, { from: NodeId; to: NodeId; conditions: LinkConditions }>();
-  /** Of nodes that were removed. A node that gets an old name continues its count. */
-  readonly #nextIncarnation = new Map<NodeId, number>();
-  readonly #restarting = new Map<NodeId, Promise<void>>();
-  /** Nodes that are being removed, so that they are not restarted meanwhile. */
-  readonly #removing = new Set<NodeId>();
-  /** Threads that were told to end but hang in a system call. */
-  readonly #hanging = new Set<NodeHandle>();
-  /** Threads that are up but have not answered a call. */
-  readonly #silent = new Set<NodeHandle>();
   #stopping: Promise<void> | undefined;
 
   private constructor(options: ActorSystemOptions) {
-    this.#options = options;
-    this.#seed = options.seed ?? randomInt(2 ** 32);
+    const seed = options.seed ?? randomInt(2 ** 32);
+    const limits = options.limits ?? {};
+    const { heapMiB } = options;
     const node = (options.localNode ?? 'app') as NodeId;
     this.local = new NodeRuntime({
       node,
       clock: systemClock,
-      random: seededRandom(this.#seed).fork(node),
+      random: seededRandom(seed).fork(node),
       log: options.log ?? silentLog,
-      limits: options.limits ?? {},
+      limits,
       onDeadLetter: (letter) => this.#listeners.emit('dead-letter', { node, ...shownLetter(letter) }),
       onActorFailed: (failure) => this.#listeners.emit('actor-failed', { node, ...failure }),
       onFrameInvalid: (peer, error) =>
         this.#listeners.emit('frame-invalid', { node, peer, error: errorToData(error) }),
     });
     this.#log = this.local.log;
-    this.#wiring = new Wiring(this.local);
+    this.#threads = new Threads({
+      settings: {
+        seed,
+        limits,
+        isLogging: options.log !== undefined,
+        ...(heapMiB === undefined ? {} : { heapMiB }),
+      },
+      stopTimeoutMs: options.stopTimeoutMs ?? stopTimeoutMsDefault,
+      log: this.#log,
+      links: {
+        connectLocal: (node) => this.#mesh.connectLocal(node),
+        connectPeers: (node) => this.#mesh.connectPeers(node),
+        ended: (node, reason) => this.#mesh.ended(node, reason),
+      },
+      onReports: (node, reports) => {
+        for (const report of reports) this.#hear(node, report, reports);
+      },
+      onUp: (node, incarnation) => this.#listeners.emit('node-up', { node, incarnation }),
+      onDown: (node, incarnation, exit) => this.#listeners.emit('node-down', { node, incarnation, ...exit }),
+    });
+    this.#mesh = new PortMesh(this.local, this.#threads);
   }
 
   /**
@@ -110,9 +116,9 @@ export class ActorSystem {
     const system = new ActorSystem(options);
     try {
       const nodes = options.nodes as readonly NodeId[];
-      await Promise.all(nodes.map((node) => system.#raise(node, 0)));
+      await Promise.all(nodes.map((node) => system.#threads.start(node)));
       const pairs = nodes.flatMap((node, at) => nodes.slice(0, at).map((peer) => [node, peer] as const));
-      for (const [node, peer] of pairs) await system.#wire(node, peer);
+      for (const [node, peer] of pairs) await system.#mesh.connect(node, peer);
     } catch (error) {
       await system.stop();
       throw error;
@@ -122,13 +128,13 @@ export class ActorSystem {
 
   /** The names of all nodes except the local one. */
   get nodes(): readonly NodeId[] {
-    return [...this.#handles.keys()];
+    return this.#threads.nodes;
   }
 
   /** Whether the thread of `node` is up; true for the local node. */
   isUp(node: string): boolean {
     if (node === this.local.node) return this.#stopping === undefined;
-    return this.#handles.get(node as NodeId)?.isUp ?? false;
+    return this.#threads.find(node)?.isUp ?? false;
   }
 
   /**
@@ -165,7 +171,7 @@ export class ActorSystem {
       this.local.spawn(name, definition, options);
       await this.local.started(name);
     } else {
-      await this.#handle(node).call((control) => control.spawn(name, url, options));
+      await this.#threads.handle(node).call((control) => control.spawn(name, url, options));
       this.#placements.set(address, { moduleUrl: url, options });
     }
     return this.local.ref<M, R>(address);
@@ -173,7 +179,7 @@ export class ActorSystem {
 
   /** Ends the thread of `node` at once; resolves when it has ended. */
   async kill(node: string): Promise<void> {
-    await this.#handle(node).kill();
+    await this.#threads.handle(node).kill();
   }
 
   /**
@@ -182,36 +188,17 @@ export class ActorSystem {
    * @throws CodedError `ERR_STOPPED` if the node is removed or the system stopped before the new thread starts
    */
   async restart(node: string, { respawn = true }: { readonly respawn?: boolean } = {}): Promise<void> {
-    const id = this.#handle(node).node;
-    const underWay = this.#restarting.get(id);
-    if (underWay !== undefined) return underWay;
-    const restarting = this.#restart(id, respawn).finally(() => this.#restarting.delete(id));
-    this.#restarting.set(id, restarting);
-    return restarting;
+    return this.#threads.restart(node, async () => {
+      if (respawn) await this.#respawn(node);
+    });
   }
 
-  async #restart(node: NodeId, respawn: boolean): Promise<void> {
-    const before = this.#handle(node);
-    this.#requireStaying(before);
-    await before.kill();
-    // The other nodes have to hear of the end before the new thread sends them anything.
-    await this.#announceDown(before, await before.exited);
-    this.#requireStaying(before);
-    await this.#raise(node, before.incarnation + 1);
-    await Promise.all(this.#upNodes().map((peer) => (peer === node ? undefined : this.#wire(node, peer))));
-    if (!respawn) return;
+  async #respawn(node: string): Promise<void> {
     for (const [address, { moduleUrl, options }] of this.#placements) {
       const { node: home, name } = parseAddress(address);
-      if (home === node) await this.#handle(node).call((control) => control.spawn(name, moduleUrl, options));
+      if (home === node)
+        await this.#threads.handle(node).call((control) => control.spawn(name, moduleUrl, options));
     }
-  }
-
-  /** A thread must not start when nothing will end it any more. @throws CodedError ERR_STOPPED */
-  #requireStaying(handle: NodeHandle): void {
-    const { node } = handle;
-    if (this.#stopping !== undefined) throw new CodedError('ERR_STOPPED', 'the system has stopped');
-    if (!this.#removing.has(node) && this.#handles.get(node) === handle) return;
-    throw new CodedError('ERR_STOPPED', `node ${node} was removed`, { node });
   }
 
   /**
@@ -220,54 +207,36 @@ export class ActorSystem {
    *   `ERR_STOPPED`
    */
   async addNode(node: string): Promise<void> {
-    if (this.#stopping !== undefined) throw new CodedError('ERR_STOPPED', 'the system has stopped');
+    this.#threads.requireRunning();
     checkName('node', node);
-    if (this.#handles.has(node as NodeId) || node === this.local.node)
-      throw optionInvalid('node', node, 'a name that no node has');
-    if ([...this.#hanging].some((handle) => handle.node === node))
+    if (this.#has(node)) throw optionInvalid('node', node, 'a name that no node has');
+    if (this.hanging.includes(node as NodeId))
       throw optionInvalid('node', node, 'the name of a node whose thread has ended');
-    // A name that was used before continues its count, so that the new node is not taken for the old one.
-    await this.#raise(node as NodeId, this.#nextIncarnation.get(node as NodeId) ?? 0);
-    await Promise.all(
-      this.#upNodes().map((peer) => (peer === node ? undefined : this.#wire(node as NodeId, peer))),
-    );
+    await this.#threads.start(node as NodeId);
+    await this.#mesh.connectPeers(node as NodeId);
   }
 
   /** Stops the actors of `node`, ends its thread and removes the node. Takes as long as `stop` may. */
   async removeNode(node: string): Promise<void> {
-    const handle = this.#handle(node);
-    this.#removing.add(handle.node);
-    try {
-      await this.#stopNode(handle);
-      await this.#announceDown(handle, { reason: 'stopped', exitCode: 1 });
-      this.#handles.delete(handle.node);
-    } finally {
-      this.#removing.delete(handle.node);
-    }
-    this.#nextIncarnation.set(handle.node, handle.incarnation + 1);
+    await this.#threads.remove(node);
     for (const address of [...this.#placements.keys()]) {
       if (parseAddress(address).node === node) this.#placements.delete(address);
     }
-    for (const [key, { from, to }] of [...this.#conditions]) {
-      if (from !== node && to !== node) continue;
-      this.#conditions.delete(key);
-      // The other node stores them by name, and the name may be used again.
-      await this.#applyConditions(from, to, healthy);
-    }
+    await this.#mesh.forget(node as NodeId);
   }
 
   /** Blocks the thread of `node`, as SIGSTOP does a process; resolves when it has stopped. */
   async pause(node: string): Promise<void> {
-    await this.#handle(node).pause();
+    await this.#threads.handle(node).pause();
   }
 
   async resume(node: string): Promise<void> {
-    await this.#handle(node).resume();
+    await this.#threads.handle(node).resume();
   }
 
   /** Whether the thread of `node` is stopped by {@link pause}. */
   isPaused(node: string): boolean {
-    return this.#handles.get(node as NodeId)?.isPaused ?? false;
+    return this.#threads.find(node)?.isPaused ?? false;
   }
 
   /**
@@ -279,11 +248,7 @@ export class ActorSystem {
     const sender = this.#knownNode('from', from);
     const receiver = this.#knownNode('to', to);
     if (sender === receiver) throw optionInvalid('link.to', to, `another node than ${from}`);
-    const key = `${sender}>${receiver}`;
-    const before = this.#conditions.get(key)?.conditions ?? healthy;
-    const after = { ...before, ...conditions };
-    this.#conditions.set(key, { from: sender, to: receiver, conditions: after });
-    await this.#applyConditions(sender, receiver, after);
+    await this.#mesh.setConditions(sender, receiver, conditions);
   }
 
   /**
@@ -301,9 +266,7 @@ export class ActorSystem {
 
   /** Removes the faults of every link. */
   async heal(): Promise<void> {
-    const sick = [...this.#conditions.values()];
-    this.#conditions.clear();
-    await Promise.all(sick.map(({ from, to }) => this.#applyConditions(from, to, healthy)));
+    await this.#mesh.heal();
   }
 
   /**
@@ -312,7 +275,7 @@ export class ActorSystem {
    */
   async inspect(node: string): Promise<NodeInspection> {
     if (node === this.local.node) return this.local.inspect();
-    return this.#handle(node).inspect();
+    return this.#threads.handle(node).inspect();
   }
 
   /**
@@ -327,12 +290,12 @@ export class ActorSystem {
 
   /** The nodes whose threads were told to end but hang in a system call. */
   get hanging(): readonly NodeId[] {
-    return [...this.#hanging].map((handle) => handle.node);
+    return this.#threads.hanging;
   }
 
   /** Resolves when all threads that exist now have ended. */
   async threadsEnded(): Promise<void> {
-    await Promise.all([...this.#handles.values(), ...this.#hanging].map((handle) => handle.exited));
+    await this.#threads.ended();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -340,109 +303,8 @@ export class ActorSystem {
   }
 
   async #stop(): Promise<void> {
-    await Promise.all([...this.#handles.values()].map((handle) => this.#stopNode(handle)));
+    await this.#threads.stop();
     await this.local.stop();
-  }
-
-  async #stopNode(handle: NodeHandle): Promise<void> {
-    if (await handle.stop(this.#options.stopTimeoutMs ?? stopTimeoutMsDefault)) return;
-    this.#hanging.add(handle);
-    handle.abandon();
-    void handle.exited.then(() => this.#hanging.delete(handle));
-  }
-
-  /** Starts the thread of `node` and connects it to the local node. */
-  async #raise(node: NodeId, incarnation: number): Promise<void> {
-    const { limits = {}, heapMiB, log } = this.#options;
-    const handle = new NodeHandle({
-      node,
-      incarnation,
-      seed: this.#seed,
-      limits,
-      isLogging: log !== undefined,
-      ...(heapMiB === undefined ? {} : { heapMiB }),
-      onReports: (reports) => {
-        for (const report of reports) this.#hear(node, report, reports);
-      },
-    });
-    this.#handles.set(node, handle);
-    void handle.exited.then((exit) => this.#announceDown(handle, exit));
-    await handle.call((control) => control.ready());
-    await this.#wire(node, this.local.node);
-    for (const { from, to, conditions } of this.#conditions.values()) {
-      if (from === node) await this.#applyConditions(from, to, conditions);
-    }
-    this.#listeners.emit('node-up', { node, incarnation });
-  }
-
-  /** Connects `node` and `peer` by a new port. Does not fail when a node ends meanwhile. */
-  async #wire(node: NodeId, peer: NodeId): Promise<void> {
-    const { port1, port2 } = new MessageChannel();
-    await Promise.all([this.#attach(node, peer, port1), this.#attach(peer, node, port2)]);
-  }
-
-  async #attach(node: NodeId, peer: NodeId, port: MessageChannel['port1']): Promise<void> {
-    const incarnation = this.#handles.get(peer)?.incarnation ?? 0;
-    if (node === this.local.node) return this.#wiring.attach(peer, port, incarnation);
-    const handle = this.#handle(node);
-    const attached = handle.attach(peer, port, incarnation).catch((error) => {
-      // The port may not have been transferred, and closing it tells the other end that there is no node.
-      closePort(port);
-      throw error;
-    });
-    await this.#heard(handle, attached);
-  }
-
-  async #applyConditions(from: NodeId, to: NodeId, conditions: LinkConditions): Promise<void> {
-    if (from === this.local.node) {
-      this.#wiring.setConditions(to, conditions);
-    } else if (this.isUp(from)) {
-      const handle = this.#handle(from);
-      await this.#heard(
-        handle,
-        handle.call((control) => control.setConditions(to, conditions)),
-      );
-    }
-  }
-
-  readonly #announced = new WeakSet<NodeHandle>();
-
-  /** Reports the end of a thread to every node and to the listeners, once for each incarnation. */
-  async #announceDown(handle: NodeHandle, exit: NodeExit): Promise<void> {
-    if (this.#announced.has(handle)) return;
-    this.#announced.add(handle);
-    const { node, incarnation } = handle;
-    this.#wiring.ended(node, exit.reason);
-    if (this.#stopping !== undefined) return;
-    this.#log.warn(`node ${node} is down`, { incarnation, ...exit });
-    this.#listeners.emit('node-down', { node, incarnation, ...exit });
-    const told = this.#upNodes().map((peer) => {
-      const other = this.#handle(peer);
-      return this.#heard(
-        other,
-        other.call((control) => control.peerEnded(node, exit.reason)),
-      );
-    });
-    await Promise.all(told);
-  }
-
-  /** Waits until a worker has handled a call, except when it is paused or did not answer the last call in time. */
-  async #heard(handle: NodeHandle, told: Promise<void>): Promise<void> {
-    const settled = told
-      .catch((error) => this.#forgive(error))
-      .finally(() => {
-        this.#silent.delete(handle);
-      });
-    if (handle.isPaused || this.#silent.has(handle)) return;
-    if (await settlesWithin(settled, answerMsMax)) return;
-    this.#silent.add(handle);
-    const { node } = handle;
-    this.#log.warn(`its thread has not answered for ${answerMsMax} ms: a call that it makes hangs`, { node });
-  }
-
-  /** Ignores the end of a node during a call, because that is reported separately. */
-  #forgive(error: unknown): void {
-    if (!(error instanceof CodedError) || error.code !== 'ERR_STOPPED') throw error;
   }
 
   /** @param together all reports of the same batch */
@@ -468,19 +330,13 @@ export class ActorSystem {
     }
   }
 
-  #upNodes(): NodeId[] {
-    return [...this.#handles.values()].filter((handle) => handle.isUp).map((handle) => handle.node);
+  #has(node: string): boolean {
+    return node === this.local.node || this.#threads.find(node) !== undefined;
   }
 
   #knownNode(option: string, node: string): NodeId {
-    if (node === this.local.node || this.#handles.has(node as NodeId)) return node as NodeId;
+    if (this.#has(node)) return node as NodeId;
     throw optionInvalid(option, node, `one of ${[this.local.node, ...this.nodes].join(', ')}`);
-  }
-
-  #handle(node: string): NodeHandle {
-    const handle = this.#handles.get(node as NodeId);
-    if (handle === undefined) throw optionInvalid('node', node, `one of ${this.nodes.join(', ')}`);
-    return handle;
   }
 }
 

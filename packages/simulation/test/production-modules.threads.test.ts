@@ -52,6 +52,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'core/thread/module-file.js',
     'core/thread/module-loading.js',
     'core/thread/node-handle.js',
+    'core/thread/port-mesh.js',
     'core/thread/process-end.js',
     'core/thread/control.js',
     'core/thread/endpoint.js',
@@ -61,6 +62,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'core/system-options.js',
     'core/system.js',
     'core/thread/thread.js',
+    'core/thread/threads.js',
     'core/thread/unhandled-rejections.js',
   ],
   'the real disk, and the tracing one: the simulated disk takes their place': [

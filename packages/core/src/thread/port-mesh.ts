@@ -1,0 +1,94 @@
+/** Connects each pair of nodes in this process by a message port, and keeps the faults injected into those links. */
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { NodeRuntime } from '../actor/node-runtime.ts';
+import type { NodeId } from '../brand.ts';
+import { healthy, type LinkConditions } from '../link/conditions.ts';
+import { closePort } from '../link/message-port.ts';
+import type { NodeDownReason } from './node-down-reason.ts';
+import type { ThreadLinks, Threads } from './threads.ts';
+import { Wiring } from './wiring.ts';
+
+type MeshThreads = Pick<Threads, 'upNodes' | 'find' | 'notify'>;
+
+export class PortMesh implements ThreadLinks {
+  readonly #localNode: NodeId;
+  readonly #localWiring: Wiring;
+  readonly #threads: MeshThreads;
+  /** Keyed by `from>to`. Healthy links are omitted. */
+  readonly #conditions = new Map<string, { from: NodeId; to: NodeId; conditions: LinkConditions }>();
+
+  constructor(local: NodeRuntime, threads: MeshThreads) {
+    this.#localNode = local.node;
+    this.#localWiring = new Wiring(local);
+    this.#threads = threads;
+  }
+
+  /** Connects `node` and `peer` by a new port. This does not fail if either of them ends in the meantime. */
+  async connect(node: NodeId, peer: NodeId): Promise<void> {
+    const { port1, port2 } = new MessageChannel();
+    await Promise.all([this.#attach(node, peer, port1), this.#attach(peer, node, port2)]);
+  }
+
+  /** Also restores the faults of the links from `node`, which its previous thread took with it. */
+  async connectLocal(node: NodeId): Promise<void> {
+    await this.connect(node, this.#localNode);
+    for (const { from, to, conditions } of this.#conditions.values()) {
+      if (from === node) await this.#apply(from, to, conditions);
+    }
+  }
+
+  async connectPeers(node: NodeId): Promise<void> {
+    const peers = this.#threads.upNodes.filter((peer) => peer !== node);
+    await Promise.all(peers.map((peer) => this.connect(node, peer)));
+  }
+
+  ended(node: NodeId, reason: NodeDownReason): void {
+    this.#localWiring.ended(node, reason);
+  }
+
+  /** Changes these conditions of one direction of a link, and keeps the others. */
+  setConditions(from: NodeId, to: NodeId, changes: Partial<LinkConditions>): Promise<void> {
+    const key = `${from}>${to}`;
+    const conditions = { ...(this.#conditions.get(key)?.conditions ?? healthy), ...changes };
+    this.#conditions.set(key, { from, to, conditions });
+    return this.#apply(from, to, conditions);
+  }
+
+  /** Removes the faults of every link. */
+  async heal(): Promise<void> {
+    const faulty = [...this.#conditions.values()];
+    this.#conditions.clear();
+    await Promise.all(faulty.map(({ from, to }) => this.#apply(from, to, healthy)));
+  }
+
+  /** Removes the faults of a removed node's links: its peers store them by name, and the name may be reused. */
+  async forget(node: NodeId): Promise<void> {
+    for (const [key, { from, to }] of [...this.#conditions]) {
+      if (from !== node && to !== node) continue;
+      this.#conditions.delete(key);
+      await this.#apply(from, to, healthy);
+    }
+  }
+
+  async #attach(node: NodeId, peer: NodeId, port: MessagePort): Promise<void> {
+    const incarnation = this.#threads.find(peer)?.incarnation ?? 0;
+    if (node === this.#localNode) return this.#localWiring.attach(peer, port, incarnation);
+    await this.#threads.notify(node, (handle) =>
+      handle.attach(peer, port, incarnation).catch((error) => {
+        // The port may not have been transferred. Closing it tells the other end that there is no node.
+        closePort(port);
+        throw error;
+      }),
+    );
+  }
+
+  async #apply(from: NodeId, to: NodeId, conditions: LinkConditions): Promise<void> {
+    if (from === this.#localNode) {
+      this.#localWiring.setConditions(to, conditions);
+    } else if (this.#threads.find(from)?.isUp === true) {
+      await this.#threads.notify(from, (handle) =>
+        handle.call((control) => control.setConditions(to, conditions)),
+      );
+    }
+  }
+}
