@@ -4,21 +4,13 @@
  * Commands are collected until the end of the turn and sent as batches. A batch is encoded once and sent again byte for
  * byte until it is answered or no caller waits for it.
  */
-import {
-  abortReasonOf,
-  type Clock,
-  CodedError,
-  disposalNote,
-  encodableText,
-  invariant,
-  onAbort,
-  optionInvalid,
-} from '@quorate/core';
+import { abortReasonOf, CodedError, encodableText, invariant, onAbort, optionInvalid } from '@quorate/core';
 import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
-import { encodeBatch, encodeClose, encodeOpen, sessionNameLengthMax } from '../format/payload.ts';
-import type { ClientRequest, ClientRequests, RequestProgress } from './client-requests.ts';
+import { encodeBatch, sessionNameLengthMax } from '../format/payload.ts';
+import type { ClientRequest, RequestProgress } from './client-requests.ts';
 import { Queries, type QueryOptions, queryOptionNames, routeOf } from './queries.ts';
 import { type BatchCount, largeBatchCommands, type SessionLimitsOfClient } from './session-limits.ts';
+import { type RegistrationParts, SessionRegistration } from './session-registration.ts';
 import type { Traffic } from './traffic.ts';
 import {
   type CallOptions,
@@ -30,24 +22,17 @@ import {
   refuseSize,
   requireEncodable,
   settleFirst,
-  succeed,
   type WaitingCall,
   waitFor,
 } from './waiting-call.ts';
 
-export interface SessionParts {
-  readonly clock: Clock;
-  readonly requests: ClientRequests;
-  /** A fresh random string. It tells this session from others of the same name. */
-  readonly nonce: () => string;
+export interface SessionParts extends RegistrationParts {
   readonly limits: SessionLimitsOfClient;
   /** Shared with the other sessions of the client; by default there are none. */
   readonly batches?: BatchCount | undefined;
   readonly traffic?: Traffic | undefined;
   /** Whether an expired session is replaced by a new one, under which the refused commands are sent again. */
   readonly opensAnew?: boolean;
-  /** Why no call can be served any more; undefined as long as calls can. */
-  readonly failure: () => CodedError | undefined;
   /** Sessions with calls that were not sent yet. Other sessions are not listed, so that they can be collected. */
   readonly unsent: Set<Pick<Session, 'rejectUnsent' | 'commandsQueued'>>;
 }
@@ -68,13 +53,7 @@ interface Batch {
 export class Session<Command = unknown, Query = unknown, Result = unknown, Answered = unknown> {
   readonly name: string | undefined;
   readonly #parts: SessionParts;
-  #id: number | undefined;
-  #isOpening = false;
-  /** An opening was sent and not answered, so the cluster may know this session although its id is unknown here. */
-  #mayBeOpen = false;
-  /** By the nonce the cluster recognises a former holder of the name. */
-  #nonce: string;
-  #lastUsedMs = 0;
+  readonly #registration: SessionRegistration;
   #queue: WaitingCall[] = [];
   /** At or before the earliest deadline in the queue. */
   #queueDeadlineMs = Number.POSITIVE_INFINITY;
@@ -95,9 +74,6 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   };
   readonly #queries: Queries;
   #averageResultBytes = 16;
-  #closedLine = 'the session is closed';
-  /** The call that closes this session, and whether the cluster was asked to close it. */
-  #ending: { readonly call: WaitingCall; readonly ended: Promise<unknown>; isAsked: boolean } | undefined;
 
   /** @throws CodedError ERR_OPTION_INVALID for an invalid name */
   constructor(name: string | undefined, parts: SessionParts) {
@@ -105,7 +81,16 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.name = name;
     this.#parts = parts;
     this.#batches = parts.batches ?? { inFlight: 0 };
-    this.#nonce = parts.nonce();
+    this.#registration = new SessionRegistration(name, parts, {
+      areOutstanding: () => this.#outstanding > 0,
+      areQueued: () => this.#queue.length > 0,
+      send: (index) => {
+        this.#queries.saw(index);
+        this.#flush();
+      },
+      reject: (error) => this.#dropQueue(error),
+      expire: (nowMs, progress) => this.#expireQueue(nowMs, progress),
+    });
     this.#queries = new Queries(parts.requests, parts.limits.batchBytesMax, parts.traffic);
   }
 
@@ -156,22 +141,12 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * cluster may still keep the session. This object refuses calls all the same, and `close()` may be called again
    */
   close(options: CallOptions = {}): Promise<void> {
-    const isUnderWay = this.#ending !== undefined && !this.#ending.call.isSettled;
-    if (this.#ending !== undefined && (isUnderWay || this.#isGone()))
-      return this.#ending.ended as Promise<void>;
-    let waiting: WaitingCall | undefined;
-    const ended = waitFor(undefined, options, this.#parts.clock.nowMs(), (call) => {
-      this.#watch(call);
-      waiting = call;
-    });
-    if (waiting !== undefined) this.#ending = { call: waiting, ended, isAsked: false };
-    this.#endIfIdle();
-    return ended as Promise<void>;
+    return this.#registration.close(options, (call) => this.#watch(call));
   }
 
   /** Closes the session at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
-    if (this.#ending === undefined) this.#closedLine += `: ${disposalNote('close()')}`;
+    this.#registration.noteDisposal();
     return this.close();
   }
 
@@ -204,7 +179,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   }
 
   #admit(call: WaitingCall): void {
-    if (this.#ending !== undefined) throw new CodedError('ERR_SESSION_EXPIRED', this.#closedLine, {});
+    this.#registration.requireNotClosed();
     requireEncodable(call.input);
     this.#watch(call);
   }
@@ -250,7 +225,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     if (this.#queries.isWaiting) this.#flushLater();
     const { batchCommandsMax, batchBytesMax } = this.#parts.limits;
     while (this.#queue.length > 0 && this.#mayAddToFlight()) {
-      if (!this.#isOpen()) return this.#open();
+      if (!this.#registration.isOpen(this.#inFlight.size > 0)) return this.#registration.open();
       // The results come back in one message, so they limit the size of a batch, too.
       const answersMax = Math.max(1, Math.floor(batchBytesMax / this.#averageResultBytes));
       const most = Math.min(batchCommandsMax, answersMax, this.#queue.length);
@@ -277,62 +252,10 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     else unsent.delete(this);
   }
 
-  // --- opening ----------------------------------------------------------------------------------
-
-  /** The cluster may have removed a session that was idle for long, so it is opened anew before it is used. */
-  #isOpen(): boolean {
-    const idleMs = this.#parts.clock.nowMs() - this.#lastUsedMs;
-    if (this.#id !== undefined && this.#inFlight.size === 0 && idleMs > idleBeforeReopenMs)
-      this.#id = undefined;
-    return this.#id !== undefined;
-  }
-
-  #open(): void {
-    if (this.#isOpening) return;
-    this.#isOpening = true;
-    this.#mayBeOpen = true;
-    // The nonce stays, so that an earlier opening that is still applied and this one make the same session.
-    const payload = encodeOpen(this.name, this.#nonce);
-    this.#parts.requests.start({
-      target: 'leader',
-      message: (requestId) => ({ type: 'propose', request: requestId, payload }),
-      answered: (answer) => {
-        invariant(answer.type === 'opened', 'an opening is answered by a session');
-        this.#isOpening = false;
-        this.#mayBeOpen = false;
-        this.#id = answer.session;
-        this.#lastUsedMs = this.#parts.clock.nowMs();
-        this.#queries.saw(answer.index);
-        this.#flush();
-        this.#endIfIdle();
-      },
-      rejected: (refusal) => {
-        this.#isOpening = false;
-        const error = refusalError(refusal.code, refusal.message, false);
-        // Another holder has taken the name. Waiting calls must not take it back, or two holders could do that for
-        // ever. A caller that proposes again after this error does take it.
-        if (refusal.code === 'ERR_SESSION_EXPIRED') {
-          this.#mayBeOpen = false;
-          this.#nonce = this.#parts.nonce();
-        }
-        this.#dropQueue(error);
-        this.#endIfIdle();
-      },
-      tick: (nowMs, progress) => this.#tickOpening(nowMs, progress),
-    });
-  }
-
-  #tickOpening(nowMs: number, progress: RequestProgress): boolean {
-    this.#expireQueue(nowMs, progress);
-    const isEnding = this.#ending !== undefined && !this.#ending.call.isSettled;
-    this.#isOpening = this.#queue.length > 0 || isEnding;
-    return this.#isOpening;
-  }
-
   /** Commands in the queue were never sent, so they certainly had no effect. */
   #expireQueue(nowMs: number, progress: RequestProgress): void {
     const unsent = { ...progress, mayHappen: false };
-    if (this.#ending?.isAsked === false) expire([this.#ending.call], nowMs, unsent);
+    this.#registration.expireUnsentClose(nowMs, unsent);
     if (nowMs < this.#queueDeadlineMs) return;
     this.#queueDeadlineMs = expire(this.#queue, nowMs, unsent);
     const before = this.#queue.length;
@@ -349,41 +272,10 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#settled(dropped.length);
   }
 
-  // --- closing ----------------------------------------------------------------------------------
-
   /** `count` commands of this session have ended. */
   #settled(count: number): void {
     this.#outstanding -= count;
-    this.#endIfIdle();
-  }
-
-  #endIfIdle(): void {
-    const ending = this.#ending;
-    if (ending === undefined || ending.isAsked || ending.call.isSettled || this.#outstanding > 0) return;
-    const { call } = ending;
-    const failure = this.#parts.failure();
-    if (failure !== undefined) return fail(call, failure);
-    if (this.#isGone()) return succeed(call, undefined);
-    // Closing needs the session's id, so an opening that was not answered is repeated first.
-    if (this.#id === undefined) return this.#open();
-    ending.isAsked = true;
-    const payload = encodeClose(this.#id);
-    this.#parts.requests.start({
-      target: 'leader',
-      message: (requestId) => ({ type: 'propose', request: requestId, payload }),
-      answered: () => {
-        this.#id = undefined;
-        succeed(call, undefined);
-      },
-      rejected: (refusal, mayHaveHappened) =>
-        fail(call, refusalError(refusal.code, refusal.message, mayHaveHappened)),
-      tick: (nowMs, progress) => expire([call], nowMs, progress) !== Number.POSITIVE_INFINITY,
-    });
-  }
-
-  /** Whether the cluster has no session to close: none was opened, or the cluster has removed it. */
-  #isGone(): boolean {
-    return this.#id === undefined && !this.#mayBeOpen;
+    this.#registration.closeIfIdle();
   }
 
   // --- batches ----------------------------------------------------------------------------------
@@ -403,8 +295,9 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       return refuseSize(calls[0] as WaitingCall);
     }
     this.#lastBatch += 1;
-    invariant(this.#id !== undefined, 'a batch belongs to an open session');
-    const batch = { session: this.#id, number: this.#lastBatch, bytes: payload.byteLength, calls };
+    const session = this.#registration.id;
+    invariant(session !== undefined, 'a batch belongs to an open session');
+    const batch = { session, number: this.#lastBatch, bytes: payload.byteLength, calls };
     this.#inFlight.set(batch.number, batch);
     this.#bytesInFlight += batch.bytes;
     this.#batches.inFlight += 1;
@@ -416,8 +309,9 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   #encode(calls: readonly WaitingCall[]): Uint8Array | undefined {
     const [oldest] = this.#inFlight.keys();
     const batch = this.#lastBatch + 1;
-    invariant(this.#id !== undefined, 'a batch belongs to an open session');
-    const header = { session: this.#id, batch, acknowledgedBelow: oldest ?? batch };
+    const session = this.#registration.id;
+    invariant(session !== undefined, 'a batch belongs to an open session');
+    const header = { session, batch, acknowledgedBelow: oldest ?? batch };
     try {
       return encodeBatch(
         header,
@@ -461,8 +355,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       },
       rejected: (refusal, mayHaveHappened) => {
         const hasExpired = refusal.code === 'ERR_SESSION_EXPIRED';
-        // A batch of an earlier session says nothing about the present one.
-        if (hasExpired && batch.session === this.#id) this.#lost();
+        if (hasExpired) this.#registration.lost(batch.session);
         const error = refusalError(refusal.code, refusal.message, mayHaveHappened);
         if (hasExpired && !mayHaveHappened && this.#parts.opensAnew === true) this.#queueAgain(batch.calls);
         else for (const call of batch.calls) fail(call, error);
@@ -482,16 +375,6 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     };
   }
 
-  /**
-   * The cluster has removed the session. Commands in the queue are sent under a new one with the same nonce, so they
-   * fail if another holder has the name. Without such commands the next caller knows of the loss, and takes the name
-   * anew.
-   */
-  #lost(): void {
-    this.#id = undefined;
-    if (this.#queue.length === 0) this.#nonce = this.#parts.nonce();
-  }
-
   /** These commands had no effect and can have none, because their session is gone. */
   #queueAgain(calls: readonly WaitingCall[]): void {
     const waiting = calls.filter((call) => !call.isSettled);
@@ -507,7 +390,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       this.#batches.inFlight -= 1;
       if (this.#parts.traffic !== undefined) this.#parts.traffic.commandsInFlight -= batch.calls.length;
     }
-    this.#lastUsedMs = this.#parts.clock.nowMs();
+    this.#registration.used();
     this.#settled(batch.calls.length);
     if (this.#queue.length > 0) this.#flushLater();
   }
@@ -525,6 +408,3 @@ function resultLost(): CodedError {
   const line = `it took effect, but its result is too large for a message (${allowed}), or is no longer kept`;
   return new CodedError('ERR_OUTCOME_UNKNOWN', line, { tookEffect: true });
 }
-
-/** Well below the hour after which replicas remove an idle session. */
-const idleBeforeReopenMs = 10 * 60 * 1_000;
