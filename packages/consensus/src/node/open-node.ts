@@ -114,7 +114,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     options.onOpened?.(one);
   };
   const failed = (error: unknown): void => {
-    host?.replicaFailed();
+    host?.peerWatch.replicaFailed();
     options.onFailure?.(error);
   };
   const { countFrom, saving, levelMax, nodeVersion, acceptReplayedState } = options;
@@ -143,7 +143,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
           firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, machine.version, levelMax),
           isOneOfMany: groups > 1,
           onApplied: group === 0 ? () => named?.followCatalog() : undefined,
-          memberStatuses: () => host?.memberStatuses(),
+          memberStatuses: () => host?.peerWatch.memberStatuses(),
         });
         opened.push(one);
         isOpen();
@@ -277,7 +277,7 @@ function nodeBehavior(
       // The answer goes to the client of the backup, and is nothing to those who open the node.
       if (isBackupRequest(wire)) return backups.receive(wire) as Promise<void>;
       try {
-        host.receive(wire, from);
+        host.peerWatch.receive(wire, from);
       } catch (error) {
         if (!(error instanceof CodedError)) throw error;
         context.log.warn(`a message from ${from.address} was refused`, { error: messageOf(error) });
@@ -287,14 +287,14 @@ function nodeBehavior(
     signal(signal) {
       if (signal.type !== 'terminated') return;
       const { node } = parseAddress(signal.address);
-      host.watchEnded(node);
+      host.peerWatch.watchEnded(node);
       // Only the end of the thread shows that the node has stopped: a cut link or an ended actor does not.
       if (signal.reason !== 'node-down') return;
       invariant(
         signal.incarnation !== undefined,
         'whoever tells of the end of a thread knows which life it was',
       );
-      host.threadEnded(node, { ended: signal.incarnation, present: context.incarnationOf(node) });
+      host.peerWatch.threadEnded(node, { ended: signal.incarnation, present: context.incarnationOf(node) });
     },
     // By now the replicas have stopped, and nothing is written any more.
     stopped: close,

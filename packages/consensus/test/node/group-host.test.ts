@@ -248,7 +248,7 @@ describe('what nodes say to each other', () => {
     pass(200);
     sent.length = 0;
     (replicas[1] as Noting).hasFailed = true;
-    host.replicaFailed();
+    host.peerWatch.replicaFailed();
     pass(200);
     expect(sent.map(({ to, wire }) => [to, decodeAlive(wire).failedGroups])).toEqual([
       [b, [1]],
@@ -279,8 +279,8 @@ describe('a node is silent to every replica', () => {
     pass(210);
     told();
     const alive = encodeAlive({ life: 1, failedGroups: [] });
-    host.receive(alive, from('b'));
-    host.receive(alive, from('b'));
+    host.peerWatch.receive(alive, from('b'));
+    host.peerWatch.receive(alive, from('b'));
     expect(told()).toEqual([[], ['announce']]);
   });
 
@@ -361,42 +361,42 @@ describe('a node is silent to every replica', () => {
 
   test('when it speaks in another life: what it led it leads no more', () => {
     const { host, told } = hostOf(2);
-    host.receive(alive(1), from('b'));
-    host.receive(alive(1), from('b'));
+    host.peerWatch.receive(alive(1), from('b'));
+    host.peerWatch.receive(alive(1), from('b'));
     expect(told()).toEqual([[], []]);
-    host.receive(alive(2), from('b'));
+    host.peerWatch.receive(alive(2), from('b'));
     expect(told()).toEqual([['b silent'], ['b silent']]);
   });
 
   test('in the groups alone in which it says that its replica has stopped', () => {
     const { host, told } = hostOf(3);
-    host.receive(alive(1, 1), from('b'));
+    host.peerWatch.receive(alive(1, 1), from('b'));
     expect(told()).toEqual([[], ['b silent'], []]);
   });
 
   test('and one that nobody here knows as a member hears that this node is there: it may be in a later epoch', () => {
     const { host, sent } = hostOf(2);
     sent.splice(0);
-    host.receive(alive(1), from('d'));
+    host.peerWatch.receive(alive(1), from('d'));
     expect(sent.map(({ to, wire }) => [to, decodeAlive(wire).life])).toEqual([['d', 7]]);
-    host.receive(alive(1), from('b'));
+    host.peerWatch.receive(alive(1), from('b'));
     expect(sent).toHaveLength(1);
   });
 
   test('and two that are no members for each other do not answer answers as fast as they can', () => {
     const { host, sent, pass } = hostOf(1, () => 0);
     const answers = (): number => sent.splice(0).filter(({ to }) => to === 'd').length;
-    for (let word = 0; word < 10; word++) host.receive(alive(1), from('d'));
+    for (let word = 0; word < 10; word++) host.peerWatch.receive(alive(1), from('d'));
     expect(answers()).toBe(1);
     pass(50);
-    host.receive(alive(1), from('d'));
+    host.peerWatch.receive(alive(1), from('d'));
     expect(answers()).toBe(1);
   });
 
   test('and a stranger can say what it likes', () => {
     const { host, told, watched } = hostOf(2);
-    host.receive(alive(1, 0, 1), from('x'));
-    host.receive(alive(2, 0, 1), from('x'));
+    host.peerWatch.receive(alive(1, 0, 1), from('x'));
+    host.peerWatch.receive(alive(2, 0, 1), from('x'));
     expect(told()).toEqual([[], []]);
     expect(watched).not.toContain('x/node');
   });
@@ -404,13 +404,13 @@ describe('a node is silent to every replica', () => {
 
 test('the end of a thread is told to all, and whoever is heard again is watched anew', () => {
   const { host, told, watched } = hostOf(2);
-  host.receive(alive(1), from('b'));
-  host.receive(alive(1), from('b'));
+  host.peerWatch.receive(alive(1), from('b'));
+  host.peerWatch.receive(alive(1), from('b'));
   expect(watched).toEqual(['b/node']);
-  host.watchEnded(b);
-  host.threadEnded(b, { ended: 3, present: undefined });
+  host.peerWatch.watchEnded(b);
+  host.peerWatch.threadEnded(b, { ended: 3, present: undefined });
   expect(told()).toEqual([['b down'], ['b down']]);
-  host.receive(alive(2), from('b'));
+  host.peerWatch.receive(alive(2), from('b'));
   expect(watched).toEqual(['b/node', 'b/node']);
 });
 
@@ -420,7 +420,7 @@ test.each([
   { present: 4, told: 'b silent' },
 ])('the end of life 3, while life $present can be reached, is told as: $told', ({ present, told: line }) => {
   const { host, told } = hostOf(1);
-  host.threadEnded(b, { ended: 3, present });
+  host.peerWatch.threadEnded(b, { ended: 3, present });
   expect(told()).toEqual([[line]]);
 });
 
