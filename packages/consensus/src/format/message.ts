@@ -134,6 +134,27 @@ export type ReplicaMessage =
   /** From now on the sender gets the status after every change of role, and now and then. */
   | { readonly type: 'watch-status' };
 
+const clientRequestTypes = [
+  'propose',
+  'read',
+  'cancel-read',
+  'transfer',
+  'reconfigure',
+  'list-groups',
+  'list-members',
+  'watch-status',
+] as const;
+const clientRequestTypeSet: ReadonlySet<string> = new Set(clientRequestTypes);
+
+/** The messages that a client sends to a replica. */
+export type ClientRequest = Extract<ReplicaMessage, { readonly type: (typeof clientRequestTypes)[number] }>;
+/** The messages that only replicas send to each other. */
+export type PeerMessage = Exclude<ReplicaMessage, ClientRequest>;
+
+export function isClientRequest(message: ReplicaMessage): message is ClientRequest {
+  return clientRequestTypeSet.has(message.type);
+}
+
 export interface SnapshotOffer {
   readonly type: 'snapshot-offer';
   readonly group: number;

@@ -37,7 +37,8 @@ import type { ReplicatedState } from '../state/replicated-state.ts';
 import { defaultSessionLimits, type SessionLimits } from '../state/session-table.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { Epochs, type StartProtocolOptions } from './epochs.ts';
-import { Replica, type ReplicaExtras } from './replica.ts';
+import type { ReplicaExtras } from './parts.ts';
+import { Replica } from './replica.ts';
 import { type Recovery, recoverState } from './snapshots/recover-state.ts';
 import type { Saving } from './state-checks.ts';
 
