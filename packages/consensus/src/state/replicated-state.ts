@@ -13,7 +13,7 @@ import {
   type NodeId,
   stateLimits,
 } from '@quorate/core';
-import { decodeNextEpoch, type Epoch, encodeNextEpoch, endsEpoch, epochAfter } from '../format/epoch.ts';
+import { type Epoch, endsEpoch, epochAfter } from '../format/epoch.ts';
 import { GroupCatalog } from '../format/group-catalog.ts';
 import { firstLevel, requireKnownLevel } from '../format/level.ts';
 import type { HashValue } from '../format/message.ts';
@@ -25,36 +25,31 @@ import {
   type Digest,
   isNotYet,
   ReplicaApplyContext,
-  type StateMachine,
   type StateMachineDefinition,
   type Topic,
   type TopicListener,
 } from '../state-machine.ts';
-import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
+import type { ThrowListener } from './app-machine.ts';
 import { LeaseTime } from './lease-time.ts';
 import { definitionOf, versionsOf } from './machine-versions.ts';
-import { migrated, snapshotLosesState } from './migration.ts';
+import { snapshotLosesState } from './migration.ts';
 import { noMachine } from './no-machine.ts';
+import { firstDefinitionOf, RunningMachine } from './running-machine.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
 import { SharedStateDetector } from './shared-state.ts';
-import { failedTrialFormat, formatVersion, isKnownFormat, readHeader } from './snapshot-header.ts';
+import { encodeHeader, failedTrialFormat, formatVersion, readHeader } from './snapshot-header.ts';
 import { SnapshotTrials } from './snapshot-trials.ts';
-import { joined, readBy, SnapshotChunks, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
+import { joined, SnapshotChunks, type StateSnapshot } from './state-bytes.ts';
 import { StateHash } from './state-hash.ts';
 import type { SliceClock } from './time-slices.ts';
 
 export class ReplicatedState {
   readonly #definition: StateMachineDefinition;
-  #machine: StateMachine<unknown, unknown, unknown, unknown>;
-  /** Of `#machine`. */
-  #machineVersion: number;
-  /** The version that a STOP has named, until `#machine` is of it. */
-  #migratesTo: number | undefined;
+  readonly #machine: RunningMachine;
   /** Of the last snapshot that was taken or restored. */
   #savedVersion: number;
   #savedPosition = 0;
   #trials: SnapshotTrials;
-  #hasMigrated = false;
   readonly #limits: SessionLimits | undefined;
   readonly #sessions: SessionTable;
   readonly #context = new ReplicaApplyContext();
@@ -65,12 +60,7 @@ export class ReplicatedState {
   #origin: NodeId | undefined;
   /** The last index of the snapshot that was restored; entries after it were applied here. */
   #restoredIndex = 0 as LogIndex;
-  /** Counts everything that may have changed the machine. */
-  #changes = 0;
   #epoch: Epoch;
-  #onThrow: ThrowListener | undefined;
-  /** `apply` has returned a promise. What runs behind it may still change the state, even after a restore. */
-  #hasGivenPromise = false;
   /** See `countFrom`. */
   #countFrom = 0;
 
@@ -86,19 +76,16 @@ export class ReplicatedState {
   ) {
     this.#definition = definition;
     this.#epoch = { ...founding, level: firstLevel };
-    const hasFirst = this.versions.includes(firstVersion);
-    const first = hasFirst ? definitionOf(definition, firstVersion) : definition;
-    this.#trials = this.#trialsFor(first.version);
-    this.#machine = createMachine(first);
+    this.#trials = this.#trialsFor(firstDefinitionOf(definition, firstVersion).version);
+    this.#machine = new RunningMachine(definition, firstVersion);
     this.#limits = limits;
-    this.#machineVersion = firstVersion;
     this.#savedVersion = firstVersion;
     this.#sessions = new SessionTable(limits);
   }
 
   /** The version of the state machine that the next entry is applied under. */
   get version(): number {
-    return this.#migratesTo ?? this.#machineVersion;
+    return this.#machine.migratesTo ?? this.#machine.version;
   }
 
   /** The versions that the module of this node holds, ascending. */
@@ -112,12 +99,12 @@ export class ReplicatedState {
 
   /** A STOP has named a later version: nothing is applied or answered until `migrate` has resolved. */
   get isMigrating(): boolean {
-    return this.#migratesTo !== undefined;
+    return this.#machine.migratesTo !== undefined;
   }
 
   /** Whether a restart would still begin with an earlier version. */
   get isSnapshotOutdated(): boolean {
-    return this.#savedVersion !== this.#machineVersion;
+    return this.#savedVersion !== this.#machine.version;
   }
 
   /** Commands applied since the last snapshot that was taken or restored. */
@@ -127,7 +114,7 @@ export class ReplicatedState {
 
   /** A snapshot for the replica's own disk is begun; one for a backup does not count. */
   noteSaving(): void {
-    this.#savedVersion = this.#machineVersion;
+    this.#savedVersion = this.#machine.version;
     this.#savedPosition = this.position;
   }
 
@@ -135,12 +122,9 @@ export class ReplicatedState {
   async migrate(clock?: SliceClock): Promise<void> {
     const { version } = this;
     const remedy = `Version ${version} is decided and the data is whole: start a release with a mended version ${version}`;
-    this.#machine = await this.#migrated(version, remedy, clock);
+    const migrated = await this.#machine.migrated({ to: version, countFrom: this.#countFrom, clock, remedy });
     this.#trials = this.#trialsFor(version);
-    this.#hasMigrated = true;
-    this.#machineVersion = version;
-    this.#migratesTo = undefined;
-    this.#changes += 1;
+    this.#machine.adopt(migrated, version);
     this.#context.listener?.notifyAll();
   }
 
@@ -156,10 +140,14 @@ export class ReplicatedState {
       });
     let reached: ReplicatedState = this;
     for (const next of this.versions.filter((one) => one > this.version && one <= version)) {
-      const machine = await reached.#migrated(next, remedy, clock);
+      const machine = await reached.#machine.migrated({
+        to: next,
+        countFrom: this.#countFrom,
+        clock,
+        remedy,
+      });
       const copy = this.blankCopy(next);
-      copy.#machine = machine;
-      copy.#hasMigrated = true;
+      copy.#machine.adopt(machine, next);
       copy.#context.position = this.position;
       await trySnapshotOf(copy);
       reached = copy;
@@ -185,7 +173,7 @@ export class ReplicatedState {
 
   /** Whether the machine is as `create` made it. */
   get isBlank(): boolean {
-    return !this.hasMachine || (this.position === 0 && !this.#hasMigrated);
+    return !this.hasMachine || (this.position === 0 && !this.#machine.hasMigrated);
   }
 
   /** Whether commands were applied in this cluster, and not only in one that it was restored from. */
@@ -194,30 +182,11 @@ export class ReplicatedState {
   }
 
   get hasDigest(): boolean {
-    return this.#machine.digest !== undefined;
+    return this.#machine.hasDigest;
   }
 
   get digest(): Digest | null {
-    return digestOf(this.#machine);
-  }
-
-  #migrated(to: number, remedy: string, clock: SliceClock | undefined): ReturnType<typeof migrated> {
-    const changes = this.#changes;
-    const isUnchanged = (): boolean => this.#changes === changes;
-    return migrated(this.#machine, {
-      definition: this.#definition,
-      from: this.#machineVersion,
-      to,
-      countFrom: this.#countFrom,
-      isUnchanged,
-      clock,
-      remedy,
-    });
-  }
-
-  #noteVersionOfEpoch(): void {
-    const { machineVersion = this.#machineVersion } = this.#epoch;
-    this.#migratesTo = machineVersion > this.#machineVersion ? machineVersion : undefined;
+    return this.#machine.digest;
   }
 
   /** The last entry that is in the state. */
@@ -237,7 +206,7 @@ export class ReplicatedState {
 
   /** Whether the machine wants its entries stamped with lease time. */
   get hasLeaseTime(): boolean {
-    return typeof this.#machine.wakeAtMs === 'function';
+    return this.#machine.hasLeaseTime;
   }
 
   get leaseTimeMs(): number {
@@ -251,14 +220,7 @@ export class ReplicatedState {
 
   /** The lease time at which the machine wants to be woken; infinite for never. */
   wakeAtMs(): number {
-    try {
-      const atMs = this.#machine.wakeAtMs?.() ?? Number.POSITIVE_INFINITY;
-      if (typeof atMs === 'number' && !Number.isNaN(atMs)) return atMs;
-      throw new TypeError(`it gave ${String(atMs)}; allowed: a number, or undefined`);
-    } catch (error) {
-      this.#tellOfThrow('wakeAtMs', error);
-      return Number.POSITIVE_INFINITY;
-    }
+    return this.#machine.wakeAtMs();
   }
 
   /** The epoch that the next entry belongs to. */
@@ -266,17 +228,9 @@ export class ReplicatedState {
     return this.#epoch;
   }
 
-  /**
-   * The error if `apply` has returned a promise, which cannot be seen before it is called. What runs behind a promise
-   * happens at another moment on each replica. So from then on no command is taken, no snapshot saved and no query answered.
-   */
+  /** See `RunningMachine.refusal`. */
   get refusal(): CodedError | undefined {
-    if (!this.#hasGivenPromise) return undefined;
-    return new CodedError(
-      'ERR_MODULE_INVALID',
-      'apply() of the state machine gave a promise: it has to return its result. No command is taken until it is mended',
-      { method: 'apply' },
-    );
+    return this.#machine.refusal;
   }
 
   /** False for group 0 of a cluster that was started without a state machine. */
@@ -326,16 +280,12 @@ export class ReplicatedState {
     if (this.#context.position >= this.#countFrom) return;
     this.#context.position = this.#countFrom;
     this.#sessions.countFrom(this.#countFrom);
-    try {
-      if (inMachine) this.#machine.countFrom?.(this.#countFrom);
-    } catch (error) {
-      throw thrownBy('countFrom', error);
-    }
+    if (inMachine) this.#machine.countFrom(this.#countFrom);
   }
 
   /** Calls `listener` whenever the machine throws. The clients get the error in any case. */
   listenToThrows(listener: ThrowListener): void {
-    this.#onThrow = listener;
+    this.#machine.listenToThrows(listener);
   }
 
   listenToTopics(listener: TopicListener): void {
@@ -351,9 +301,9 @@ export class ReplicatedState {
       entry.index === this.#appliedIndex + 1,
       `entry ${entry.index} applied after ${this.#appliedIndex}`,
     );
-    invariant(this.#migratesTo === undefined, 'the state is migrated before the next entry');
+    invariant(this.#machine.migratesTo === undefined, 'the state is migrated before the next entry');
     this.#appliedIndex = entry.index;
-    this.#changes += 1;
+    this.#machine.noteChange();
     const level = levelOf(entry.payload) ?? firstLevel;
     if (level > this.#epoch.level) this.#enter({ ...this.#epoch, level });
     const stamp = stampOf(entry.payload);
@@ -375,7 +325,7 @@ export class ReplicatedState {
    */
   stateHash(): HashValue {
     const { position, timeMs } = this.#context;
-    return this.#hash.valueWith(encodeValue([position, timeMs, digestOf(this.#machine)]));
+    return this.#hash.valueWith(encodeValue([position, timeMs, this.#machine.digest]));
   }
 
   /**
@@ -384,7 +334,7 @@ export class ReplicatedState {
    */
   query(queries: readonly unknown[]): Uint8Array {
     return answerSome(queries, (query) => {
-      const answer = this.#answerOne(query);
+      const answer = this.#machine.query(query);
       if (isNotYet(answer))
         throw new Error('the query has no answer yet: ask with { wait: true } to wait for one');
       return answer;
@@ -395,7 +345,7 @@ export class ReplicatedState {
   answerOrTopics(query: unknown): Uint8Array | readonly Topic[] {
     let topics: readonly Topic[] | undefined;
     const encoded = answerSome([query], () => {
-      const answer = this.#answerOne(query);
+      const answer = this.#machine.query(query);
       if (!isNotYet(answer)) return answer;
       topics = answer.topics;
       return null;
@@ -405,7 +355,7 @@ export class ReplicatedState {
 
   /** One answer that is not encoded, for checks in the same thread. */
   ask(query: unknown): unknown {
-    return this.#machine.query(query);
+    return this.#machine.ask(query);
   }
 
   /**
@@ -413,26 +363,22 @@ export class ReplicatedState {
    * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
    */
   snapshot(): StateSnapshot {
-    const { refusal } = this;
-    if (refusal !== undefined) throw refusal;
-    const changes = this.#changes;
-    const body = takeSnapshotOf(this.#machine, () => this.#changes === changes);
-    const header = encodeValue([
-      this.#trials.hasFailed ? failedTrialFormat : formatVersion,
-      this.#machineVersion,
-      this.#appliedIndex,
-      this.#context.position,
-      this.#context.timeMs,
-      body.asBytes,
-      this.#sessions.encode(),
-      encodeNextEpoch(this.#epoch),
-      this.#epoch.base,
-      this.#hash.save(),
-      this.stateHash(),
-      this.#origin ?? null,
-      this.#leaseTime.save(),
-      this.#catalog.save(),
-    ]);
+    const body = this.#machine.snapshot();
+    const header = encodeHeader({
+      format: this.#trials.hasFailed ? failedTrialFormat : formatVersion,
+      version: this.#machine.version,
+      index: this.#appliedIndex,
+      position: this.#context.position,
+      timeMs: this.#context.timeMs,
+      asBytes: body.asBytes,
+      sessions: this.#sessions.encode(),
+      epoch: this.#epoch,
+      hash: this.#hash.save(),
+      stateHash: this.stateHash(),
+      origin: this.#origin,
+      leaseTime: this.#leaseTime.save(),
+      catalog: this.#catalog.save(),
+    });
     const chunks = joined(header, body);
     return { isFixed: body.isFixed, asBytes: body.asBytes, [Symbol.asyncIterator]: () => chunks };
   }
@@ -445,63 +391,35 @@ export class ReplicatedState {
   async restore(chunks: AsyncIterable<Uint8Array>, checksDigest = true): Promise<void> {
     this.#trials.dropComparison();
     const reader = new SnapshotChunks(chunks);
-    const [
-      format,
-      version,
-      index,
-      position,
-      timeMs,
-      asBytes,
-      sessions,
-      epoch,
-      base,
-      hash,
-      stateHash,
-      origin,
-      leaseTime,
-      catalog,
-    ] = await readHeader(reader);
+    const header = await readHeader(reader, this.#definition.version);
+    const { version, index, position, timeMs, asBytes } = header;
     // No command precedes a snapshot from before the app had a state machine, so the machine stays as it was created.
     const holdsMachine = version !== noMachine.version;
-    if (!isKnownFormat(format)) {
-      throw new CodedError(
-        'ERR_FOREIGN_DATA',
-        `snapshot of state machine version ${version}, form ${format}; this is version ${this.#definition.version}, form ${formatVersion}`,
-        { version, expected: this.#definition.version },
-      );
-    }
-    const savedEpoch = { ...decodeNextEpoch(epoch, 'snapshot.epoch'), base: base as LogIndex };
-    requireKnownLevel(savedEpoch.level);
-    if (holdsMachine && version !== this.#machineVersion) {
+    if (holdsMachine && version !== this.#machine.version) {
       this.#trials = this.#trialsFor(version);
-      this.#machine = createMachine(definitionOf(this.#definition, version));
-      this.#machineVersion = version;
+      this.#machine.recreate(version);
     }
     this.#savedVersion = version;
     this.#savedPosition = position;
-    this.#changes += 1;
+    this.#machine.noteChange();
     const saved = asBytes ? undefined : decodeValue(await reader.all(), stateLimits);
-    try {
-      if (asBytes) await readBy((bytes) => this.#machine.restore(bytes), reader.rest());
-      else if (holdsMachine) await this.#machine.restore(saved);
-    } catch (error) {
-      throw thrownBy('restore', error);
-    }
-    this.#sessions.restore(sessions);
+    if (asBytes) await this.#machine.restoreBytes(reader.rest());
+    else if (holdsMachine) await this.#machine.restoreValue(saved);
+    this.#sessions.restore(header.sessions);
     this.#context.restore({ position, timeMs });
-    this.#leaseTime.restore(leaseTime);
+    this.#leaseTime.restore(header.leaseTime);
     this.#context.leaseTimeMs = this.#leaseTime.timeMs;
     this.#context.listener?.notifyAll();
-    this.#hash.restore(hash);
-    this.#appliedIndex = index as LogIndex;
-    this.#restoredIndex = index as LogIndex;
-    this.#origin = origin;
-    this.#epoch = savedEpoch;
-    this.#catalog.restore(catalog);
-    if (holdsMachine && checksDigest) this.#requireStateHash(stateHash);
+    this.#hash.restore(header.hash);
+    this.#appliedIndex = index;
+    this.#restoredIndex = index;
+    this.#origin = header.origin;
+    this.#epoch = header.epoch;
+    this.#catalog.restore(header.catalog);
+    if (holdsMachine && checksDigest) this.#requireStateHash(header.stateHash);
     this.#raiseCounts(holdsMachine);
     // The snapshot may have been taken between a STOP and its migration.
-    this.#noteVersionOfEpoch();
+    this.#machine.requireVersion(this.#epoch.machineVersion);
     if (this.isMigrating) await this.migrate();
   }
 
@@ -519,41 +437,7 @@ export class ReplicatedState {
   #applyStamp(stamp: LeaseStamp): void {
     this.#leaseTime.apply(stamp);
     this.#context.leaseTimeMs = this.#leaseTime.timeMs;
-    if (this.wakeAtMs() > this.#leaseTime.timeMs) return;
-    try {
-      this.#machine.wake?.(this.#context);
-    } catch (error) {
-      this.#tellOfThrow('wake', error);
-    }
-  }
-
-  #applyOne(command: unknown): unknown {
-    try {
-      const result = this.#machine.apply(command, this.#context);
-      if (result instanceof Promise) this.#hasGivenPromise = true;
-      return result;
-    } catch (error) {
-      this.#tellOfThrow('apply', error);
-      throw error;
-    }
-  }
-
-  #answerOne(query: unknown): unknown {
-    if (this.#hasGivenPromise) throw this.refusal;
-    try {
-      return this.#machine.query(query);
-    } catch (error) {
-      this.#tellOfThrow('query', error);
-      throw error;
-    }
-  }
-
-  #tellOfThrow(...[method, error]: Parameters<ThrowListener>): void {
-    try {
-      this.#onThrow?.(method, error);
-    } catch {
-      // An error of the listener must not change the outcome, which has to be the same on all replicas.
-    }
+    if (this.#machine.wakeAtMs() <= this.#leaseTime.timeMs) this.#machine.wake(this.#context);
   }
 
   #applyPayload(entry: Entry): Applied {
@@ -581,7 +465,7 @@ export class ReplicatedState {
         if (!endsEpoch(this.#epoch, payload.next)) return { type: 'nothing' };
         this.#enter(epochAfter(this.#epoch, payload.next, entry.index));
         this.#leaseTime.epochEnded();
-        this.#noteVersionOfEpoch();
+        this.#machine.requireVersion(this.#epoch.machineVersion);
         return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };
       case 'create-group': {
         const { wanted, epoch, members } = payload;
@@ -619,7 +503,7 @@ export class ReplicatedState {
           ...beside
         } = applyAll(commands, (command) => {
           this.#context.advance(stampMs);
-          return this.#applyOne(command);
+          return this.#machine.apply(command, this.#context);
         });
         this.#sessions.record(header, results, this.#context.timeMs, beside);
         return { type: 'batch', header, results, compared, ...beside };

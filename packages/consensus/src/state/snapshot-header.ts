@@ -4,6 +4,7 @@ import {
   bytes,
   CodedError,
   decodeValue,
+  encodeValue,
   finite,
   flag,
   integer,
@@ -12,10 +13,13 @@ import {
   text,
   tuple,
 } from '@quorate/core';
-import { hashValueSchema } from '../format/message.ts';
-import { noLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
+import { decodeNextEpoch, type Epoch, encodeNextEpoch } from '../format/epoch.ts';
+import { requireKnownLevel } from '../format/level.ts';
+import { type HashValue, hashValueSchema } from '../format/message.ts';
+import type { LogIndex } from '../protocol.ts';
+import { noLeaseTime, type SavedLeaseTime, savedLeaseTimeSchema } from './lease-time.ts';
 import type { SnapshotChunks } from './state-bytes.ts';
-import { savedStateHashSchema } from './state-hash.ts';
+import { type SavedStateHash, savedStateHashSchema } from './state-hash.ts';
 
 export const formatVersion = 6;
 /** Format 6 under another number, for the file that a stop writes although the snapshots have failed their trial. */
@@ -35,13 +39,13 @@ const lackedByFormat = new Map<unknown, readonly unknown[]>([
 const headerSchema = tuple(
   integer(),
   integer(),
-  integer(),
+  integer<LogIndex>(),
   integer(),
   finite,
   flag,
   bytes(2 ** 31),
   anything,
-  integer(),
+  integer<LogIndex>(),
   savedStateHashSchema,
   hashValueSchema,
   optional(text<NodeId>(128)),
@@ -49,12 +53,98 @@ const headerSchema = tuple(
   anything,
 );
 
-export function isKnownFormat(format: number): boolean {
-  return lackedByFormat.has(format);
+export interface SnapshotHeader {
+  readonly format: number;
+  /** The version of the state machine. */
+  readonly version: number;
+  /** The last entry that the snapshot includes. */
+  readonly index: LogIndex;
+  readonly position: number;
+  readonly timeMs: number;
+  /** Whether the state machine has saved a stream of bytes rather than a value. */
+  readonly asBytes: boolean;
+  readonly sessions: Uint8Array;
+  readonly epoch: Epoch;
+  readonly hash: SavedStateHash;
+  readonly stateHash: HashValue;
+  readonly origin: NodeId | undefined;
+  readonly leaseTime: SavedLeaseTime;
+  readonly catalog: unknown;
 }
 
-/** The fields, in the order of `ReplicatedState.snapshot`. @throws CodedError ERR_FRAME_INVALID */
-export async function readHeader(reader: SnapshotChunks): Promise<ReturnType<typeof headerSchema>> {
+export function encodeHeader(header: SnapshotHeader): Uint8Array {
+  return encodeValue([
+    header.format,
+    header.version,
+    header.index,
+    header.position,
+    header.timeMs,
+    header.asBytes,
+    header.sessions,
+    encodeNextEpoch(header.epoch),
+    header.epoch.base,
+    header.hash,
+    header.stateHash,
+    header.origin ?? null,
+    header.leaseTime,
+    header.catalog,
+  ]);
+}
+
+/**
+ * @param ownVersion of this node's state machine, for the error message
+ * @throws CodedError ERR_FRAME_INVALID; ERR_FOREIGN_DATA for a format or level that this release does not know
+ */
+export async function readHeader(reader: SnapshotChunks, ownVersion: number): Promise<SnapshotHeader> {
+  const [
+    format,
+    version,
+    index,
+    position,
+    timeMs,
+    asBytes,
+    sessions,
+    next,
+    base,
+    hash,
+    stateHash,
+    origin,
+    leaseTime,
+    catalog,
+  ] = await readFields(reader);
+  if (!lackedByFormat.has(format)) {
+    throw new CodedError(
+      'ERR_FOREIGN_DATA',
+      `snapshot of state machine version ${version}, form ${format}; this is version ${ownVersion}, form ${formatVersion}`,
+      { version, expected: ownVersion },
+    );
+  }
+  const epoch = { ...decodeNextEpoch(next, 'snapshot.epoch'), base };
+  requireKnownLevel(epoch.level);
+  return {
+    format,
+    version,
+    index,
+    position,
+    timeMs,
+    asBytes,
+    sessions,
+    epoch,
+    hash,
+    stateHash,
+    origin,
+    leaseTime,
+    catalog,
+  };
+}
+
+/** The format of a snapshot, whether or not this release knows it. @throws CodedError ERR_FRAME_INVALID */
+export async function readFormat(reader: SnapshotChunks): Promise<number> {
+  const [format] = await readFields(reader);
+  return format;
+}
+
+async function readFields(reader: SnapshotChunks): Promise<ReturnType<typeof headerSchema>> {
   const headerBytes = new DataView((await reader.take(4)).buffer).getUint32(0);
   if (headerBytes > 2 ** 31) throw new CodedError('ERR_FRAME_INVALID', 'snapshot: header too long', {});
   const header = decodeValue(await reader.take(headerBytes));

@@ -11,7 +11,7 @@ import {
 import type { EpochRecord } from '../../format/epoch.ts';
 import type { LogIndex, Reign } from '../../protocol.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
-import { failedTrialFormat, readHeader } from '../../state/snapshot-header.ts';
+import { failedTrialFormat, readFormat } from '../../state/snapshot-header.ts';
 import { SnapshotChunks } from '../../state/state-bytes.ts';
 import type { SnapshotPace } from './snapshot-pace.ts';
 
@@ -48,7 +48,7 @@ export async function restoreSnapshot(
 export async function hasFailedTrial(snapshots: SnapshotStore, position: SnapshotPosition): Promise<boolean> {
   const reader = await snapshots.reader(position);
   try {
-    const [format] = await readHeader(new SnapshotChunks(readAll(reader)));
+    const format = await readFormat(new SnapshotChunks(readAll(reader)));
     return format === failedTrialFormat;
   } finally {
     await reader.close();

@@ -1,0 +1,217 @@
+/**
+ * The instance of the app's state machine that a `ReplicatedState` runs: its version, its replacement by a migration or a
+ * snapshot, and what it throws.
+ */
+import { CodedError } from '@quorate/core';
+import type {
+  ApplyContext,
+  Digest,
+  StateMachine,
+  StateMachineDefinition,
+  WakeContext,
+} from '../state-machine.ts';
+import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
+import { definitionOf, versionsOf } from './machine-versions.ts';
+import { type Migration, migrated } from './migration.ts';
+import { readBy, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
+
+type Machine = StateMachine<unknown, unknown, unknown, unknown>;
+
+/** The definition to create first. If the module lacks `version`, the newest stands in until a snapshot is restored. */
+export function firstDefinitionOf(newest: StateMachineDefinition, version: number): StateMachineDefinition {
+  return versionsOf(newest).includes(version) ? definitionOf(newest, version) : newest;
+}
+
+export class RunningMachine {
+  readonly #definition: StateMachineDefinition;
+  #machine: Machine;
+  #version: number;
+  #migratesTo: number | undefined;
+  #hasMigrated = false;
+  /** Counts everything that may have changed the machine. */
+  #changes = 0;
+  #onThrow: ThrowListener | undefined;
+  /** `apply` has returned a promise. The code behind it may still change the state, even after a restore. */
+  #hasGivenPromise = false;
+
+  /** @param definition what the module exports */
+  constructor(definition: StateMachineDefinition, version: number) {
+    this.#definition = definition;
+    this.#machine = createMachine(firstDefinitionOf(definition, version));
+    this.#version = version;
+  }
+
+  get version(): number {
+    return this.#version;
+  }
+
+  /** The later version that a STOP has named, until the machine has been migrated to it. */
+  get migratesTo(): number | undefined {
+    return this.#migratesTo;
+  }
+
+  get hasMigrated(): boolean {
+    return this.#hasMigrated;
+  }
+
+  get hasDigest(): boolean {
+    return this.#machine.digest !== undefined;
+  }
+
+  get digest(): Digest | null {
+    return digestOf(this.#machine);
+  }
+
+  get hasLeaseTime(): boolean {
+    return typeof this.#machine.wakeAtMs === 'function';
+  }
+
+  /**
+   * The error to report once `apply` has returned a promise, which cannot be detected before it is called. The code behind
+   * a promise runs at a different moment on each replica, so from then on commands, snapshots and queries are rejected.
+   */
+  get refusal(): CodedError | undefined {
+    if (!this.#hasGivenPromise) return undefined;
+    return new CodedError(
+      'ERR_MODULE_INVALID',
+      'apply() of the state machine gave a promise: it has to return its result. No command is taken until it is mended',
+      { method: 'apply' },
+    );
+  }
+
+  listenToThrows(listener: ThrowListener): void {
+    this.#onThrow = listener;
+  }
+
+  /** Invalidates the snapshots and migrations that are still reading the machine. */
+  noteChange(): void {
+    this.#changes += 1;
+  }
+
+  apply(command: unknown, context: ApplyContext): unknown {
+    try {
+      const result = this.#machine.apply(command, context);
+      if (result instanceof Promise) this.#hasGivenPromise = true;
+      return result;
+    } catch (error) {
+      this.#tellOfThrow('apply', error);
+      throw error;
+    }
+  }
+
+  query(query: unknown): unknown {
+    if (this.#hasGivenPromise) throw this.refusal;
+    try {
+      return this.#machine.query(query);
+    } catch (error) {
+      this.#tellOfThrow('query', error);
+      throw error;
+    }
+  }
+
+  /** Like `query`, but ignores `refusal` and does not report a throw. */
+  ask(query: unknown): unknown {
+    return this.#machine.query(query);
+  }
+
+  /** The lease time at which the machine wants to be woken; infinite for never. */
+  wakeAtMs(): number {
+    try {
+      const atMs = this.#machine.wakeAtMs?.() ?? Number.POSITIVE_INFINITY;
+      if (typeof atMs === 'number' && !Number.isNaN(atMs)) return atMs;
+      throw new TypeError(`it gave ${String(atMs)}; allowed: a number, or undefined`);
+    } catch (error) {
+      this.#tellOfThrow('wakeAtMs', error);
+      return Number.POSITIVE_INFINITY;
+    }
+  }
+
+  wake(context: WakeContext): void {
+    try {
+      this.#machine.wake?.(context);
+    } catch (error) {
+      this.#tellOfThrow('wake', error);
+    }
+  }
+
+  /** @throws CodedError ERR_MODULE_INVALID */
+  countFrom(floor: number): void {
+    try {
+      this.#machine.countFrom?.(floor);
+    } catch (error) {
+      throw thrownBy('countFrom', error);
+    }
+  }
+
+  /** @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID */
+  snapshot(): StateSnapshot {
+    const { refusal } = this;
+    if (refusal !== undefined) throw refusal;
+    return takeSnapshotOf(this.#machine, this.#watchChanges());
+  }
+
+  /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
+  recreate(version: number): void {
+    this.#machine = createMachine(definitionOf(this.#definition, version));
+    this.#version = version;
+  }
+
+  /** @throws CodedError ERR_MODULE_INVALID */
+  async restoreValue(saved: unknown): Promise<void> {
+    try {
+      await this.#machine.restore(saved);
+    } catch (error) {
+      throw thrownBy('restore', error);
+    }
+  }
+
+  /** @throws CodedError ERR_MODULE_INVALID, or the reason why the chunks could not be read */
+  async restoreBytes(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    try {
+      await readBy((bytes) => this.#machine.restore(bytes), chunks);
+    } catch (error) {
+      throw thrownBy('restore', error);
+    }
+  }
+
+  /** Records the version that an epoch names. A later one than the current version requires a migration. */
+  requireVersion(version = this.#version): void {
+    this.#migratesTo = version > this.#version ? version : undefined;
+  }
+
+  /**
+   * @returns a migrated copy for `adopt`; this machine is not changed
+   * @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA
+   */
+  migrated(migration: Pick<Migration, 'to' | 'countFrom' | 'clock' | 'remedy'>): Promise<Machine> {
+    return migrated(this.#machine, {
+      ...migration,
+      definition: this.#definition,
+      from: this.#version,
+      isUnchanged: this.#watchChanges(),
+    });
+  }
+
+  /** Continues with the result of a migration to `version`. */
+  adopt(machine: Machine, version: number): void {
+    this.#machine = machine;
+    this.#version = version;
+    this.#migratesTo = undefined;
+    this.#hasMigrated = true;
+    this.noteChange();
+  }
+
+  /** @returns a function that tells whether the machine is unchanged since this call */
+  #watchChanges(): () => boolean {
+    const changes = this.#changes;
+    return () => this.#changes === changes;
+  }
+
+  #tellOfThrow(...[method, error]: Parameters<ThrowListener>): void {
+    try {
+      this.#onThrow?.(method, error);
+    } catch {
+      // An error in the listener must not change the outcome, which has to be the same on all replicas.
+    }
+  }
+}
