@@ -10,7 +10,8 @@ import { NodeLifecycle } from '../../src/cluster/local/node-lifecycle.ts';
 import type { EpochChange, ReplicaStatus } from '../../src/format/message.ts';
 import { type ClusterIdentity, openClusterDirectory } from '../../src/membership/cluster-directory.ts';
 import { ClusterRecord } from '../../src/membership/cluster-record.ts';
-import { EpochControl, type GroupClient } from '../../src/membership/epoch-control.ts';
+import type { GroupClient } from '../../src/membership/epoch-change.ts';
+import { EpochControl } from '../../src/membership/epoch-control.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 
 export const directory = '/cluster';
