@@ -158,10 +158,12 @@ describe.each([
   });
   beforeEach(({ skip }) => skip(!installable, 'the registry serves no signature for npm'));
 
-  test('the links of the installed manual work', () => {
+  test('the links of the installed manual work, and the tests of the packages are left out', () => {
     const installed = join(folder, name, 'node_modules/quorate');
-    expect(filesIn(installed)).toContain('docs/start/install.md');
-    expect(brokenReferences(installed, filesIn(installed))).toEqual([]);
+    const files = filesIn(installed);
+    expect(files).toContain('docs/start/install.md');
+    expect(brokenReferences(installed, files)).toEqual([]);
+    expect(files.filter((file) => file.includes('/test/'))).toEqual([]);
   });
 
   // The files are the same whichever package manager installed them, so only npm's are run on every Node.
