@@ -132,6 +132,7 @@ const replicaMessages: Samples<ReplicaMessage> = {
   read: [{ request: 8, consistency: 'session', isLocal: true, atLeast: 70, queries: payload }],
   'cancel-read': [{ read: 7 }],
   'list-members': [{ request: 1 }],
+  'read-version': [{ request: 1 }],
   invite: [{ group: 4_096, epoch: 2 }],
   placed: [
     {
@@ -176,6 +177,10 @@ const clientMessages: Samples<ClientMessage> = {
   reconfigured: [{ request: 7, index: 90, epoch: 3 }],
   groups: [{ request: 3, groups: [{ name: 'orders', key: 'ledger', version: 2, number: 4_096 }] }],
   members: [{ request: 1, members: [{ name: 'a', silentForMs: 7 }] }],
+  version: [
+    { request: 1, version: 2 },
+    { request: 1, version: undefined },
+  ],
   transferred: [{ request: 7 }],
   waiting: [{ request: 7 }],
   closed: [{ request: 7 }],

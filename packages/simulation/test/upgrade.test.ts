@@ -48,6 +48,18 @@ describe.each(algorithms)('%s', (algorithm) => {
       expect(await failureOf(old.query('rows', patient))).toMatch(upgraded);
     }));
 
+  test('a client reads the version in force, also while an upgrade is pending', () =>
+    play({ ...options, stateMachine: undefined }, async (cluster, run) => {
+      const inForce = () => run.app.client(0).versionInForce(patient);
+      expect(await inForce()).toBeUndefined();
+      await redeploy(cluster, first);
+      await roll(cluster, second, 'ab');
+      expect(await inForce()).toBe(1);
+      await roll(cluster, second, 'c');
+      await clientWith(cluster, second, 'new').propose('one', patient);
+      expect(await inForce()).toBe(2);
+    }));
+
   test('a release is skipped, the new version is woken, and the old ones can be dropped afterwards', () =>
     play(options, async (cluster) => {
       await cluster.propose('one', patient);

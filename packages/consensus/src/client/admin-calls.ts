@@ -121,6 +121,17 @@ export class AdminCalls {
     })) as Promise<readonly NamedGroup[]>;
   }
 
+  versionInForce(options: CallOptions): Promise<number | undefined> {
+    return this.#call(options, (_, answered) => ({
+      target: 'leader',
+      message: (requestId) => ({ type: 'read-version', request: requestId }),
+      answered: (answer) => {
+        invariant(answer.type === 'version', 'a read of the version is answered by the version');
+        answered(answer.version);
+      },
+    })) as Promise<number | undefined>;
+  }
+
   #call(
     options: CallOptions,
     request: (

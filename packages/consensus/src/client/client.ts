@@ -206,6 +206,14 @@ export class Client {
     return this.#admin.listGroups(options);
   }
 
+  /**
+   * The version of the state machine under which the group applies commands; undefined if it has no state machine. The
+   * read is linearizable, and does not wait for a pending upgrade.
+   */
+  versionInForce(options: CallOptions): Promise<number | undefined> {
+    return this.#admin.versionInForce(options);
+  }
+
   /** A session that opens at its first command. A named session replaces the previous holder of that name. */
   session(name?: string): Session {
     return this.#session(name, false);

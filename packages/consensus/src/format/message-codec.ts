@@ -73,6 +73,8 @@ const kinds = {
   members: 29,
   invite: 30,
   placed: 31,
+  'read-version': 43,
+  version: 44,
 } as const satisfies Record<ReplicaMessage['type'] | ClientMessage['type'], number>;
 
 export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
@@ -147,6 +149,7 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
       return [kind, encodePlaced(message.placed)];
     case 'list-groups':
     case 'list-members':
+    case 'read-version':
       return [kind, message.request];
     case 'watch-status':
       return [kind];
@@ -174,6 +177,8 @@ export function encodeClientMessage(message: ClientMessage): unknown[] {
       return [kind, message.request, message.groups.map(encodeNamedGroup)];
     case 'members':
       return [kind, message.request, message.members.map(({ name, silentForMs }) => [name, silentForMs])];
+    case 'version':
+      return [kind, message.request, message.version ?? null];
     case 'answers':
       return [kind, message.request, message.index, message.answers];
     case 'refused':
@@ -255,6 +260,8 @@ const fields = {
   groups: tuple(count, count, list(decodeNamedGroup, namedGroupsMax)),
   listMembers: tuple(count, count),
   members: tuple(count, count, list(tuple(node, count), membersMax)),
+  readVersion: tuple(count, count),
+  version: tuple(count, count, optional(integer(1))),
   placed: tuple(count, decodePlaced),
   bare: tuple(count),
   results: tuple(count, count, index, blob, optional(blob)),
@@ -401,6 +408,10 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
       const [, request] = fields.listMembers(wire, at);
       return { type: 'list-members', request };
     }
+    case kinds['read-version']: {
+      const [, request] = fields.readVersion(wire, at);
+      return { type: 'read-version', request };
+    }
     case kinds.invite: {
       const [, group, epoch] = fields.inEpoch(wire, at);
       return { type: 'invite', group, epoch };
@@ -456,6 +467,10 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
     case kinds.members: {
       const [, request, all] = fields.members(wire, at);
       return { type: 'members', request, members: all.map(([name, silentForMs]) => ({ name, silentForMs })) };
+    }
+    case kinds.version: {
+      const [, request, version] = fields.version(wire, at);
+      return { type: 'version', request, version };
     }
     case kinds.answers: {
       const [, request, applied, answers] = fields.answers(wire, at);

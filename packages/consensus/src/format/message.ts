@@ -94,6 +94,8 @@ export type ReplicaMessage =
   /** A linearizable read of the catalog of named groups. */
   | { readonly type: 'list-groups'; readonly request: number }
   | { readonly type: 'list-members'; readonly request: number }
+  /** A linearizable read of the state machine's current version. */
+  | { readonly type: 'read-version'; readonly request: number }
   /** From the leader of a placed group to a node that is to join it, for as long as the change waits. */
   | { readonly type: 'invite'; readonly group: number; readonly epoch: number }
   /** From the leader of a placed group to that of group 0. */
@@ -142,6 +144,7 @@ const clientRequestTypes = [
   'reconfigure',
   'list-groups',
   'list-members',
+  'read-version',
   'watch-status',
 ] as const;
 const clientRequestTypeSet: ReadonlySet<string> = new Set(clientRequestTypes);
@@ -222,6 +225,8 @@ export type ClientMessage =
   /** The whole catalog, the one group that was to be created, or none after a removal. */
   | { readonly type: 'groups'; readonly request: number; readonly groups: readonly NamedGroup[] }
   | { readonly type: 'members'; readonly request: number; readonly members: readonly MemberStatus[] }
+  /** Undefined if the group has no state machine. */
+  | { readonly type: 'version'; readonly request: number; readonly version: number | undefined }
   | { readonly type: 'transferred'; readonly request: number }
   /** The replica keeps the query, and answers when the state machine does. */
   | { readonly type: 'waiting'; readonly request: number }

@@ -122,6 +122,8 @@ export class ClientDispatch {
         return this.#listGroups({ client, request: message.request });
       case 'list-members':
         return this.#listMembers({ client, request: message.request });
+      case 'read-version':
+        return this.#readVersion({ client, request: message.request });
       case 'watch-status':
         return parts.watchers.watch(client);
       default:
@@ -148,6 +150,14 @@ export class ClientDispatch {
     this.whenCertain(asker, () => {
       const groups = [...this.#options.state.catalog.entries()];
       answer(asker, { type: 'groups', request: asker.request, groups });
+    });
+  }
+
+  #readVersion(asker: Asker): void {
+    if (!this.#takesOrders(asker)) return;
+    this.whenCertain(asker, () => {
+      const { hasMachine, version } = this.#options.state;
+      answer(asker, { type: 'version', request: asker.request, version: hasMachine ? version : undefined });
     });
   }
 
