@@ -1,15 +1,15 @@
 /**
- * Abort signals that the app passes in. They are checked by their methods and not by their class, because test
- * frameworks make signals in another realm. Their methods may be the app's own code, so what they throw must not stop
- * ours.
+ * Abort signals that the app passes in. They are checked by their methods rather than their class, because test
+ * frameworks create signals in another realm. Their methods may be the app's own code, so an error that they throw must
+ * not interrupt ours.
  */
 import { callApart } from './call-apart.ts';
 
-/** What a value needs to be accepted as a signal, for error messages. */
+/** Describes a valid signal, for error messages. */
 export const abortSignalWanted =
-  'an AbortSignal: it has aborted, addEventListener() and removeEventListener()';
+  'an AbortSignal (an object with aborted, addEventListener() and removeEventListener())';
 
-/** Whether `value` has what is needed of a signal. */
+/** Whether `value` has the members of an `AbortSignal` that Quorate uses. */
 export function isAbortSignal(value: unknown): value is AbortSignal {
   try {
     const { aborted, addEventListener, removeEventListener } = (value ?? {}) as Partial<AbortSignal>;
@@ -28,7 +28,10 @@ interface Listening {
   readonly tellAll: () => void;
 }
 
-/** One listener of ours on each signal: Node warns from the eleventh on, and searches all of them to add or remove one. */
+/**
+ * We add only one listener to each signal: Node warns when there are more than ten, and scans all of them to add or
+ * remove one.
+ */
 const listening = new WeakMap<AbortSignal, Listening>();
 
 /** Calls `aborted` when the signal is aborted. @returns a function that removes the listener */

@@ -10,27 +10,29 @@ export interface Timer {
   cancel(): void;
 }
 
-/** The longest delay that a clock takes, in milliseconds: Node fires longer ones at once. About 24 days. */
+/** The longest delay that a clock accepts, in milliseconds (about 24 days). Node fires longer timers immediately. */
 export const delayMsMax = 2 ** 31 - 1;
 
 /** The source of time and timers. */
 export interface Clock {
-  /** Milliseconds since some fixed moment, with fractions; never goes back. For deadlines and leases. */
+  /** Monotonic time in milliseconds, with fractions, from an arbitrary origin. Use it for deadlines and leases. */
   nowMs(): number;
-  /** Milliseconds since 1970; may jump. For people, and for the `timeMs` of log entries. */
+  /**
+   * Wall-clock time in milliseconds since 1970, which may jump. Used for display and for the `timeMs` of log entries.
+   */
   wallMs(): number;
   /** Calls `run` once, not earlier than `delayMs` (0 to {@link delayMsMax}) from now. */
   after(delayMs: number, run: () => void): Timer;
   /**
-   * Calls `run` after the messages that have already arrived were handled, and before any timer. Used to collect work
-   * that is cheaper together, such as the messages of a frame or the entries of a disk write.
+   * Calls `run` after the messages that have already arrived are handled, and before any timer. Use it to batch work,
+   * such as the messages of a frame or the entries of a disk write.
    */
   defer(run: () => void): void;
 }
 
 /**
- * Keeps the first function of `owner` that is no fake, so that fakes which a test of the app installs later do not count,
- * nor those that it had installed while this module was loaded, once they are gone.
+ * Keeps the first function of `owner` that is not a fake. This ignores fake timers that the app's tests install later,
+ * and also those that were installed while this module was loaded, once they are removed.
  */
 function firstReal<Owner extends object, Name extends keyof Owner>(
   owner: Owner,
@@ -46,7 +48,9 @@ function firstReal<Owner extends object, Name extends keyof Owner>(
   };
 }
 
-/** Those of Sinon, Jest and Vitest have a `clock`; those of `node:test` are marked, or are bound methods. */
+/**
+ * The fakes of Sinon, Jest and Vitest have a `clock` property; those of `node:test` are marked, or are bound methods.
+ */
 function isFake(candidate: object): boolean {
   return (
     'clock' in candidate ||
@@ -63,7 +67,7 @@ const real = {
 const monotonicMs = performance.now.bind(performance);
 const wallMs = isFake(Date) ? () => Date.now() : Date.now;
 
-/** The real time, also while a test of the app has replaced the timers by fake ones. */
+/** The real clock. It keeps working while the app's tests use fake timers. */
 export const systemClock: Clock = {
   nowMs: () => monotonicMs(),
   wallMs: () => wallMs(),

@@ -19,7 +19,7 @@ export function atDeadline(clock: Clock, delayMs: number, run: (handledUntilMs: 
   return { cancel: () => timer.cancel() };
 }
 
-/** The outcome of `done`, or what `late` returns or throws if `done` takes too long. */
+/** Settles like `done`, or with what `late` returns or throws if `done` takes too long. */
 export function inTime<T>(clock: Clock, withinMs: number, done: Promise<T>, late: () => T): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = atDeadline(clock, withinMs, () => {

@@ -1,6 +1,6 @@
 /**
- * Invariants: conditions that hold unless our own code has a bug, checked in production too. After a broken invariant
- * the state cannot be trusted, so nothing may go on working with it.
+ * Invariants are conditions that hold unless our own code has a bug. They are checked in production too. After a
+ * violation the state cannot be trusted, so nothing may continue to use it.
  */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';

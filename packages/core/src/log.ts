@@ -1,10 +1,10 @@
-/** The log: all messages for the people who run the program go through a {@link Log}. */
+/** All messages for operators go through a {@link Log}. */
 import { callApart } from './call-apart.ts';
 
-/** Plain values beside a line. They have to be fit for another thread and safe to print. */
+/** The structured fields of a log line. They must be plain data that is safe to print and to send to another thread. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Takes log lines. A line is a sentence; its facts go into the fields. */
+/** A logger. Each line is a sentence, and its data goes into the fields. */
 export interface Log {
   debug(line: string, fields?: LogFields): void;
   info(line: string, fields?: LogFields): void;
@@ -15,7 +15,7 @@ export interface Log {
 /** The level of a log line. */
 export type LogLevel = keyof Log;
 
-/** Writes nothing. It is the default, because a library should not write to its app's terminal unasked. */
+/** Discards everything. This is the default, because a library should not write to the terminal unless asked to. */
 export const silentLog: Log = { debug() {}, info() {}, warn() {}, error() {} };
 
 /** Wraps the app's log, so that an error in it does not interrupt our code. */

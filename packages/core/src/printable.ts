@@ -1,8 +1,8 @@
 /** Text from files, keys and names, made safe for a terminal. */
 
 /**
- * Writes control characters, line ends among them, and those that change the direction of text as `\uXXXX`. A line of
- * JSON keeps its meaning.
+ * Escapes control characters, including line breaks, and bidirectional text controls as `\uXXXX`. A line of JSON keeps
+ * its meaning.
  */
 export function printable(text: string): string {
   return text.replaceAll(
@@ -11,7 +11,7 @@ export function printable(text: string): string {
   );
 }
 
-/** As {@link printable}, but keeps the line feeds. */
+/** Like {@link printable}, but keeps line feeds. */
 export function printableLines(text: string): string {
   return text.split('\n').map(printable).join('\n');
 }

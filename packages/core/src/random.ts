@@ -1,15 +1,15 @@
-/** Seeded random numbers, so that a run can be repeated. */
+/** Seeded random numbers, which make a run reproducible. */
 import { invariant } from './invariant.ts';
 
 /** A stream of pseudo-random numbers. The same seed gives the same stream on every machine. */
 export interface Random {
   /** A float in [0, 1). */
   next(): number;
-  /** A whole number in [0, below); `below` is at least 1. */
+  /** An integer in [0, below); `below` must be at least 1. */
   below(below: number): number;
   /** True with the given probability, 0 to 1. */
   chance(probability: number): boolean;
-  /** Another stream, which depends only on this one's seed and on `label`, and not on what was drawn before. */
+  /** An independent stream that depends only on this stream's seed and on `label`, not on the numbers drawn so far. */
   fork(label: string): Random;
 }
 

@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 export function systemErrorName(error: unknown): string | undefined {
   const { code } = (error ?? {}) as { readonly code?: unknown };
   if (typeof code !== 'string') return undefined;
-  // Node has no name for some errors, such as an exceeded quota, and gives their number.
+  // Node has no name for some errors, such as an exceeded quota, and reports their number instead.
   const number = /^Unknown system error -(\d+)$/.exec(code)?.[1];
   if (number === undefined) return code;
   const names = Object.entries(constants.errno);
@@ -13,15 +13,15 @@ export function systemErrorName(error: unknown): string | undefined {
 }
 
 const meanings: Readonly<Record<string, string>> = {
-  EACCES: 'this user may not do that there',
-  EDQUOT: 'the quota of this user is used up: free some of it, or have it raised',
+  EACCES: 'permission denied for this user',
+  EDQUOT: 'the disk quota of this user is exceeded: free some space, or raise the quota',
   EIO: 'the device failed',
-  EMFILE: 'too many files are open in this process: raise its limit (ulimit -n), or have it open fewer',
+  EMFILE: 'too many files are open in this process: raise its limit (ulimit -n), or open fewer files',
   ENFILE: 'too many files are open on this machine',
   ENOSPC: 'no space is left on the device',
-  ENOTDIR: 'a part of the path is no directory',
-  EROFS: 'the file system can only be read',
-  ESTALE: 'the network file system does not know the file any more',
+  ENOTDIR: 'a part of the path is not a directory',
+  EROFS: 'the file system is read-only',
+  ESTALE: 'the file handle on the network file system is stale',
 };
 
 /** What the error means and what can be done about it; undefined for names that need no explanation. */

@@ -6,20 +6,20 @@ import type { Log } from './log.ts';
 
 /** The options of {@link ActorSystem.start}. */
 export interface ActorSystemOptions {
-  /** Names of the nodes, each a worker thread; at least one. */
+  /** The names of the nodes; at least one. Each node is a worker thread. */
   readonly nodes: readonly string[];
-  /** Name of the app's own node, in the app's thread; default `app`. */
+  /** The name of the app's own node, which runs in the app's thread. Default: `app`. */
   readonly localNode?: string;
-  /** Seeds the randomness of actors and the faults of links; random by default. */
+  /** The seed for the actors' random numbers and for link faults. Default: random. */
   readonly seed?: number;
-  /** Receives the log of all nodes; without it nothing is logged. */
+  /** Receives the log lines of all nodes. By default nothing is logged. */
   readonly log?: Log;
   readonly limits?: NodeLimits;
   /** Heap limit of each node's thread in MiB. */
   readonly heapMiB?: number;
   /**
-   * How long `stop` may take, at least 1,000. The last second is kept for ending the threads whose actors have not
-   * stopped by then. Default 10,000.
+   * How long `stop` may take, in milliseconds; at least 1,000. The last second is reserved for terminating the threads
+   * whose actors have not stopped by then. Default: 10,000.
    */
   readonly stopTimeoutMs?: number;
 }

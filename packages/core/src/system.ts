@@ -1,8 +1,8 @@
 /**
- * The actor system: nodes as worker threads, connected to each other and controlled from the app's thread.
+ * The actor system: nodes that run in worker threads, connected to each other and controlled from the app's thread.
  *
- * This thread starts and stops the nodes, connects them and injects faults. Messages between two nodes take their
- * direct port and never pass here. The app takes part as a node of its own, `local`.
+ * The app's thread starts and stops the nodes, connects them and injects faults. Messages between two nodes use a
+ * direct port and never pass through it. The app also takes part as a node, `local`.
  */
 import { randomInt } from 'node:crypto';
 import type { ActorRef } from './actor/actor-ref.ts';
@@ -29,7 +29,7 @@ import { Threads } from './thread/threads.ts';
 
 /** The events of {@link ActorSystem.on}. */
 export interface ActorSystemEvents {
-  /** A message that no actor received. When there are too many, some are only counted. */
+  /** A message that no actor received. If there are too many, some are only counted. */
   'dead-letter': DeadLetterReport & { readonly node: NodeId };
   'actor-failed': ActorFailure & { readonly node: NodeId };
   'node-up': { readonly node: NodeId; readonly incarnation: number };
@@ -41,7 +41,7 @@ export interface ActorSystemEvents {
     readonly exitCode: number;
     readonly error?: ErrorData;
   };
-  /** Bytes from `peer` that are no valid frame arrived at `node`. */
+  /** `node` received bytes from `peer` that are not a valid frame. */
   'frame-invalid': { readonly node: NodeId; readonly peer: NodeId; readonly error: ErrorData };
 }
 
@@ -51,9 +51,16 @@ export type LinkSettings = Partial<LinkConditions> & { readonly from: string; re
 const stopTimeoutMsDefault = 10_000;
 
 /**
- * Nodes in worker threads, connected to each other and to the app's own node. A method that takes the name of a node
- * throws CodedError `ERR_OPTION_INVALID` if there is no such node, and `ERR_STOPPED` if it needs a thread that has
- * ended.
+ * A set of nodes that run in worker threads, connected to each other and to the app's own node.
+ *
+ * A method that takes a node name throws a `CodedError` with `ERR_OPTION_INVALID` if there is no such node, and with
+ * `ERR_STOPPED` if it needs a thread that has ended.
+ * @example
+ * ```ts
+ * await using system = await ActorSystem.start({ nodes: ['a', 'b'] });
+ * const greeter = await system.spawn('b/greeter', new URL('./greeter.js', import.meta.url));
+ * console.log(await greeter.ask({ greet: 'you' }, { timeoutMs: 1_000 }));
+ * ```
  */
 export class ActorSystem {
   /** The app's own node, for actors and references in the app's thread. */
@@ -138,8 +145,12 @@ export class ActorSystem {
   }
 
   /**
-   * Calls `listener` on each such event; returns a function that removes it. An error that it throws reaches
-   * `uncaughtException` and does not stop the system.
+   * Adds a listener for an event, and returns a function that removes it. An error that the listener throws is raised
+   * as an `uncaughtException` and does not stop the system.
+   * @example
+   * ```ts
+   * const off = system.on('node-down', ({ node, reason }) => console.warn(`${node} is down: ${reason}`));
+   * ```
    */
   on<Name extends keyof ActorSystemEvents>(
     name: Name,
@@ -149,11 +160,19 @@ export class ActorSystem {
   }
 
   /**
-   * Starts the actor that the module exports as its default, at `node/name`. Resolves when its factory has succeeded. A
-   * `restart` of the node starts it again.
-   * @throws CodedError `ERR_OPTION_INVALID` for an invalid address or option, an unknown node, or a name that is taken;
-   *   `ERR_MODULE_INVALID` with the URL if the module exports no actor; `ERR_STOPPED` if the node is down; what the
-   *   factory threw, as `ERR_ACTOR_FAILED`
+   * Starts the actor that is the module's default export, at the address `node/name`. Resolves when its factory has
+   * succeeded. The actor is started again when the node is restarted.
+   * @throws CodedError
+   * - `ERR_OPTION_INVALID`: the address or an option is invalid, the node is unknown, or the name is taken.
+   * - `ERR_MODULE_INVALID`: the module does not export an actor.
+   * - `ERR_STOPPED`: the node is down.
+   * - `ERR_ACTOR_FAILED`: the factory threw.
+   * @example
+   * ```ts
+   * const greeter = await system.spawn('b/greeter', new URL('./greeter.js', import.meta.url), {
+   *   restart: { max: 5, withinMs: 10_000 },
+   * });
+   * ```
    */
   async spawn<M = unknown, R = unknown>(
     address: Address,
@@ -177,15 +196,16 @@ export class ActorSystem {
     return this.local.ref<M, R>(address);
   }
 
-  /** Ends the thread of `node` at once; resolves when it has ended. */
+  /** Terminates the thread of `node` immediately, and resolves when it has ended. */
   async kill(node: string): Promise<void> {
     await this.#threads.handle(node).kill();
   }
 
   /**
-   * Restarts `node` with the next incarnation: ends its thread if it is still up, connects the new one to every other
-   * node, and starts the actors of {@link spawn} again, unless `respawn` is false. Joins a restart that is under way.
-   * @throws CodedError `ERR_STOPPED` if the node is removed or the system stopped before the new thread starts
+   * Restarts `node` as its next incarnation. This terminates its thread if it is still up, connects the new thread to
+   * every other node and, unless `respawn` is false, starts the actors from {@link spawn} again. If a restart is
+   * already in progress, the call waits for that one.
+   * @throws CodedError `ERR_STOPPED` if the node is removed or the system is stopped before the new thread starts
    */
   async restart(node: string, { respawn = true }: { readonly respawn?: boolean } = {}): Promise<void> {
     return this.#threads.restart(node, async () => {
@@ -202,21 +222,23 @@ export class ActorSystem {
   }
 
   /**
-   * Starts another node and connects it to every other.
-   * @throws CodedError `ERR_OPTION_INVALID` for a name that is invalid or taken, or whose former thread has not ended;
-   *   `ERR_STOPPED`
+   * Starts a new node and connects it to all others.
+   * @throws CodedError `ERR_OPTION_INVALID` if the name is invalid or taken, or its previous thread has not ended;
+   *   `ERR_STOPPED` if the system has stopped
    */
   async addNode(node: string): Promise<void> {
     this.#threads.requireRunning();
     checkName('node', node);
-    if (this.#has(node)) throw optionInvalid('node', node, 'a name that no node has');
+    if (this.#has(node)) throw optionInvalid('node', node, 'a name that is not in use');
     if (this.hanging.includes(node as NodeId))
-      throw optionInvalid('node', node, 'the name of a node whose thread has ended');
+      throw optionInvalid('node', node, 'a name whose previous thread has ended');
     await this.#threads.start(node as NodeId);
     await this.#mesh.connectPeers(node as NodeId);
   }
 
-  /** Stops the actors of `node`, ends its thread and removes the node. Takes as long as `stop` may. */
+  /**
+   * Stops the actors of `node`, ends its thread and removes the node. Takes at most `stopTimeoutMs` to end the thread.
+   */
   async removeNode(node: string): Promise<void> {
     await this.#threads.remove(node);
     for (const address of [...this.#placements.keys()]) {
@@ -225,7 +247,7 @@ export class ActorSystem {
     await this.#mesh.forget(node as NodeId);
   }
 
-  /** Blocks the thread of `node`, as SIGSTOP does a process; resolves when it has stopped. */
+  /** Suspends the thread of `node`, as SIGSTOP suspends a process. Resolves when the thread is suspended. */
   async pause(node: string): Promise<void> {
     await this.#threads.handle(node).pause();
   }
@@ -234,26 +256,36 @@ export class ActorSystem {
     await this.#threads.handle(node).resume();
   }
 
-  /** Whether the thread of `node` is stopped by {@link pause}. */
+  /** Whether the thread of `node` is suspended by {@link pause}. */
   isPaused(node: string): boolean {
     return this.#threads.find(node)?.isPaused ?? false;
   }
 
   /**
-   * Changes these conditions of one direction of a link and keeps the others. They outlive a restart of the nodes.
+   * Injects faults into one direction of a link. Conditions that you omit keep their values, and all of them survive a
+   * restart of the nodes.
    * @throws CodedError `ERR_OPTION_INVALID` for an unknown node or condition
+   * @example
+   * ```ts
+   * await system.setLink({ from: 'a', to: 'b', partitioned: true });
+   * ```
    */
   async setLink({ from, to, ...conditions }: LinkSettings): Promise<void> {
     checkConditions(conditions);
     const sender = this.#knownNode('from', from);
     const receiver = this.#knownNode('to', to);
-    if (sender === receiver) throw optionInvalid('link.to', to, `another node than ${from}`);
+    if (sender === receiver) throw optionInvalid('link.to', to, `a node other than ${from}`);
     await this.#mesh.setConditions(sender, receiver, conditions);
   }
 
   /**
-   * Cuts every link between nodes of different groups, in both directions. Nodes in no group, such as the app's own,
-   * keep their links. Earlier cuts stay.
+   * Cuts every link between nodes of different groups, in both directions. Nodes that are in no group, such as the
+   * app's own, keep their links. Earlier partitions remain in effect.
+   * @example
+   * ```ts
+   * await system.partition([['a'], ['b', 'c']]);
+   * await system.heal();
+   * ```
    */
   async partition(groups: readonly (readonly string[])[]): Promise<void> {
     const cuts: LinkSettings[] = [];
@@ -279,9 +311,10 @@ export class ActorSystem {
   }
 
   /**
-   * Ends every actor and every thread. Asks under way fail with `ERR_STOPPED`. May be called twice. Does not wait for a
-   * thread that hangs in a system call, see {@link threadsEnded}. If the process ends before that thread, it does so by
-   * SIGKILL, because Node would wait for the thread for ever.
+   * Stops every actor and every thread. Asks in flight fail with `ERR_STOPPED`. It is safe to call this more than once.
+   *
+   * It does not wait for a thread that hangs in a system call; see {@link threadsEnded}. If the process exits while
+   * such a thread still hangs, it ends itself with SIGKILL, because Node would wait for the thread forever.
    */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
@@ -343,5 +376,5 @@ export class ActorSystem {
 /** Dropped reports are only counted, so the line names the kinds of those that came with them. */
 function suppressedLine(count: number, told: readonly NodeReport[]): string {
   const kinds = new Set(told.map(({ type }) => type).filter((type) => type !== 'suppressed'));
-  return `${count} reports were left out, for too many came at once; told just before: ${[...kinds].join(', ')}`;
+  return `${count} reports were left out, because too many arrived at the same time; told just before: ${[...kinds].join(', ')}`;
 }

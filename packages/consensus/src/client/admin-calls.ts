@@ -145,7 +145,7 @@ export class AdminCalls {
       const { signal } = call;
       if (signal !== undefined) {
         call.unwatch = onAbort(signal, () =>
-          fail(call, new CodedError('ERR_OUTCOME_UNKNOWN', 'aborted; it may yet happen', {})),
+          fail(call, new CodedError('ERR_OUTCOME_UNKNOWN', 'aborted; it may still take effect', {})),
         );
       }
       this.#parts.requests.start({

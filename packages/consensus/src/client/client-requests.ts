@@ -1,9 +1,9 @@
 /**
- * The requests of a client, each sent again until it is answered or no caller waits for it.
+ * The requests of a client. Each is retried until it is answered or no caller waits for it.
  *
- * Sending a request again is safe: replicas recognise a batch by its number and the opening of a session by its
- * nonce, and a read changes nothing. A request remembers whether an earlier attempt may still take effect, because
- * the caller must then be told that the outcome is unknown, and not that the command failed.
+ * A retry is safe: replicas recognize a batch by its number and the opening of a session by its nonce, and a read
+ * changes nothing. A request remembers whether an earlier attempt may still take effect, because the caller must then
+ * be told that the outcome is unknown rather than that the command failed.
  */
 import {
   type ActorRef,
@@ -35,7 +35,7 @@ export interface ClientRequest {
   answered(answer: Answer): void;
   /** For answers that may come in parts. @returns whether this was the last part missing */
   answeredInPart?(part: ResultsPart): boolean;
-  /** The refusal is final. `mayHaveHappened`: an earlier attempt may have taken effect. */
+  /** The rejection is final. `mayHaveHappened`: an earlier attempt may have taken effect. */
   rejected(refusal: Refusal, mayHaveHappened: boolean): void;
   /**
    * Rejects the calls whose deadline has passed. @returns whether any call still waits
@@ -46,7 +46,7 @@ export interface ClientRequest {
 
 /** What is known of a request that has no answer yet. */
 export interface RequestProgress {
-  /** Some attempt was not refused, so it may still take effect. */
+  /** Some attempt was not rejected, so it may still take effect. */
   readonly mayHappen: boolean;
   readonly lastRefusal: Pick<Refusal, 'code' | 'message'> | undefined;
   /** A replica keeps the query, because the state machine has no answer yet. */
@@ -57,12 +57,12 @@ export interface RequestProgress {
 
 interface Running {
   readonly request: ClientRequest;
-  /** Attempts that were neither answered nor refused: request id to node. */
+  /** Attempts that were neither answered nor rejected: request id to node. */
   readonly attempts: Map<number, NodeId>;
   /** An attempt may have reached the log but will not be answered: its leader was deposed, or its node is down. */
   mayHappen: boolean;
   target: NodeId | undefined;
-  /** Where it was sent last, also after a refusal. */
+  /** Where it was sent last, also after a rejection. */
   tried: NodeId | undefined;
   retryAtMs: number;
   isKept: boolean;
@@ -80,11 +80,11 @@ export interface ClientRequestsOptions {
   /** Drawn at random, because replicas handle each id once, also those of an earlier client at this address. */
   readonly firstRequestId: number;
   readonly random: Random;
-  /** How long to wait for an answer before the request is sent again. */
+  /** How long to wait for an answer before the request is retried. */
   readonly retryAfterMs: number;
-  /** Shortest pause after a refusal that did not name the leader. */
+  /** Shortest pause after a rejection that did not name the leader. */
   readonly backOffMs: number;
-  /** Called now and then while requests are under way. */
+  /** Called periodically while requests are in flight. */
   readonly onBusy?: () => void;
   /** See {@link RequestProgress}. */
   readonly outages?: () => readonly string[];
@@ -97,7 +97,7 @@ export class ClientRequests {
   version: number | undefined;
   readonly #options: ClientRequestsOptions;
   readonly #running = new Set<Running>();
-  /** A query that waits is among the running requests only while it is under way. */
+  /** A query that waits is among the running requests only while it is in flight. */
   readonly #waiting: WaitingTurns<Running>;
   readonly #byId = new Map<number, Running>();
   #nextId: number;
@@ -122,7 +122,7 @@ export class ClientRequests {
     return this.#options.view.nodes;
   }
 
-  /** @returns a function that gives the request up */
+  /** @returns a function that abandons the request */
   start(request: ClientRequest): () => void {
     const running: Running = {
       request,
@@ -171,7 +171,7 @@ export class ClientRequests {
     this.#refused(running, message, from);
   }
 
-  /** Sends the requests for the leader to the new one at once. */
+  /** Immediately resends the requests for the leader to the new leader. */
   leaderChanged(): void {
     const { view } = this.#options;
     this.#askAnew(({ request, target }) => request.target === 'leader' && target !== view.leader);
@@ -248,7 +248,7 @@ export class ClientRequests {
     this.#waiting.keep(running);
   }
 
-  /** Has those of the kept queries sent again whose replica may never answer. */
+  /** Resends the kept queries whose replica may never answer. */
   #askAnew(isLost: (running: Running) => boolean): void {
     for (const running of this.#waiting.kept().filter(isLost)) this.#awaitTurn(running);
   }
@@ -287,9 +287,9 @@ export class ClientRequests {
     if (!this.#running.has(running)) return this.#awaitTurn(running);
     running.target = undefined;
     const grown = Math.min(backOffMs * 2 ** Math.min(running.refusals, 5), this.#options.retryAfterMs);
-    // Half of the pause is random, so that clients refused at the same moment do not return at the same moment.
+    // Half of the pause is random, so that clients rejected at the same moment do not return at the same moment.
     running.retryAtMs = clock.nowMs() + (grown * (1 + random.next())) / 2;
-    // Only twice: two replicas that each take the other for the leader would send us to and fro without a pause.
+    // Only twice: two replicas that each name the other as leader would otherwise bounce the request without a pause.
     if (!isBusy && running.refusals <= 2) this.#sendIfPossible(running);
   }
 

@@ -1,5 +1,5 @@
 /**
- * What a client knows of who leads, from the reports and refusals of replicas.
+ * What a client knows of who leads, from the reports and rejections of replicas.
  *
  * It can be wrong or out of date, because it only decides where a request is sent first. A higher reign wins, and
  * within a reign what the leader says of itself.
@@ -45,7 +45,7 @@ export class LeaderView {
     return this.#present;
   }
 
-  /** The newest leader that a replica has reported; {@link leader} may also come from a refusal. */
+  /** The newest leader that a replica has reported; {@link leader} may also come from a rejection. */
   get elected(): Elected | undefined {
     return this.#elected;
   }
@@ -55,7 +55,7 @@ export class LeaderView {
     return this.#nodes;
   }
 
-  /** Drops what is known of a node that has left or was started anew. */
+  /** Drops what is known of a node that has left or was restarted. */
   forget(node: NodeId): void {
     this.#statuses.delete(node);
     this.#down.delete(node);
@@ -106,7 +106,7 @@ export class LeaderView {
     if (this.#leader === node) this.#leader = undefined;
   }
 
-  /** The node was started anew, so its earlier reports are out of date. */
+  /** The node was restarted, so its earlier reports are out of date. */
   cameUp(node: NodeId): void {
     this.forget(node);
     // Only the ended node may have known of that reign, and the next leader may have a lower one.

@@ -2,7 +2,7 @@
  * The queries of a session: collected until the end of the turn, sent together, and answered from a state that includes
  * everything the session has seen.
  *
- * A query changes nothing, so it can be sent again, and its outcome is never unknown.
+ * A query changes nothing, so it can be retried, and its outcome is never unknown.
  */
 import { CodedError, invariant, type NodeId, optionInvalid } from '@quorate/core';
 import { type Consistency, consistencies } from '../format/message.ts';
@@ -33,8 +33,9 @@ export interface QueryOptions extends CallOptions {
    */
   readonly node?: string;
   /**
-   * Whether all members share these reads, instead of the leader alone. A follower asks the leader only how far it has
-   * to apply, so this pays where `query` is expensive. Not with `node` or `wait`. Default false.
+   * Whether to spread these reads over all members instead of sending them to the leader. A follower asks the leader
+   * only for the index that it must apply first, so this helps when `query` is expensive. It cannot be combined with
+   * `node` or `wait`. Default: false.
    */
   readonly spread?: boolean;
   /**
@@ -86,7 +87,7 @@ function isSameRoute(one: ReadRoute, other: ReadRoute): boolean {
   );
 }
 
-/** With fewer, a second message costs more than it gains. */
+/** With fewer queries than this, a second message costs more than it saves. */
 const halvedFromQueries = 512;
 
 export class Queries {
@@ -96,7 +97,7 @@ export class Queries {
   readonly #bytesMax: number;
   /** The queries of this turn, by route. */
   #waiting: { readonly route: ReadRoute; readonly calls: WaitingCall[] }[] = [];
-  /** Those with a signal. To list all would take a third of the client's time. */
+  /** The queries that have a signal. Tracking all queries would take a third of the client's time. */
   readonly #abortable = new WeakSet<WaitingCall>();
   /** Ends the request of a query that waits. */
   readonly #giveUp = new WeakMap<WaitingCall, () => void>();
@@ -133,8 +134,8 @@ export class Queries {
   }
 
   /**
-   * Sends the queries of this turn. If they are many and nothing is under way, half of them stay for the next turn: then the
-   * app handles the answers to one half while the node works on the other, instead of each waiting for the other.
+   * Sends the queries of this turn. If there are many and none is in flight, half of them wait for the next turn. The
+   * app then handles the answers to one half while the node works on the other.
    */
   send(): void {
     const waiting = this.#waiting;
@@ -175,7 +176,7 @@ export class Queries {
     }
   }
 
-  /** The first queries that fit one message; undefined when one of them was refused. */
+  /** The first queries that fit one message; undefined when one of them was rejected. */
   #encodeSome(calls: readonly WaitingCall[]): Together | undefined {
     const bytesMax = this.#bytesMax;
     const answersMax = Math.max(1, Math.floor(bytesMax / this.#averageAnswerBytes));

@@ -1,11 +1,11 @@
 /** The limits of a session in the client. Those of the replicated session table are in `state/session-table.ts`. */
 
-/** What a session may have under way; whole numbers >= 1. */
+/** Limits on what a session may have in flight; integers >= 1. */
 export interface SessionLimitsOfClient {
-  /** Batches under way at once. Commands that arrive meanwhile make the next batches larger. */
+  /** The maximum number of batches in flight. Commands that arrive in the meantime make the next batches larger. */
   readonly batchesInFlightMax: number;
   /**
-   * Size of the encoded commands under way at which no further batch is sent. A leader that receives tens of megabytes
+   * Size of the encoded commands in flight at which no further batch is sent. A leader that receives tens of megabytes
    * at once is too busy for its heartbeats.
    */
   readonly bytesInFlightMax: number;
@@ -25,10 +25,10 @@ export const defaultSessionLimitsOfClient: SessionLimitsOfClient = {
   outstandingMax: 100_000,
 };
 
-/** How many batches the sessions of one client have under way, in all groups together. */
+/** How many batches the sessions of one client have in flight, in all groups together. */
 export interface BatchCount {
   inFlight: number;
 }
 
-/** A batch of so many commands costs little more than they do. */
+/** In a batch of this many commands, the overhead of the batch itself is negligible. */
 export const largeBatchCommands = 512;

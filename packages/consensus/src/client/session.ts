@@ -1,8 +1,8 @@
 /**
- * A session: an exactly-once identity whose reads never go back behind what it has seen.
+ * A session: it applies each command exactly once, and its reads never return state older than it has already seen.
  *
- * Commands are collected until the end of the turn and sent as batches. A batch is encoded once and sent again byte for
- * byte until it is answered or no caller waits for it.
+ * Commands are collected until the end of the turn and sent as batches. A batch is encoded once and retried with the
+ * same bytes until it is answered or no caller waits for it.
  */
 import { abortReasonOf, CodedError, encodableText, invariant, onAbort, optionInvalid } from '@quorate/core';
 import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
@@ -31,7 +31,7 @@ export interface SessionParts extends RegistrationParts {
   /** Shared with the other sessions of the client; by default there are none. */
   readonly batches?: BatchCount | undefined;
   readonly traffic?: Traffic | undefined;
-  /** Whether an expired session is replaced by a new one, under which the refused commands are sent again. */
+  /** Whether an expired session is replaced by a new one, under which the rejected commands are retried. */
   readonly opensAnew?: boolean;
   /** Sessions with calls that were not sent yet. Other sessions are not listed, so that they can be collected. */
   readonly unsent: Set<Pick<Session, 'rejectUnsent' | 'commandsQueued'>>;
@@ -47,8 +47,15 @@ interface Batch {
 }
 
 /**
- * An exactly-once identity. Whatever becomes of leaders, links and nodes, each command takes effect at most once, and
- * reads never go back behind what the session has seen. It opens itself at its first command.
+ * A client identity that makes retries safe. Each command takes effect at most once, even if leaders, links or nodes
+ * fail, and a read never returns state older than the session has already seen. The session opens automatically at its
+ * first command.
+ * @example
+ * ```ts
+ * await using session = cluster.session();
+ * await session.propose({ add: 1 });
+ * const total = await session.query(null, { consistency: 'session' });
+ * ```
  */
 export class Session<Command = unknown, Query = unknown, Result = unknown, Answered = unknown> {
   readonly name: string | undefined;
@@ -60,7 +67,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   readonly #inFlight = new Map<number, Batch>();
   readonly #batches: BatchCount;
   #bytesInFlight = 0;
-  /** Never starts again, not even when the session is opened anew, so that no two batches in flight share a number. */
+  /** This is never reset, even when the session is reopened, so that no two batches in flight share a number. */
   #lastBatch = 0;
   #outstanding = 0;
   #isFlushScheduled = false;
@@ -96,18 +103,19 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
 
   /**
    * Appends `command` to the log. Resolves with the result of `apply` once the command is committed, durable on a
-   * quorum, and applied at the leader. It takes effect exactly once, however often it had to be sent.
+   * quorum, and applied on the leader. The command takes effect exactly once, however often the client has to retry it.
    *
-   * @param command a MessagePack value of at most 16 MiB encoded, nested at most 60 deep; `undefined` arrives as
-   * `null`. It is encoded when it is sent, which may be turns later, so it must not change until the call has ended
+   * @param command a MessagePack value, at most 16 MiB encoded and nested at most 60 levels deep; `undefined` arrives
+   *   as `null`. It is encoded when it is sent, which may be later, so do not modify it until the call has settled.
    * @throws CodedError
-   * - `ERR_COMMAND_FAILED`: `apply` threw, or returned what cannot be encoded. The command counts as applied.
-   * - `ERR_OUTCOME_UNKNOWN`: the command may still take effect. With `details.tookEffect` it did, but its result is
-   *   larger than 32 MiB, or was lost and is no longer kept. Proposing it again would make another command.
-   * - `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_SESSION_EXPIRED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`: it
-   *   did not take effect and never will. Nor with `ERR_UPGRADE_PENDING`, `ERR_MODULE_INVALID` and `ERR_FOREIGN_DATA`: the
-   *   upgrade to the app's version of the state machine is not over, has failed, or a later one has come.
-   * - When a majority of the nodes has failed for good, the code of their failure, such as `ERR_DISK_FAILED`.
+   * - `ERR_COMMAND_FAILED`: `apply` threw, or returned a value that cannot be encoded. The command counts as applied.
+   * - `ERR_OUTCOME_UNKNOWN`: the command may still take effect. If `details.tookEffect` is set, it did, but its result
+   *   is larger than 32 MiB, or was lost and is no longer kept. Proposing it again creates a second command.
+   * - `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_SESSION_EXPIRED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`: the
+   *   command did not take effect and never will.
+   * - `ERR_UPGRADE_PENDING`, `ERR_MODULE_INVALID`, `ERR_FOREIGN_DATA`: the upgrade to the app's version of the state
+   *   machine is still in progress, has failed, or was superseded. The command did not take effect and never will.
+   * - If a majority of the nodes has failed permanently, the code of that failure, such as `ERR_DISK_FAILED`.
    */
   propose(command: Command, options: CallOptions = {}): Promise<Result> {
     const nowMs = this.#parts.clock.nowMs();
@@ -115,17 +123,18 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   }
 
   /**
-   * Queries the state machine. How recent the state has to be is set by {@link Consistency}; the default is
+   * Queries the state machine. The {@link Consistency} level sets how recent the state must be; the default is
    * `linearizable`.
    *
-   * @param query a MessagePack value of at most 16 MiB encoded, nested at most 60 deep. Like a command, it must not
-   * change until the call has ended
+   * @param query a MessagePack value, at most 16 MiB encoded and nested at most 60 levels deep. Do not modify it until
+   *   the call has settled.
    * @throws CodedError
    * - `ERR_COMMAND_FAILED`: `query` threw.
-   * - `ERR_NO_QUORUM`: no answer before the deadline; possibly only the node that had to answer is down.
-   * - `ERR_ASK_TIMEOUT`: with `wait`, the state machine said `NotYet` until the deadline.
+   * - `ERR_NO_QUORUM`: there was no answer before the deadline, possibly only because the requested node is down.
+   * - `ERR_ASK_TIMEOUT`: with `wait`, the state machine returned `NotYet` until the deadline.
    * - `ERR_OVERLOADED`: the answer is larger than 32 MiB.
-   * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`; and as with {@link propose} when a majority has failed.
+   * - `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`, and the same codes as {@link propose} if a majority has
+   *   failed.
    */
   query(query: Query, options: QueryOptions = {}): Promise<Answered> {
     const nowMs = this.#parts.clock.nowMs();
@@ -133,12 +142,12 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   }
 
   /**
-   * Closes the session after the calls that were made before; later calls throw `ERR_SESSION_EXPIRED`. Resolves when
-   * the cluster has removed the session and its name. A session that is never closed is removed after an idle hour, or
-   * when ten thousand others have been opened.
+   * Closes the session once the earlier calls have finished. Later calls fail with `ERR_SESSION_EXPIRED`. Resolves when
+   * the cluster has removed the session and its name. A session that is never closed is removed after it has been idle
+   * for an hour, or when ten thousand others have been opened.
    *
-   * @throws CodedError `ERR_OUTCOME_UNKNOWN`, `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_STOPPED`: the
-   * cluster may still keep the session. This object refuses calls all the same, and `close()` may be called again
+   * @throws CodedError `ERR_OUTCOME_UNKNOWN`, `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED` or `ERR_STOPPED`. The
+   *   cluster may then still have the session. This object rejects calls regardless, and you can retry `close()`.
    */
   close(options: CallOptions = {}): Promise<void> {
     return this.#registration.close(options, (call) => this.#watch(call));
@@ -168,9 +177,13 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#admit(call);
     const { outstandingMax } = this.#parts.limits;
     if (this.#outstanding >= outstandingMax) {
-      throw new CodedError('ERR_OVERLOADED', `${outstandingMax} commands are outstanding`, {
-        outstandingMax,
-      });
+      throw new CodedError(
+        'ERR_OVERLOADED',
+        `${outstandingMax} commands are outstanding, which is the limit; wait for some to finish`,
+        {
+          outstandingMax,
+        },
+      );
     }
     this.#outstanding += 1;
     this.#queue.push(call);
@@ -190,7 +203,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     if (call.signal !== undefined) this.#listen(call, call.signal);
   }
 
-  /** Apart, so that a call without a signal does not pay for the closure. */
+  /** This is a separate method so that a call without a signal does not pay for the closure. */
   #listen(call: WaitingCall, signal: AbortSignal): void {
     call.unwatch = onAbort(signal, () => this.#aborted(call));
   }
@@ -204,7 +217,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     const maySucceed = at < 0 && !this.#queries.has(call);
     const code = maySucceed ? 'ERR_OUTCOME_UNKNOWN' : 'ERR_ABORTED';
     const message = maySucceed
-      ? 'aborted after it was sent; it may yet take effect'
+      ? 'aborted after it was sent; it may still take effect'
       : 'aborted; it has no effect';
     fail(call, new CodedError(code, message, {}, { cause: abortReasonOf(call.signal) }));
     this.#queries.giveUp(call);
@@ -236,8 +249,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   }
 
   /**
-   * While the client has enough under way to keep the nodes busy, a small batch waits for the one before and grows, as in
-   * Nagle's algorithm. Otherwise commands that are spread over many groups would each become an entry of their own.
+   * While the client has enough in flight to keep the nodes busy, a small batch waits for the previous one and grows, as
+   * in Nagle's algorithm. Otherwise commands that are spread over many groups would each become a separate entry.
    */
   #mayAddToFlight(): boolean {
     const { batchesInFlightMax, bytesInFlightMax } = this.#parts.limits;
@@ -305,7 +318,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#parts.requests.start(this.#requestFor(batch, payload));
   }
 
-  /** Encodes the next batch. Commands that cannot be encoded together are sent separately or refused. */
+  /** Encodes the next batch. Commands that cannot be encoded together are sent separately or rejected. */
   #encode(calls: readonly WaitingCall[]): Uint8Array | undefined {
     const [oldest] = this.#inFlight.keys();
     const batch = this.#lastBatch + 1;
@@ -364,7 +377,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       tick: (nowMs, progress) => {
         this.#expireQueue(nowMs, progress);
         if (nowMs < earliestMs) return true;
-        // The batch is sent again as long as any caller waits, and then all of it may take effect. So a caller whose
+        // The batch is retried as long as any caller waits, and then all of it may take effect. So a caller whose
         // deadline passes earlier is told that the outcome is unknown.
         const livesOn = batch.calls.some((call) => !call.isSettled && call.deadlineMs > nowMs);
         earliestMs = expire(batch.calls, nowMs, livesOn ? { ...progress, mayHappen: true } : progress);

@@ -219,7 +219,7 @@ export class StatusWatch {
   }
 
   establishedIn(epoch: number, deadlineMs: number, signal: AbortSignal | undefined): Promise<void> {
-    const line = `epoch ${epoch} was decided, and a majority of its members was not seen to enter it in time`;
+    const line = `epoch ${epoch} was decided, but a majority of its members did not report entering it in time`;
     return this.#await({
       isFulfilled: () => this.#isLedIn(epoch) && this.#isEntered(),
       timeoutError: () => new CodedError('ERR_OUTCOME_UNKNOWN', line, { epoch }),
@@ -239,7 +239,7 @@ export class StatusWatch {
   }
 
   #noLeaderError(): CodedError {
-    return unanswered('ERR_NO_QUORUM', 'no leader in time', this.outages());
+    return unanswered('ERR_NO_QUORUM', 'no leader was found in time', this.outages());
   }
 
   #await({

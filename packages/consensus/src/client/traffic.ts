@@ -1,4 +1,4 @@
-/** What the clients of all groups of one app have sent and were answered. It is counted once for each batch. */
+/** Counts the calls that an app's clients have sent and had answered, in all groups. It is updated once per batch. */
 import type { Clock } from '@quorate/core';
 import { Meter } from './meter.ts';
 

@@ -44,7 +44,7 @@ export const callOptionNames: readonly string[] = ['timeoutMs', 'signal'] satisf
 export function timeoutMsOf(options: CallOptions, names = callOptionNames): number {
   if (typeof options !== 'object' || options === null)
     throw optionInvalid('options', options, `an object with ${names.join(', ')}`);
-  // A loop and not `Object.keys`, which would make an array for every call.
+  // A loop and not `Object.keys`, which would make an array forevery call.
   for (const name in options)
     if (!names.includes(name) && Object.hasOwn(options, name))
       throw optionInvalid(name, '(given)', names.join(', '));
@@ -69,7 +69,7 @@ export interface WaitingCall {
 
 /**
  * Makes a call and its promise.
- * @param enqueue takes the call, or throws to refuse it
+ * @param enqueue takes the call, or throws to reject it
  * @param optionNames the options that the call has
  */
 export function waitFor<Options extends CallOptions>(
@@ -190,7 +190,7 @@ export function expire(calls: readonly WaitingCall[], nowMs: number, progress: R
 /** The error for a call whose deadline has passed. */
 export function deadlineError({ mayHappen, lastRefusal, isKept, outages }: RequestProgress): CodedError {
   if (isKept === true)
-    return new CodedError('ERR_ASK_TIMEOUT', 'the state machine had no answer until the deadline', {});
+    return new CodedError('ERR_ASK_TIMEOUT', 'the state machine had no answer before the deadline', {});
   if (lastRefusal?.code === 'ERR_UPGRADE_PENDING')
     return unanswered(mayHappen ? 'ERR_OUTCOME_UNKNOWN' : lastRefusal.code, lastRefusal.message, outages());
   if (!mayHappen && lastRefusal?.code === 'ERR_OVERLOADED') {
@@ -201,7 +201,7 @@ export function deadlineError({ mayHappen, lastRefusal, isKept, outages }: Reque
     );
   }
   if (mayHappen)
-    return unanswered('ERR_OUTCOME_UNKNOWN', 'no answer in time; it may yet take effect', outages());
+    return unanswered('ERR_OUTCOME_UNKNOWN', 'no answer in time; it may still take effect', outages());
   return unanswered('ERR_NO_QUORUM', 'no leader answered in time; nothing was appended', outages());
 }
 
@@ -216,7 +216,7 @@ export function unanswered(
   return new CodedError(code, `${line}: ${outages.join(', ')}`, { ...details, outages });
 }
 
-/** The error for a final refusal. */
+/** The error for a final rejection. */
 export function refusalError(code: ErrorCode, message: string, mayHaveHappened: boolean): CodedError {
   if (mayHaveHappened)
     return new CodedError('ERR_OUTCOME_UNKNOWN', `${message}; an earlier attempt may have taken effect`, {

@@ -1,6 +1,7 @@
 /**
- * When the queries that wait are sent. While a replica keeps one, it costs the client only a timer. And only some are under
- * way at once: all of them are due after a change of leader, and would otherwise delay every command for seconds.
+ * Schedules the queries that use `wait`. While a replica keeps such a query, it costs the client only a timer. Only a
+ * limited number are in flight at a time, because all of them are due after a leader change and would otherwise delay
+ * every command for seconds.
  */
 import type { Clock, Timer } from '@quorate/core';
 import { waitRenewalMs } from '../format/message.ts';
@@ -30,7 +31,7 @@ export class WaitingTurns<Query> {
     return [...this.#kept.keys()];
   }
 
-  /** Has it sent, after all that are due already. */
+  /** Queues the query behind all that are already due. */
   enqueue(query: Query): void {
     this.delete(query);
     this.#due.add(query);
@@ -53,14 +54,14 @@ export class WaitingTurns<Query> {
     if (this.#underWay.delete(query)) this.#sendDue();
   }
 
-  /** Takes out those that are not under way. */
+  /** Removes and returns the queries that are not in flight. */
   takeIdle(): readonly Query[] {
     const idle = [...this.#due, ...this.#kept.keys()];
     for (const query of idle) this.delete(query);
     return idle;
   }
 
-  /** Many at a time, so that they share a frame. */
+  /** Sends many at a time, so that they share a frame. */
   #sendDue(): void {
     if (this.#underWay.size > underWayMax / 2) return;
     for (const query of this.#due) {

@@ -65,12 +65,12 @@ export async function openClusterDirectory(
   if (names.includes(identityName))
     return { identity: await readIdentity(fileSystem, `${directory}/${identityName}`), isNew: false };
   if (names.includes(restoringName)) {
-    const line = `${directory} holds a restore that was not finished: repeat it`;
+    const line = `${directory} holds a restore that was not finished: run the restore again`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
   }
-  // Otherwise the cluster would begin empty, and give out every fencing token again.
+  // Otherwise the cluster would start empty, and issue every fencing token again.
   if (names.includes(contentsName) && names.includes(dataName)) {
-    const line = `${directory} holds a backup, on which no cluster starts: Cluster.restore makes a directory of it`;
+    const line = `${directory} holds a backup, not a data directory: restore it with Cluster.restore first`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
   }
   const orphan = wanted.members.find((member) => names.includes(member));
@@ -165,7 +165,7 @@ export function writeIdentity(
 const namesOfOurs = /^cluster\.json|^lock\.|\.replaced-\d+$/i;
 
 /**
- * Checks the names of new members, each of which gets a folder of its name. Names that differ only in case are refused,
+ * Checks the names of new members, each of which gets a folder of its name. Names that differ only in case are rejected,
  * because some file systems ignore case and a directory may be moved to one.
  * @param option the option that gave the names
  * @param present the other nodes, and whatever else is in the directory
@@ -179,12 +179,20 @@ export function checkFolderNames(
   for (const name of newMembers) {
     if (namesOfOurs.test(name)) {
       const ours = 'cluster.json*, lock.* and *.replaced-NUMBER';
-      throw optionInvalid(option, name, `names other than ${ours}, which files of the cluster have`);
+      throw optionInvalid(
+        option,
+        name,
+        `names other than ${ours}, which are reserved for the cluster's files`,
+      );
     }
     const others = [...present, ...newMembers].filter((other) => other !== name);
     const alike = others.find((other) => other.toLowerCase() === name.toLowerCase());
     if (alike !== undefined) {
-      throw optionInvalid(option, name, `names that differ from ${alike}, which is there, in more than case`);
+      throw optionInvalid(
+        option,
+        name,
+        `names that differ from ${alike}, which already exists, in more than case`,
+      );
     }
   }
 }

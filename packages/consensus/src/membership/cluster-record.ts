@@ -57,7 +57,7 @@ export class ClusterRecord {
   }
 
   /**
-   * Notes the disk id of a node, so that the node is refused later when its folder is blank or on another disk. Has to
+   * Notes the disk id of a node, so that the node is rejected later when its folder is blank or on another disk. Has to
    * be called each time a node has opened: a node whose disk was never noted could lose it, come back blank, and vote
    * as if it had promised nothing.
    */

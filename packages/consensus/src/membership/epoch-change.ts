@@ -80,7 +80,7 @@ export class EpochChanger {
     return this.#parts.record.identity;
   }
 
-  /** Waits until the present epoch of every group is known. @throws CodedError as {@link present} */
+  /** Waits until the current epoch of every group is known. @throws CodedError as {@link present} */
   async awaitEpochs(replaced?: NodeId): Promise<readonly PresentForm[]> {
     await this.#findNamedGroups(replaced);
     const located = await eachOf(this.groups, changesAtOnce, (group) => this.present(group));
@@ -97,14 +97,14 @@ export class EpochChanger {
     const all = (await named?.requireAll(operation)) ?? [];
     const isPlaced = (group: number): boolean => named?.placementOf(group) !== undefined;
     this.#placedGroups = all.filter(isPlaced);
-    // A move that is under way may be about to give the old disk a vote.
+    // A move in progress may be about to give the old disk a vote.
     if (replaced !== undefined) await this.awaitEarlierChanges(this.#placedGroups);
     this.#namedGroups = all.filter(
       (group) => !isPlaced(group) || client(group).epoch?.members.some((node) => node === replaced),
     );
   }
 
-  /** The present epoch of a group; waits until the group has a leader. */
+  /** The current epoch of a group; waits until the group has a leader. */
   async present(group: number): Promise<PresentForm> {
     const { operation } = this;
     const client = this.#parts.client(group);
@@ -118,12 +118,12 @@ export class EpochChanger {
   }
 
   /**
-   * Waits until no earlier change can take effect any more. A change that was given up names the disks of that time, so
+   * Waits until no earlier change can take effect any more. A change that was abandoned names the disks of that time, so
    * it could give a vote to a disk that has been wiped since.
    */
   async awaitEarlierChanges(groups: readonly number[]): Promise<void> {
     const { operation } = this;
-    const late = () => new CodedError('ERR_NO_QUORUM', 'an earlier change may still be under way', {});
+    const late = () => new CodedError('ERR_NO_QUORUM', 'an earlier change may still be in progress', {});
     const asked = await eachOf(groups, changesAtOnce, (group) => {
       const parts = {
         client: this.#parts.client(group),
@@ -162,13 +162,13 @@ export class EpochChanger {
     return changeTo(next, present, renewed);
   }
 
-  /** Whether the node has reported, since its last start, that it votes in the present epoch of the group. */
+  /** Whether the node has reported, since its last start, that it votes in the current epoch of the group. */
   #isVoter(node: NodeId, group: number): boolean {
     const { client, lifecycle } = this.#parts;
     return lifecycle.isOpen(node) && isKnownToVote(node, client(group));
   }
 
-  /** Whether a node votes in the present epoch of the group; waits until the node has entered it. */
+  /** Whether a node votes in the current epoch of the group; waits until the node has entered it. */
   async hasVote(node: NodeId, group: number): Promise<boolean> {
     const { operation } = this;
     const client = this.#parts.client(group);
@@ -180,8 +180,8 @@ export class EpochChanger {
   }
 
   /**
-   * Ends the present epoch of each group and waits until the next one serves. If some groups fail, the operation can be
-   * repeated: it leaves those that have changed as they are.
+   * Ends the current epoch of each group and waits until the next one serves. If some groups fail, the operation can be
+   * retried: it leaves those that have changed as they are.
    * @returns the number of the new epoch of the first of `groups`
    */
   async changeAll({ groups, changeFor, undoPreparations }: Changes): Promise<number> {
@@ -199,7 +199,7 @@ export class EpochChanger {
     operation.decided();
     const epochs = outcomes.map((outcome) => (outcome.status === 'fulfilled' ? outcome.value : 0));
     const [epoch = 0] = epochs;
-    // The new nodes are voters from here on, even if this fails. The nodes that leave go on helping the others until a
+    // The new nodes are voters from here on, even if this fails. The nodes that leave keep helping the others until a
     // majority of the new members has entered the epoch.
     await afterDecision(epoch, async () => {
       const served = await eachOf(groups, changesAtOnce, async (group, at) => {
@@ -216,7 +216,7 @@ export class EpochChanger {
   }
 
   /**
-   * Changes the groups that were created during the operation: by another client, or by a request that was given up.
+   * Changes the groups that were created during the operation: by another client, or by a request that was abandoned.
    * Group 0 has changed by now, so any group that is created later begins with the new members.
    */
   async changeLateGroups(changeFor: Changes['changeFor'], replaced?: NodeId): Promise<void> {
@@ -226,7 +226,7 @@ export class EpochChanger {
     if (groups.length > 0) await this.changeAll({ groups, changeFor });
   }
 
-  /** @throws ERR_OUTCOME_UNKNOWN when the change may have happened in some group, and else the first failure */
+  /** @throws ERR_OUTCOME_UNKNOWN when the change may have happened in some group, and otherwise the first failure */
   async #changeFailed(
     outcomes: readonly PromiseSettledResult<number>[],
     first: PromiseRejectedResult,
@@ -293,7 +293,7 @@ export class EpochChanger {
     }
   }
 
-  /** Records the epoch of group 0, also when a change of all groups has failed. */
+  /** Records the epoch of group 0, even if a change of all groups has failed. */
   async recordFirstGroup(): Promise<void> {
     const first = this.#parts.client(0).epoch;
     if (first === undefined) return;
@@ -316,7 +316,7 @@ export async function afterDecision(epoch: number, task: () => Promise<void>): P
     await task();
   } catch (error) {
     if (hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
-    const line = `epoch ${epoch} was decided, but what follows has failed: ${messageOf(error)}`;
+    const line = `epoch ${epoch} was decided, but a later step failed: ${messageOf(error)}`;
     throw new CodedError('ERR_OUTCOME_UNKNOWN', line, { epoch }, { cause: error });
   }
 }

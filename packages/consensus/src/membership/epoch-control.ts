@@ -73,7 +73,7 @@ export class EpochControl {
     return this.#operations.inTurn(options, (operation) => new Replacement(this.#parts, operation).run(node));
   }
 
-  /** As {@link replace}, unless an operation that came first has readmitted the node. */
+  /** Like {@link replace}, unless an operation that came first has readmitted the node. */
   replaceDead(node: NodeId, options: ChangeOptions): Promise<void> {
     return this.#operations.inTurn(options, async (operation) => {
       const isBack = this.#parts.lifecycle.isOpen(node) && !this.identity.joining.includes(node);
@@ -82,7 +82,7 @@ export class EpochControl {
   }
 
   /**
-   * Gives up the operation under way and all later ones. Resolves when nothing writes to the directory any more, which
+   * Abandons the operation in progress and all later ones. Resolves when nothing writes to the directory any more, which
    * takes until the clients and the threads have ended.
    */
   async stop(error?: CodedError): Promise<void> {

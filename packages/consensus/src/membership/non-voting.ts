@@ -1,6 +1,6 @@
 /**
- * Finds nodes that have no vote because the process that was to give them one ended first. They run and learn like any
- * other, so without a warning nobody would notice that the quorum has to do without them.
+ * Finds nodes that have no vote because the process that was adding them ended too early. They run and replicate like
+ * any other node, so without a warning the operator would not notice that they do not count towards the quorum.
  */
 import type { NodeId } from '@quorate/core';
 import { eachOf } from '@quorate/core/internal';
@@ -21,7 +21,7 @@ export async function nonVotingWarning(
   deadlineMs: number,
 ): Promise<string | undefined> {
   const roles = await eachOf(groups, groupsAtOnce, async (group) => {
-    // Without a leader, a past epoch may look like the present one.
+    // Without a leader, a past epoch may look like the current one.
     await group.leaderIn(0, deadlineMs);
     await group.heardIn(node, deadlineMs);
     if (group.statuses.get(node)?.role !== 'learner') return 'votes';
@@ -30,9 +30,9 @@ export async function nonVotingWarning(
   const isSomewhere = (role: string): boolean =>
     roles.some((outcome) => outcome.status === 'fulfilled' && outcome.value === role);
   if (isSomewhere('member'))
-    return `member ${node} only learns, and has no vote: replace('${node}') gives it its vote`;
+    return `member ${node} is a learner and has no vote: call replace('${node}') to restore its vote`;
   if (isSomewhere('stranger'))
-    return `node ${node} only learns, and was never admitted: reconfigure() admits it if \`members\` names it, and otherwise removes it`;
+    return `node ${node} is a learner that was never admitted: reconfigure() admits it if \`members\` names it, and otherwise removes it`;
   if (roles.every((outcome) => outcome.status === 'fulfilled')) return undefined;
-  return `node ${node} may have no vote: it was joining when the cluster stopped. If it is a member, replace('${node}') gives it its vote`;
+  return `node ${node} may have no vote: it was joining when the cluster stopped. If it is a member, call replace('${node}') to restore its vote`;
 }

@@ -44,11 +44,11 @@ export function isElectedByAll({
 }
 
 export function electedByAllError(node: NodeId): CodedError {
-  const line = `${node} cannot be replaced: with acceptQuorum 1 a leader is elected by all members; reconfigure({ acceptQuorum }) to more first`;
+  const line = `${node} cannot be replaced: with acceptQuorum 1, electing a leader needs all members; first raise it with reconfigure({ acceptQuorum })`;
   return new CodedError('ERR_NO_QUORUM', line, { node });
 }
 
-/** Whether a member has reported that it votes in the present epoch. */
+/** Whether a member has reported that it votes in the current epoch. */
 export function isKnownToVote(member: NodeId, { epoch, statuses }: GroupView): boolean {
   const status = statuses.get(member);
   if (status === undefined || status.epoch !== epoch?.epoch) return false;
@@ -57,7 +57,7 @@ export function isKnownToVote(member: NodeId, { epoch, statuses }: GroupView): b
 
 /**
  * Resolves when no earlier reconfiguration can take effect any more. To find out, it asks the leader for the epoch as
- * it is: the leader answers once nothing else is under way. @throws CodedError why the leader did not answer that
+ * it is: the leader answers once nothing else is in progress. @throws CodedError why the leader did not answer that
  */
 export async function nothingUnderWay({
   client,
@@ -82,7 +82,7 @@ export async function nothingUnderWay({
 }
 
 export function neededError(node: NodeId, others: readonly NodeId[], cause?: unknown): CodedError {
-  const line = `${node} cannot be replaced: without it there is no quorum (${others.join(', ') || 'nobody'})`;
+  const line = `${node} cannot be replaced: without it there is no quorum (${others.join(', ') || 'no other voter'})`;
   return new CodedError('ERR_NO_QUORUM', line, { node }, { cause });
 }
 

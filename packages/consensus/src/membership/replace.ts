@@ -90,7 +90,7 @@ export class Replacement {
   }
 
   /**
-   * Whether the node is up but no member of some group: an earlier change of the members has not reached that group.
+   * Whether the node is up but not a member of some group: an earlier change of the members has not reached that group.
    */
   #isLeftOut(node: NodeId): boolean {
     const { client, lifecycle } = this.#parts;
@@ -98,7 +98,7 @@ export class Replacement {
     return this.#changer.groups.some((group) => client(group).epoch?.members.includes(node) === false);
   }
 
-  /** Whether a replica of the node has reported that it stopped for good. */
+  /** Whether a replica of the node has reported that it stopped permanently. */
   #hasFailed(node: NodeId): boolean {
     const { client } = this.#parts;
     return this.#changer.groups.some((group) => client(group).statuses.get(node)?.role === 'failed');

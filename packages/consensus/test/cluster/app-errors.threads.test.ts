@@ -27,7 +27,7 @@ describe('a state machine is refused at the start, by what is wrong', () => {
     ['apply is async', /apply\(\) of the state machine is an async function/],
     ['query is async', /query\(\) of the state machine is an async function/],
     ['create throws', /create\(\) of the state machine threw: no configuration \(.*flawed\.mjs.*:8:39\)/],
-    ['import never ends', /was not loaded in time: what it awaits at its top level/],
+    ['import never ends', /was not loaded in time: a top-level await/],
     ['create never ends', /since the import or create\(\) of the state machine does not end: a, b, c did/],
   ])('%s', async (flaw, message) => {
     // Modules that never load take almost the whole limit; the others only have to fail before it.

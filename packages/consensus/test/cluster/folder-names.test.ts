@@ -25,7 +25,7 @@ describe.each([
   [['a', 'Cluster.JSON.tmp'], 'Cluster.JSON.tmp', 'names other than cluster.json*'],
   [['a', 'lock.0.sock'], 'lock.0.sock', 'names other than cluster.json*'],
   [['a', 'a.replaced-1'], 'a.replaced-1', 'names other than cluster.json*'],
-  [['node-a', 'Node-A'], 'node-a', 'names that differ from Node-A, which is there, in more than case'],
+  [['node-a', 'Node-A'], 'node-a', 'names that differ from Node-A, which already exists, in more than case'],
 ])('members %j', (members, refused, allowed) => {
   const error = {
     code: 'ERR_OPTION_INVALID',
@@ -84,7 +84,7 @@ describe('who joins', () => {
     const order = epochs.reconfigure({ members: ['a', 'b', 'c', 'B'] }, { timeoutMs: 60_000 });
     await expect(order).rejects.toMatchObject({
       code: 'ERR_OPTION_INVALID',
-      message: expect.stringContaining('names that differ from b, which is there, in more than case'),
+      message: expect.stringContaining('names that differ from b, which already exists, in more than case'),
     });
     expect([await record(), [...up]]).toEqual([before, running]);
   });

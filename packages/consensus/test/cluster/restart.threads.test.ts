@@ -183,8 +183,8 @@ test('a warning names each node that an interrupted operation has left without a
   const second = await start();
   await eventually('both warnings', () => warnings.length >= 2);
   expect(warnings.sort()).toEqual([
-    expect.stringMatching(/^member b only learns.*replace\('b'\)/),
-    expect.stringMatching(/^node d only learns, and was never admitted/),
+    expect.stringMatching(/^member b is a learner.*replace\('b'\)/),
+    expect.stringMatching(/^node d is a learner that was never admitted/),
   ]);
   await second.replace('b', { timeoutMs });
   expect(Object.keys(second.status().nodes)).toEqual(['a', 'b', 'c']);

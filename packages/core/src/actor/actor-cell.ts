@@ -1,9 +1,9 @@
 /**
  * A cell holds one actor on its node, from spawn to end, through any number of restarts.
  *
- * A *life* lasts from a call of the factory to the next failure or the end. The behaviour, timers, stash and unanswered
- * asks belong to a life and end with it; a late result of an earlier life is recognised by its number and ignored. The
- * mailbox belongs to the cell and outlives them.
+ * A *life* is one incarnation of the actor: it lasts from a call of the factory to the next failure or the end. The
+ * behavior, timers, stash and unanswered asks belong to a life and end with it. A late result of an earlier life is
+ * recognized by its number and ignored. The mailbox belongs to the cell and survives restarts.
  */
 
 import type { Timer } from '../clock.ts';
@@ -141,7 +141,10 @@ export class Cell {
     const resources = this.#resources;
     invariant(resources?.current !== undefined, 'stash() is for the message that receive is handling');
     if (resources.stashed.length >= this.mailbox.capacity) {
-      throw new CodedError('ERR_OVERLOADED', `${this.name}: ${this.mailbox.capacity} messages are stashed`);
+      throw new CodedError(
+        'ERR_OVERLOADED',
+        `${this.name}: the stash is full: ${this.mailbox.capacity} messages are stashed`,
+      );
     }
     resources.stashed.push(resources.current);
     resources.current = undefined;
@@ -177,7 +180,10 @@ export class Cell {
   #run(behavior: Behavior<unknown, unknown>): void {
     if (typeof behavior?.receive !== 'function') {
       this.#fail(
-        new CodedError('ERR_MODULE_INVALID', `actor ${this.name}: its factory returned no behaviour`),
+        new CodedError(
+          'ERR_MODULE_INVALID',
+          `actor ${this.name}: its factory did not return a behavior (an object with a receive method)`,
+        ),
       );
       return;
     }
@@ -299,7 +305,7 @@ export class Cell {
     this.start();
   }
 
-  /** Ends the present life: its children, timers, watches and unanswered asks, and then the behaviour. */
+  /** Ends the current life: its children, timers, watches and unanswered asks, and then the behavior. */
   #endLife(owed: ErrorData): void {
     this.#life++;
     const behavior = this.#behavior;

@@ -1,37 +1,48 @@
-/**
- * A reference to an actor: the only way to reach one, wherever it lives.
- */
+/** A reference to an actor, which is the only way to reach it, on any node. */
 
 import type { NodeId } from '../brand.ts';
 import { addressOf, parseAddress } from './address.ts';
 
 /** How long an ask may take, and how to cancel it. */
 export interface AskOptions {
-  /** Milliseconds until the ask fails; > 0 and at most 2^31 - 1. Every ask has a deadline. */
+  /** The timeout in milliseconds; > 0 and at most 2^31 - 1. Every ask must have one. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
 /** A reference to an actor on any node. It stays valid when the actor is restarted. */
 export interface ActorRef<M = unknown, R = unknown> {
-  /** `node/name`. References do not travel in messages; send the address, and `context.actor(address)` it. */
+  /** `node/name`. A reference cannot be sent in a message: send its address, and pass that to `context.actor`. */
   readonly address: string;
   /**
-   * Sends `message` and forgets it. Delivery is at most once; messages from one actor to another arrive
-   * in the order in which they were sent, as long as the link is healthy. What cannot be delivered is
-   * reported as a dead letter. To an actor on the same node the message goes by reference, to another
-   * node as a copy: treat a message as immutable once it is sent.
-   * @throws CodedError `ERR_VALUE_INVALID` if it goes to another node and cannot be encoded
+   * Sends `message` without waiting for a reply. Delivery is at most once. Messages from one actor to another arrive in
+   * order while the link is healthy. A message that cannot be delivered is reported as a dead letter.
+   *
+   * A message is passed by reference on the same node and copied to another node, so do not modify it after you send
+   * it.
+   * @throws CodedError `ERR_VALUE_INVALID` if the message is for another node and cannot be encoded
+   * @example
+   * ```ts
+   * greeter.tell({ greet: 'you' });
+   * ```
    */
   tell(message: M): void;
   /**
-   * Sends `message` and resolves with what the actor's `receive` returns for it.
-   * @throws CodedError `ERR_ASK_TIMEOUT` no answer in time: it may have been handled or not;
-   *   `ERR_DEAD_LETTER` there is no such actor; `ERR_OVERLOADED` its mailbox is full, it was not handled;
-   *   `ERR_ACTOR_FAILED` it threw; `ERR_STOPPED` it, its node or this node stopped, it may have been
-   *   handled; `ERR_ABORTED` `signal` was aborted before anything was sent; `ERR_OUTCOME_UNKNOWN`
-   *   `signal` was aborted later; `ERR_VALUE_INVALID` the message cannot be encoded; or whatever coded
-   *   error the actor threw as its answer.
+   * Sends `message`, and resolves with the value that the actor's `receive` returns for it.
+   * @throws CodedError
+   * - `ERR_ASK_TIMEOUT`: there was no reply in time. The message may have been handled.
+   * - `ERR_DEAD_LETTER`: there is no such actor.
+   * - `ERR_OVERLOADED`: the actor's mailbox is full. The message was not handled.
+   * - `ERR_ACTOR_FAILED`: the actor threw.
+   * - `ERR_STOPPED`: the actor, its node or this node stopped. The message may have been handled.
+   * - `ERR_ABORTED`: `signal` was aborted before the message was sent.
+   * - `ERR_OUTCOME_UNKNOWN`: `signal` was aborted after the message was sent.
+   * - `ERR_VALUE_INVALID`: the message cannot be encoded.
+   * - Any `CodedError` that the actor threw as its reply.
+   * @example
+   * ```ts
+   * const greeting = await greeter.ask({ greet: 'you' }, { timeoutMs: 1_000 });
+   * ```
    */
   ask(message: M, options: AskOptions): Promise<R>;
 }

@@ -15,15 +15,15 @@ export const nameLengthMax = 128;
 
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._:@~+-]*$/;
 
-/** The sender's name of messages that no actor sent. No actor can have it. */
+/** The sender name of messages that were not sent by an actor. No actor can have this name. */
 export const nobody = '-';
 
-/** Whether `name` may name a node or an actor. */
+/** Whether `name` is a valid name for a node or an actor. */
 export function isName(name: unknown): name is string {
   return typeof name === 'string' && name.length <= nameLengthMax && namePattern.test(name);
 }
 
-/** @throws CodedError `ERR_OPTION_INVALID`, naming `option`, unless `name` may name a node or an actor. */
+/** @throws CodedError `ERR_OPTION_INVALID`, naming `option`, unless `name` is a valid name for a node or an actor */
 export function checkName(option: string, name: unknown): string {
   if (isName(name)) return name;
   const allowed = `1 to ${nameLengthMax} letters, digits and . _ : @ ~ + -, starting with a letter or digit`;

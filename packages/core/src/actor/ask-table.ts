@@ -1,7 +1,7 @@
 /**
  * The ask table: the asks of this node that wait for an answer, with their deadlines.
  *
- * One timer serves them all. It is set to the earliest deadline, and looks through the table when it fires. A timer for
+ * One timer serves them all. It is set to the earliest deadline, and scans the table when it fires. A timer for
  * each ask would cost more than the ask, and most asks are answered long before their deadline.
  */
 import { abortSignalWanted, isAbortSignal, onAbort } from '../abort-signal.ts';
@@ -22,7 +22,7 @@ interface PendingAsk {
   readonly release: (() => void) | undefined;
 }
 
-/** The shortest pause between two looks through the table. */
+/** The shortest interval between two scans of the table. */
 const sweepPauseMsMin = 1;
 
 export class AskTable {
@@ -32,10 +32,10 @@ export class AskTable {
   #timer: Timer | undefined;
   #timerDueMs = Infinity;
 
-  /** @param random has to differ between the lives of a node, so that their asks have different numbers */
+  /** @param random must differ between the incarnations of a node, so that their asks have different numbers */
   constructor(clock: Clock, random: Random) {
     this.#clock = clock;
-    // An answer to an ask of an earlier life must not match an ask of this one.
+    // A reply to an ask of an earlier incarnation must not match an ask of this one.
     this.#lastId = random.below(2 ** 32) * 2 ** 20;
   }
 
@@ -61,7 +61,7 @@ export class AskTable {
     }
     if (signal?.aborted) {
       return Promise.reject(
-        new CodedError('ERR_ABORTED', `ask of ${to.address}: given up before it was sent`),
+        new CodedError('ERR_ABORTED', `ask of ${to.address}: aborted before it was sent`),
       );
     }
     return new Promise((resolve, reject) => {
@@ -113,7 +113,7 @@ export class AskTable {
     return onAbort(signal, () => {
       const pending = this.#pending.get(ask);
       if (pending === undefined) return;
-      const line = `ask of ${pending.address}: given up while it was under way`;
+      const line = `ask of ${pending.address}: aborted while it was in flight`;
       this.fail(ask, pending.node, new CodedError('ERR_OUTCOME_UNKNOWN', line));
     });
   }

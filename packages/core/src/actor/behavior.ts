@@ -1,7 +1,7 @@
 /**
- * What an actor is made of, for those who write one.
+ * The types and functions for writing an actor.
  *
- * An actor is a factory that takes a context and returns a behaviour. Its state lives in the factory's closure, so a
+ * An actor is a factory that takes a context and returns a behavior. Its state is kept in the factory's closure, so a
  * restart, which calls the factory again, begins with fresh state.
  */
 
@@ -16,60 +16,68 @@ import type { Address } from './address.ts';
 import type { OverflowPolicy } from './mailbox.ts';
 import type { RestartPolicy } from './supervision.ts';
 
-/** A message from the system. Signals are handled before messages, and no mailbox limit drops them. */
+/** A message from the system. Signals are handled before messages, and are never dropped by a mailbox limit. */
 export type Signal =
   | {
       readonly type: 'terminated';
-      /** The actor that was watched; it is watched no more. */
+      /** The actor that was watched. The watch has ended. */
       readonly address: Address;
       /**
-       * `stopped`: on purpose. `failed`: more often than its restarts allow. `node-down`: the thread of its node has
-       * certainly ended. `unreachable`: the link to its node is gone, and the actor may still run.
+       * - `stopped`: the actor was stopped deliberately.
+       * - `failed`: it failed more often than its restart policy allows.
+       * - `node-down`: the thread of its node has definitely ended.
+       * - `unreachable`: the link to its node is gone, and the actor may still be running.
        */
       readonly reason: 'stopped' | 'failed' | 'node-down' | 'unreachable';
       /** With `node-down`: the incarnation of the node that ended (0 for the first, one more with every restart). */
       readonly incarnation?: number;
     }
-  /** The actor at `address` refused a message because its mailbox is full. Sent once until it has room again. */
+  /**
+   * The actor at `address` rejected a message because its mailbox is full. Sent only once until the mailbox has room
+   * again.
+   */
   | { readonly type: 'overloaded'; readonly address: Address };
 
-/** What an actor does between two starts. It handles one message at a time; nothing is called after `stopped`. */
+/** The handlers of a running actor. It handles one message at a time, and nothing is called after `stopped`. */
 export interface Behavior<M, R> {
   /**
-   * Handles one message; what it returns answers an ask. Messages are handled in order of arrival.
+   * Handles one message. The return value is the reply to an ask. Messages are handled in order of arrival.
    *
-   * A promise is an answer that comes later. It does not hold up the mailbox (see `turns` in
-   * {@link ActorOptions}): after an `await`, look at the state again.
+   * Return a promise to reply later. The next message does not wait for it (see `turns` in {@link ActorOptions}), so
+   * check your state again after an `await`.
    *
-   * A `CodedError` thrown at an ask is an answer, and the actor lives on. Whatever else is thrown is a
-   * failure of the actor, and supervision decides.
+   * A `CodedError` that is thrown for an ask becomes the reply, and the actor keeps running. Any other error is a
+   * failure of the actor, which its restart policy handles.
    */
   receive(message: M, from: ActorRef): R | Promise<R>;
   /** Handles signals; without it they are ignored. */
   signal?(signal: Signal): void;
-  /** Called once when the actor stops or before it restarts, to release what it holds. */
+  /** Called once when the actor stops or before it restarts, to release its resources. */
   stopped?(): void | Promise<void>;
 }
 
-/** Timers that end with this life of the actor. Their callbacks never interrupt a message that is being handled. */
+/**
+ * Timers that are cancelled when the actor stops or restarts. Their callbacks never interrupt the handling of a
+ * message.
+ */
 export interface ActorTimers {
   after(delayMs: number, run: () => void): Timer;
-  /** Calls `run` every `periodMs` (> 0), first after one period. Missed calls are not made up for. */
+  /** Calls `run` every `periodMs` (> 0), starting after one period. Missed calls are skipped. */
   every(periodMs: number, run: () => void): Timer;
 }
 
-/** What an actor is given at each start. It is valid until the next failure or stop. */
+/** The context that an actor receives at each start. It is valid until the actor fails or stops. */
 export interface ActorContext {
   readonly self: ActorRef;
   readonly node: NodeId;
-  /** What was given as `argument` to `spawn`. */
+  /** The `argument` that was passed to `spawn`. */
   readonly argument: unknown;
   /**
-   * Starts a light actor on this node. It is a child: it stops when this actor stops or restarts.
-   * @throws CodedError `ERR_OPTION_INVALID` if the name is not allowed or taken
+   * Starts a child actor on this node. The child stops when this actor stops or restarts.
+   * @throws CodedError `ERR_OPTION_INVALID` if the name is invalid or taken
    */
   spawn<M, R>(name: string, definition: ActorDefinition<M, R>, options?: SpawnOptions): ActorRef<M, R>;
-  /** Asks for a `terminated` signal when that actor ends. Watching twice is watching once. */
+  /** Requests a `terminated` signal when that actor ends. Watching the same actor again has no effect. */
   watch(ref: ActorRef): void;
   unwatch(ref: ActorRef): void;
   /**
@@ -81,47 +89,47 @@ export interface ActorContext {
   /** The signs of life between this node and `peer`; undefined without a link, or if the link has none. */
   signsOfLife(peer: NodeId): SignsOfLife | undefined;
   readonly timers: ActorTimers;
-  /** How many messages wait in this actor's mailbox. */
+  /** The number of messages in this actor's mailbox. */
   mailboxDepth(): number;
   readonly log: Log;
   readonly clock: Clock;
   /** Random numbers of this actor, determined by the node's seed and the actor's name. */
   readonly random: Random;
   /**
-   * Sets the present message aside until {@link unstashAll}. Allowed only inside `receive`, before any await.
-   * @throws CodedError `ERR_OVERLOADED` beyond the mailbox's capacity
+   * Sets the current message aside until {@link unstashAll}. Allowed only inside `receive`, before any `await`.
+   * @throws CodedError `ERR_OVERLOADED` if the stash would exceed the mailbox's capacity
    */
   stash(): void;
   /** Puts the stashed messages back at the head of the mailbox, oldest first. */
   unstashAll(): void;
   /** Ends this actor after the message that is being handled. */
   stop(): void;
-  /** A reference to the actor at `node/name`, for this actor to send through. */
+  /** Returns a reference to the actor at `node/name`, with this actor as the sender. */
   actor<M = unknown, R = unknown>(address: Address): ActorRef<M, R>;
 }
 
 /** Options of all actors of a definition. */
 export interface ActorOptions<M> {
-  /** Checks every message; `receive` gets what the schema returns. */
+  /** Validates every message. `receive` gets the value that the schema returns. */
   readonly accepts?: Schema<M>;
   /**
-   * `interleaved` (default): a promise returned by `receive` does not hold up the next message.
-   * `sequential`: the next message, signal or timer waits until it has settled.
+   * - `interleaved` (default): a promise that `receive` returns does not delay the next message.
+   * - `sequential`: the next message, signal or timer waits until the promise has settled.
    */
   readonly turns?: 'interleaved' | 'sequential';
 }
 
 /** Options of one actor. */
 export interface SpawnOptions {
-  /** Handed to the actor as `context.argument`; to another thread it goes by structured clone. */
+  /** Passed to the actor as `context.argument`. It is copied to another thread by structured clone. */
   readonly argument?: unknown;
   readonly mailbox?: {
-    /** How many messages may wait; 1 or more, default 10,000. Signals do not count. */
+    /** The maximum number of waiting messages, not counting signals; at least 1. Default: 10,000. */
     readonly capacity?: number;
     /** What happens to a message beyond the capacity; default `reject`. */
     readonly overflow?: OverflowPolicy;
   };
-  /** Without it, the first failure ends the actor. */
+  /** The restart policy. Without one, the first failure ends the actor. */
   readonly restart?: RestartPolicy;
 }
 
@@ -130,14 +138,24 @@ export type ActorFactory<M, R> = (context: ActorContext) => Behavior<M, R> | Pro
 
 const definitionMark = Symbol.for('quorate.actor-definition');
 
-/** An actor definition, as a module exports it. Made by {@link defineActor} only. */
+/** An actor definition, as a module exports it. Create one with {@link defineActor}. */
 export interface ActorDefinition<M = unknown, R = unknown> {
   readonly [definitionMark]: true;
   readonly factory: ActorFactory<M, R>;
   readonly options: ActorOptions<M>;
 }
 
-/** Defines an actor. `factory` runs at every start; earlier messages wait until its promise resolves. */
+/**
+ * Defines an actor. `factory` runs at every start and restart. If it returns a promise, messages wait until that
+ * resolves.
+ * @example
+ * ```ts
+ * export default defineActor<{ add: number }, number>(() => {
+ *   let total = 0;
+ *   return { receive: ({ add }) => (total += add) };
+ * });
+ * ```
+ */
 export function defineActor<M, R = void>(
   factory: ActorFactory<M, R>,
   options: ActorOptions<M> = {},

@@ -8,9 +8,10 @@
 import { optionInvalid } from '../coded-error.ts';
 
 /**
- * What happens to a message beyond the capacity. `reject`: it is refused; an ask fails with `ERR_OVERLOADED`, and the
- * sender of a tell gets an `overloaded` signal. `drop-newest`: the same without the signal. `drop-oldest`: it is
- * accepted, and the message that has waited longest is lost. Lost tells become dead letters.
+ * What happens to a message when the mailbox is full. A dropped `tell` becomes a dead letter.
+ * - `reject`: an ask fails with `ERR_OVERLOADED`, and the sender of a tell gets an `overloaded` signal.
+ * - `drop-newest`: the same, but without the signal.
+ * - `drop-oldest`: the message is accepted, and the one that has waited longest is dropped.
  */
 export type OverflowPolicy = 'reject' | 'drop-newest' | 'drop-oldest';
 
@@ -68,7 +69,7 @@ export class Mailbox<Letter, Task> {
   readonly overflow: OverflowPolicy;
   readonly #letters = new Queue<Letter>();
   readonly #tasks = new Queue<Task>();
-  /** How many letters were refused or dropped. */
+  /** How many letters were rejected or dropped. */
   displaced = 0;
 
   constructor(options: { capacity?: number; overflow?: OverflowPolicy }) {

@@ -6,7 +6,7 @@
  */
 import { optionInvalid } from '../coded-error.ts';
 
-/** How often a failing actor is restarted, and after what pause. */
+/** How often a failing actor is restarted, and after what delay. */
 export interface RestartPolicy {
   /** How many restarts the window allows; 0 or more. */
   readonly max: number;
@@ -14,7 +14,9 @@ export interface RestartPolicy {
   readonly withinMs: number;
   /** What happens after the last restart: the actor stops (default), or its parent fails with it. */
   readonly beyond?: 'stop' | 'escalate';
-  /** The first pause before a restart in milliseconds; default 10. It doubles up to `backoffMsMax`, default 1,000. */
+  /**
+   * The delay before the first restart, in milliseconds; default 10. It doubles up to `backoffMsMax`, default 1,000.
+   */
   readonly backoffMs?: number;
   readonly backoffMsMax?: number;
 }
@@ -25,7 +27,7 @@ export type Verdict =
   | { readonly type: 'escalate' };
 
 /**
- * @param failuresMs the times of the failures, the present one last
+ * @param failuresMs the times of the failures, the current one last
  * @param policy without one, the actor is not restarted
  */
 export function judge(

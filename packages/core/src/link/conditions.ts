@@ -1,8 +1,8 @@
 /**
  * Link conditions: simulated network faults, drawn from a seed.
  *
- * They affect whole frames and are made in the sender's link, so each direction has its own and the receiver need not
- * help.
+ * They affect whole frames and are injected at the sender, so each direction has its own and the receiver is not
+ * involved.
  */
 import type { Clock, Timer } from '../clock.ts';
 import { optionInvalid } from '../coded-error.ts';
@@ -11,17 +11,17 @@ import type { Link, SignsOfLife } from './link.ts';
 
 /** The faults of one direction of a link, drawn for each frame. */
 export interface LinkConditions {
-  /** Share of frames that are lost, 0 to 1. */
+  /** The fraction of frames that are lost, from 0 to 1. */
   readonly dropRate: number;
-  /** Share of frames that arrive twice, 0 to 1. */
+  /** The fraction of frames that are duplicated, from 0 to 1. */
   readonly duplicateRate: number;
-  /** Share of frames that later ones may overtake, 0 to 1. */
+  /** The fraction of frames that later ones may overtake, from 0 to 1. */
   readonly reorderRate: number;
   /**
    * Each frame is delayed by a time drawn from [min, max], in milliseconds. Order is kept unless frames are reordered.
    */
   readonly delayMs: readonly [min: number, max: number];
-  /** Every frame is lost, also those on their way. */
+  /** Whether every frame is lost, including those in flight. */
   readonly partitioned: boolean;
 }
 
@@ -71,12 +71,12 @@ export function checkConditions(conditions: Partial<LinkConditions>): void {
     } else if (field === 'partitioned') {
       if (typeof value !== 'boolean') throw optionInvalid('link.partitioned', value, 'true or false');
     } else if (typeof value !== 'number' || !(value >= 0 && value <= 1)) {
-      throw optionInvalid(`link.${field}`, value, 'a share from 0 to 1');
+      throw optionInvalid(`link.${field}`, value, 'a number from 0 to 1');
     }
   }
 }
 
-/** Adds conditions to `inner`. While they are healthy, frames pass at once and in order. */
+/** Adds conditions to `inner`. While they are healthy, frames pass immediately and in order. */
 export function conditionedLink(inner: Link, ports: { clock: Clock; random: Random }): ConditionedLink {
   return new FaultyLink(inner, ports.clock, ports.random);
 }
@@ -164,7 +164,7 @@ class FaultyLink implements ConditionedLink {
     const nowMs = this.#clock.nowMs();
     this.#lastDueMs = Math.max(this.#lastDueMs, nowMs + delay);
     this.#ordered.push(frame);
-    // Each timer delivers the first waiting frame, because real timers are rounded and may fire in another order.
+    // Each timer delivers the first waiting frame, because real timers are rounded and may fire out of order.
     this.#after(this.#lastDueMs - nowMs, () => {
       const next = this.#ordered.shift();
       if (next !== undefined) this.#arrive(next);

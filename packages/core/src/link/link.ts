@@ -10,7 +10,7 @@ export interface Link {
    * it again. Never throws; a frame that cannot be sent is lost.
    */
   send(frame: Uint8Array): void;
-  /** Frames that are sent afterwards are lost. May be called twice. */
+  /** Frames that are sent afterwards are lost. It is safe to call this more than once. */
   close(): void;
   /** Undefined where the peer shares no memory with this node, so that heartbeats have to be messages. */
   readonly signsOfLife?: SignsOfLife | undefined;

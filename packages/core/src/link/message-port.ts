@@ -1,8 +1,8 @@
 /**
  * The link between two threads of a process: a direct port, over which frames are transferred.
  *
- * When a thread ends, Node closes its ports. A thread that closes a port and lives on sends a farewell first. So the
- * other end can tell the two apart without asking the app's thread, which may be busy.
+ * When a thread ends, Node closes its ports. A thread that closes a port and keeps running sends a farewell message
+ * first. The other end can therefore tell the two cases apart without asking the app's thread, which may be busy.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { Link, SignsOfLife } from './link.ts';
@@ -17,7 +17,7 @@ export interface PortEvents {
 /** Sent before a port is closed. Frames are never strings. */
 const farewell = 'farewell';
 
-/** Closes a port of a thread that lives on. */
+/** Closes a port of a thread that keeps running. */
 export function closePort(port: MessagePort): void {
   port.postMessage(farewell);
   port.close();

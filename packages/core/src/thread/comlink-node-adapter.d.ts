@@ -1,4 +1,4 @@
-/** Types for a module of comlink whose own ones NodeNext does not find. */
+/** Types for a comlink module whose own types NodeNext resolution does not find. */
 declare module 'comlink/dist/esm/node-adapter.mjs' {
   import type { MessagePort, Worker } from 'node:worker_threads';
   import type { Endpoint } from 'comlink';

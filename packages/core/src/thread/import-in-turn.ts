@@ -5,10 +5,10 @@
 import { systemClock } from '../clock.ts';
 import { inTime } from '../deadline.ts';
 
-/** An import that takes longer has read its files and awaits something at its top level, perhaps for ever. */
+/** An import that takes longer has read its files and is in a top-level `await`, which may never end. */
 const turnMsMax = 3_000;
 
-/** By URL, what the first import of a module waits for. Later ones read nothing, and hold up nobody. */
+/** What the first import of each URL waits for. Later imports read no files, and so delay no other import. */
 const turns = new Map<string, Promise<unknown>>();
 let lastTurnEnded: Promise<unknown> = Promise.resolve();
 

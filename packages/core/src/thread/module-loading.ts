@@ -57,7 +57,7 @@ export async function loadModule(
   return inTime(systemClock, withinMs, imported, () => {
     // A top-level `await` that never ends gives no other sign.
     const why =
-      'was not loaded in time: what it awaits at its top level, or a module that it imports, does not end';
+      'was not loaded in time: a top-level await in it, or in a module that it imports, has not finished';
     throw moduleInvalid(url, why);
   });
 }

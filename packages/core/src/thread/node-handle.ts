@@ -134,7 +134,7 @@ export class NodeHandle {
   async inspect(): Promise<NodeInspection> {
     const inspected = this.call((control) => control.inspect());
     if (await settlesWithin(inspected, answerMsMax)) return inspected;
-    const why = this.isPaused ? 'it is paused' : 'a call that it makes hangs, or computes without end';
+    const why = this.isPaused ? 'it is paused' : 'it is blocked in a call or in an endless loop';
     const line = `node ${this.node}: its thread has not answered for ${answerMsMax} ms: ${why}`;
     throw new CodedError('ERR_ASK_TIMEOUT', line, { node: this.node });
   }
@@ -158,7 +158,7 @@ export class NodeHandle {
     if ((await blocked) === 'timed-out') {
       this.#unblock();
       this.#pausing = undefined;
-      const line = `node ${this.node}: its thread did not come to a stop within ${answerMsMax} ms`;
+      const line = `node ${this.node}: its thread did not pause within ${answerMsMax} ms`;
       throw new CodedError('ERR_ASK_TIMEOUT', line, { node: this.node });
     }
   }
@@ -173,8 +173,8 @@ export class NodeHandle {
   }
 
   /**
-   * Ends the thread at once; resolves when it has ended. A thread that hangs in a system call, such as one to its disk,
-   * ends only when that returns.
+   * Terminates the thread immediately, and resolves when it has ended. A thread that hangs in a system call, such as a
+   * disk write, ends only when that call returns.
    */
   async kill(): Promise<void> {
     this.#intent ??= 'killed';
@@ -188,7 +188,7 @@ export class NodeHandle {
   async stop(withinMs: number): Promise<boolean> {
     this.#intent ??= 'stopped';
     const deadlineMs = systemClock.nowMs() + withinMs;
-    // A worker that has ended by itself counts as stopped.
+    // A worker that has already exited counts as stopped.
     const stopped = this.resume()
       .then(() => this.call((control) => control.stop()))
       .catch(() => {});

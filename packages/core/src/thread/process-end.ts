@@ -1,12 +1,13 @@
 /**
- * Ends the process in time even if the thread of a node hangs.
+ * Lets the process exit even if the thread of a node hangs.
  *
- * Node joins its threads before a process ends. A thread in a system call that never returns would keep the process
- * alive for ever, because such a call cannot be interrupted. So the process waits a little for the threads of nodes and
- * then ends itself by SIGKILL, or by `abort` if it is process 1. Other work of the app is never cut off, because nothing tells a file call that hangs
- * from a slow one.
+ * Node joins its threads before a process exits. A system call cannot be interrupted, so a thread in one that never
+ * returns would keep the process alive forever. The process therefore waits briefly for the threads of nodes, and then
+ * ends itself with SIGKILL, or with `abort` if it is process 1. Other work of the app is never cut off, because a file
+ * operation that hangs cannot be distinguished from a slow one.
  *
- * At that point no event arrives any more, so the operating system is asked which threads are left. Only Linux tells.
+ * No more events arrive at that point, so the operating system is asked which threads are left. This works only on
+ * Linux.
  */
 import { existsSync, readlinkSync, writeSync } from 'node:fs';
 import { isMainThread, type Worker } from 'node:worker_threads';
@@ -21,7 +22,7 @@ export interface JoinedThread {
   readonly worker: Worker;
   /** The thread writes its {@link ownThreadNumber} here; 0 until then. */
   readonly threadNumber: Int32Array;
-  /** Whether the thread was to end and nothing waits for it any more. */
+  /** Whether the thread was told to end and has been abandoned. */
   isGivenUp: boolean;
 }
 

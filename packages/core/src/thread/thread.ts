@@ -3,8 +3,8 @@ import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { CodedError, messageOf } from '../coded-error.ts';
 import { missingPermission } from './permission.ts';
 
-// At the import, because in a bundle other modules would fail first, with errors that name no remedy. A bundle that
-// starts no threads leaves this file out.
+// This is checked at import time, because in a bundle other modules would fail first, with errors that suggest no fix.
+// A bundle that starts no threads omits this file.
 if (!/\/thread\.[jt]s(\?|$)/.test(import.meta.url)) {
   const line =
     'quorate is bundled into this file, but its threads need its own files. Leave it out of the bundle: ' +
@@ -16,7 +16,7 @@ if (!/\/thread\.[jt]s(\?|$)/.test(import.meta.url)) {
  * Starts a thread that runs the module at `entry`. It inherits the flags of the process, unless `options` say
  * otherwise.
  *
- * The module is imported by a line of code instead of being the thread's main file, because Node refuses a main file in
+ * The module is imported by a line of code instead of being the thread's main file, because Node rejects a main file in
  * an app that runs from `--eval` or standard input.
  * @throws CodedError `ERR_THREAD_REFUSED`
  */

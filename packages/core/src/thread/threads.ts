@@ -194,7 +194,7 @@ export class Threads {
     if (handle.isPaused || this.#silent.has(handle)) return;
     if (await settlesWithin(settled, answerMsMax)) return;
     this.#silent.add(handle);
-    this.#parts.log.warn(`its thread has not answered for ${answerMsMax} ms: a call that it makes hangs`, {
+    this.#parts.log.warn(`its thread has not answered for ${answerMsMax} ms: it is blocked in a call`, {
       node,
     });
   }

@@ -2,7 +2,7 @@
  * The codec: turns values into bytes and back.
  *
  * It uses MessagePack by msgpackr without its extensions (no records, shared structures, dates, sets, regular
- * expressions or big integers). So all nodes and versions can read the bytes, and bytes from a stranger can only become
+ * expressions or big integers). So all nodes and versions can read the bytes, and untrusted bytes can only become
  * plain data.
  */
 import { Packr } from '#msgpackr';
@@ -35,9 +35,14 @@ const scratchBytes = 4 * 2 ** 20;
 let isPacking = false;
 
 /**
- * Encodes plain data (see {@link checkEncodable}). The result fills a buffer of its own, which can be kept or
+ * Encodes plain data (see {@link checkEncodable}) as MessagePack. The result has its own buffer, so it can be kept or
  * transferred.
  * @throws CodedError `ERR_VALUE_INVALID`
+ * @example
+ * ```ts
+ * const bytes = encodeValue({ name: 'a', sizes: [1, 2] });
+ * const value = decodeValue(bytes);
+ * ```
  */
 export function encodeValue(value: unknown): Uint8Array {
   return encodeWithin(valueLimits, value);
@@ -63,7 +68,7 @@ export function encodeBehind(headerBytes: number, limits: ValueLimits, value: un
  */
 export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits): Uint8Array {
   const length = checkEncodable(value, limits);
-  // msgpackr gives the inner value a new buffer, and the outer one has to go on in its own.
+  // msgpackr gives the inner value a new buffer, and the outer value has to continue in its own.
   if (isPacking) return packr.pack(value);
   isPacking = true;
   try {
@@ -99,8 +104,8 @@ function beginFreshPool(): void {
 }
 
 /**
- * Decodes `bytes`. Byte arrays in the result are views of `bytes`, so copy what is kept for long.
- * @throws CodedError `ERR_FRAME_INVALID` for anything that {@link encodeValue} cannot have made
+ * Decodes `bytes`. Byte arrays in the result are views of `bytes`, so copy any that you keep for long.
+ * @throws CodedError `ERR_FRAME_INVALID` for bytes that {@link encodeValue} cannot have produced
  */
 export function decodeValue(bytes: Uint8Array, limits: ValueLimits = carriedLimits): unknown {
   scan(bytes, limits);

@@ -2,7 +2,7 @@
  * Checks that a value can be encoded, before the encoder sees it.
  *
  * An encoder alone would turn a function into nothing, a class instance into a plain object, and a big integer into
- * something that the receiver refuses together with the rest of the frame. Here only the one value fails, and the stack
+ * something that the receiver rejects together with the rest of the frame. Here only the one value fails, and the stack
  * shows its sender.
  */
 import { CodedError, hasCode } from '../coded-error.ts';
@@ -12,8 +12,8 @@ import { type ValueLimits, valueLimits } from './limits.ts';
 const markKeptBytes = 64;
 
 /**
- * State of the check under way: how many more values it allows, how deep they may be, and the length of the strings and
- * bytes so far. A getter in the value may begin another check, which puts this state back.
+ * The state of the current check: how many more values it allows, how deep they may be, and the length of the strings
+ * and bytes so far. A getter in the value may start another check, which restores this state afterwards.
  */
 let budget = 0;
 let depthMax = 0;

@@ -19,7 +19,7 @@ export const kinds = {
   unwatch: 5,
   /** `from`, which `to` watches, has ended; the body is the reason. */
   terminated: 6,
-  /** `from` refused a message of `to` because its mailbox is full. */
+  /** `from` rejected a message of `to` because its mailbox is full. */
   overloaded: 7,
 } as const;
 
@@ -32,7 +32,7 @@ const kindMax = Math.max(...Object.values(kinds));
 const nameUnitsMax = 256;
 
 /**
- * Reads the body of a frame. Written by hand instead of with `tuple()`, because it runs for every message and must not
+ * Reads the body of a frame. Written by hand instead of with `tuple()`, because it runs forevery message and must not
  * copy.
  * @throws CodedError `ERR_FRAME_INVALID`
  */

@@ -32,7 +32,7 @@ const arrayHeadBytes = 5;
 export const frameBytesSoftMax = 4 * 2 ** 20;
 /** Largest encoded message. A large state has to be sent in parts. */
 export const messageBytesMax = 64 * 2 ** 20;
-/** Largest frame; one that claims to be larger is refused unread. */
+/** Largest frame; one that claims to be larger is rejected unread. */
 export const frameBytesMax = headerBytes + arrayHeadBytes + messageBytesMax + frameBytesSoftMax;
 /** Most values in one frame. It limits the memory for decoding, at some tens of bytes a value. */
 const frameElementsMax = 2 ** 22 + 1;

@@ -1,11 +1,12 @@
 /**
- * Frees large byte arrays at once. The garbage collector lets some tens of megabytes of them pile up in each thread.
+ * Frees large byte arrays immediately. The garbage collector would let tens of megabytes of them pile up in each
+ * thread.
  *
- * A large message has a frame to itself, so whoever has received one from another node may free its bytes.
+ * A large message has a frame to itself, so the receiver of one from another node may free its bytes.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 
-/** What is longer is large. */
+/** Byte arrays that are longer than this count as large. */
 export const smallBytesMax = 2 ** 18;
 
 let closedPort: MessagePort | undefined;
@@ -17,6 +18,6 @@ export function freeIfLarge({ buffer, length }: Uint8Array): void {
     closedPort = new MessageChannel().port1;
     closedPort.close();
   }
-  // What is transferred to a closed port is freed. Node 20 has no `ArrayBuffer.transfer`.
+  // A buffer that is transferred to a closed port is freed. Node 20 has no `ArrayBuffer.transfer`.
   closedPort.postMessage(null, [buffer]);
 }

@@ -86,7 +86,7 @@ export function tuple<const S extends readonly Schema<unknown>[]>(
   };
 }
 
-/** Only a value that is refused is read with its exact path, because making the path costs more than the check. */
+/** Only a value that is rejected is read with its exact path, because making the path costs more than the check. */
 function readAt<T>(schema: Schema<T>, value: unknown, path: string, at: number): T {
   try {
     return schema(value, path);

@@ -52,7 +52,7 @@ test('a module that waits for ever at its top level is refused when its time is 
   const url = moduleWith('endless.mjs', 'await new Promise(() => {});');
   await expect(loadModule(url, { withinMs: 50 })).rejects.toMatchObject({
     code: 'ERR_MODULE_INVALID',
-    message: expect.stringContaining('was not loaded in time: what it awaits at its top level'),
+    message: expect.stringContaining('was not loaded in time: a top-level await'),
     details: { url },
   });
 });

@@ -18,14 +18,14 @@ test.runIf(process.platform === 'linux')(
       cause,
     });
     expect(error.message).toBe(
-      'write /data/log: EDQUOT, the quota of this user is used up: free some of it, or have it raised',
+      'write /data/log: EDQUOT, the disk quota of this user is exceeded: free some space, or raise the quota',
     );
   },
 );
 
 test.each([
   ['EMFILE', 'open', 'too many files are open in this process'],
-  ['EROFS', 'create', 'the file system can only be read'],
+  ['EROFS', 'create', 'the file system is read-only'],
   ['EPERM', 'lock', 'its file system has no sockets or no symbolic links'],
 ])('%s at %s: %s', (errno, operation, meaning) => {
   const error = asDiskError(systemError(errno), operation, '/data');
