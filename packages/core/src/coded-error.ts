@@ -39,6 +39,9 @@ export const errorCodes = {
   ERR_NOT_FOUND: 'nothing has this name',
   ERR_DATA_LOST: 'no intact copy of a block can be reached',
   ERR_TASK_FAILED: 'every attempt of a task failed; none had an effect',
+  ERR_INCOMPATIBLE: 'two processes have no wire version in common',
+  ERR_NOT_ALLOWED: 'the caller does not have the role that this needs; nothing was changed',
+  ERR_LISTEN_FAILED: 'a socket for other processes could not be opened',
 } as const;
 
 /** One of {@link errorCodes}. */

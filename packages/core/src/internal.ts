@@ -2,3 +2,9 @@
 
 export { whenAborted } from './abort-signal.ts';
 export { eachOf, failureIn, pause, Turns } from './concurrency.ts';
+export type { ByteStream, ByteStreamEvents } from './socket/byte-stream.ts';
+export { isGuest } from './socket/hello.ts';
+export { LinkAcceptor, type LinkAcceptorOptions } from './socket/link-acceptor.ts';
+export { LinkDialler, type LinkDiallerOptions } from './socket/link-dialler.ts';
+export { connectTo, listenAt } from './socket/unix-socket.ts';
+export { acceptGuests } from './thread/accept-guests.ts';

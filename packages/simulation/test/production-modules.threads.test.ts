@@ -46,6 +46,8 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/local/start-timeout.js',
     'consensus/client/traffic.js',
     'core/disposal.js',
+    'core/socket/unix-socket.js',
+    'core/thread/accept-guests.js',
     'core/thread/import-in-turn.js',
     'core/link/message-port.js',
     'core/listeners.js',

@@ -165,9 +165,12 @@ export class NodeRuntime implements Courier, CellHost {
     });
   }
 
-  /** Handles a frame from `peer`. Never throws for its content. Bytes inside messages are views of `frame`. */
-  receiveFrame(peer: NodeId, frame: Uint8Array): void {
-    if (!this.#isStopped) this.#router.receive(peer, frame);
+  /**
+   * Handles a frame from `peer`. Never throws for its content, but returns false if it is invalid. Bytes inside messages
+   * are views of `frame`.
+   */
+  receiveFrame(peer: NodeId, frame: Uint8Array): boolean {
+    return this.#isStopped || this.#router.receive(peer, frame);
   }
 
   /**

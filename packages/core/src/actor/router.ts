@@ -124,19 +124,20 @@ export class Router {
     for (const peer of dirty) if (peer.waiting.length > 0) this.#send(peer);
   }
 
-  /** Handles a frame. An invalid one is counted and reported, and never thrown. */
-  receive(peer: NodeId, frame: Uint8Array): void {
+  /** Handles a frame. An invalid one is counted and reported, and never thrown; the result is then false. */
+  receive(peer: NodeId, frame: Uint8Array): boolean {
     const from = this.#peers.get(peer);
     // A late frame of a peer that was already reported as ended; delivering it would contradict that.
-    if (from === undefined) return;
+    if (from === undefined) return true;
     from.counters.framesReceived++;
     let envelopes: readonly Envelope[];
     try {
       envelopes = decodeFrame(frame);
     } catch (error) {
       this.#refuse(peer, from, error);
-      return;
+      return false;
     }
+    let isValid = true;
     from.counters.bytesReceived += frame.length;
     from.counters.messagesReceived += envelopes.length;
     for (const envelope of envelopes) {
@@ -144,8 +145,10 @@ export class Router {
         this.#events.onEnvelope(peer, envelope);
       } catch (error) {
         this.#refuse(peer, from, error);
+        isValid = false;
       }
     }
+    return isValid;
   }
 
   #refuse(peer: NodeId, { counters }: Peer, error: unknown): void {

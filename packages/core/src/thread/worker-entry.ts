@@ -13,6 +13,7 @@ import { errorToData } from '../coded-error.ts';
 import { invariant } from '../invariant.ts';
 import { silentLog } from '../log.ts';
 import { seededRandom } from '../random.ts';
+import { setThreadRuntime } from './accept-guests.ts';
 import {
   type NodeControl,
   type NodeSettings,
@@ -47,6 +48,7 @@ const runtime = new NodeRuntime({
     reporter.report({ type: 'frame-invalid', peer, error: errorToData(error) }),
 });
 const wiring = new Wiring(runtime);
+setThreadRuntime(runtime);
 
 async function spawn(name: string, moduleUrl: string, options: SpawnOptions): Promise<void> {
   const { default: definition } = await loadModule(moduleUrl);

@@ -5,7 +5,7 @@
  * |---|---|---|
  * | 0 | 2 | magic, `Qr` |
  * | 2 | 1 | version, 1 |
- * | 3 | 1 | type, 1: envelopes |
+ * | 3 | 1 | type, 1: envelopes; the others are {@link frameTypes} of a connection |
  * | 4 | 4 | CRC-32 of everything after this field |
  * | 8 | 4 | length of the body in bytes |
  * | 12 | 4 | envelopes in the body |
@@ -18,13 +18,14 @@
 import { crc32 } from 'node:zlib';
 import { CodedError } from '../coded-error.ts';
 import { invariant } from '../invariant.ts';
-import { decodeValue } from './codec.ts';
+import { decodeValue, encodeBehind } from './codec.ts';
 import { type Envelope, readEnvelopes } from './envelope.ts';
 import { carriedLimits, type ValueLimits, valueLimits } from './limits.ts';
 
 const magic = 0x5172;
 const version = 1;
-const typeEnvelopes = 1;
+/** A connection handles all types but `envelopes` itself. Their body is one MessagePack value, and their count is 0. */
+export const frameTypes = { envelopes: 1, hello: 2, rejection: 3, ping: 4 } as const;
 export const headerBytes = 16;
 const arrayHeadBytes = 5;
 
@@ -46,13 +47,8 @@ export const messageLimits: ValueLimits = {
 
 /** Encodes packed envelopes as a frame, in a buffer of its own that it fills exactly. */
 export function encodeFrame(envelopes: readonly Uint8Array[], envelopeBytes: number): Uint8Array {
-  const bodyBytes = arrayHeadBytes + envelopeBytes;
-  const frame = new Uint8Array(headerBytes + bodyBytes);
+  const frame = new Uint8Array(headerBytes + arrayHeadBytes + envelopeBytes);
   const view = new DataView(frame.buffer);
-  view.setUint16(0, magic);
-  frame[2] = version;
-  frame[3] = typeEnvelopes;
-  view.setUint32(8, bodyBytes);
   view.setUint32(12, envelopes.length);
   frame[headerBytes] = 0xdd;
   view.setUint32(headerBytes + 1, envelopes.length);
@@ -62,6 +58,21 @@ export function encodeFrame(envelopes: readonly Uint8Array[], envelopeBytes: num
     at += envelope.length;
   }
   invariant(at === frame.length, 'a frame is exactly as long as its envelopes');
+  return seal(frame, view, frameTypes.envelopes);
+}
+
+/** Encodes a frame that a connection sends for itself, such as a hello. */
+export function encodeControlFrame(type: number, body: unknown): Uint8Array {
+  const frame = encodeBehind(headerBytes, valueLimits, body);
+  return seal(frame, new DataView(frame.buffer), type);
+}
+
+/** Completes the header of a frame whose count and body are written. */
+function seal(frame: Uint8Array, view: DataView, type: number): Uint8Array {
+  view.setUint16(0, magic);
+  frame[2] = version;
+  frame[3] = type;
+  view.setUint32(8, frame.length - headerBytes);
   view.setUint32(4, crc32(frame.subarray(8)));
   return frame;
 }
@@ -71,19 +82,44 @@ export function encodeFrame(envelopes: readonly Uint8Array[], envelopeBytes: num
  * @throws CodedError `ERR_FRAME_INVALID`
  */
 export function decodeFrame(frame: Uint8Array): readonly Envelope[] {
+  const view = checkFrame(frame, frameTypes.envelopes);
+  const body = decodeValue(frame.subarray(headerBytes), frameLimits);
+  return readEnvelopes(body, view.getUint32(12));
+}
+
+/** The body of a frame from {@link encodeControlFrame}. @throws CodedError `ERR_FRAME_INVALID` */
+export function decodeControlFrame(type: number, frame: Uint8Array): unknown {
+  checkFrame(frame, type);
+  return decodeValue(frame.subarray(headerBytes));
+}
+
+/** The type that the header of `frame` names. */
+export function frameTypeOf(frame: Uint8Array): number | undefined {
+  return frame[3];
+}
+
+/**
+ * The length of the frame, header included, that begins with `header`.
+ * @throws CodedError `ERR_FRAME_INVALID` if it is no header, or the frame would be longer than `bytesMax`
+ */
+export function frameLengthOf(header: DataView, bytesMax: number): number {
+  if (header.getUint16(0) !== magic) throw invalid('wrong magic');
+  if (header.getUint8(2) !== version) throw invalid(`version ${header.getUint8(2)}, not ${version}`);
+  const length = headerBytes + header.getUint32(8);
+  if (length > bytesMax) throw invalid(`${length} bytes, longer than ${bytesMax}`);
+  return length;
+}
+
+function checkFrame(frame: Uint8Array, type: number): DataView {
   if (!(frame instanceof Uint8Array)) throw invalid('not bytes');
   if (frame.length < headerBytes) throw invalid(`${frame.length} bytes, shorter than a header`);
   if (frame.length > frameBytesMax) throw invalid(`${frame.length} bytes, longer than ${frameBytesMax}`);
   const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
-  if (view.getUint16(0) !== magic) throw invalid('wrong magic');
-  if (frame[2] !== version) throw invalid(`version ${frame[2]}, not ${version}`);
-  if (frame[3] !== typeEnvelopes) throw invalid(`type ${frame[3]}, not ${typeEnvelopes}`);
-  const bodyBytes = view.getUint32(8);
-  if (bodyBytes !== frame.length - headerBytes)
-    throw invalid('length in the header is not that of the frame');
+  const length = frameLengthOf(view, Infinity);
+  if (frame[3] !== type) throw invalid(`type ${frame[3]}, not ${type}`);
+  if (length !== frame.length) throw invalid('length in the header is not that of the frame');
   if (view.getUint32(4) !== crc32(frame.subarray(8))) throw invalid('checksum does not match');
-  const body = decodeValue(frame.subarray(headerBytes), frameLimits);
-  return readEnvelopes(body, view.getUint32(12));
+  return view;
 }
 
 function invalid(what: string): CodedError {

@@ -1,0 +1,204 @@
+/**
+ * One end of a connection: it passes the first frame to its owner, and after `link` carries the frames of a runtime.
+ *
+ * It closes at the first invalid frame, and when the other end is silent or does not read. Time is counted in ticks, so
+ * a thread that was paused does not blame its peer for that.
+ */
+import type { NodeRuntime } from '../actor/node-runtime.ts';
+import type { NodeId } from '../brand.ts';
+import type { Timer } from '../clock.ts';
+import { CodedError, hasCode } from '../coded-error.ts';
+import {
+  decodeControlFrame,
+  encodeControlFrame,
+  frameBytesMax,
+  frameTypeOf,
+  frameTypes,
+} from '../wire/frame.ts';
+import type { ByteStream } from './byte-stream.ts';
+import { FrameReader } from './frame-reader.ts';
+import { helloBytesMax } from './hello.ts';
+
+/** Limits that both ends of a connection have. */
+export interface ConnectionLimits {
+  /** A connection is closed after this long without a sign of life; default 10,000. Both ends need the same value. */
+  readonly silenceMs?: number;
+  /** The most memory for unsent bytes and incomplete frames, of all connections together; default 1 GiB. */
+  readonly bufferedBytesMax?: number;
+}
+
+export const bufferedBytesMaxDefault = 2 ** 30;
+const silenceMsDefault = 10_000;
+const silentTicksMax = 5;
+/** With more unsent bytes than this, a throttling connection reads no further requests. */
+const throttleBytes = 8 * 2 ** 20;
+/** Smaller buffers are not reported, which keeps the accounting off the path of small frames. */
+const reportedBytesMin = 2 ** 18;
+
+export interface ConnectionOptions {
+  readonly runtime: NodeRuntime;
+  readonly stream: ByteStream;
+  readonly silenceMs: number | undefined;
+  /** Whether it stops reading while much is unsent. Only one end may, or each could wait for the other. */
+  readonly throttles: boolean;
+  /** The first frame has arrived. Until `link` is called, a further frame closes the connection. */
+  onFirstFrame(frame: Uint8Array): void;
+  /** `bufferedBytes` is large and may have grown. This may be called inside a send of the runtime. */
+  onBuffered(): void;
+  /** Called once, after the link was detached. */
+  onClosed(cause: CodedError): void;
+}
+
+export class Connection {
+  readonly #options: ConnectionOptions;
+  readonly #runtime: NodeRuntime;
+  readonly #stream: ByteStream;
+  readonly #reader = new FrameReader(helloBytesMax);
+  /** Set while the runtime has this connection as its link to that peer. */
+  #peer: NodeId | undefined;
+  #cause: CodedError | undefined;
+  #isReported = false;
+  #wasDropped = false;
+  #hasFirstFrame = false;
+  #isPaused = false;
+  #timer: Timer | undefined;
+  #hasWritten = false;
+  #silentTicks = 0;
+  #stalledTicks = 0;
+
+  constructor(options: ConnectionOptions) {
+    this.#options = options;
+    this.#runtime = options.runtime;
+    this.#stream = options.stream;
+    options.stream.start({
+      onBytes: (bytes) => this.#read(bytes),
+      onSent: () => this.#sent(),
+      onClosed: (reason) => this.close(closedBecause(reason)),
+    });
+  }
+
+  /** The memory that unsent bytes and the incomplete frame take. */
+  get bufferedBytes(): number {
+    return this.#cause === undefined ? this.#stream.unsentBytes + this.#reader.heldBytes : 0;
+  }
+
+  /** Whether the runtime ended the link, because it has stopped or was given another link to the peer. */
+  get wasDropped(): boolean {
+    return this.#wasDropped;
+  }
+
+  send(frame: Uint8Array): void {
+    if (this.#cause !== undefined) return;
+    this.#hasWritten = true;
+    this.#stream.write(frame);
+    const unsent = this.#stream.unsentBytes;
+    if (unsent < reportedBytesMin) return;
+    if (unsent > throttleBytes && this.#options.throttles && !this.#isPaused) {
+      this.#isPaused = true;
+      this.#stream.pause();
+    }
+    this.#options.onBuffered();
+  }
+
+  /** Completes the handshake: the connection becomes the runtime's link to `peer`. */
+  link(peer: NodeId): void {
+    this.#reader.bytesMax = frameBytesMax;
+    this.#runtime.attachLink(peer, {
+      send: (frame) => this.send(frame),
+      close: () => {
+        this.#peer = undefined;
+        this.#wasDropped = !this.#isReported;
+        this.closeSoon(closedBecause('the link was detached'));
+      },
+    });
+    this.#peer = peer;
+    this.#tickLater();
+  }
+
+  /** Closes the stream, detaches the link and calls `onClosed`. The first cause counts. */
+  close(cause: CodedError): void {
+    const first = this.#shut(cause);
+    if (this.#isReported) return;
+    this.#isReported = true;
+    if (this.#peer !== undefined) this.#runtime.detachLink(this.#peer, first.message);
+    this.#options.onClosed(first);
+  }
+
+  /** Like {@link close}, for use inside a call from the runtime: only the stream is closed at once. */
+  closeSoon(cause: CodedError): void {
+    if (this.#cause !== undefined) return;
+    this.#shut(cause);
+    this.#runtime.clock.defer(() => this.close(cause));
+  }
+
+  #shut(cause: CodedError): CodedError {
+    this.#cause ??= cause;
+    this.#timer?.cancel();
+    this.#reader.reset();
+    this.#stream.close();
+    return this.#cause;
+  }
+
+  #read(bytes: Uint8Array): void {
+    this.#silentTicks = 0;
+    try {
+      this.#reader.read(bytes, this.#take);
+    } catch (error) {
+      if (!hasCode(error, 'ERR_FRAME_INVALID')) throw error;
+      this.close(error as CodedError);
+    }
+    if (this.#reader.heldBytes >= reportedBytesMin) this.#options.onBuffered();
+  }
+
+  /** Returns whether the connection is still open. @throws CodedError `ERR_FRAME_INVALID` */
+  readonly #take = (frame: Uint8Array): boolean => {
+    if (this.#peer === undefined) {
+      if (this.#hasFirstFrame) throw new CodedError('ERR_FRAME_INVALID', 'frame: sent without a handshake');
+      this.#hasFirstFrame = true;
+      this.#options.onFirstFrame(frame);
+    } else if (frameTypeOf(frame) === frameTypes.ping && frame.length <= helloBytesMax) {
+      decodeControlFrame(frameTypes.ping, frame);
+    } else if (!this.#runtime.receiveFrame(this.#peer, frame)) {
+      throw new CodedError('ERR_FRAME_INVALID', 'frame: its content is invalid');
+    }
+    return this.#cause === undefined;
+  };
+
+  #sent(): void {
+    this.#stalledTicks = 0;
+    if (!this.#isPaused || this.#stream.unsentBytes > throttleBytes / 2) return;
+    this.#isPaused = false;
+    this.#stream.resume();
+  }
+
+  #tickLater(): void {
+    const silenceMs = this.#options.silenceMs ?? silenceMsDefault;
+    this.#timer = this.#runtime.clock.after(silenceMs / silentTicksMax, () => this.#tick(silenceMs));
+  }
+
+  #tick(silenceMs: number): void {
+    const hasUnsent = this.#stream.unsentBytes > 0;
+    // This end cannot hear its peer while it does not read, and a peer that throttles has a reason not to read.
+    this.#silentTicks = this.#isPaused ? 0 : this.#silentTicks + 1;
+    this.#stalledTicks = hasUnsent && this.#options.throttles ? this.#stalledTicks + 1 : 0;
+    if (this.#silentTicks > silentTicksMax) {
+      this.close(new CodedError('ERR_ASK_TIMEOUT', `the other end sent nothing for ${silenceMs} ms`));
+    } else if (this.#stalledTicks > silentTicksMax) {
+      this.close(new CodedError('ERR_OVERLOADED', `the other end read nothing for ${silenceMs} ms`));
+    } else {
+      this.#tickLater();
+      if (!this.#hasWritten && !hasUnsent) this.send(encodeControlFrame(frameTypes.ping, null));
+      this.#hasWritten = false;
+    }
+  }
+}
+
+/** The cause for a connection that ends in an ordinary way. */
+export function closedBecause(reason: string): CodedError {
+  return new CodedError('ERR_STOPPED', reason);
+}
+
+/** The cause for a connection that is closed to free its buffers. */
+export function buffersFull(bytesMax: number): CodedError {
+  return new CodedError('ERR_OVERLOADED', `more than ${bytesMax} bytes were buffered`, { bytesMax });
+}

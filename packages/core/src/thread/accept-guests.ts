@@ -1,0 +1,34 @@
+/** Lets an actor in a node's worker open that node to guests, although an actor cannot reach its runtime. */
+import type { NodeRuntime } from '../actor/node-runtime.ts';
+import { invariant } from '../invariant.ts';
+import { LinkAcceptor } from '../socket/link-acceptor.ts';
+import { listenAt } from '../socket/unix-socket.ts';
+
+/** A loader may give the actor's module another copy of this one, so the runtime is kept on the thread's global object. */
+const runtimeKey = Symbol.for('quorate.threadRuntime');
+const thread = globalThis as { [runtimeKey]?: NodeRuntime };
+
+export function setThreadRuntime(runtime: NodeRuntime): void {
+  thread[runtimeKey] = runtime;
+}
+
+/**
+ * Listens on a Unix socket, and links the guests that connect to the runtime of this thread. `close` also closes their
+ * connections.
+ * @throws (by rejecting) as {@link listenAt}
+ */
+export async function acceptGuests(options: {
+  readonly path: string;
+  readonly clusterId: string;
+}): Promise<{ close(): void }> {
+  const runtime = thread[runtimeKey];
+  invariant(runtime !== undefined, 'acceptGuests is called in the thread of a node');
+  const acceptor = new LinkAcceptor({ runtime, clusterId: options.clusterId });
+  const listener = await listenAt(options.path, (stream) => acceptor.accept(stream));
+  return {
+    close() {
+      listener.close();
+      acceptor.close();
+    },
+  };
+}
