@@ -26,6 +26,7 @@ export { ClusterRecord } from './membership/cluster-record.ts';
 export { EpochControl } from './membership/epoch-control.ts';
 export { traceNowMs } from './node/disk-trace.ts';
 export { type OpenNodeOptions, openNode } from './node/open-node.ts';
+export { type RunningNode, runNode } from './node/run-node.ts';
 export { ServiceHost } from './node/service-host.ts';
 export type { OpenedReplica } from './replica/open-replica.ts';
 export type { AnyDefinition } from './state-machine.ts';

@@ -1,17 +1,14 @@
-/** The actor of a node in its worker thread: opens the node's disk and runs the replicas of its groups. */
+/** The actor of a node in its worker thread: provides the real disk and the app's modules to `run-node.ts`. */
 
 import {
   type Behavior,
-  CodedError,
   defineActor,
   type LoadOptions,
   loadModule,
   messageOf,
-  type NodeId,
   outliveUnhandledRejections,
 } from '@quorate/core';
 import {
-  DiskReserve,
   type DiskThread,
   type FileSystem,
   faultyFileSystem,
@@ -20,24 +17,14 @@ import {
   tracingFileSystem,
 } from '@quorate/storage';
 import { loadProtocol } from '../algorithm.ts';
-import type {
-  DiskFaultMessage,
-  DoubtsMessage,
-  MachineMessage,
-  NodeArgument,
-  ReportMessage,
-  SavingMessage,
-  SpawnMessage,
-} from '../format/node-message.ts';
+import type { DiskFaultMessage, MachineMessage, NodeArgument, SpawnMessage } from '../format/node-message.ts';
 import { asServiceActor } from '../groups/service-actor.ts';
-import type { OpenedReplica } from '../replica/open-replica.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
 import { loadMachine, NodeMachines } from './node-machines.ts';
-import { doubtsOf, NodeReporter } from './node-report.ts';
-import { NodeSaving } from './node-saving.ts';
-import { openNode } from './open-node.ts';
 import { ProtocolCode } from './protocol-code.ts';
-import { ServiceHost } from './service-host.ts';
+import { hasType, requireApp, runNode } from './run-node.ts';
+
+const threadTypes = ['disk-conditions', 'try-machine', 'supply-machine', 'spawn-service'] as const;
 
 export default defineActor<unknown, unknown>(async (context): Promise<Behavior<unknown, unknown>> => {
   const argument = context.argument as NodeArgument;
@@ -55,18 +42,13 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   let isOpen = false;
   const loadOptions = (): LoadOptions => (isOpen ? {} : { withinMs: loadUntilMs - context.clock.wallMs() });
   const machines = new NodeMachines(argument.stateMachines);
-  const directory = argument.directory ?? `/${context.node}`;
-  // A start writes to the log, and no file can be removed from a full disk until it has succeeded.
-  await new DiskReserve(disk, directory).release();
-  let first: OpenedReplica | undefined;
-  const reporter = new NodeReporter(context.clock, argument.countFrom);
-  const { isStarting = false } = argument;
-  const saving = new NodeSaving(context.clock, { isOnDisk: argument.directory !== undefined, isStarting });
-  const behavior = await openNode(context, {
+  const { behavior, services } = await runNode(context, {
     clusterId: argument.clusterId,
     diskId: argument.diskId,
     fileSystem: disk,
-    directory,
+    directory: argument.directory ?? `/${context.node}`,
+    isOnDisk: argument.directory !== undefined,
+    isStarting: argument.isStarting,
     machine: stateMachine === undefined ? undefined : await loadMachine(stateMachine, loadOptions()),
     loadMachine: (key) => machines.load(key),
     groups: argument.groups,
@@ -80,27 +62,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       return loadProtocol(algorithm, loadOptions());
     },
     tuning: argument.tuning,
-    onOpened: (opened) => {
-      first ??= opened;
-      reporter.opened(opened);
-      saving.replicas.set(opened.group, opened.replica);
-    },
-    onClosed: (group) => {
-      reporter.closed(group);
-      saving.replicas.delete(group);
-    },
-    onSynced: (durationMs) => reporter.synced(durationMs),
-    saving,
   });
   isOpen = true;
-  const services = new ServiceHost(context, {
-    fileSystem: disk,
-    directory,
-    isBackingUp: behavior.isBackingUp,
-    members: (): readonly NodeId[] => first?.replica.run.epoch.members ?? [],
-    loadMachine: (key) => machines.load(key),
-    tuning: argument.tuning,
-  });
   const spawn = async ({ name, module, argument: given }: SpawnMessage): Promise<void> =>
     services.spawn(name, asServiceActor((await loadModule(module))['default'], module), given);
   for (const service of argument.services ?? [])
@@ -109,20 +72,11 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     );
   return {
     ...behavior,
-    async stopped() {
-      services.stop();
-      await saving.saveAll();
-      return behavior.stopped?.();
-    },
     receive(message, from) {
-      if (asksForReport(message)) return reporter.answer(message);
-      if (!isOfApp(message)) return behavior.receive(message, from);
-      if (!from.address.startsWith('app/'))
-        throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
+      if (!hasType<DiskFaultMessage | MachineMessage | SpawnMessage>(message, threadTypes))
+        return behavior.receive(message, from);
+      requireApp(from);
       if (message.type === 'spawn-service') return spawn(message);
-      if (message.type === 'report-doubts') return doubtsOf(reporter.replicas);
-      if (message.type === 'cluster-started' || message.type === 'cluster-stops')
-        return saving.receive(message);
       if (message.type !== 'disk-conditions') return machines.receive(message);
       return disk.set(message.conditions);
     },
@@ -141,24 +95,4 @@ let diskThread: DiskThread | undefined;
 function ownDisk(): FileSystem {
   diskThread ??= startDiskThread();
   return diskThread.fileSystem;
-}
-
-function asksForReport(message: unknown): message is ReportMessage {
-  const type = (message as { readonly type?: unknown } | null | undefined)?.type;
-  return type === 'report-metrics' || type === 'report-roles';
-}
-
-function isOfApp(
-  message: unknown,
-): message is DiskFaultMessage | MachineMessage | SpawnMessage | SavingMessage | DoubtsMessage {
-  const type = (message as { readonly type?: unknown } | null | undefined)?.type;
-  return (
-    type === 'disk-conditions' ||
-    type === 'cluster-started' ||
-    type === 'cluster-stops' ||
-    type === 'report-doubts' ||
-    type === 'try-machine' ||
-    type === 'supply-machine' ||
-    type === 'spawn-service'
-  );
 }

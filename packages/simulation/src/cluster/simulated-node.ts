@@ -1,8 +1,8 @@
 /**
  * A simulated node: a disk, and one life after the other, each with its own clock, runtime and replica.
  *
- * Each life runs the production code: the node's runtime, the replica's actor, the log and its
- * recovery. Only the clock, the links and the disk below the disk port are simulated.
+ * Each life runs the production code: the node's runtime, and everything that `runNode`
+ * assembles. Only the clock, the links and the disk below the disk port are simulated.
  */
 
 import type { ServiceActorDefinition, StateMachineDefinition } from '@quorate/consensus';
@@ -11,8 +11,8 @@ import {
   nodeActorName,
   type OpenedReplica,
   type OpenNodeOptions,
-  openNode,
-  ServiceHost,
+  type RunningNode,
+  runNode,
 } from '@quorate/consensus/internal';
 import {
   type ActorContext,
@@ -109,7 +109,7 @@ export class SimulatedNode {
   #runtime: NodeRuntime | undefined;
   /** Of this life, by group. */
   readonly #opened = new Map<number, OpenedReplica>();
-  #services: ServiceHost | undefined;
+  #services: RunningNode['services'] | undefined;
   #lives = 0;
   /** As the cluster's directory records it: from the second life on the node must find this disk again. */
   #diskId: string | undefined;
@@ -207,8 +207,8 @@ export class SimulatedNode {
     this.#faulty = fileSystem;
     const isOpen = new Promise<void>((resolve, reject) => {
       this.#openingFailed = reject;
-      const open = (context: ActorContext): ReturnType<typeof openNode> =>
-        openNode(context, {
+      const open = (context: ActorContext): Promise<RunningNode> =>
+        runNode(context, {
           ...replica,
           ...(machine === undefined ? {} : { machine }),
           ...told,
@@ -227,38 +227,22 @@ export class SimulatedNode {
             trace.add(time.nowMs, `${this.name} is open at ${opened.state.appliedIndex}`);
           },
         });
-      const actor = defineActor<unknown, void>((context) => {
-        const behavior = open(context);
-        behavior.then(({ isBackingUp }) => {
-          if (this.#runtime === runtime) this.#hostServices(context, fileSystem, replica, isBackingUp);
+      const actor = defineActor<unknown, unknown>((context) => {
+        const running = open(context);
+        running.then(({ services }) => {
+          if (this.#runtime === runtime) {
+            this.#services = services;
+            this.spawnServices();
+          }
           resolve();
         }, reject);
-        return behavior;
+        return running.then(({ behavior }) => behavior);
       });
       runtime.spawn(nodeActorName, actor, { mailbox: { capacity: 100_000 } });
     });
     // A caller may not wait for it, and then nobody else handles the rejection.
     isOpen.catch(() => undefined);
     return isOpen;
-  }
-
-  #hostServices(
-    context: ActorContext,
-    fileSystem: FaultyFileSystem,
-    { loadMachine, tuning }: SimulatedNodeOptions['replica'],
-    isBackingUp: () => boolean,
-  ): void {
-    if (loadMachine === undefined) return;
-    const members = (): readonly NodeId[] => this.openedOf(0)?.replica.run.epoch.members ?? [];
-    this.#services = new ServiceHost(context, {
-      fileSystem,
-      directory: dataDirectory,
-      isBackingUp,
-      members,
-      loadMachine,
-      tuning,
-    });
-    this.spawnServices();
   }
 
   /** Starts the service actors that do not run yet, if the node is open. */

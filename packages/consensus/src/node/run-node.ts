@@ -1,0 +1,95 @@
+/**
+ * Assembles a node on a given disk with given modules: its replicas, its service actors, its reports and the saving of its
+ * state. A worker thread (`node-actor.ts`) and the simulation both run their nodes through this function.
+ */
+import { type ActorContext, type ActorRef, type Behavior, CodedError } from '@quorate/core';
+import { DiskReserve } from '@quorate/storage';
+import type { DoubtsMessage, ReportMessage, SavingMessage } from '../format/node-message.ts';
+import type { OpenedReplica } from '../replica/open-replica.ts';
+import { doubtsOf, NodeReporter } from './node-report.ts';
+import { NodeSaving } from './node-saving.ts';
+import { type OpenNodeOptions, openNode } from './open-node.ts';
+import { ServiceHost } from './service-host.ts';
+
+export interface RunNodeOptions extends OpenNodeOptions {
+  /** Whether the data survives a restart of the node. Default: true. */
+  readonly isOnDisk?: boolean | undefined;
+  /** Whether the start of the cluster may still fail, so that no state may be saved yet. Default: false. */
+  readonly isStarting?: boolean | undefined;
+}
+
+export interface RunningNode {
+  /** The behavior of the node's actor. */
+  readonly behavior: Behavior<unknown, unknown>;
+  readonly services: Pick<ServiceHost, 'spawn'>;
+}
+
+/** @throws CodedError as `openNode` */
+export async function runNode(context: ActorContext, options: RunNodeOptions): Promise<RunningNode> {
+  const { fileSystem, directory, tuning, isOnDisk = true, isStarting = false } = options;
+  // A start writes to the log, and no file can be removed from a full disk until it has succeeded.
+  await new DiskReserve(fileSystem, directory).release();
+  let first: OpenedReplica | undefined;
+  const reporter = new NodeReporter(context.clock, options.countFrom);
+  const saving = new NodeSaving(context.clock, { isOnDisk, isStarting });
+  const opened = await openNode(context, {
+    ...options,
+    saving: options.saving ?? saving,
+    onOpened: (one) => {
+      first ??= one;
+      reporter.opened(one);
+      saving.replicas.set(one.group, one.replica);
+      options.onOpened?.(one);
+    },
+    onClosed: (group) => {
+      reporter.closed(group);
+      saving.replicas.delete(group);
+      options.onClosed?.(group);
+    },
+    onSynced: (durationMs) => {
+      reporter.synced(durationMs);
+      options.onSynced?.(durationMs);
+    },
+  });
+  const services = new ServiceHost(context, {
+    fileSystem,
+    directory,
+    isBackingUp: opened.isBackingUp,
+    members: () => first?.replica.run.epoch.members ?? [],
+    // Without modules, opening a named group waits, as it does for a module that the app has not supplied yet.
+    loadMachine: options.loadMachine ?? (() => new Promise(() => undefined)),
+    tuning,
+  });
+  const behavior: Behavior<unknown, unknown> = {
+    ...opened,
+    async stopped() {
+      services.stop();
+      await saving.saveAll();
+      return opened.stopped?.();
+    },
+    receive(message, from) {
+      if (hasType<ReportMessage>(message, reportTypes)) return reporter.answer(message);
+      if (!hasType<SavingMessage | DoubtsMessage>(message, appTypes)) return opened.receive(message, from);
+      requireApp(from);
+      return message.type === 'report-doubts' ? doubtsOf(reporter.replicas) : saving.receive(message);
+    },
+  };
+  return { behavior, services };
+}
+
+const reportTypes = ['report-metrics', 'report-roles'] as const;
+const appTypes = ['cluster-started', 'cluster-stops', 'report-doubts'] as const;
+
+export function hasType<Message extends { readonly type: string }>(
+  message: unknown,
+  types: readonly Message['type'][],
+): message is Message {
+  const type = (message as Partial<Message> | null | undefined)?.type;
+  return type !== undefined && types.includes(type);
+}
+
+/** @throws CodedError ERR_FRAME_INVALID unless `from` runs in the app's thread */
+export function requireApp(from: ActorRef): void {
+  if (!from.address.startsWith('app/'))
+    throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
+}
