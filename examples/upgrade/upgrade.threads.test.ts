@@ -11,6 +11,6 @@ test('the accounts outlast two upgrades and three crashes, and the old release i
     'version 2: ada had 30, and has 130',
     'version 2: ended by SIGKILL',
     'version 3: ada had 130, and has 229',
-    expect.stringMatching(/^version 2: the data was written by version 3 .* cannot be taken back/),
+    expect.stringMatching(/^version 2: the data was written by version 3 .* cannot be rolled back/),
   ]);
 });

@@ -1,34 +1,29 @@
 /**
- * The one interface behind which a consensus protocol stands.
+ * The interface that every consensus protocol implements.
  *
- * A protocol is a pure machine: `step` takes its state, one input and the time, mutates only the state
- * that it owns, and says in effects what shall happen outside. It knows no disk, no link, no clock and
- * no randomness but the seed it was given, and it never awaits. The replica carries out the effects, in
- * the order in which they were emitted.
+ * A protocol is a pure state machine: `step` takes its state, one input and the time, mutates only that state, and
+ * describes everything else as effects. It has no access to a disk, a link or a clock, uses no randomness other than
+ * its seed, and never awaits. The replica carries out the effects in the order in which they were emitted.
  *
- * The words here are neutral; each protocol keeps its paper's words inside. An *index* is Raft's index
- * and Paxos's slot. A *reign* is the number under which a leader rules: Raft's term, Paxos's ballot.
- * `docs/reference/GLOSSARY.md` maps them.
+ * The terms here are neutral; each protocol uses the terms of its paper internally. An *index* is Raft's index and
+ * Paxos's slot. A *reign* is Raft's term and Paxos's ballot. `docs/reference/GLOSSARY.md` maps them.
  */
 import type { Brand, NodeId } from '@quorate/core';
 import type { LogEntry } from '@quorate/storage';
 
 /**
- * Position of an entry in its group's log: 1 for the first, 0 for "before the first". An epoch goes on
- * counting where the command that ended the one before stands.
+ * The position of an entry in its group's log: 1 for the first, 0 for "before the first". An epoch continues counting
+ * from the entry that ended the previous epoch.
  */
 export type LogIndex = Brand<number, 'LogIndex'>;
 
-/** Raft's term or Paxos's ballot as one number: 0 before any leader, grows with every new one. */
+/** Raft's term or Paxos's ballot as one number. It is 0 before the first leader and increases with each new one. */
 export type Reign = Brand<number, 'Reign'>;
 
-/**
- * An entry of the log: where it stands, under which reign it was proposed, and a payload that no protocol
- * reads.
- */
+/** A log entry: its index, the reign in which it was proposed, and a payload that is opaque to the protocol. */
 export type Entry = LogEntry & { readonly index: LogIndex; readonly reign: Reign };
 
-/** A command batch on its way into the log: opaque bytes, and the leader's stamp. */
+/** A batch of commands to append to the log: opaque bytes and the leader's timestamp. */
 export interface Proposal {
   /** Whole milliseconds since 1970. */
   readonly timeMs: number;
@@ -36,41 +31,42 @@ export interface Proposal {
   readonly payload: Uint8Array;
 }
 
-/** What a protocol is told once. All durations in milliseconds. */
+/** The options that a protocol starts with. All durations are in milliseconds. */
 export interface ProtocolOptions {
   readonly self: NodeId;
   /** The voters of the epoch, sorted; 1 to 31 of them, `self` included. */
   readonly members: readonly NodeId[];
-  /** A follower that hears no leader for a time drawn from [min, max) stands for election. */
+  /** A follower that hears from no leader for a random time in [min, max) starts an election. */
   readonly electionTimeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;
-  /** Upper bound for the payload bytes of one replication message (one larger entry still goes alone). */
+  /** The maximum payload bytes of one replication message. A single larger entry is sent on its own. */
   readonly appendBytesMax: number;
-  /** Replication messages under way to one peer before the leader waits for an answer. */
+  /** The maximum number of replication messages in flight to one peer. */
   readonly appendsInFlightMax: number;
-  /** Payload bytes that a leader holds uncommitted before it refuses proposals as overloaded. */
+  /** The uncommitted payload bytes that a leader may hold before it rejects proposals as overloaded. */
   readonly uncommittedBytesMax: number;
   /** Seeds the draw of election timeouts; differs between nodes and between restarts. */
   readonly seed: number;
   /**
-   * How long after a confirmed round was sent its leader may answer from its lease, in milliseconds of its
-   * own clock. So much shorter than the shortest election timeout as clocks may differ in rate. 0: no leases.
+   * How long a leader may answer reads from its lease after it has sent a round that was confirmed, measured on its own
+   * clock. It is shorter than the minimum election timeout by the factor by which clock rates may differ. 0 disables
+   * leases.
    */
   readonly leaseMs?: number;
   /**
-   * Acceptors whose acceptance chooses a value, where a protocol knows flexible quorums; more than none and at
-   * most all. Leaders are then elected by `members.length + 1 - acceptQuorum`. Default: a majority.
+   * For protocols with flexible quorums: how many acceptors must accept a value to choose it, from 1 to all members. An
+   * election then needs `members.length + 1 - acceptQuorum` votes. Default: a majority.
    */
   readonly acceptQuorum?: number;
   /**
-   * This node leads the first reign of the epoch without an election: the founding hard state, with which all
-   * members began, grants it. Only in the life that wrote the founding hard state: a restarted node has to
-   * win an election like any other, since it may have forgotten what it sent under that reign.
+   * This node leads the first reign of the epoch without an election, as granted by the founding hard state that all
+   * members start with. It is set only in the incarnation that wrote that hard state: a restarted node must win an
+   * election, because it may have forgotten what it sent in that reign.
    */
   readonly isAppointed?: boolean;
-  /** Whether an idle leader may fall silent; followers then rely on `peer-silent` to know that it is gone. */
+  /** Whether an idle leader may stop sending heartbeats. Followers then rely on `peer-silent` to detect its failure. */
   readonly quiesces?: boolean;
-  /** When this node stands for the first time if it hears no leader, in milliseconds from its start; default: drawn. */
+  /** How long after its start this node first campaigns if it hears from no leader. Default: a random timeout. */
   readonly firstTurnMs?: number;
 }
 
@@ -78,15 +74,15 @@ export interface ProtocolOptions {
 export interface Founding {
   /** As {@link ProtocolOptions.members}. */
   readonly members: readonly NodeId[];
-  /** Who leads the first reign. One of the members. */
+  /** The member that leads the first reign. */
   readonly appointed: NodeId;
   /** The log of the epoch begins after this index. */
   readonly base: LogIndex;
-  /** The highest reign heard of, for a member that comes later, with a snapshot; 0 for one of the first hour. */
+  /** The highest known reign, for a member that joins later with a snapshot; 0 for a founding member. */
   readonly reign: Reign;
 }
 
-/** What the node knew durably before it stopped. */
+/** The durable state that the node had when it stopped. */
 export interface RecoveredState {
   /** The protocol's own bytes, as last persisted; undefined on the first start. */
   readonly hardState: Uint8Array | undefined;
@@ -94,13 +90,13 @@ export interface RecoveredState {
   /** Above the snapshot, ascending. */
   readonly entries: readonly Entry[];
   /**
-   * If set, the entries up to here are committed, and in the state already. A protocol may begin with this commit index.
-   * If it emits them as `committed` all the same, they are passed over.
+   * If set, the entries up to this index are committed and already applied. A protocol may start with this commit
+   * index. If it emits these entries as `committed` anyway, they are skipped.
    */
   readonly appliedIndex?: LogIndex;
 }
 
-/** What a protocol is told, one after the other. */
+/** The inputs of a protocol, which it receives one at a time. */
 export type Input<Message> =
   /** Time has passed; given several times within a heartbeat. */
   | { readonly type: 'tick' }
@@ -110,17 +106,17 @@ export type Input<Message> =
   /** Every `persist` and `install` effect up to and including the one with this `mark` is durable. */
   | { readonly type: 'persisted'; readonly mark: number }
   /**
-   * A linearizable read wants to know from which index on it may be served. `read` is unique per node. With
-   * `mayUseLease` a leader that holds a lease answers at once; without one it asks its quorum as ever.
+   * Requests the index from which a linearizable read may be served. `read` is unique per node. With `mayUseLease`, a
+   * leader that holds a lease answers immediately; otherwise it confirms its leadership with a quorum.
    */
   | { readonly type: 'read'; readonly read: number; readonly mayUseLease?: boolean }
-  /** The thread of this peer has ended: a hint, which may hasten an election and never decides one. */
+  /** The thread of this peer has ended. This hint may speed up an election, but never decides one. */
   | { readonly type: 'peer-down'; readonly peer: NodeId }
-  /** The node of this peer has not been heard for an election timeout; told to protocols that fell silent. */
+  /** The peer's node has been silent for an election timeout. Quiesced protocols rely on this input. */
   | { readonly type: 'peer-silent'; readonly peer: NodeId }
   /**
-   * Hand the lead to `to`. Until that ends, with a `role` effect or `transfer-failed`, proposals are refused
-   * as `handing-over`. Ignored by whoever does not lead.
+   * Transfer leadership to `to`. Until the transfer ends with a `role` or `transfer-failed` effect, proposals are
+   * rejected as `handing-over`. A node that is not the leader ignores it.
    */
   | { readonly type: 'transfer'; readonly to: NodeId }
   /**
@@ -128,13 +124,14 @@ export type Input<Message> =
    * epoch elects its leader without regard to promises that were made to this one.
    */
   | { readonly type: 'seal' }
-  /** Tell the others now how far the log is committed, not with the next heartbeat. */
+  /** Send the commit index to the other members now instead of with the next heartbeat. */
   | { readonly type: 'announce' }
   /** A snapshot of this node's own state, up to `index`, is durable: the log up to it may be forgotten. */
   | { readonly type: 'compacted'; readonly index: LogIndex }
   /**
-   * A snapshot sent by `from`, who stood at `reign`, is durable here and may be installed. `leads`: it led under
-   * that reign; whoever has one may send it, so that a straggler is not left to the leader alone.
+   * A snapshot that `from` sent in `reign` is durable on this node and may be installed. `leads` says whether the
+   * sender was the leader of that reign. Any member that has a snapshot may send it, so that a lagging member does not
+   * depend on the leader alone.
    */
   | {
       readonly type: 'snapshot-received';
@@ -146,25 +143,25 @@ export type Input<Message> =
   /** The transfer asked for by a `send-snapshot` effect has ended; `delivered` false: try again later. */
   | { readonly type: 'snapshot-sent'; readonly to: NodeId; readonly delivered: boolean };
 
-/** `handing-over`: whoever leads next will take it, in a moment. */
+/** Why proposals were rejected. `handing-over` means that the next leader will accept them shortly. */
 export type RefusalReason = 'not-leader' | 'overloaded' | 'handing-over';
 
-/** A message and whom it is for. */
+/** A message and its recipient. */
 export interface Outgoing<Message> {
   readonly to: NodeId;
   readonly message: Message;
 }
 
-/** A learner has no vote: it takes over what the others have committed. */
+/** The role of a replica. A learner has no vote; it copies what the others have committed. */
 export type Role = 'follower' | 'candidate' | 'leader' | 'learner';
 
-/** What a protocol wants done, in the order in which it is pushed. Whoever steps it carries out all of it. */
+/** An action that a protocol requests. The caller of `step` must carry out all effects, in order. */
 export type Effect<Message> =
   /**
-   * Make durable, in this order: the hard state, the truncation, the entries. `thenSend` leaves only
-   * when this and every earlier `persist` is durable: the replies in it promise exactly that. With
-   * nothing to write it still waits for the earlier ones. Answered by a `persisted` input with `mark`,
-   * which grows by one with each `persist` and `install`.
+   * Make durable, in this order: the hard state, the truncation, the entries. The messages in `thenSend` are sent only
+   * when this and every earlier `persist` is durable, because they promise exactly that. An effect with nothing to
+   * write still waits for the earlier ones. It is answered by a `persisted` input with `mark`, which increases by one
+   * with each `persist` and `install`.
    */
   | {
       readonly type: 'persist';
@@ -174,26 +171,26 @@ export type Effect<Message> =
       readonly entries: readonly Entry[];
       readonly thenSend: readonly Outgoing<Message>[];
     }
-  /** Leaves at once: it promises nothing that is not durable already. */
+  /** Send immediately. The message must not promise anything that is not durable yet. */
   | { readonly type: 'send'; readonly to: NodeId; readonly message: Message }
-  /** The next entries, chosen for ever, in order and without a gap. Each index is emitted once per start. */
+  /** The next committed entries, in order and without gaps. Each index is emitted once per start. */
   | { readonly type: 'committed'; readonly entries: readonly Entry[] }
-  /** The proposals of the last `propose` stand at these indexes, not committed yet. */
+  /** The proposals of the last `propose` were appended at these indexes. They are not committed yet. */
   | { readonly type: 'accepted'; readonly first: LogIndex; readonly last: LogIndex }
   /** The proposals of the last `propose` were not appended. */
   | { readonly type: 'refused'; readonly reason: RefusalReason }
-  /** The lead could not be handed over: this node still has it, and takes proposals again. */
+  /** The leadership transfer has failed. This node is still the leader and accepts proposals again. */
   | { readonly type: 'transfer-failed'; readonly to: NodeId }
   /** The read may be served from a state that has applied at least `index`. */
   | { readonly type: 'read-ready'; readonly read: number; readonly index: LogIndex }
   | { readonly type: 'read-refused'; readonly read: number }
   /** Role, known leader or reign have changed. `leader` is undefined while none is known. */
   | { readonly type: 'role'; readonly role: Role; readonly leader: NodeId | undefined; readonly reign: Reign }
-  /** The peer needs entries that are forgotten here: send it the newest snapshot. Answered by `snapshot-sent`. */
+  /** The peer needs entries that were compacted: send it the newest snapshot. Answered by `snapshot-sent`. */
   | { readonly type: 'send-snapshot'; readonly to: NodeId }
   /**
-   * Put the received snapshot in place of the state: durably first, then in memory. With `discardsLog`
-   * the entries above it go too. Then as with `persist`.
+   * Replace the state with the received snapshot, first on disk and then in memory. With `discardsLog`, the entries
+   * after it are discarded too. `mark` and `thenSend` work as in `persist`.
    */
   | {
       readonly type: 'install';
@@ -203,7 +200,7 @@ export type Effect<Message> =
       readonly thenSend: readonly Outgoing<Message>[];
     };
 
-/** What anyone may ask of a running protocol, in neutral words. */
+/** The status of a running protocol, in neutral terms. */
 export interface ProtocolStatus {
   readonly role: Role;
   readonly leader: NodeId | undefined;
@@ -211,9 +208,9 @@ export interface ProtocolStatus {
   /** Highest index known to be chosen together with everything below it. */
   readonly commitIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** Everything up to here is forgotten in the log and held by a snapshot. */
+  /** The entries up to this index have been compacted into a snapshot. */
   readonly snapshotIndex: LogIndex;
-  /** Time alone changes nothing here until some other input comes, so ticks may be few. Default: false. */
+  /** Whether the protocol is quiesced: ticks change nothing until another input arrives. Default: false. */
   readonly rests?: boolean;
 }
 
@@ -228,23 +225,23 @@ export interface Protocol<State, Message> {
   /** Appends effects to `effects`. @param nowMs never smaller than in the step before */
   step(state: State, input: Input<Message>, nowMs: number, effects: Effect<Message>[]): void;
   status(state: State): ProtocolStatus;
-  /** The hard state that every member of an epoch begins with: it has granted the appointed its first reign. */
+  /** The hard state that every member of an epoch starts with. It grants the first reign to the appointed member. */
   foundingHardState(founding: Founding): Uint8Array;
   /**
-   * Committed entries from `from` on, without a gap, as many as the limits allow and one at least if there is
-   * one; undefined when the log has forgotten some of them. For members that learn without voting.
+   * Returns consecutive committed entries starting at `from`: as many as the limits allow, and at least one if any
+   * exists. Returns undefined if some of them were compacted. Learners catch up through this.
    */
   committedFrom(state: State, from: LogIndex, limits: PageLimits): readonly Entry[] | undefined;
   /** A positional array of MessagePack values. */
   encodeMessage(message: Message): readonly unknown[];
   decodeMessage(wire: unknown): Message;
-  /** What the safety checkers of the simulator compare between nodes and over time; never used to decide. */
+  /** The view that the simulator's safety checks compare between nodes and over time. It never affects a decision. */
   inspect(state: State): ProtocolInspection;
 }
 
-/** What a page of entries may hold; at least one entry if there is one. */
+/** The limits of a page of entries. A page holds at least one entry if any exists. */
 export interface PageLimits {
-  /** Payload bytes; a single larger entry still goes. */
+  /** The maximum payload bytes. A single larger entry is still returned. */
   readonly bytesMax: number;
   readonly entriesMax: number;
 }
@@ -252,8 +249,8 @@ export interface PageLimits {
 /** A view for checkers. */
 export interface ProtocolInspection extends ProtocolStatus {
   /**
-   * What the log holds above `index`, ascending; what the snapshot holds is not in it. A function,
-   * because checkers look after every step and mostly at the end. Only good until the next step.
+   * The log entries after `index` in ascending order, without those in the snapshot. It is a function because the
+   * checks run after every step and mostly need only the end of the log. The result is valid until the next step.
    */
   entriesAbove(index: LogIndex): readonly Entry[];
   /** The promise or vote that binds this node: reign, and for whom if the protocol knows. */

@@ -1,46 +1,62 @@
 /**
- * The state machine that an app supplies: what is replicated.
+ * The state machine that an app supplies for replication.
  *
- * Every replica feeds the same commands in the same order to its own instance, so `apply` must be a
- * function of the command, the context and the state alone: no clock, no randomness, no I/O. What it
- * needs of time and chance, the context gives, the same on every replica.
+ * Every replica applies the same commands in the same order to its own instance, so `apply` must depend only on the
+ * command, the context and the state: no clock, no randomness, no I/O. The context provides a time and random numbers
+ * that are the same on every replica.
  */
 import { CodedError, invariant, optionInvalid, type Random, seededRandom } from '@quorate/core';
 
-/** What `wake` may know and do. The object is reused: read it during the call only. */
+/** The context passed to `wake`. The object is reused, so read it only during the call. */
 export interface WakeContext {
   /**
-   * Whole milliseconds for deadlines of leases; no date. It never goes back, never runs ahead of the leaders' monotonic
-   * clocks, and stands still while there is no leader. It may also stand still while `wakeAtMs` names no time, and
-   * always does for a machine without `wake`.
+   * The clock for lease deadlines, in whole milliseconds. It is not a date. It never goes backwards, never runs ahead
+   * of the leaders' monotonic clocks, and pauses while there is no leader. It may also pause while `wakeAtMs` returns
+   * no time, and never advances for a machine without `wake`.
    */
   readonly leaseTimeMs: number;
-  /** Has the queries asked again that wait for this topic: see {@link NotYet}. */
+  /** Re-evaluates the queries that are waiting for this topic. See {@link NotYet}. */
   notify(topic: string): void;
 }
 
-/** What `apply` may know besides the command. The object is reused: read it during the call only. */
+/** The context passed to `apply`. The object is reused, so read it only during the call. */
 export interface ApplyContext {
-  /** Commands applied so far, this one included; grows by one with each, over restarts and epochs too. */
+  /** The number of commands applied so far, including this one. It continues across restarts and epochs. */
   readonly position: number;
-  /** Milliseconds since 1970 as stamped by the leader that proposed the command; never goes back. */
+  /** Milliseconds since 1970, as stamped by the leader that proposed the command. It never goes backwards. */
   readonly timeMs: number;
-  /** A float in [0, 1), drawn from a stream that `position` seeds: equal on every replica. */
+  /** Returns a number in [0, 1) from a generator seeded with `position`, so it is the same on every replica. */
   random(): number;
 }
 
-/** All that a replica gives to `apply`. A test of a machine that needs no more may give it an {@link ApplyContext}. */
+/**
+ * The full context that a replica passes to `apply`. A unit test may pass just an {@link ApplyContext} if the machine
+ * needs no more.
+ */
 export interface CommandContext extends ApplyContext, WakeContext {}
 
 /** What a query waits for: one topic, or every topic that begins with a prefix. */
 export type Topic = string | { readonly prefix: string };
 
-/** A mark and not the class, of which a bundle may hold a second copy. */
+/** A symbol is tested instead of the class, because a bundle may contain a second copy of the class. */
 const notYetMark: unique symbol = Symbol.for('quorate.not-yet');
 
 /**
- * What `query` returns while it has no answer. A caller that said `{ wait: true }` goes on waiting, and the query is asked
- * again after `apply` or `wake` has notified one of the topics.
+ * Returned by `query` when it has no answer yet. A caller that passed `{ wait: true }` keeps waiting, and the query is
+ * evaluated again after `apply` or `wake` has notified one of the topics.
+ *
+ * @example
+ * ```ts
+ * const results = new Map<string, number>();
+ * return {
+ *   apply({ job, result }, context) {
+ *     results.set(job, result);
+ *     context.notify(job);
+ *   },
+ *   query: (job) => results.get(job) ?? new NotYet(job),
+ *   // snapshot and restore as usual
+ * };
+ * ```
  */
 export class NotYet {
   readonly [notYetMark] = true;
@@ -61,85 +77,92 @@ export function isNotYet(answer: unknown): answer is NotYet {
 }
 
 /**
- * A snapshot too large for one value: bytes in order, the state as of the call. `snapshot` may be a generator, or give one.
- * Commands wait until all parts are drawn, for a hundred election timeouts at most (30 s by default): what takes longer,
- * and is overtaken by a command, is not saved. For a `SnapshotMap` no command waits.
+ * A snapshot that is too large for one value: a sequence of byte chunks that holds the state as of the call. `snapshot`
+ * may be a generator or return one. Commands wait until all chunks have been read, for at most 100 election timeouts
+ * (30 s by default). A snapshot that takes longer is discarded if a command is applied before it ends. With a
+ * `SnapshotMap`, commands do not wait.
  */
 export type SnapshotBytes = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /**
- * The instance inside one replica. Commands, results, queries and answers are MessagePack values: null,
- * booleans, numbers, strings, `Uint8Array`s, arrays and plain objects. `undefined` arrives as `null`.
+ * The instance of a state machine inside one replica. Commands, results, queries and answers are MessagePack values:
+ * null, booleans, numbers, strings, `Uint8Array`s, arrays and plain objects. `undefined` arrives as `null`.
  */
 export interface StateMachine<Command, Query, Result, Answer, Context = ApplyContext> {
   /**
-   * Applies one command, and returns its result: one that is async is refused. A throw is a result: the proposer gets
-   * `ERR_COMMAND_FAILED`, every replica goes on. The `code` of what was thrown, and its `details` up to 16 KiB as far as
-   * MessagePack can carry them, stand in the `details` of that error.
+   * Applies one command and returns its result. It must be synchronous; an async function is rejected. If it throws,
+   * the caller gets `ERR_COMMAND_FAILED` and every replica continues. The `details` of that error contain the `code` of
+   * the thrown error, and up to 16 KiB of its `details`, as far as MessagePack can encode them.
    */
   apply(command: Command, context: Context): Result;
   /**
-   * Answers without changing anything, or returns a {@link NotYet}. A throw gives the asker `ERR_COMMAND_FAILED`, as with
-   * `apply`.
+   * Answers a query without changing the state, or returns a {@link NotYet}. If it throws, the caller gets
+   * `ERR_COMMAND_FAILED`, as with `apply`.
    */
   query(query: Query): Answer;
   /**
-   * The lease time at which `wake` is to be called; undefined for never. It depends on the state alone and changes nothing.
-   * Called for every log entry, so it has to be cheap.
+   * Returns the lease time at which `wake` should be called, or undefined for never. It must depend only on the state
+   * and must not change it. It is called for every log entry, so keep it cheap.
    */
   wakeAtMs?(): number | undefined;
   /**
-   * Does what is due, as deterministically as `apply`. Called on every replica at the same place of the log, before the
-   * commands of the first entry whose lease time has reached `wakeAtMs`. If no command comes, the leader makes such an entry.
+   * Handles the deadlines that are due. It must be deterministic, like `apply`. Every replica calls it at the same
+   * position in the log: before the commands of the first entry whose lease time has reached `wakeAtMs`. If no command
+   * arrives, the leader appends such an entry.
    */
   wake?(context: WakeContext): void;
   /**
-   * The state as of now: a MessagePack value, encoded before the next command is applied, or bytes. What would not come
-   * back as it was is not saved: `undefined` for the whole, an array with holes, a getter, an object of a class or without
-   * a prototype. Then the log is kept, and a `warning` names the place. A `Buffer` comes back as a `Uint8Array`, -0 as 0,
-   * and an object that stands in two places as two. The log is also kept if the snapshot is `null`, or does not bring
-   * the state back on a second instance.
+   * Returns the current state, either as a MessagePack value, which is encoded before the next command is applied, or
+   * as {@link SnapshotBytes}.
+   *
+   * A value that could not be restored unchanged is not saved: `undefined` as the whole snapshot, a sparse array, a
+   * getter, a class instance or an object without a prototype. In that case the log is kept, and a `warning` event
+   * names the path of the value. The log is also kept if the snapshot is `null`, or does not reproduce the state on a
+   * second instance.
+   *
+   * A `Buffer` is restored as a `Uint8Array`, -0 as 0, and an object that is referenced twice as two objects.
    */
   snapshot(): unknown | SnapshotBytes;
-  /** Replaces the state by what `snapshot` gave: the value, or the bytes as an async iterable. */
+  /** Replaces the state with what `snapshot` returned: the value, or the bytes as an async iterable. */
   restore(saved: unknown): void | Promise<void>;
   /**
-   * What this state comes down to, in a few bytes: equal for equal states, and most likely different for
-   * different ones. Replicas compare it, so that one whose state differs is stopped with
-   * `ERR_STATE_DIVERGED` though its results agree; without it they compare results alone. Called between
-   * two commands, with each sync of the log, and before the first command: keep it up to date in `apply` rather
-   * than walk the state here. A throw counts as a value, by its text.
+   * Returns a short checksum of the state: equal for equal states, and very likely different otherwise. Replicas
+   * compare it, so a replica whose state has diverged stops with `ERR_STATE_DIVERGED` even if its results agree.
+   * Without it, they compare only results.
+   *
+   * It is called before the first command, and between commands with each sync of the log, so update it incrementally
+   * in `apply` instead of traversing the state here. If it throws, the error message is used as the digest.
    */
   digest?(): Digest;
   /**
-   * For a machine that gives out numbers of its own, such as ids or fencing tokens. In a cluster that was restored from a
-   * backup it is called on a new state, on the state of the backup and after each `migrate`, before any command: all
-   * later numbers have to be above `floor`. A counter that is higher already has to stay. `context.position` is above
-   * `floor` in any case.
+   * Implement this if the machine issues its own numbers, such as ids or fencing tokens. In a cluster that was restored
+   * from a backup, it is called before any command: on a new state, on the state of the backup, and after each
+   * `migrate`. All numbers issued afterwards must be above `floor`. A counter that is already higher must keep its
+   * value. `context.position` is always above `floor`.
    */
   countFrom?(floor: number): void;
 }
 
-/** A state in a few bytes: what `digest` may give. */
+/** A short checksum of a state, as returned by `digest`. */
 export type Digest = number | string | Uint8Array;
 
-/** What a state machine says of itself. */
+/** The options of {@link defineStateMachine}. */
 export interface StateMachineOptions {
-  /** Grows when `apply` or the snapshot's form changes. Data of an earlier version needs `previous`. */
+  /** Increase it when `apply` or the snapshot format changes. Data of an earlier version requires `previous`. */
   readonly version: number;
-  /** The definition of the version before, as it was released. It applies the entries that were written under it. */
+  /** The definition of the previous version, as it was released. It applies the entries written under that version. */
   readonly previous?: StateMachineDefinition | undefined;
   /**
-   * Turns what `snapshot` of `previous` gave into what `restore` of this version takes: a copy of the value, or the bytes
-   * as an async iterable. It may be async, and may return whatever `snapshot` may. Every replica runs it, so it has to be
-   * as deterministic as `apply`. Without it the state is taken over as it is.
+   * Converts a snapshot of `previous` into one that `restore` of this version accepts. It receives a copy of the value,
+   * or the bytes as an async iterable. It may be async, and may return anything that `snapshot` may. Every replica runs
+   * it, so it must be deterministic, like `apply`. By default the snapshot is passed on unchanged.
    */
   migrate?(saved: unknown): unknown;
 }
 
 const definitionMark = 'quorate.state-machine';
 
-/** A state machine as a module exports it. Made by {@link defineStateMachine} only. */
+/** The default export of a state machine module. Create it with {@link defineStateMachine}. */
 export interface StateMachineDefinition<
   Command = unknown,
   Query = unknown,
@@ -148,18 +171,33 @@ export interface StateMachineDefinition<
 > {
   readonly kind: typeof definitionMark;
   readonly version: number;
-  /** These two as in {@link StateMachineOptions}. */
+  /** See {@link StateMachineOptions} for `previous` and `migrate`. */
   readonly previous?: StateMachineDefinition;
   readonly migrate?: (saved: unknown) => unknown;
   create(): StateMachine<Command, Query, Result, Answer>;
 }
 
 /**
- * Makes the default export of a state machine's module.
+ * Defines a state machine. Use the result as the default export of a module.
  *
- * @param options `version`: a whole number >= 1; `previous` and `migrate` for data of an earlier one
- * @param create called inside the worker of each replica: at its start, and again to try a migration or a snapshot
+ * @param options `version` is an integer >= 1; `previous` and `migrate` handle the data of an earlier version
+ * @param create called in the worker thread of each replica: at startup, and again to test a migration or a snapshot
  * @throws CodedError `ERR_OPTION_INVALID`
+ *
+ * @example
+ * ```ts
+ * export default defineStateMachine<number, null, number>({ version: 1 }, () => {
+ *   let total = 0;
+ *   return {
+ *     apply: (amount) => (total += amount),
+ *     query: () => total,
+ *     snapshot: () => total,
+ *     restore(saved) {
+ *       total = saved as number;
+ *     },
+ *   };
+ * });
+ * ```
  */
 export function defineStateMachine<Command, Query = never, Result = void, Answer = Result>(
   options: StateMachineOptions,
@@ -209,23 +247,23 @@ export function asStateMachineDefinition(exported: unknown, source: string): Sta
   );
 }
 
-/** The types that a definition was made with. */
+/** The command type of a definition. */
 export type CommandOf<D> =
   D extends StateMachineDefinition<infer C, infer _Q, infer _R, infer _A> ? C : never;
-/** The queries of a definition. */
+/** The query type of a definition. */
 export type QueryOf<D> = D extends StateMachineDefinition<infer _C, infer Q, infer _R, infer _A> ? Q : never;
 /** What `apply` returns. */
 export type ResultOf<D> = D extends StateMachineDefinition<infer _C, infer _Q, infer R, infer _A> ? R : never;
 /** What `query` returns. */
 export type AnswerOf<D> = D extends StateMachineDefinition<infer _C, infer _Q, infer _R, infer A> ? A : never;
 
-/** Who is told that answers may have changed. */
+/** Is notified when the answers to waiting queries may have changed. */
 export interface TopicListener {
   notify(topic: string): void;
   notifyAll(): void;
 }
 
-/** The one context object of a replica, moved on from command to command. */
+/** The single context object of a replica, which is advanced for each command. */
 export class ReplicaApplyContext implements CommandContext {
   position = 0;
   timeMs = 0;

@@ -13,9 +13,9 @@ export const partBytesMax = 256 * 1024;
 export type BackupRequest =
   /** From now on the service actors keep their files. */
   | readonly ['begin']
-  /** The node leads these groups. Answered with their applied indexes, when nothing is under way in them any more. */
+  /** The node leads these groups. Answered with their applied indexes, when nothing is in progress in them any more. */
   | readonly ['hold', groups: readonly number[]]
-  /** Takes the snapshots of the held groups, and lets them go on. Answered with a `TakenGroup` for each. */
+  /** Takes the snapshots of the held groups, and lets them continue. Answered with a `TakenGroup` for each. */
   | readonly ['take']
   /** Answered with a `Part` of a group's snapshot, or of the service actors' files; null after the last. */
   | readonly ['read', stream: number | 'files', part: number]

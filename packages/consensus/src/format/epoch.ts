@@ -2,7 +2,7 @@
  * An epoch: one algorithm, one set of members, and the part of the log that they decide.
  *
  * A STOP command ends an epoch and names the next. It is an entry like any other, so a quorum of the members whose epoch it
- * ends decides it. Entries after it are never applied. The next epoch goes on from the index of the STOP, with its own
+ * ends decides it. Entries after it are never applied. The next epoch continues from the index of the STOP, with its own
  * protocol and members. That is how the algorithm, the members, or both are changed. [StoppablePaxos], [Reconfiguring]
  *
  * Each rule of the change is a function here. The epoch record is what a replica writes to its log about its epoch.
@@ -119,7 +119,7 @@ export function endsEpoch(present: Epoch, stop: NextEpoch): boolean {
 
 /**
  * Whether an applied entry is the last of its epoch. Entries after it may be committed too, but no replica applies them, and
- * their clients have to propose them anew. [StoppablePaxos]
+ * their clients have to propose them again. [StoppablePaxos]
  */
 export function isLastOfEpoch(applied: { readonly type: string }): boolean {
   return applied.type === 'sealed';
@@ -142,8 +142,8 @@ export function epochAfter(present: Epoch, stop: NextEpoch, index: LogIndex): Ep
 /**
  * A member votes if it is on the disk that the epoch names. Any other node learns.
  *
- * The disks of the first members are not known. If such a node has voted before, it goes on voting, since its promises are
- * on its disk. If it has only learned, it goes on learning: it may have replaced, with a blank disk, a member that has
+ * The disks of the first members are not known. If such a node has voted before, it keeps voting, since its promises are
+ * on its disk. If it has only learned, it keeps learning: it may have replaced, with a blank disk, a member that has
  * voted in this epoch.
  */
 export function votingRoleIn(
@@ -181,7 +181,7 @@ export function hasToSpeakFirst(epoch: Epoch, { role, lastIndex }: ProtocolStatu
   return role === 'leader' && epoch.number > 1 && lastIndex === epoch.base;
 }
 
-/** The present leader, if it stays a member: its clients need not change. Else another old member, else any. */
+/** The current leader, if it stays a member: its clients need not change. Else another old member, else any. */
 export function designateLeader(
   members: readonly NodeId[],
   candidates: { readonly leader: NodeId; readonly formerMembers: readonly NodeId[] },
@@ -208,7 +208,7 @@ export function leastCounted(
   return [...candidates].sort((one, other) => (counts.get(one) ?? 0) - (counts.get(other) ?? 0))[0];
 }
 
-/** An earlier epoch whose entries are still needed to rebuild the state. Its STOP stands at `end`. */
+/** An earlier epoch whose entries are still needed to rebuild the state. Its STOP is at `end`. */
 export interface EpochStretch {
   readonly epoch: number;
   readonly end: LogIndex;
@@ -216,12 +216,12 @@ export interface EpochStretch {
 
 /**
  * What a replica has durably written about the epoch that it is in. It is the first record that a replica writes, and it
- * is written anew whenever the replica enters an epoch. After a restart it counts, and not what the options say.
+ * is rewritten whenever the replica enters an epoch. After a restart it counts, and not what the options say.
  */
 export interface EpochRecord {
   readonly epoch: Epoch;
   readonly votingRole: VotingRole;
-  /** Ascending; empty once a snapshot of the present epoch is durable. */
+  /** Ascending; empty once a snapshot of the current epoch is durable. */
   readonly previousEpochs: readonly EpochStretch[];
   /** The version of the state machine with which the group began: a blank state applies the log under it. */
   readonly machineVersion: number;

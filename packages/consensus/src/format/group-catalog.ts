@@ -11,7 +11,7 @@ import { groupsMax, namedGroupsMax } from './tuning.ts';
 /** What a client says of a group that it wants. */
 export interface WantedGroup {
   readonly name: string;
-  /** Stands for the module of the state machine; each process resolves it by itself. */
+  /** Stands for the module of the state machine; each process resolves it independently. */
   readonly key: string;
   /** Of the state machine. */
   readonly version: number;

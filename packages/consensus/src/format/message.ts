@@ -4,24 +4,25 @@ import { text } from '@quorate/core';
 import type { LogIndex, Reign, Role } from '../protocol.ts';
 import type { NamedGroup, Placed } from './group-catalog.ts';
 
-/**
- * The consistency levels of a query, from the strongest to the weakest. What each promises: see {@link
- * Consistency}.
- */
+/** The consistency levels of a query, from the strongest to the weakest. See {@link Consistency}. */
 export const consistencies = ['linearizable', 'lease', 'session', 'eventual'] as const;
 /**
- * How much a query has to see. `linearizable`: everything acknowledged to anyone before the call. `lease`: the
- * same, as long as clocks differ in rate by less than `clockRateRatioMax`; without a lease it is asked as
- * `linearizable`. `session`: everything that its session has seen or done. `eventual`: some state of the past.
+ * Which writes a query is guaranteed to see.
+ *
+ * - `linearizable`: every write that was acknowledged to any client before the call.
+ * - `lease`: the same, as long as clock rates differ by less than `clockRateRatioMax`. Without a lease, the query is
+ * served as `linearizable`.
+ * - `session`: everything that its session has written or seen.
+ * - `eventual`: some earlier state.
  */
 export type Consistency = (typeof consistencies)[number];
 
-/** A client asks a query that waits anew after this time, since the answer may have been lost. */
+/** A client resends a waiting query after this time, because the answer may have been lost. */
 export const waitRenewalMs = 10_000;
 
 /** The epoch that a client wants. It is described completely, so that a repeated request changes nothing more. */
 export interface EpochChange {
-  /** The number of the epoch that is to be changed. If another change came first, this one is refused. */
+  /** The number of the epoch that is to be changed. If another change came first, this one is rejected. */
   readonly fromEpoch: number;
   readonly algorithm: string;
   readonly acceptQuorum: number | undefined;
@@ -31,14 +32,17 @@ export interface EpochChange {
   readonly renewed: readonly NodeId[];
   /** The disks of the nodes, as far as they are known: a joining node gets its vote on no other one. */
   readonly disks?: ReadonlyMap<NodeId, string> | undefined;
-  /** The member that is to lead first. Default: the present leader, if it stays. */
+  /** The member that is to lead first. Default: the current leader, if it stays. */
   readonly leader?: NodeId | undefined;
 }
 
 /** A member of the cluster, as the leader of group 0 sees it. */
 export interface MemberStatus {
   readonly name: string;
-  /** 0 while it takes part; else how long it has been dead, hung, cut off from the majority or with a failed disk. */
+  /**
+   * 0 while it takes part. Otherwise, how long it has been down, hung, cut off from the majority or without a working
+   * disk.
+   */
   readonly silentForMs: number;
 }
 
@@ -76,7 +80,7 @@ export type ReplicaMessage =
   | {
       readonly type: 'state-hash';
       readonly group: number;
-      /** Where the sender stands: the entry at `index` was committed no later. */
+      /** The sender's epoch and reign: the entry at `index` was committed no later. */
       readonly epoch: number;
       readonly reign: Reign;
       readonly index: LogIndex;
@@ -131,7 +135,7 @@ export type ReplicaMessage =
       readonly waits?: boolean;
       readonly version?: number | undefined;
     }
-  /** Nobody waits for the answer to the request with the number `read` any more. */
+  /** The client no longer waits for the answer to the request with the number `read`. */
   | { readonly type: 'cancel-read'; readonly read: number }
   /** From now on the sender gets the status after every change of role, and now and then. */
   | { readonly type: 'watch-status' };

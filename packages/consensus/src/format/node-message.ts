@@ -27,7 +27,7 @@ export interface NodeArgument {
   readonly countFrom?: number | undefined;
   /** The epoch in which a blank node begins. */
   readonly epoch: FirstEpoch;
-  /** For a node without a vote: the present epochs of the groups, as far as they are known. */
+  /** For a node without a vote: the current epochs of the groups, as far as they are known. */
   readonly joins: ReadonlyMap<number, FirstEpoch> | undefined;
   readonly tuning: ReplicaTuning;
 }
@@ -46,7 +46,7 @@ export interface OperationMetrics {
   readonly totalMs: number;
   /** Over the last ten seconds. */
   readonly perSecond: number;
-  /** Over the last ten seconds; 0 if there was no operation. A percentile is at most a tenth too high. */
+  /** Over the last ten seconds; 0 if there was no operation. A percentile is at most 10% too high. */
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly max: number };
 }
 
@@ -56,14 +56,14 @@ export type MachineMessage =
   | { readonly type: 'try-machine'; readonly module: string }
   | { readonly type: 'supply-machine'; readonly key: string; readonly module: string };
 
-/** The numbers of one node, over all of its groups. Totals begin anew when its thread does. */
+/** The metrics of one node, over all of its groups. Totals are reset when its thread restarts. */
 export interface NodeMetrics {
   readonly replicas: number;
   /** Replicas that lead their group. */
   readonly leaders: number;
-  /** Replicas that have stopped for good. */
+  /** Replicas that have stopped permanently. */
   readonly failedReplicas: number;
-  /** Commands in the states of its replicas, from all clients and all earlier runs; after a restore, those since. */
+  /** Commands applied by its replicas, from all clients and all earlier runs; after a restore, only those since. */
   readonly appliedCommands: number;
   /** Messages that wait for its replicas. */
   readonly mailboxDepth: number;
@@ -71,7 +71,7 @@ export interface NodeMetrics {
   readonly unappliedBytes: number;
   /** Appended to the log, and not durable yet. */
   readonly unsyncedBytes: number;
-  /** How long the write under way has taken so far; 0 if there is none. */
+  /** How long the write in progress has taken so far; 0 if there is none. */
   readonly syncingForMs: number;
   /** The writes to the log, each with its `fdatasync`. */
   readonly syncs: OperationMetrics;

@@ -68,7 +68,7 @@ const partBytes = 4 * 2 ** 20;
 const resultLimits = { ...valueLimits, bytesMax: outcomesBytesMax };
 
 /**
- * Runs each item by itself: what one throws is its outcome, and the next goes on.
+ * Runs each item separately: what one throws is its outcome, and the next continues.
  * @param isEnough told each value; the items behind it are left out
  */
 function runAll(
@@ -144,7 +144,7 @@ export type Applied =
   /** Another client has opened a session of this name since. */
   | { readonly type: 'open-refused'; readonly nonce: string }
   | { readonly type: 'closed'; readonly session: number }
-  /** The epoch ends here; `next` goes on after this entry, and no later entry of this epoch is ever applied. */
+  /** The epoch ends here; `next` continues after this entry, and no later entry of this epoch is ever applied. */
   | { readonly type: 'sealed'; readonly nonce: string; readonly next: Epoch }
   /** A no-op, or bytes that are no valid payload: nothing changed, on any replica. */
   | { readonly type: 'nothing' };

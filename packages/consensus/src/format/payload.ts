@@ -14,7 +14,7 @@
  * begun: | kind=4 u8 |
  * close: | kind=5 u8 | MessagePack [session] |
  * stamp: | kind=6 u8 | reign f64 | lease time f64 | a client's payload, or nothing |
- * group: | kind=7 u8 | MessagePack [[name, key, version], the present epoch; null until the leader has filled it in] |
+ * group: | kind=7 u8 | MessagePack [[name, key, version], the current epoch; null until the leader has filled it in] |
  *        a placed group has its members as a third field
  * place: | kind=8 u8 | MessagePack [name, number, established epoch] |
  * drop:  | kind=9 u8 | MessagePack [name, number] |
@@ -115,12 +115,12 @@ export function encodeOpen(name: string | undefined, nonce: string, isHashed = f
   return withKind(kindOpen, [name ?? null, nonce, ...(isHashed ? [true] : [])]);
 }
 
-/** Closes a session: batches of it that arrive later are refused. */
+/** Closes a session: batches of it that arrive later are rejected. */
 export function encodeClose(session: number): Uint8Array {
   return withKind(kindClose, [session]);
 }
 
-/** The command that ends the present epoch and begins `next`. */
+/** The command that ends the current epoch and begins `next`. */
 export function encodeStop(next: NextEpoch, nonce: string): Uint8Array {
   // A STOP that no replica can decode would be committed without ending the epoch, and its leader would wait for ever.
   invariant(nonce.length <= nonceLengthMax, 'a STOP can be read by those who apply it');
@@ -312,7 +312,7 @@ function decodeBare(payload: Uint8Array): Payload {
     case kindRemoveGroup:
       return { type: 'remove-group', ...readRemoveGroup(payload) };
     case kindBegun:
-      if (payload.byteLength !== 1) throw malformed('that an epoch has begun is said in one byte');
+      if (payload.byteLength !== 1) throw malformed('the entry that begins an epoch must be one byte long');
       return { type: 'begun' };
     default:
       throw malformed(`unknown kind ${payload[0]}`);

@@ -1,6 +1,6 @@
 /** The timeouts and sizes that can be set for a replica, and their defaults. */
 
-/** Durations in milliseconds, sizes in bytes. */
+/** The timeouts and size limits of a replica. Durations are in milliseconds, and sizes in bytes. */
 export interface ReplicaTuning {
   readonly electionTimeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;
@@ -8,7 +8,7 @@ export interface ReplicaTuning {
   readonly peerDownHints: boolean;
   readonly appendBytesMax: number;
   readonly appendsInFlightMax: number;
-  /** Payload bytes that may wait to be proposed, to be committed, and to be applied: as many for each. */
+  /** The payload bytes that may wait to be proposed, to be committed, and to be applied. Each stage has this limit. */
   readonly uncommittedBytesMax: number;
   /** Payload bytes applied between two snapshots. */
   readonly snapshotEveryBytes: number;
@@ -33,5 +33,5 @@ export const defaultTuning: ReplicaTuning = {
 /** The limit of the option `groups`. */
 export const groupsMax = 4_096;
 
-/** As many named groups as a cluster may have beside those. */
+/** The maximum number of named groups in a cluster, in addition to the numbered ones. */
 export const namedGroupsMax = 4_096;

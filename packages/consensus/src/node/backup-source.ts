@@ -39,7 +39,7 @@ export interface BackupSourceParts {
   readonly waitMsMax: number;
 }
 
-/** How often a hold looks whether the entries that were under way are applied. */
+/** How often a hold looks whether the entries that were in flight are applied. */
 const lookEveryMs = 1;
 
 export class BackupSource {
@@ -73,7 +73,7 @@ export class BackupSource {
     if (request[0] === 'begin' && !this.#attempts.has(id))
       this.#attempts.set(id, { attempt: new Attempt(this.#parts) });
     const open = this.#attempts.get(id);
-    if (open === undefined) throw tryAgain(`${this.#parts.node} has restarted, or has given the backup up`);
+    if (open === undefined) throw tryAgain(`${this.#parts.node} has restarted, or has abandoned the backup`);
     open.expiry?.cancel();
     open.expiry = this.#parts.timers.after(abandonedAfterMs, () => void this.#end(id));
     switch (request[0]) {
@@ -102,7 +102,7 @@ export class BackupSource {
 class Attempt {
   readonly #parts: BackupSourceParts;
   readonly #streams = new Map<number | 'files', PartStream>();
-  /** What lets each held group go on; empty when nothing is held. */
+  /** What lets each held group continue; empty when nothing is held. */
   readonly #resumes: (() => void)[] = [];
   #holdTimer: Timer | undefined;
   #indexes: Promise<readonly LogIndex[]> | undefined;
@@ -119,7 +119,7 @@ class Attempt {
     return this.#indexes;
   }
 
-  /** All in one turn: a large state may take longer than the hold lasts, and the other groups must not go on meanwhile. */
+  /** All in one turn: a large state may take longer than the hold lasts, and no group may resume meanwhile. */
   take(): readonly unknown[] {
     try {
       this.#taken ??= this.#noted.map(({ opened, index }) => this.#take(opened, index));
@@ -164,7 +164,7 @@ class Attempt {
   #take({ group, replica, state, foundingVersion }: OpenedReplica, index: LogIndex): unknown {
     const { clock, waitMsMax } = this.#parts;
     if (state.appliedIndex !== index || !replica.applyQueue.isReadable)
-      throw tryAgain(`group ${group} went on before its snapshot was taken`);
+      throw tryAgain(`group ${group} resumed before its snapshot was taken`);
     const chunks = state.trials.take({
       clock,
       draw(take) {

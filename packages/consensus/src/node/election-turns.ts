@@ -1,8 +1,8 @@
 /**
  * Limits how many groups of a node elect a leader at the same time.
  *
- * With some hundred elections under way on every node, votes arrive later than the candidates wait for them, all of
- * them stand again, and no group ever gets a leader. So only a few replicas without a leader are given time to find
+ * With some hundred elections in progress on every node, votes arrive later than the candidates wait for them, all of
+ * them campaign again, and no group ever gets a leader. So only a few replicas without a leader are given time to find
  * one, and others when these are done.
  */
 

@@ -2,14 +2,14 @@
  * The failure detector of a node: which other nodes it has not heard for an election timeout. All groups of the node
  * share it, so that the leader of an idle group need not send heartbeats.
  *
- * Every message from a node shows that it lives, and a node that has nothing else to send sends an `AliveMessage`.
- * A node that was itself suspended for a while has heard nobody, which says nothing about the others.
+ * Every message from a node shows that it is alive, and a node that has nothing else to send sends an `AliveMessage`.
+ * A node that was itself suspended for a while has heard no peer, which says nothing about the others.
  */
 import { integer, list, type NodeId, text, tuple } from '@quorate/core';
 import { groupsMax, namedGroupsMax } from '../format/tuning.ts';
 
 export interface FailureDetectorOptions {
-  /** How often a node says that it lives, and how often this one looks. */
+  /** How often a node says that it is alive, and how often this one looks. */
   readonly speaksEveryMs: number;
   /** How long a node may say nothing. */
   readonly silentAfterMs: number;
@@ -99,7 +99,7 @@ export class FailureDetector {
 export interface AliveMessage {
   /** Another number after each start of the node. A node that has restarted leads none of the groups that it led before. */
   readonly life: number;
-  /** Groups whose replica has stopped for good. */
+  /** Groups whose replica has stopped permanently. */
   readonly failedGroups: readonly number[];
   /** The nodes that the sender does not hear; itself among them if its disk has failed or hangs. */
   readonly unheard?: readonly NodeId[];

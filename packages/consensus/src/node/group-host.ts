@@ -119,7 +119,7 @@ export class GroupHost {
         const node = nodeOf(from);
         if (node !== this.#parts.node && replica.run.isMember(node)) {
           this.peerWatch.heard(node, this.#parts.clock.nowMs());
-          // The message may ask for a vote because the leader is silent. So check that first, or the vote is refused.
+          // The message may ask for a vote because the leader is silent. So check that first, or the vote is rejected.
           if (!this.#active.has(replica)) this.peerWatch.findSilent(this.#parts.tuning.heartbeatMs / 5);
         }
         if (!asksForMembers(wire)) this.#wake(replica);
@@ -215,7 +215,7 @@ export class GroupHost {
   }
 
   /**
-   * A group may have quiesced while a node was silent, and that node may lack entries or even the present epoch. So the
+   * A group may have quiesced while a node was silent, and that node may lack entries or even the current epoch. So the
    * leader of each quiesced group sends a heartbeat to all.
    */
   #peerBack(): void {

@@ -139,7 +139,7 @@ export class NamedReplicas {
     const epoch: Epoch = { ...firstEpoch, base: 0 as LogIndex };
     const before = roleWithoutNamedDisk(node, first.replica.run);
     const role = votingRoleIn(epoch, { node, diskId: shared.store.diskId, before });
-    // A learner begins in the present epoch if that is known, because the first members may all have left.
+    // A learner begins in the current epoch if that is known, because the first members may all have left.
     return firstEpochRecord(
       role === 'learner' ? (placement ?? joins?.get(number) ?? epoch) : epoch,
       role,

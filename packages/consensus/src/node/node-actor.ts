@@ -32,8 +32,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   // it ended the thread, the same command would end one replica after the other.
   const protocolCode = new ProtocolCode();
   outliveUnhandledRejections(
-    (error) =>
-      context.log.error('an error was thrown, or a promise rejected, and nobody handled it', { error }),
+    (error) => context.log.error('uncaught exception or unhandled promise rejection', { error }),
     (broken) => protocolCode.hasThrown(broken),
     (error) => protocolCode.isInterruptedBy(error),
   );

@@ -18,7 +18,7 @@ export interface NodeStoreOptions {
   readonly segmentBytes: number;
   readonly clock: Clock;
   readonly random: Random;
-  /** The log has failed for good: nothing that waits for it will ever be durable. */
+  /** The log has failed permanently: nothing that waits for it will ever be durable. */
   readonly onFailure: (error: unknown) => void;
   /** The log waits until the disk has room for more. */
   readonly onFull?: (error: CodedError) => void;
@@ -73,7 +73,7 @@ export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStor
   }
 }
 
-/** Refuses a blank folder where this node has had data before. */
+/** Rejects a blank folder where this node has had data before. */
 async function requireData(fileSystem: FileSystem, directory: string, expected: string): Promise<void> {
   if ((await readNodeDirectory({ fileSystem, directory })) !== undefined) return;
   throw new CodedError(

@@ -49,7 +49,7 @@ export interface OpenNodeOptions {
   /** The epoch that a blank directory begins with; later starts find theirs in the epoch records. */
   readonly epoch: FirstEpoch;
   /**
-   * Set if the groups exist already, so that this node learns without a vote until an epoch names it. Holds the present epoch
+   * Set if the groups exist already, so that this node learns without a vote until an epoch names it. Holds the current epoch
    * of each group, by its number; for a group that is not named it is `epoch`.
    */
   readonly joins?: ReadonlyMap<number, FirstEpoch> | undefined;
@@ -216,7 +216,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
  * faulty disk has lost looks the same, and only the operator knows the disk.
  */
 function warnOfTornTail(log: Log, { path, position, bytes }: TornTail): void {
-  const line = 'the last commit of the log was torn, and what had arrived of it was dropped';
+  const line = 'the last commit of the log was torn, and its partial data was discarded';
   log.warn(line, { path, position, bytes });
 }
 
@@ -251,7 +251,7 @@ class Opening {
   });
 
   constructor() {
-    // It may reject before anybody waits for it.
+    // It may reject before it is awaited.
     this.over.catch(() => undefined);
   }
 
@@ -280,7 +280,7 @@ function nodeBehavior(
         host.peerWatch.receive(wire, from);
       } catch (error) {
         if (!(error instanceof CodedError)) throw error;
-        context.log.warn(`a message from ${from.address} was refused`, { error: messageOf(error) });
+        context.log.warn(`a message from ${from.address} was rejected`, { error: messageOf(error) });
       }
       return undefined;
     },

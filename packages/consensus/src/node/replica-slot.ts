@@ -135,7 +135,7 @@ export class ReplicaSlot {
       message = decodeReplicaMessage(wire);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      return this.#context.log.warn(`a message from ${from.address} was refused`, { error: error.message });
+      return this.#context.log.warn(`a message from ${from.address} was rejected`, { error: error.message });
     }
     this.#noteInvitation(invitesTo(message));
     if (this.#open !== undefined) this.#open.behavior.receive(wire, from);

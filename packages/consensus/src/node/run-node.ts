@@ -91,5 +91,5 @@ export function hasType<Message extends { readonly type: string }>(
 /** @throws CodedError ERR_FRAME_INVALID unless `from` runs in the app's thread */
 export function requireApp(from: ActorRef): void {
   if (!from.address.startsWith('app/'))
-    throw new CodedError('ERR_FRAME_INVALID', 'faults and modules come from the app', {});
+    throw new CodedError('ERR_FRAME_INVALID', 'only the thread of the app may send this message', {});
 }

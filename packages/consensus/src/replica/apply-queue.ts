@@ -29,7 +29,7 @@ export interface ApplyQueueParts {
   readonly isSuspended?: boolean;
   readonly divergence: Pick<DivergenceWatch, 'applied'>;
   readonly keeper: Pick<SnapshotKeeper, 'applied'>;
-  /** Whoever waits for an entry is answered when it is applied. */
+  /** A client that waits for an entry is answered when it is applied. */
   readonly clients: Pick<WaitingClients, 'applied'>;
   readonly replica: {
     restore(snapshot: SnapshotPlace): Promise<void>;

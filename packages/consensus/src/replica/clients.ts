@@ -18,7 +18,7 @@ export interface Asker {
 }
 
 interface Waiting {
-  /** Whoever asked last. */
+  /** The client that asked last. */
   asker: Asker;
   /** Where this leader has appended the entry; undefined until it has. */
   index: LogIndex | undefined;
@@ -33,7 +33,7 @@ export class WaitingClients {
   }
 
   /**
-   * Notes who waits for `key`. Returns false if somebody waited for it already: then the same batch is in this leader's
+   * Notes who waits for `key`. Returns false if a client was already waiting: then the same batch is in this leader's
    * log, and need not be appended again. Only the newest asker is answered.
    */
   expect(key: string, asker: Asker): boolean {
@@ -47,7 +47,7 @@ export class WaitingClients {
     return this.#appended.has(key);
   }
 
-  /** The entry that is awaited under `key` stands in the log now. */
+  /** The entry that is awaited under `key` is in the log now. */
   appendedAt(key: string, index: LogIndex): void {
     const waiting = this.#appended.get(key);
     if (waiting !== undefined) waiting.index = index;
@@ -78,7 +78,7 @@ export class WaitingClients {
 
 /**
  * Whether this is the outcome of an earlier copy of the batch, and says nothing of the one that is awaited. That matters
- * only for a copy that was refused because it was beyond the window of its session: a later copy may be within.
+ * only for a copy that was rejected because it was beyond the window of its session: a later copy may be within.
  */
 function isOfFormerCopy(outcome: Applied, index: LogIndex, waiting: Waiting): boolean {
   const isForNow = outcome.type === 'batch-refused' && outcome.reason === 'beyond-window';
@@ -134,12 +134,12 @@ export function answer({ client }: Asker, message: ClientMessage): void {
   client.tell(encodeClientMessage(message));
 }
 
-/** Refuses for now: the client may ask again, here or at `leader`. */
+/** Rejects for now: the client may ask again, here or at `leader`. */
 export function refuse(asker: Asker, code: ErrorCode, message: string, leader: NodeId | undefined): void {
   answer(asker, { type: 'refused', request: asker.request, code, message, leader, isFinal: false });
 }
 
-/** Refuses for good. */
+/** Rejects permanently. */
 export function reject(asker: Asker, code: ErrorCode, message: string): void {
   answer(asker, { type: 'refused', request: asker.request, code, message, leader: undefined, isFinal: true });
 }
@@ -238,7 +238,7 @@ export class HandledRequests {
 
   /** @returns whether this copy of the request is the first; false as well for one older than the window */
   isFirst(client: string, request: number): boolean {
-    // A client that was started anew at the same address may count from a lower number than the one before.
+    // A client that was started again at the same address may count from a lower number than the one before.
     const life = `${client} ${Math.floor(request / requestsOfLife)}`;
     let handled = this.#clients.get(life);
     if (handled === undefined) {

@@ -23,7 +23,7 @@ export interface DivergenceWatchOptions {
 
 /**
  * If hashes differ and the reports that could give one a majority are missing, the replicas stop after so many
- * checkpoints: until then both go on answering, and one of them is wrong.
+ * checkpoints: until then both keep answering, and one of them is wrong.
  */
 const disputeCheckpoints = 16;
 /** Checkpoints kept for members that are ahead or behind; beyond them the oldest are forgotten. */
@@ -78,7 +78,7 @@ export class DivergenceWatch {
   }
 
   /**
-   * Reports the present state, which has applied `index`.
+   * Reports the current state, which has applied `index`.
    * @throws CodedError ERR_STATE_DIVERGED: this replica must stop
    */
   compareAt(index: LogIndex): void {
@@ -152,7 +152,7 @@ export class DivergenceWatch {
   #judgeOldDisputes(): void {
     const oldest = this.#pending[this.#pending.length - 1 - disputeCheckpoints];
     if (oldest === undefined || this.#verdictAt(oldest)?.type !== 'disputed') return;
-    throw this.#diverged(oldest, 'those who could have given it a majority stay silent');
+    throw this.#diverged(oldest, 'the replicas that could form a majority do not answer');
   }
 
   #verdictAt(index: LogIndex): DivergenceVerdict | undefined {

@@ -80,7 +80,7 @@ export class EpochRun {
     return this.#parts.protocolState;
   }
 
-  /** Whether it has ended for good, and serves nobody any more. */
+  /** Whether it has ended permanently, and no longer serves any peer. */
   get isStopped(): boolean {
     return this.#isStopped;
   }

@@ -1,5 +1,5 @@
 /**
- * The epochs of a replica: the present one, the one before as long as other nodes need it, and the change to the next.
+ * The epochs of a replica: the current one, the one before as long as other nodes need it, and the change to the next.
  *
  * After a STOP is applied, the replica writes the record of the next epoch and the first hard state of its protocol, in one
  * write behind everything up to the STOP. Only when that is durable does it send anything in the next epoch. So a crash
@@ -57,9 +57,9 @@ export interface EpochsParts {
 /** The replica, as far as its epochs have to do with it. */
 export interface EpochsReplica extends EpochReplica {
   readonly proposals: EpochReplica['proposals'] & { proposeOwn(payload: Uint8Array): void };
-  /** Is told what the learners of the present epoch ask for. */
+  /** Is told what the learners of the current epoch ask for. */
   readonly reconfiguration: { asked(learner: NodeId, ask: Ask): void };
-  /** `run` is the present one now. */
+  /** `run` is the current one now. */
   entered(run: EpochRun): void;
 }
 
@@ -97,7 +97,7 @@ export class Epochs {
     this.#run = this.#newRun({ epoch, votingRole, protocol, protocolState, hasJustBegun: false });
   }
 
-  /** The run of the present epoch, which has ended already while `isMoving`. */
+  /** The run of the current epoch, which has ended already while `isMoving`. */
   get run(): EpochRun {
     return this.#run;
   }
@@ -107,7 +107,7 @@ export class Epochs {
     return this.#sealed === undefined ? [this.#run] : [this.#sealed, this.#run];
   }
 
-  /** The present epoch has ended here, by its STOP or by a snapshot of a later one, and the next is not entered yet. */
+  /** The current epoch has ended here, by its STOP or by a snapshot of a later one, and the next is not entered yet. */
   get isMoving(): boolean {
     return this.#isMoving;
   }
@@ -185,7 +185,7 @@ export class Epochs {
     if (epoch < this.#run.epoch.number && !this.#isMoving) this.#parts.replica.exchange.sendTo(from, epoch);
   }
 
-  /** Time has passed; for the protocol of the present epoch, too, if it `mayElect`. */
+  /** Time has passed; for the protocol of the current epoch, too, if it `mayElect`. */
   tick(mayElect = true): void {
     if (mayElect) this.#run.input({ type: 'tick' });
     const { group, clock, electionTimeoutMs, replica } = this.#parts;
@@ -230,7 +230,7 @@ export class Epochs {
     this.#move(next, [...this.#previousEpochs, stretch], beginOf(next), []);
   }
 
-  /** Stops serving the present epoch: a snapshot of a later one is about to take the place of the state. */
+  /** Stops serving the current epoch: a snapshot of a later one is about to take the place of the state. */
   leave(): void {
     this.#isMoving = true;
     this.#run.stop();
@@ -238,7 +238,7 @@ export class Epochs {
   }
 
   /**
-   * Goes on from a snapshot that is durable and in the state.
+   * Continues from a snapshot that is durable and in the state.
    * @param at where it was taken: in `epoch` itself, or at the STOP that made it
    */
   arriveAt(epoch: Epoch, at: Arrival): void {
@@ -248,7 +248,7 @@ export class Epochs {
     const { index, reign } = at;
     const arrival: LogRecord = { type: 'snapshot', group, epoch: at.epoch, index, reign, replaces: 'log' };
     const begin = isAtStop ? beginOf(epoch) : { snapshot: { index, reign }, reign: at.knownReign };
-    // What is older than the snapshot's own epoch is over; that one's log begins anew where it stands.
+    // What is older than the snapshot's own epoch is over; that one's log begins again where it stands.
     const passed = Math.min(this.#run.epoch.number, at.epoch - 1);
     const forget: LogRecord[] = passed >= 1 ? [{ type: 'forget', group, epoch: passed }] : [];
     this.#move(epoch, previousEpochs, begin, [...forget, arrival]);
@@ -330,7 +330,7 @@ export class Epochs {
   #enter(run: EpochRun): void {
     if (this.#isStopped) return;
     this.#dropSealed();
-    // A run that was left for a snapshot has stopped already, and a learner serves nobody.
+    // A run that was left for a snapshot has stopped already, and a learner serves no peer.
     const isServing = !this.#run.isStopped && this.#run.votingRole === 'voter';
     if (isServing) this.#sealed = this.#run;
     else this.#run.stop();
@@ -374,7 +374,7 @@ export class Epochs {
     });
   }
 
-  /** Whether the sealed epoch need not be served any more: members that lack its end get it in the present one. */
+  /** Whether the sealed epoch need not be served any more: members that lack its end get it in the current one. */
   #maySealedRest(nowMs: number): boolean {
     const { epoch } = this.#run;
     const hadTime = nowMs - this.#enteredAtMs > sealedTimeouts * this.#parts.electionTimeoutMs[1];

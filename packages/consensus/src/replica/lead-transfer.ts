@@ -1,7 +1,7 @@
 /**
  * Requests of clients to transfer leadership, and their answers. [RaftThesis §3.10]
  *
- * There is one transfer at a time. Requests for the same target wait together; one for another target is refused for now.
+ * There is one transfer at a time. Requests for the same target wait together; one for another target is rejected for now.
  */
 import type { NodeId } from '@quorate/core';
 import { type Asker, answer, refuse, reject } from './clients.ts';

@@ -24,7 +24,7 @@ export interface LeaseClockParts {
 const intervalMsMin = 50;
 const intervalMsMax = 500;
 const intervalShare = 1 / 32;
-/** A longer time between two readings means that the process stood still, so that no holder could renew. */
+/** A longer time between two readings means that the process was suspended, so that no holder could renew. */
 const gapMsMax = 2 * intervalMsMax;
 /** Deadlines that lie closer together share an entry. */
 const wakeApartMsMin = 10;

@@ -192,7 +192,10 @@ export async function openReplica(
     tryAlgorithm: (change) => tryToBegin(context, options, change),
   });
   if (mismatch !== undefined && !mayAccept) {
-    warn(`group ${group} is left out here until it has been repaired with the state of its leader`, mismatch);
+    warn(
+      `group ${group} is unavailable on this node until it has been repaired with the state of its leader`,
+      mismatch,
+    );
     options.failed(mismatch);
   }
   const tellOfThrow = tellingOfThrows(clock, (line) => context.log.warn(line));
@@ -265,7 +268,7 @@ export function written(log: WriteAheadLog, ...records: LogRecord[]): Promise<vo
 }
 
 /**
- * Starts the protocol of the next epoch on trial. If it throws, the change is refused; after the STOP is committed, the same
+ * Starts the protocol of the next epoch on trial. If it throws, the change is rejected; after the STOP is committed, the same
  * error would stop every replica.
  */
 async function tryToBegin(
@@ -291,7 +294,7 @@ async function tryToBegin(
   const start = { epoch, protocol, recovered, isAppointed: self === designatedLeader };
   const { role } = protocol.status(startIn(context, options, start, self));
   if (!['leader', 'candidate', 'follower'].includes(role))
-    throw new Error(`${algorithm}: what start() gives has no status`);
+    throw new Error(`${algorithm}: status() returns no status for the result of start()`);
 }
 
 function startIn(
@@ -323,7 +326,7 @@ function startIn(
 }
 
 /**
- * When a member of one of many groups first stands for election after a start, unless it hears a leader before: each group
+ * When a member of one of many groups first campaigns after a start, unless it hears a leader before: each group
  * at another time, and the members of a group one after the other. Which member is the first depends on the number of
  * the group, so that all nodes come to lead equally many groups.
  * @returns milliseconds from the start of this member on

@@ -25,7 +25,7 @@ import { WaitingReads } from './waiting-reads.ts';
 export interface ReplicaExtras {
   /** Called when entries or a snapshot were applied. */
   readonly onApplied?: (() => void) | undefined;
-  /** Whether the group lives on some of the nodes. */
+  /** Whether the group is placed on only some of the nodes. */
   readonly isPlaced?: boolean | undefined;
   /** For a named group, what is known of clients outlasts the replica. */
   readonly handled?: HandledRequests | undefined;
@@ -61,7 +61,7 @@ export interface ReplicaOptions extends ReplicaExtras {
   readonly peer: (node: NodeId) => ActorRef;
   /** Tells the operator of a problem that is not fatal. */
   readonly warn: (message: string, error?: unknown) => void;
-  /** Called once when the replica stops for good; nothing is acknowledged after it. */
+  /** Called once when the replica stops permanently; nothing is acknowledged after it. */
   readonly failed: (error: unknown) => void;
   /** Makes the epochs of this replica from what was recovered. */
   readonly epochs: (replica: EpochsReplica) => Epochs;

@@ -1,7 +1,7 @@
 /**
  * Proposals: takes in the commands of clients, and gives the protocol those that are not in the log already.
  *
- * During a change of epoch or a planned change of leader nobody can propose, so commands are held until it is over. Their
+ * No replica can propose during an epoch change or a leadership transfer, so commands are held until it is over. Their
  * clients wait a moment longer and need not ask again.
  */
 import { type Clock, invariant, messageOf, type NodeId, optionInvalid } from '@quorate/core';
@@ -82,7 +82,11 @@ export class Proposals {
   /** A client's payload: proposed, answered, refused or held. */
   receive(asker: Asker, payload: Uint8Array, version?: number): void {
     if (payload.byteLength > payloadBytesMax) {
-      return reject(asker, 'ERR_OPTION_INVALID', `a payload has at most ${payloadBytesMax} bytes`);
+      return reject(
+        asker,
+        'ERR_OPTION_INVALID',
+        `the payload is too large: at most ${payloadBytesMax} bytes are allowed`,
+      );
     }
     this.#take({ asker, payload, version });
   }
@@ -174,7 +178,7 @@ export class Proposals {
     if (this.#pauses > 0) return this.#hold(held);
     const key = this.#keyOf(asker, payload);
     if (key !== undefined && isBatch(payload) && !gate.admits(asker, version)) return;
-    // It is applied already, or stands in this leader's log: in either case there is nothing to append.
+    // It is applied already, or is in this leader's log: in either case there is nothing to append.
     if (key === undefined || !clients.expect(key, asker)) return;
     const { refusal } = state;
     if (refusal !== undefined) {
@@ -265,7 +269,7 @@ export class Proposals {
   }
 }
 
-/** If the log is ahead of the wall clock by no more than this, its time stands still until the wall clock is there. */
+/** If the log is ahead of the wall clock by no more than this, its time pauses until the wall clock is there. */
 const standsStillMs = 1_000;
 /** How far the rates of wall clock and monotonic clock may differ: over months, that adds up to more than `standsStillMs`. */
 const rateDifferenceMax = 0.001;
@@ -273,8 +277,8 @@ const rateDifferenceMax = 0.001;
 /**
  * The time with which a leader stamps proposals: that of the wall clock, unless the log is ahead of it.
  *
- * Time in the log never goes back. After a stamp that was far ahead it would stand still until the wall clocks get there,
- * so it goes on from that stamp instead, at the rate of the monotonic clock.
+ * Time in the log never goes back. After a stamp that was far ahead it would pause until the wall clocks get there,
+ * so it continues from that stamp instead, at the rate of the monotonic clock.
  */
 export class LogTime {
   readonly #clock: Clock;
@@ -288,7 +292,7 @@ export class LogTime {
     this.reached(timeMs);
   }
 
-  /** An entry with the stamp `timeMs` was applied. To be called at once, for the time goes on from now. */
+  /** An entry with the stamp `timeMs` was applied. Call it immediately, because the time continues from now. */
   reached(timeMs: number): void {
     if (timeMs <= this.#reachedMs) return;
     this.#reachedMs = timeMs;

@@ -28,14 +28,14 @@ export interface ReadsParts {
   readonly gate: Pick<VersionGate, 'admits'>;
   readonly waitingReads: Pick<WaitingReads, 'ask'>;
   readonly send: (to: NodeId, message: ReplicaMessage) => void;
-  /** A read that is not confirmed by then is refused: the message that would have confirmed it may be lost. */
+  /** A read that is not confirmed by then is rejected: the message that would have confirmed it may be lost. */
   readonly retryAfterMs: number;
   /** See `PendingReads`. */
   readonly firstRead: number;
 }
 
 /**
- * A confirmed read is refused after so many times `retryAfterMs` if the state has not reached its index: a replica that is
+ * A confirmed read is rejected after so many times `retryAfterMs` if the state has not reached its index: a replica that is
  * cut off would collect the reads of clients that have asked elsewhere long ago.
  */
 const hopelessAfter = 4;
@@ -54,7 +54,8 @@ export class Reads {
   /** A client's queries. */
   read(asker: Asker, message: Read): void {
     const queries = decodeQueries(message.queries);
-    if (queries === undefined) return reject(asker, 'ERR_FRAME_INVALID', 'queries are an array of values');
+    if (queries === undefined)
+      return reject(asker, 'ERR_FRAME_INVALID', 'queries must be an array of values');
     const { consistency, waits = false, version } = message;
     const nowMs = this.#parts.clock.nowMs();
     const read = {
@@ -84,7 +85,7 @@ export class Reads {
 
   /**
    * Calls `judge` when it is certain that this replica led when the request came, and its state has everything that stood
-   * in its log then. If that cannot be confirmed, the asker is refused.
+   * in its log then. If that cannot be confirmed, the asker is rejected.
    */
   judgeWhenCertain(asker: Asker, judge: () => void): void {
     const order: PendingRead = { type: 'order', asker, judge, mayUseLease: false };
@@ -142,7 +143,7 @@ export class Reads {
       this.#refuse(read);
   }
 
-  /** The present epoch has ended: reads that it confirmed beyond its end are asked anew. */
+  /** The current epoch has ended: reads that it confirmed beyond its end are retried. */
   seal(next: Epoch): void {
     this.#reads.seal(next);
   }
@@ -271,7 +272,7 @@ export class PendingReads {
 
   /**
    * @param firstNumber drawn at random after each start: the leader's answer to a read from before the restart may still
-   * be under way, and must not confirm a later read
+   * be in flight, and must not confirm a later read
    */
   constructor(firstNumber: number) {
     this.#lastNumber = firstNumber - 1;
@@ -337,7 +338,7 @@ export class PendingReads {
     return old;
   }
 
-  /** The epoch has ended where `next` begins: a read that was confirmed beyond that has to be asked anew. */
+  /** The epoch has ended where `next` begins: a read that was confirmed beyond that has to be retried. */
   seal(next: Epoch): void {
     const voided = this.#confirmed.filter((read) => read.isLinearizable && !mayServeRead(read, next));
     this.#confirmed = this.#confirmed.filter((read) => !voided.includes(read));
@@ -345,7 +346,7 @@ export class PendingReads {
   }
 
   /**
-   * Epochs were skipped, so it is not known here where the epoch ended in which a read was confirmed: all are asked anew.
+   * Epochs were skipped, so it is not known here where the epoch ended in which a read was confirmed: all are retried.
    */
   skipped(): void {
     const voided = this.#confirmed.filter((read) => read.isLinearizable);

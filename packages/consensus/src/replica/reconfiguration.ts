@@ -136,7 +136,7 @@ export class Reconfiguration {
     );
   }
 
-  /** A client asks for one change at a time: if it asks for another one, it has given up the first. */
+  /** A client asks for one change at a time: if it asks for another one, it has abandoned the first. */
   #dropGivenUp({ client }: Asker, change: EpochChange): void {
     const pending = this.#pending;
     if (pending === undefined || pending.proposed !== undefined) return;
@@ -234,7 +234,7 @@ export class Reconfiguration {
 
   /** The same client wants the same change. */
   #askedAgain(pending: Pending, asker: Asker): void {
-    // Only the newest request is answered in the end, so the one before is refused; but not once its STOP is in the log,
+    // Only the newest request is answered in the end, so the one before is rejected; but not once its STOP is in the log,
     // for that may take effect.
     if (pending.proposed === undefined) {
       refuse(pending.asker, 'ERR_OVERLOADED', 'asked again meanwhile', undefined);
@@ -249,8 +249,8 @@ export class Reconfiguration {
   /**
    * Answers a request that needs no change: the epoch is as wanted, or the request was meant for an earlier epoch.
    *
-   * Before the client is told that the epoch is as wanted, this replica makes sure that no STOP is under way which would
-   * change it right afterwards. Such a STOP may stem from a request that was given up, and stand in a log that an earlier
+   * Before the client is told that the epoch is as wanted, this replica makes sure that no STOP is in progress which would
+   * change it right afterwards. Such a STOP may stem from a request that was abandoned, and be in a log that an earlier
    * leader has left.
    */
   #answerNeedless(asker: Asker, change: EpochChange, { isCertain }: { readonly isCertain: boolean }): void {

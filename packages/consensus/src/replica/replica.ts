@@ -58,7 +58,7 @@ export class Replica implements PartsReplica {
     this.#followRestored();
   }
 
-  /** The epochs that are served: the present one, after the one before if that is still needed. */
+  /** The epochs that are served: the current one, after the one before if that is still needed. */
   get runs(): readonly EpochRun[] {
     return this.#parts.epochs.runs;
   }
@@ -90,7 +90,7 @@ export class Replica implements PartsReplica {
     return isPlaced === true && !mayBeReadOn(node, state.epoch);
   }
 
-  /** The present epoch. */
+  /** The current epoch. */
   get run(): EpochRun {
     return this.#parts.epochs.run;
   }
@@ -116,7 +116,7 @@ export class Replica implements PartsReplica {
       else answerAsStopped(message, from, this.#parts.watchers);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#options.warn(`a message from ${from.address} was refused`, error);
+      this.#options.warn(`a message from ${from.address} was rejected`, error);
     }
   }
 
@@ -132,7 +132,7 @@ export class Replica implements PartsReplica {
     return isOfLaterEpoch || message.type === 'snapshot-offer' || message.type === 'snapshot-chunk';
   }
 
-  /** Time has passed. The protocol, which may stand for election then, is told only if `mayElect`. */
+  /** Time has passed. The protocol, which may campaign then, is told only if `mayElect`. */
   tick(mayElect: boolean): void {
     if (this.#isStopped) return;
     this.#parts.epochs.tick(mayElect && (this.repair.mayElect || this.#leads));
@@ -155,7 +155,7 @@ export class Replica implements PartsReplica {
     if (this.#takesPart) this.#parts.epochs.peerDown(peer);
   }
 
-  /** The node of `peer` has been silent for an election timeout, or the replica there has stopped for good. */
+  /** The node of `peer` has been silent for an election timeout, or the replica there has stopped permanently. */
   peerSilent(peer: NodeId): void {
     if (this.#takesPart) this.#parts.epochs.peerSilent(peer);
   }
@@ -189,7 +189,7 @@ export class Replica implements PartsReplica {
     this.#parts.watchers.publish();
   }
 
-  /** Stops for good because of `error`: nothing is applied or acknowledged any more. */
+  /** Stops permanently because of `error`: nothing is applied or acknowledged any more. */
   fail(error: unknown): void {
     if (this.#isStopped) return;
     const { code, message } = errorToData(error);
@@ -221,7 +221,7 @@ export class Replica implements PartsReplica {
     if (this.#parts.checks.isSound) await this.#parts.keeper.takeLast();
   }
 
-  /** Stops the replica while its node goes on. Resolves when it will write nothing more, so that its data can be dropped. */
+  /** Stops the replica while its node continues. Resolves after its last write, so that its data can be dropped. */
   async close(): Promise<void> {
     this.#halt();
     this.#sendClientsOn();
@@ -258,7 +258,7 @@ export class Replica implements PartsReplica {
       this.reconfiguration.deposed('ERR_NOT_LEADER', leader);
       this.proposals.orphan();
       this.#parts.waitingReads.refuseAll();
-      // Only transfers that it began as the leader: a Paxos acceptor that never led goes on sending to a candidate.
+      // Only transfers that it began as the leader: a Paxos acceptor that never led keeps sending to a candidate.
       this.exchange.stopSending();
     }
     if (!leads && !this.#parts.epochs.isMoving) this.reads.refuseAll();
@@ -290,7 +290,7 @@ export class Replica implements PartsReplica {
     this.proposals.proposeStop(asker, nonce, encodeStop(next, nonce));
   }
 
-  /** The STOP of the present epoch is in the state. */
+  /** The STOP of the current epoch is in the state. */
   sealed(next: Epoch): void {
     const { run } = this.#parts.epochs;
     this.#parts.upgrade.sealed(next);
@@ -298,7 +298,7 @@ export class Replica implements PartsReplica {
     this.#parts.epochs.sealedBy(next);
     this.reconfiguration.ended();
     this.#parts.transfer.ended(undefined);
-    // Entries after the STOP will never be applied: their clients have to propose them anew.
+    // Entries after the STOP will never be applied: their clients have to propose them again.
     this.proposals.orphan();
     // The others can follow only when they know that the STOP is committed.
     run.input({ type: 'announce' });
@@ -334,7 +334,7 @@ export class Replica implements PartsReplica {
   }
 
   /**
-   * A snapshot that was taken at a STOP, received or found at the start, holds the next epoch, so the present one has ended.
+   * A snapshot that was taken at a STOP, received or found at the start, holds the next epoch, so the current one has ended.
    * Entries after the STOP may wait to be applied already, and must not be.
    */
   #followRestored(): void {

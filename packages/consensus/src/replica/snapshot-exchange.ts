@@ -1,7 +1,7 @@
 /**
  * Decides which snapshot helps a peer that lacks forgotten entries, and what a received snapshot is used for.
  *
- * A received snapshot of the present epoch goes to the protocol, which decides whether it may replace the log. With one
+ * A received snapshot of the current epoch goes to the protocol, which decides whether it may replace the log. With one
  * of a later epoch this replica enters that epoch directly, without the entries in between.
  */
 import type { Clock, NodeId } from '@quorate/core';
@@ -138,7 +138,7 @@ export class SnapshotExchange {
     await this.#receiver.stop();
   }
 
-  /** Whether the peer gets further with it: into the present epoch, or on in its own, up to entries that are held here. */
+  /** Whether the peer gets further with it: into the current epoch, or on in its own, up to entries that are held here. */
   #helps(snapshot: SnapshotMeta, epochOfPeer: number): boolean {
     const epochs = this.#parts.epochs;
     const { run } = epochs;

@@ -109,7 +109,7 @@ export class StateChecks {
   }
 
   /**
-   * Reports the present state, unless that was done.
+   * Reports the current state, unless that was done.
    * @throws CodedError ERR_STATE_DIVERGED: this replica must stop
    */
   report(): void {

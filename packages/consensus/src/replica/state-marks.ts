@@ -48,7 +48,7 @@ export class StateMarks {
     if (record !== undefined) this.#parts.log.appendWithNextSync(() => record);
   }
 
-  /** The state has turned out wrong. A replay that comes to another one must not be refused for that. */
+  /** The state has turned out wrong. A replay that comes to another one must not be rejected for that. */
   revoke(epoch: number): void {
     const { group, log } = this.#parts;
     log.append([{ type: 'state-hash', group, epoch, index: 0, hash: new Uint8Array(0) }], () => undefined);

@@ -3,7 +3,7 @@
  *
  * It asks the members for their versions until all of them have a later one. Then it holds new entries and tries the
  * migration on the very state that the STOP will find, because a committed STOP cannot be taken back. Nothing of this is
- * stored: the next leader begins anew.
+ * stored: the next leader begins again.
  *
  * It raises the level (`level.ts`) in the same way, once all members have a higher one. That needs no migration, so one
  * entry does it, and neither the epoch ends nor do calls wait.
@@ -128,7 +128,7 @@ export class Upgrade {
     if (lacking.length === 0) return `${node} is about to try the migration`;
     return (
       `every member needs version ${state.newestVersion}, but ${lacking.join(', ')}. Start each with the new release; ` +
-      'if one is lost for good, replace() it or reconfigure() without it'
+      'if one is permanently lost, replace() it or reconfigure() without it'
     );
   }
 

@@ -1,8 +1,8 @@
 /**
  * Lets a command or a query through only under the version of the state machine that its caller has.
  *
- * A call of a later version is refused for now, and its client repeats it until the upgrade is over or the deadline has
- * come. A call of an earlier version is refused for good. A client that names no version counts as having this node's.
+ * A call of a later version is rejected for now, and its client repeats it until the upgrade is over or the deadline has
+ * come. A call of an earlier version is rejected permanently. A client that names no version counts as having this node's.
  */
 import type { NodeId } from '@quorate/core';
 import type { ReplicatedState } from '../state/replicated-state.ts';
@@ -22,7 +22,7 @@ export class VersionGate {
     this.#parts = parts;
   }
 
-  /** Whether the call may go on. If not, its client has been told why. */
+  /** Whether the call may continue. If not, its client has been told why. */
   admits(asker: Asker, version = this.#parts.state.newestVersion): boolean {
     const inForce = this.#parts.state.version;
     if (version >= inForce) return !this.defers(asker, version);
@@ -50,6 +50,6 @@ export class VersionGate {
     if (state.isMigrating) return `${node} is migrating its state`;
     if (state.newestVersion < version)
       return `${node} has version ${state.newestVersion}, and has to be started with the new release`;
-    return upgrade.obstacle ?? `${node} waits for the leader to begin it`;
+    return upgrade.obstacle ?? `${node} is waiting for the leader to start the upgrade`;
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Queries that wait for their answer: the state machine has said `NotYet`, and is asked again when it notifies their topic.
  *
- * They are kept in memory only. The client asks anew when this replica ends or loses its lead, and every `waitRenewalMs`.
+ * They are kept in memory only. The client retries when this replica ends or loses its lead, and every `waitRenewalMs`.
  */
 import type { Clock } from '@quorate/core';
 import { waitRenewalMs } from '../format/message.ts';
@@ -90,7 +90,7 @@ export class WaitingReads {
     if (read !== undefined) this.#remove(read);
   }
 
-  /** Drops the queries of clients that have ended: a living one has asked anew long ago. */
+  /** Drops the queries of clients that have ended: a living one has retried long ago. */
   tick(): void {
     const beforeMs = this.#parts.clock.nowMs() - 2 * waitRenewalMs;
     for (const read of this.#reads.values()) {
@@ -99,7 +99,7 @@ export class WaitingReads {
     }
   }
 
-  /** Tells all clients to ask anew, because this replica may not learn of further entries. */
+  /** Tells all clients to retry, because this replica may not learn of further entries. */
   refuseAll(): void {
     for (const read of this.#reads.values()) {
       this.#remove(read);
@@ -107,7 +107,7 @@ export class WaitingReads {
     }
   }
 
-  /** As `#tryToAnswer`. A query is never given to another version of the state machine: its client has to ask anew. */
+  /** As `#tryToAnswer`. A query is never given to another version of the state machine: its client has to retry. */
   #tryAgain({ asker, query, version }: WaitingRead): readonly Topic[] | undefined {
     if (version === this.#parts.state.version) return this.#tryToAnswer(asker, query);
     refuse(asker, 'ERR_UPGRADE_PENDING', 'the state machine was upgraded while the query waited', undefined);

@@ -17,7 +17,7 @@ export function createMachine(definition: StateMachineDefinition): Machine {
     machine.catch(() => undefined);
     throw machineInvalid(
       'create',
-      'create() of the state machine gave a promise: it has to return the machine',
+      'create() of the state machine returned a promise: it must return the machine synchronously',
     );
   }
   for (const method of ['apply', 'query', 'snapshot', 'restore'] as const) {
@@ -26,17 +26,17 @@ export function createMachine(definition: StateMachineDefinition): Machine {
   }
   const wakes = typeof machine.wakeAtMs === 'function';
   if (wakes && typeof machine.wake !== 'function')
-    throw machineInvalid('wake', 'the state machine has wakeAtMs, and no method wake');
+    throw machineInvalid('wake', 'the state machine has wakeAtMs, but no method wake');
   const waking = wakes ? (['wake', 'wakeAtMs'] as const) : [];
   for (const method of ['apply', 'query', 'digest', ...waking] as const) {
     const kind = unusualKindOf(machine[method]);
     if (kind === undefined) continue;
-    const why = `${method}() of the state machine is ${kind}: it has to return its result, since nobody waits for it`;
+    const why = `${method}() of the state machine is ${kind}: it must return its result synchronously`;
     throw machineInvalid(method, why);
   }
   if (unusualKindOf(machine.restore)?.includes('generator') === true) {
     const why =
-      'restore() of the state machine is a generator, whose body nobody runs; make it a function, or an async one';
+      'restore() of the state machine is a generator, whose body would never run; make it a function, or an async one';
     throw machineInvalid('restore', why);
   }
   requireDigest(machine);
@@ -91,7 +91,7 @@ function requireDigest(machine: Pick<Machine, 'digest'>): void {
   const given = digest instanceof Promise ? 'a promise' : digest === null ? 'null' : typeof digest;
   throw new CodedError(
     'ERR_MODULE_INVALID',
-    `digest() of the state machine must give a number, a string or a Uint8Array; it gave ${given}`,
+    `digest() of the state machine must return a number, a string or a Uint8Array; it returned ${given}`,
     { method: 'digest' },
   );
 }
@@ -144,7 +144,7 @@ export function tellingOfThrows(clock: Pick<Clock, 'nowMs'>, tell: (line: string
       .slice(0, stackLengthMax)
       .split('\n');
     const stack = lines.filter((line) => !line.includes(ownFolder)).join('\n');
-    const told = method === 'apply' || method === 'query' ? ', and its caller was told' : '';
+    const told = method === 'apply' || method === 'query' ? ', and the caller received the error' : '';
     tell(`${method}() of the state machine threw${told}: ${stack}`);
   };
 }

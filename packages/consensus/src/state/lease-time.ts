@@ -7,7 +7,7 @@
  *
  * A leader stamps entries with its reign and its count (`lease-clock.ts`). Two rules keep the promise:
  * 1. A leader begins to count when it has applied an entry with its own stamp. Every entry before that one was sent earlier,
- *    and its own later entries stand in the order of their stamps.
+ *    and its own later entries are in the order of their stamps.
  * 2. The stamps of a reign count only until an entry with the stamp of another reign follows one of them. Multi-Paxos may
  *    adopt, slot by slot, what two leaders have proposed while they were cut off. Time that one of them had counted before
  *    the other took a renewal would otherwise pass after that renewal.
@@ -43,7 +43,7 @@ export class LeaseTime {
     if (!this.#isInterrupted) this.#timeMs = Math.max(this.#timeMs, timeMs);
   }
 
-  /** Each epoch counts its reigns anew. */
+  /** Each epoch counts its reigns again. */
   epochEnded(): void {
     this.#reign = 0;
     this.#isInterrupted = false;

@@ -35,7 +35,7 @@ function remedyFor(newest: StateMachineDefinition, found: number): string {
   if (version === noMachine.version) return 'the option stateMachine is missing';
   if (version < found) {
     return (
-      `this is version ${version}, and an upgrade cannot be taken back. Start the release with version ${found}, ` +
+      `this is version ${version}, and an upgrade cannot be rolled back. Start the release with version ${found}, ` +
       `or put the old rules into a version ${found + 1} whose previous is version ${found}, ` +
       'or restore a backup from before the upgrade'
     );

@@ -52,7 +52,7 @@ async function migratedOnce(
     const saved = await savedIn(takeSnapshotOf(old, isUnchanged), clock);
     step = 'migrate()';
     const result: unknown = await migrate(saved);
-    step = 'the result of migrate(), which stands for a snapshot';
+    step = 'the result of migrate(), which must be a valid snapshot';
     const body = takeSnapshotOf({ snapshot: () => result }, () => true);
     step = `create() of version ${version}`;
     SharedStateDetector.of(next);

@@ -7,7 +7,7 @@ import { defineStateMachine, type StateMachineDefinition } from '../state-machin
 
 /** What clients are told. */
 export const noMachineMessage =
-  'the cluster was started without a stateMachine: give Cluster.start one, or use a group from openGroup';
+  'the cluster was started without a stateMachine: pass one to Cluster.start, or use a group from openGroup';
 
 const unreachable = (): void => invariant(false, 'commands and queries are refused without a state machine');
 

@@ -121,7 +121,7 @@ export class ReplicatedState {
   /** Changes over to the version that the STOP has named. @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA */
   async migrate(clock?: SliceClock): Promise<void> {
     const { version } = this;
-    const remedy = `Version ${version} is decided and the data is whole: start a release with a mended version ${version}`;
+    const remedy = `Version ${version} is committed and the data is intact: start a release with a fixed version ${version}`;
     const migrated = await this.#machine.migrated({ to: version, countFrom: this.#countFrom, clock, remedy });
     this.#trials = this.#trialsFor(version);
     this.#machine.adopt(migrated, version);
@@ -133,7 +133,7 @@ export class ReplicatedState {
    * @throws CodedError ERR_MODULE_INVALID
    */
   async tryMigration(version: number, clock: SliceClock): Promise<void> {
-    const remedy = `Nothing was changed: start the release with version ${this.version} again, or a mended one`;
+    const remedy = `Nothing was changed: start the release with version ${this.version} again, or a fixed one`;
     const trySnapshotOf = (state: ReplicatedState): Promise<void> =>
       state.trials.tryNow({ clock }).catch((error: unknown) => {
         throw snapshotLosesState(state.version, error, remedy);
@@ -248,14 +248,14 @@ export class ReplicatedState {
   }
 
   /**
-   * The replica that computed the state; undefined if not known. After a snapshot was received that is another one, until
+   * The replica that computed the state; undefined if not known. After a received snapshot it is the sender's origin, until
    * a majority has confirmed the state.
    */
   get origin(): NodeId | undefined {
     return this.#origin;
   }
 
-  /** A state from the own disk counts as computed by `self`, unless the snapshot names another origin. */
+  /** A state from this replica's disk counts as computed by `self`, unless the snapshot names another origin. */
   claim(self: NodeId): void {
     this.#origin ??= self;
   }
@@ -266,7 +266,7 @@ export class ReplicatedState {
   }
 
   /**
-   * For the blank state of a group in a restored cluster: all counts go on above `floor`, also after a snapshot that
+   * For the blank state of a group in a restored cluster: all counts continue above `floor`, also after a snapshot that
    * stems from the backup.
    * @throws CodedError ERR_MODULE_INVALID
    */
@@ -329,7 +329,7 @@ export class ReplicatedState {
   }
 
   /**
-   * Answers queries from the present state, from the first on, as many as one message has room for. The others have to be
+   * Answers queries from the current state, from the first on, as many as one message has room for. The others have to be
    * asked again.
    */
   query(queries: readonly unknown[]): Uint8Array {
@@ -429,7 +429,7 @@ export class ReplicatedState {
     if (found === expected) return;
     throw new CodedError(
       'ERR_STATE_DIVERGED',
-      `restore() of the state machine does not bring back what snapshot() was taken of: at index ${this.#appliedIndex} the digest is another one. If snapshot(), restore() or digest() was changed, raise the version`,
+      `restore() of the state machine does not reproduce the state that snapshot() saved: the digest differs at index ${this.#appliedIndex}. If snapshot(), restore() or digest() was changed, raise the version`,
       { index: this.#appliedIndex, expected, found },
     );
   }

@@ -60,7 +60,7 @@ export async function* restoringInto(
 }
 
 function differs(method: 'digest' | 'snapshot'): string {
-  return `after restore(), ${method}() gives another value than before`;
+  return `after restore(), ${method}() returns a different value than before`;
 }
 
 /** The error for a snapshot that does not bring the state back. */

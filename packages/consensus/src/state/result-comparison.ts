@@ -82,7 +82,7 @@ export class ResultComparison {
     else this.#compare(this.#copy, step);
   }
 
-  /** Brings the restored copy up to the live state, which may go on meanwhile. */
+  /** Brings the restored copy up to the live state, which may continue meanwhile. */
   async catchUp(copy: TriedState, slices: TimeSlices): Promise<void> {
     for (const step of this.#waiting) {
       this.#compare(copy, step);

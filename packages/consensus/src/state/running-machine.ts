@@ -74,7 +74,7 @@ export class RunningMachine {
     if (!this.#hasGivenPromise) return undefined;
     return new CodedError(
       'ERR_MODULE_INVALID',
-      'apply() of the state machine gave a promise: it has to return its result. No command is taken until it is mended',
+      'apply() of the state machine returned a promise: it must return its result synchronously. Commands are rejected until it is fixed',
       { method: 'apply' },
     );
   }
@@ -119,7 +119,7 @@ export class RunningMachine {
     try {
       const atMs = this.#machine.wakeAtMs?.() ?? Number.POSITIVE_INFINITY;
       if (typeof atMs === 'number' && !Number.isNaN(atMs)) return atMs;
-      throw new TypeError(`it gave ${String(atMs)}; allowed: a number, or undefined`);
+      throw new TypeError(`it returned ${String(atMs)}; allowed: a number, or undefined`);
     } catch (error) {
       this.#tellOfThrow('wakeAtMs', error);
       return Number.POSITIVE_INFINITY;

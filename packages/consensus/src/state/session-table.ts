@@ -2,9 +2,9 @@
  * The session table: what makes a retried batch take effect exactly once. [RaftThesis §6.3]
  *
  * It is part of the replicated state: only applied entries and their time stamps change it, and every snapshot holds it, so
- * all replicas judge a batch alike. A client may have thousands of batches under way, which arrive in any order and more
+ * all replicas judge a batch alike. A client may have thousands of batches in flight, which arrive in any order and more
  * than once. So the table remembers each batch within a window, and not only the highest number. A batch below the
- * window, or of an unknown session, is refused and never executed.
+ * window, or of an unknown session, is rejected and never executed.
  */
 import {
   bytes,
@@ -94,7 +94,7 @@ export class SessionTable {
 
   /**
    * Opens a session and returns its id. The same nonce gives the same id again, so an opening can be repeated. If another
-   * session has the name, it is closed, and its batches are refused from now on. Its client does not get the name back,
+   * session has the name, it is closed, and its batches are rejected from now on. Its client does not get the name back,
    * even if its opening arrives late or is repeated, and neither does one that has closed the session: then this returns
    * undefined.
    */

@@ -115,7 +115,7 @@ export async function readHeader(reader: SnapshotChunks, ownVersion: number): Pr
   if (!lackedByFormat.has(format)) {
     throw new CodedError(
       'ERR_FOREIGN_DATA',
-      `snapshot of state machine version ${version}, form ${format}; this is version ${ownVersion}, form ${formatVersion}`,
+      `the snapshot has the unknown format ${format} (state machine version ${version}); this release writes format ${formatVersion} (state machine version ${ownVersion})`,
       { version, expected: ownVersion },
     );
   }

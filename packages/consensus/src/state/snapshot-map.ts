@@ -1,21 +1,21 @@
 /**
- * A map for large states: it can be walked as of a moment while it is written.
+ * A map for large states, whose snapshot can be read while commands continue to change it.
  *
- * A snapshot of a plain `Map` is one value, encoded before the next command is applied: with a million entries that
- * takes a leader's thread for so long that it is deposed. This one is drawn in chunks, between which commands are
- * applied; whatever they change that has not been drawn yet is kept aside as it was.
+ * The snapshot of a plain `Map` is one value that is encoded before the next command is applied. With a million
+ * entries, that blocks a leader's thread long enough for it to be deposed. This map is encoded in chunks, and commands
+ * are applied between them. If a command changes an entry that has not been encoded yet, the old value is set aside.
  */
 import { CodedError, decodeValue, stateLimits } from '@quorate/core';
 import { encodeSavedValue, fixed, SnapshotChunks } from './state-bytes.ts';
 
 /** A snapshot that is being drawn. */
 interface Walk<Key, Value> {
-  /** The entries as they stood, but for those in `before`. */
+  /** The entries as they were when the snapshot began, except for those in `before`. */
   readonly keys: readonly (Key | undefined)[];
   readonly values: readonly (Value | undefined)[];
   /** How many places there were. */
   readonly end: number;
-  /** The place to be drawn next: what stands there or beyond must not be lost. */
+  /** The next place to encode. The entries from there on must be preserved. */
   next: number;
   /** What was overwritten or deleted since, by place. */
   readonly before: Map<number, readonly [Key, Value]>;
@@ -25,14 +25,17 @@ interface Walk<Key, Value> {
 const chunkBytes = 64 * 1024;
 const pairsMax = 1_024;
 const pairsAtFirst = 16;
-/** So many places may stand empty before the others move up, or half of all. */
+/** The entries are compacted when this many places, or half of all, are empty. */
 const gapsMax = 64;
 
 /**
- * A map from strings or numbers to MessagePack values, in the order of insertion, also after a restore.
+ * A map for large replicated states, whose snapshots do not block commands. Keys are strings or numbers, and values are
+ * MessagePack values. It iterates in insertion order, also after a restore.
  *
- * Replace a value to change it: one that is changed in place may appear in a snapshot as it became later.
+ * To change a value, replace it with `set`. If you mutate it in place, a snapshot that is in progress may include the
+ * change.
  *
+ * @example
  * ```ts
  * const accounts = new SnapshotMap<string, number>();
  * return {
@@ -48,7 +51,7 @@ export class SnapshotMap<Key extends string | number, Value> {
   /** By place, in the order of insertion; undefined where an entry was deleted. */
   #keys: (Key | undefined)[] = [];
   #values: (Value | undefined)[] = [];
-  /** Weak: whoever drops a snapshot half-way, or before it has begun, need not say so. */
+  /** The references are weak, so a caller can abandon a snapshot at any time without closing it. */
   readonly #walks = new Set<WeakRef<Walk<Key, Value>>>();
 
   get size(): number {
@@ -77,7 +80,7 @@ export class SnapshotMap<Key extends string | number, Value> {
     return this;
   }
 
-  /** @returns whether there was one */
+  /** @returns whether the key existed */
   delete(key: Key): boolean {
     const place = this.#places.get(key);
     if (place === undefined) return false;
@@ -95,12 +98,15 @@ export class SnapshotMap<Key extends string | number, Value> {
     this.#values = [];
   }
 
-  /** In the order of insertion. The map must not be changed meanwhile. */
+  /** Iterates in insertion order. Do not change the map during the iteration. */
   *[Symbol.iterator](): Generator<[Key, Value]> {
     for (const [key, place] of this.#places) yield [key, this.#values[place] as Value];
   }
 
-  /** All entries as of this call, as bytes, however the map is changed while they are drawn: for `snapshot`. */
+  /**
+   * Returns all entries as of this call, as bytes; later changes to the map do not affect them. Return it from the
+   * state machine's `snapshot`.
+   */
   snapshot(): AsyncIterable<Uint8Array> {
     const { size } = this;
     const end = this.#keys.length;
@@ -110,12 +116,12 @@ export class SnapshotMap<Key extends string | number, Value> {
   }
 
   /**
-   * Replaces all entries by those of a snapshot: for `restore`.
-   * @throws CodedError ERR_FRAME_INVALID when these are not the bytes of one
+   * Replaces all entries with those of a snapshot. Call it from the state machine's `restore`.
+   * @throws CodedError `ERR_FRAME_INVALID` if `saved` is not a snapshot of a `SnapshotMap`
    */
   async restore(saved: unknown): Promise<void> {
     if (typeof saved !== 'object' || saved === null || !(Symbol.asyncIterator in saved)) {
-      throw invalid('it is no stream of bytes');
+      throw invalid('it is not a stream of bytes');
     }
     const chunks = new SnapshotChunks(saved as AsyncIterable<Uint8Array>);
     this.clear();
@@ -124,10 +130,10 @@ export class SnapshotMap<Key extends string | number, Value> {
       const lengthBytes = new DataView((await chunks.take(4)).buffer).getUint32(0);
       const pairs = decodeValue(await chunks.take(lengthBytes), stateLimits);
       if (!Array.isArray(pairs) || pairs.length % 2 !== 0)
-        throw invalid('a part of it is no list of entries');
+        throw invalid('one of its parts is not a list of entries');
       for (let at = 0; at < pairs.length; at += 2) this.set(pairs[at], pairs[at + 1]);
     }
-    if (this.size !== size) throw invalid(`it has ${this.size} entries and says ${size}`);
+    if (this.size !== size) throw invalid(`it has ${this.size} entries, but its header says ${size}`);
   }
 
   #keepAside(place: number): void {
@@ -141,7 +147,7 @@ export class SnapshotMap<Key extends string | number, Value> {
     }
   }
 
-  /** Into new arrays: who draws a snapshot goes on with the old ones, which nobody changes any more. */
+  /** Compacts into new arrays, so that snapshots in progress can keep reading the old ones unchanged. */
   #moveUp(): void {
     const entries = [...this];
     this.clear();

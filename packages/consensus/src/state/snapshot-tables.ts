@@ -1,5 +1,5 @@
 /**
- * One snapshot of a state that consists of several tables, encoded a little at a time while commands go on.
+ * One snapshot of a state that consists of several tables, encoded a little at a time while commands continue.
  *
  * ```text
  * | length u32 | MessagePack [name of the table, rows] | … | 0 u32 |
@@ -14,8 +14,27 @@ const chunkBytes = 32 * 1024;
 const chunkSchema = tuple(text(Number.MAX_SAFE_INTEGER), list(anything, chunkBytes));
 
 /**
- * For `snapshot`. The rows are MessagePack values, and are read later: each table has to be a copy, or a range of a
- * `SortedMap`, which stays as it was.
+ * Builds one snapshot from several tables, without blocking commands. Return it from the state machine's `snapshot`.
+ *
+ * The rows are MessagePack values. They are read later, so each table must be a copy, or a range of a `SortedMap`,
+ * which later commands do not affect.
+ *
+ * @example
+ * ```ts
+ * const users = new SortedMap<string, string>();
+ * let nextId = 1;
+ * return {
+ *   // apply and query as usual
+ *   snapshot: () => snapshotTables({ users: users.range(), counters: [nextId] }),
+ *   async restore(saved) {
+ *     users.clear();
+ *     await restoreTables(saved, {
+ *       users: ([id, name]: [string, string]) => users.set(id, name),
+ *       counters: (id: number) => (nextId = id),
+ *     });
+ *   },
+ * };
+ * ```
  */
 export function snapshotTables(
   tables: Readonly<Record<string, Iterable<unknown>>>,
@@ -25,9 +44,10 @@ export function snapshotTables(
 }
 
 /**
- * For `restore`: hands each row to the function of its table, in the order in which they were saved. A table that the
- * snapshot lacks has no rows, so a state can grow by tables.
- * @throws CodedError `ERR_FRAME_INVALID` for other bytes; `ERR_FOREIGN_DATA` for a table that has no function
+ * Reads a snapshot made by {@link snapshotTables}, and passes each row to the function for its table, in the order in
+ * which the rows were saved. A table that is missing from the snapshot has no rows, so you can add tables later.
+ * @throws CodedError `ERR_FRAME_INVALID` if `saved` is not such a snapshot; `ERR_FOREIGN_DATA` if it contains a table
+ * that has no function
  */
 export async function restoreTables(
   saved: unknown,
@@ -36,7 +56,7 @@ export async function restoreTables(
   if (typeof saved !== 'object' || saved === null || !(Symbol.asyncIterator in saved))
     throw new CodedError(
       'ERR_FRAME_INVALID',
-      'the snapshot cannot be restored: it is no stream of bytes',
+      'the snapshot cannot be restored: it is not a stream of bytes',
       {},
     );
   const chunks = new SnapshotChunks(saved as AsyncIterable<Uint8Array>);

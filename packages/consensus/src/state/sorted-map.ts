@@ -1,7 +1,7 @@
 /**
  * A map in the order of its keys, for large states: a B+ tree whose nodes are copied on write.
  *
- * A range keeps the root as it is and begins a new generation. A write changes nodes of the present generation in place and
+ * A range keeps the root as it is and begins a new generation. A write changes nodes of the current generation in place and
  * copies older ones first, so a range or a snapshot costs nothing until something is written.
  */
 import { optionInvalid } from '@quorate/core';
@@ -22,9 +22,22 @@ const itemsMax = 64;
 const itemsMin = itemsMax / 4;
 
 /**
- * A map from strings, or from numbers, to MessagePack values, ordered as `<` orders them.
+ * A map that is sorted by key, for large replicated states. Keys are all strings or all numbers, ordered by `<`. Values
+ * are MessagePack values. Taking a snapshot or a range does not block commands.
  *
- * Replace a value to change it: one that is changed in place may appear in a snapshot as it became later.
+ * To change a value, replace it with `set`. If you mutate it in place, a snapshot that is in progress may include the
+ * change.
+ *
+ * @example
+ * ```ts
+ * const scores = new SortedMap<string, number>();
+ * return {
+ *   apply: ({ name, score }) => scores.set(name, score).size,
+ *   query: ({ from, to }) => [...scores.range(from, to)],
+ *   snapshot: () => scores.snapshot(),
+ *   restore: (saved) => scores.restore(saved),
+ * };
+ * ```
  */
 export class SortedMap<Key extends string | number, Value> {
   #generation = 0;
@@ -53,13 +66,13 @@ export class SortedMap<Key extends string | number, Value> {
     return this.#size === 0 ? undefined : [node.keys[0] as Key, node.items[0] as Value];
   }
 
-  /** @throws CodedError `ERR_OPTION_INVALID` for a key that has no place in the order */
+  /** @throws CodedError `ERR_OPTION_INVALID` if the key is NaN, or its type differs from that of the other keys */
   set(key: Key, value: Value): this {
     this.exchange(key, value);
     return this;
   }
 
-  /** As {@link set}. @returns the value that the key had */
+  /** Like {@link set}. @returns the previous value of the key */
   exchange(key: Key, value: Value): Value | undefined {
     this.#checkKey(key);
     const root = this.#writable(this.#root);
@@ -77,7 +90,7 @@ export class SortedMap<Key extends string | number, Value> {
     return previous;
   }
 
-  /** @returns whether there was one */
+  /** @returns whether the key existed */
   delete(key: Key): boolean {
     if (!this.has(key)) return false;
     const root = this.#writable(this.#root);
@@ -92,7 +105,7 @@ export class SortedMap<Key extends string | number, Value> {
     this.#size = 0;
   }
 
-  /** The entries with `from <= key < to` as of this call, however the map is changed while they are read. */
+  /** The entries with `from <= key < to` as of this call. Later changes to the map do not affect the iterator. */
   range(from?: Key, to?: Key): IterableIterator<[Key, Value]> {
     this.#generation += 1;
     return entriesOf(this.#root, from, to);
@@ -102,14 +115,14 @@ export class SortedMap<Key extends string | number, Value> {
     return this.range();
   }
 
-  /** All entries as of this call, as bytes: for `snapshot`. */
+  /** Returns all entries as of this call, as bytes. Return it from the state machine's `snapshot`. */
   snapshot(): AsyncIterable<Uint8Array> {
     return snapshotTables({ entries: this });
   }
 
   /**
-   * Replaces all entries by those of a snapshot: for `restore`.
-   * @throws CodedError `ERR_FRAME_INVALID` when these are not the bytes of one
+   * Replaces all entries with those of a snapshot. Call it from the state machine's `restore`.
+   * @throws CodedError `ERR_FRAME_INVALID` if `saved` is not a snapshot of a `SortedMap`
    */
   restore(saved: unknown): Promise<void> {
     this.clear();
@@ -218,7 +231,7 @@ function removeAt<Key>(node: TreeNode<Key>, at: number): void {
   node.items.splice(at, 1);
 }
 
-/** Both the branch and its child are of the present generation. */
+/** Both the branch and its child are of the current generation. */
 function split<Key>(branch: TreeNode<Key>, at: number): void {
   const { generation, isLeaf, keys, items } = childOf(branch, at);
   const half = keys.length >>> 1;

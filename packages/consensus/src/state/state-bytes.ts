@@ -2,7 +2,7 @@
  * Turns what `snapshot()` of a state machine returned into bytes, and bytes back into what `restore()` reads.
  *
  * The bytes have to describe one moment, and `restore()` has to get back exactly what was saved. A state for which that
- * does not hold is refused with the place that is wrong, and nothing is saved.
+ * does not hold is rejected with the place that is wrong, and nothing is saved.
  */
 import { CodedError, encodeWithin, hasCode, stateLimits } from '@quorate/core';
 import type { SnapshotBytes, StateMachine } from '../state-machine.ts';
@@ -12,7 +12,7 @@ import { thrownBy } from './app-machine.ts';
 export interface StateSnapshot extends AsyncIterable<Uint8Array> {
   /**
    * Whether the bytes stay the same, whatever is applied before they are read. Where they may not, commands should wait
-   * until all are read: once a command has been applied, the rest of the bytes is refused.
+   * until all are read: once a command has been applied, the rest of the bytes is rejected.
    */
   readonly isFixed: boolean;
   /** Whether `restore` gets bytes, and not a value. */
@@ -61,7 +61,7 @@ export function fixed(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Arr
 
 /**
  * A value in bytes that bring it back as it was.
- * @param place where in the state it stands
+ * @param place where in the state it is
  * @throws CodedError ERR_VALUE_INVALID, with the place
  */
 export function encodeSavedValue(value: unknown, place = ''): Uint8Array {
@@ -92,7 +92,7 @@ interface Loss {
   readonly what: string;
 }
 
-/** The first place whose value would come back as another one. */
+/** The first place whose value would not be restored unchanged. */
 function findLoss(value: unknown): Loss | undefined {
   closeLooks = closeLooksMax;
   return lossIn(value);
@@ -112,7 +112,8 @@ function lossIn(value: unknown): Loss | undefined {
 }
 
 function lossInArray(value: readonly unknown[]): Loss | undefined {
-  if (Object.getPrototypeOf(value) !== Array.prototype) return { path: '', what: 'an array of a class' };
+  if (Object.getPrototypeOf(value) !== Array.prototype)
+    return { path: '', what: 'an instance of a subclass of Array' };
   for (let at = 0; at < value.length; at++) {
     const element = value[at];
     if (element === undefined && !Object.hasOwn(value, at))
@@ -131,7 +132,7 @@ const namedArrayLengthMax = 64;
 
 function unseenIn(value: object): Loss | undefined {
   if (Object.getOwnPropertySymbols(value).length > 0)
-    return { path: '', what: 'a field with a symbol for its name' };
+    return { path: '', what: 'a property with a symbol key' };
   if (Array.isArray(value)) {
     const isNamed = value.length <= namedArrayLengthMax && Object.keys(value).length > value.length;
     return isNamed ? { path: '', what: 'an array with named fields' } : undefined;
@@ -143,7 +144,7 @@ function unseenIn(value: object): Loss | undefined {
   return undefined;
 }
 
-/** The error of a state that is not saved. @param path where in the snapshot the value stands */
+/** The error of a state that is not saved. @param path where in the snapshot the value is */
 function notSaved(path: string, what: string): CodedError {
   return new CodedError(
     'ERR_VALUE_INVALID',
@@ -158,7 +159,7 @@ function isSnapshotBytes(saved: unknown): saved is SnapshotBytes {
   if (saved instanceof Map || saved instanceof Set) {
     throw new CodedError(
       'ERR_MODULE_INVALID',
-      'snapshot() gave a Map or Set; give an array of its entries',
+      'snapshot() returned a Map or Set; return an array of its entries',
       {},
     );
   }
@@ -167,7 +168,7 @@ function isSnapshotBytes(saved: unknown): saved is SnapshotBytes {
     saved.catch(() => undefined);
     throw new CodedError(
       'ERR_MODULE_INVALID',
-      'snapshot() gave a promise: by the time it resolves, other commands have been applied; it cannot be async',
+      'snapshot() returned a promise: by the time it resolves, other commands have been applied; it cannot be async',
       {},
     );
   }
@@ -211,9 +212,9 @@ async function* draw(
   try {
     for (let next = await first, at = 0; next.done !== true; next = await partOf(parts), at++) {
       if (!(next.value instanceof Uint8Array))
-        throw notSaved('', `part ${at} of its stream is no Uint8Array`);
+        throw notSaved('', `part ${at} of its stream is not a Uint8Array`);
       requireUnchanged(isUnchanged);
-      // A copy: the machine may go on writing into its own bytes.
+      // A copy: the machine may keep writing into its own bytes.
       yield new Uint8Array(next.value);
     }
     isOver = true;
@@ -226,8 +227,8 @@ function requireUnchanged(isUnchanged: () => boolean): void {
   if (isUnchanged()) return;
   throw new CodedError(
     'ERR_MODULE_INVALID',
-    'commands were applied before snapshot() had given all of its parts, so these may not be of one moment. ' +
-      'Give them without waiting in between, or keep the state in a SnapshotMap',
+    'commands were applied before snapshot() had yielded all of its parts, so the snapshot may be inconsistent. ' +
+      'Yield them without waiting in between, or keep the state in a SnapshotMap',
     {},
   );
 }
@@ -244,7 +245,7 @@ export async function* joined(
   yield* body;
 }
 
-/** What stands behind the header in the bytes of `joined`. */
+/** What follows the header in the bytes of `joined`. */
 export async function bodyOf(chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const chunk of chunks) parts.push(chunk);
@@ -265,7 +266,7 @@ export class SnapshotChunks {
     const parts: Uint8Array[] = [];
     for (let left = lengthBytes; left > 0; ) {
       if (this.#current.byteLength === 0 && !(await this.#next())) {
-        throw new CodedError('ERR_FRAME_INVALID', 'snapshot: ends in the middle', {});
+        throw new CodedError('ERR_FRAME_INVALID', 'snapshot: the data is truncated', {});
       }
       const part = this.#current.subarray(0, left);
       parts.push(part);
@@ -320,7 +321,7 @@ export async function readBy(
   if (!isReading) return;
   throw new CodedError(
     'ERR_MODULE_INVALID',
-    'restore() of the state machine came back before it had read its snapshot: it has to return its promise, or await it',
+    'restore() of the state machine returned before it had read its snapshot: it has to return its promise, or await it',
     { method: 'restore' },
   );
 }

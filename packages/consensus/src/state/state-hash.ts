@@ -4,7 +4,7 @@
  *
  * Each applied entry is hashed together with the value before it. So two replicas that once computed different results
  * keep different hashes, and one comparison covers all entries since the last. The hash finds accidental differences; it
- * is no protection against somebody who chooses results on purpose.
+ * is no protection against an attacker who chooses results on purpose.
  *
  * It consists of two hashes of 32 bits with different factors, so that a collision in one is no collision in the other.
  * Two CRCs would not do, for a CRC is linear: what collides under one start value collides under all. A cryptographic
@@ -168,7 +168,7 @@ export function isCheckpoint(index: number): boolean {
 /** What a replica tells the others of its state. */
 export interface StateReport {
   readonly hash: HashValue;
-  /** The replica that computed the state, which is another one after a snapshot was received; undefined if not known. */
+  /** The replica that computed the state, which differs after a received snapshot; undefined if not known. */
   readonly origin: NodeId | undefined;
 }
 

@@ -91,7 +91,7 @@ test('an apply that gives a promise is refused at its first command, by all repl
     code: 'ERR_COMMAND_FAILED',
     message: expect.stringContaining('must return their result, not a promise'),
   });
-  const refusal = { code: 'ERR_MODULE_INVALID', message: expect.stringContaining('gave a promise') };
+  const refusal = { code: 'ERR_MODULE_INVALID', message: expect.stringContaining('returned a promise') };
   await expect(first.propose(1, { timeoutMs })).rejects.toMatchObject(refusal);
   await first.stop();
 
@@ -120,7 +120,7 @@ test('what a timer of the state machine throws is told with its stack, and ends 
     const told = new Set<string>();
     const ended: string[] = [];
     cluster.on('warning', ({ message }) => {
-      if (/nobody handled it; error: Error: thrown after 1\n.*flawed\.mjs/s.test(message))
+      if (/unhandled promise rejection; error: Error: thrown after 1\n.*flawed\.mjs/s.test(message))
         told.add(message.slice(0, 1));
     });
     cluster.on('node-down', ({ node }) => ended.push(node));

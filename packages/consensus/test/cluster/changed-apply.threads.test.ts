@@ -115,7 +115,7 @@ test('one node that mismatches does not block the start, and is repaired', async
   const warnings: string[] = [];
   cluster.on('warning', ({ message }) => warnings.push(message));
   await eventually('the repair', () => warnings.some((line) => line.includes('group 0 was repaired')));
-  expect(warnings.filter((line) => line.includes('group 0 is left out'))).toHaveLength(1);
+  expect(warnings.filter((line) => line.includes('group 0 is unavailable'))).toHaveLength(1);
   await eventually('all nodes serve', async () => (await cluster.health()).status === 'ok');
   expect(await balancesOf(cluster)).toEqual([150, 150, 150]);
 });

@@ -191,7 +191,7 @@ describe.each(algorithms)('from %s', (algorithm) => {
     for (const [name, complaint] of [
       ['half', 'it has no function status, foundingHardState'],
       ['cannot-begin', 'it does not begin so so'],
-      ['begins-later', 'has no status'],
+      ['begins-later', 'returns no status'],
     ]) {
       const url = new URL(`./protocols/${name}.mjs`, import.meta.url).href;
       const leader = await leaderOf(cluster);

@@ -9,11 +9,11 @@ type Sum = StateMachineDefinition<number, null, number, number>;
 
 const call = { timeoutMs: 20_000 };
 const warningByFlaw = {
-  'restore does nothing': 'snapshot() gives another value',
+  'restore does nothing': 'snapshot() returns a different value',
   'restore throws': 'restore() of the state machine threw: not written yet',
   'snapshot gives null': 'snapshot() returned null',
-  'snapshot lacks what the digest covers': 'digest() gives another value',
-  'a stream lacks what the digest covers': 'digest() gives another value',
+  'snapshot lacks what the digest covers': 'digest() returns a different value',
+  'a stream lacks what the digest covers': 'digest() returns a different value',
   'the state is outside create': 'cannot be tried',
 };
 

@@ -72,7 +72,7 @@ test('data of record-3 opens under version 2, and tells the old app what is poss
   await expect(startLedger({ nodes: 1, storage })).rejects.toMatchObject(
     failure(
       'ERR_FOREIGN_DATA',
-      /written by version 2 .* this is version 1, and an upgrade cannot be taken back\. Start/,
+      /written by version 2 .* this is version 1, and an upgrade cannot be rolled back\. Start/,
     ),
   );
   const cluster = await startLedger({ nodes: 1, stateMachine: upgraded, storage });
@@ -124,7 +124,7 @@ test('numbered groups outlast a missing previous, a failed trial and a migration
       stopped
         .group(group)
         .status()
-        .nodes['a']?.failure?.message.includes('start a release with a mended version 2'),
+        .nodes['a']?.failure?.message.includes('start a release with a fixed version 2'),
     ),
   );
   await stopped.stop();

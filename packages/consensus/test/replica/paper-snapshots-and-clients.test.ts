@@ -169,7 +169,13 @@ describe('[Raft §7] a server that takes a snapshot', () => {
 
   test.each([
     [75, ['taken 3']],
-    [76, ['saving the state in one piece stopped this node for 76 ms; a SnapshotMap does not', 'taken 3']],
+    [
+      76,
+      [
+        'saving the state in one piece blocked this node for 76 ms; use a SnapshotMap to avoid this',
+        'taken 3',
+      ],
+    ],
   ])('that stands still for %i ms while it does tells: %j', async (tookMs, expected) => {
     let nowMs = 0;
     const slow = {

@@ -188,7 +188,7 @@ describe('gives way to the one before', () => {
       await passOn(6);
     }
     expect(there.latest(0)?.index).toBe(100);
-    expect(warnings).toEqual(['a snapshot cannot be read: the one before takes its place']);
+    expect(warnings).toEqual(['a snapshot cannot be read: the previous one is used instead']);
   }
 
   test('one that has rotted since the start', () =>

@@ -208,7 +208,7 @@ describe('a state that would not come back as it was is not saved, and the place
     ['an array with room', new Array(3), 'snapshot()[0]'],
     ['no prototype', { byName: Object.create(null) }, 'snapshot().byName of the state machine'],
     ['a getter', [withGetter], 'snapshot()[0].total'],
-    ['a symbol', { [Symbol('s')]: 1 }, 'a field with a symbol for its name'],
+    ['a symbol', { [Symbol('s')]: 1 }, 'a property with a symbol key'],
     ['an array of a class', { accounts: new Accounts() }, 'snapshot().accounts'],
     [
       'a match',
@@ -225,7 +225,7 @@ describe('a state that would not come back as it was is not saved, and the place
     ['a map', new Map(), 'Map or Set'],
     ['a promise', Promise.resolve(1), 'it cannot be async'],
     ['floats', new Float64Array(3), 'an instance of Float64Array'],
-    ['a stream of text', yielding('text'), 'part 0 of its stream is no Uint8Array'],
+    ['a stream of text', yielding('text'), 'part 0 of its stream is not a Uint8Array'],
     ['a stream that turns to text', yielding(Uint8Array.of(1), 'text'), 'part 1 of its stream'],
     [
       'an entry of a map',

@@ -67,7 +67,7 @@ test('is told as a warning, with the segment, the place and the bytes', async ()
   const { warnings, reign } = await live(disk, 2);
   expect(warnings).toEqual([
     {
-      line: 'the last commit of the log was torn, and what had arrived of it was dropped',
+      line: 'the last commit of the log was torn, and its partial data was discarded',
       fields: { path, position: start, bytes: expect.any(Number) },
     },
   ]);

@@ -35,7 +35,7 @@ test('a plain machine, with an async restore and a generator for its snapshot, i
 });
 
 test('a promise of a machine is none', () => {
-  expect(() => createMachine(giving(Promise.reject(new Error('later'))))).toThrow('gave a promise');
+  expect(() => createMachine(giving(Promise.reject(new Error('later'))))).toThrow('returned a promise');
 });
 
 describe('what a method throws on which the replica depends', () => {

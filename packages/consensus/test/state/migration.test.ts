@@ -63,9 +63,9 @@ test.each<[object, RegExp]>([
 });
 
 test.each<[string, number, object, RegExp]>([
-  ['omits what the digest covers', 1, { snapshot: () => 0 }, /version 1: .* digest\(\) gives another/],
-  ['omits what the digest covers', 2, { snapshot: () => 0 }, /version 2: .* digest\(\) gives another/],
-  ['omits what the digest covers', 3, { snapshot: () => 0 }, /version 3: .* digest\(\) gives another/],
+  ['omits what the digest covers', 1, { snapshot: () => 0 }, /version 1: .* digest\(\) returns a different/],
+  ['omits what the digest covers', 2, { snapshot: () => 0 }, /version 2: .* digest\(\) returns a different/],
+  ['omits what the digest covers', 3, { snapshot: () => 0 }, /version 3: .* digest\(\) returns a different/],
   ['is null', 3, { snapshot: () => null }, /version 3: .* returned null/],
 ])('an upgrade fails if the snapshot %s in version %i of 3', async (_, flawed, flaws, message) => {
   const code = (version: number) => counter(version, version === flawed ? flaws : {});

@@ -171,7 +171,7 @@ describe('whatever apply does', () => {
     };
     const [one, other] = [promising(() => true), promising(() => true)];
     await undefined;
-    const refusal = { code: 'ERR_MODULE_INVALID', message: expect.stringContaining('gave a promise') };
+    const refusal = { code: 'ERR_MODULE_INVALID', message: expect.stringContaining('returned a promise') };
     expect(one.refusal).toMatchObject(refusal);
     expect(() => one.snapshot()).toThrow(expect.objectContaining(refusal));
     expect(decodeValue(one.query([null]))).toEqual([

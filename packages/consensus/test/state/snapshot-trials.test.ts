@@ -248,7 +248,7 @@ describe('with a digest', () => {
       const first = await start(disk, orders({ forgets: true, hasDigest: true }));
       await first.propose(...long(1, length));
       await first.stop();
-      expect(first.warnings).toEqual([expect.stringContaining('digest() gives another value')]);
+      expect(first.warnings).toEqual([expect.stringContaining('digest() returns a different value')]);
       expect(first.files()).toEqual([]);
       expect((await start(disk, orders({ forgets: true, hasDigest: true }))).value()).toBe(1);
     },

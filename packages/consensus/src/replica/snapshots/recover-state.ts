@@ -45,7 +45,7 @@ export interface Recovery {
   readonly standsAt: SnapshotPlace | undefined;
   /** Payload bytes that were applied after the newest snapshot. */
   readonly replayedBytes: number;
-  /** What the present epoch's protocol knew. */
+  /** What the current epoch's protocol knew. */
   readonly recovered: RecoveredState;
 }
 
@@ -196,7 +196,7 @@ async function replaysDifferently(
   return hashesIn(both.slice(errors.length)) !== hashesIn(errors);
 }
 
-/** To be called after the replay, because the mark may show that the state is another one than the damaged file held. */
+/** To be called after the replay, because the mark may show that the state differs from what the damaged file held. */
 async function replaceDamaged(
   { state, restoredFrom, rebuilt }: Replayed,
   damage: unknown,
@@ -204,7 +204,7 @@ async function replaceDamaged(
 ): Promise<void> {
   if (rebuilt !== undefined) {
     await commitSnapshot(rebuilt);
-    warn('the newest snapshot was damaged, and was built anew from the one before and the log', damage);
+    warn('the newest snapshot was damaged, and was rebuilt from the previous snapshot and the log', damage);
     if (state.trials.failure === undefined) return;
   }
   // Its checksums may be intact, but a peer that received it would drop its own log for it.
@@ -326,7 +326,7 @@ async function rebuild(
   } catch (error) {
     if (isOfDisk(error)) throw error;
     state.trials.abandon();
-    warn('the newest snapshot is damaged, and could not be built anew', error);
+    warn('the newest snapshot is damaged, and could not be rebuilt', error);
     return undefined;
   }
 }

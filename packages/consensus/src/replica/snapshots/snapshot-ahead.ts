@@ -9,7 +9,7 @@ const sliceMs = 5;
 
 /**
  * Reads a snapshot into memory while commands wait, so that all of its parts are of the same moment even if the state
- * machine reads them from its live state. What has not come in time is read later, while commands go on.
+ * machine reads them from its live state. What has not come in time is read later, while commands continue.
  */
 export class SnapshotAhead implements AsyncIterable<Uint8Array> {
   readonly #rest: AsyncIterator<Uint8Array>;
@@ -58,7 +58,7 @@ export class SnapshotAhead implements AsyncIterable<Uint8Array> {
         sliceEndMs = clock.nowMs() + sliceMs;
       }
     } catch {
-      // The error is thrown again to whoever iterates over the parts.
+      // The error is thrown again to the caller that iterates over the parts.
       return 'in time';
     } finally {
       timer.cancel();

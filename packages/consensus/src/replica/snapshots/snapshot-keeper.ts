@@ -38,7 +38,7 @@ export interface SnapshotKeeperOptions {
   readonly waitMsMax: number;
   readonly replica: {
     readonly applyQueue: { holdUntil(drawn: Promise<unknown>): void };
-    /** Told when a snapshot of the own state is durable, and named in the log if it is trusted. */
+    /** Told when a snapshot of this replica's state is durable, and named in the log if it is trusted. */
     readonly exchange: { taken(): void };
     /** The log may drop the entries up to `place`, in its epoch and all earlier ones. */
     compacted(place: SnapshotPlace): void;
@@ -115,7 +115,7 @@ export class SnapshotKeeper {
     this.#count(-this.#bytesSince);
   }
 
-  /** Takes a snapshot as soon as possible, unless a whole file holds the present state already. */
+  /** Takes a snapshot as soon as possible, unless a whole file holds the current state already. */
   want(): void {
     this.#isWanted = true;
     this.takeIfDue();
@@ -228,7 +228,7 @@ export class SnapshotKeeper {
     void (isNamed ? this.#warnUnlessRemoved(snapshots.foundDamaged(file)) : this.#removeUnnamed(file));
   }
 
-  /** Removes a file of the own state that the log does not name. One of a later state was received, and is kept. */
+  /** Removes a file of this replica's state that the log does not name. One of a later state was received, and is kept. */
   async #removeUnnamed(file: SnapshotMeta | undefined): Promise<void> {
     const { state, snapshots } = this.#options;
     if (file === undefined || file.index <= (this.#countsFrom?.index ?? 0)) return;
@@ -262,13 +262,13 @@ export class SnapshotKeeper {
     this.#backlog.bytes += bytes;
   }
 
-  /** Where the state stands, if no whole file holds as much. */
+  /** The position of the state, if no whole file holds as much. */
   #placeToTake(): SnapshotPlace | undefined {
     const { group, state, snapshots } = this.#options;
     const place = this.#lastApplied;
     const countsFrom = this.#untried?.place ?? this.#countsFrom;
     if (place === undefined || countsFrom === undefined || place.index > countsFrom.index) return place;
-    // The newest file may have been found damaged. Then it is written anew under the same name, if the state is still the
+    // The newest file may have been found damaged. Then it is rewritten under the same name, if the state is still the
     // same; while a received snapshot is being restored, it is not yet.
     const isHeld = (snapshots.latest(group)?.index ?? 0) >= countsFrom.index;
     return isHeld || state.appliedIndex !== countsFrom.index ? undefined : countsFrom;
@@ -340,7 +340,7 @@ export class SnapshotKeeper {
     };
   }
 
-  /** The present state, as bytes. */
+  /** The current state, as bytes. */
   #draw(take: () => StateSnapshot): AsyncIterable<Uint8Array> {
     const { clock, standstillMsMax, waitMsMax, replica, warn } = this.#options;
     const beganMs = clock.nowMs();
@@ -348,7 +348,7 @@ export class SnapshotKeeper {
     const tookMs = Math.round(clock.nowMs() - beganMs);
     if (tookMs > standstillMsMax)
       warn(
-        `saving the state in one piece stopped this node for ${tookMs} ms; a SnapshotMap does not`,
+        `saving the state in one piece blocked this node for ${tookMs} ms; use a SnapshotMap to avoid this`,
         undefined,
       );
     if (chunks.isFixed) return chunks;
@@ -358,9 +358,11 @@ export class SnapshotKeeper {
       const waitedMs = Math.round(clock.nowMs() - beganMs);
       if (pace === 'in time' && waitedMs <= standstillMsMax) return;
       const rest =
-        pace === 'in time' ? '' : ' and wait no longer: if one comes before the last part, nothing is saved';
+        pace === 'in time'
+          ? ''
+          : ' and have resumed: if one is applied before the last part, the snapshot is discarded';
       warn(
-        `commands waited ${waitedMs} ms for all parts of snapshot()${rest}; for a SnapshotMap none waits`,
+        `commands waited ${waitedMs} ms for all parts of snapshot()${rest}; use a SnapshotMap to avoid this`,
         undefined,
       );
     });

@@ -12,7 +12,7 @@ const pieceBytes = 256 * 1024;
 const pausePerWork = 3;
 /** Also the longest that a stop, or a peer that needs the snapshot, waits for a pause. */
 const pauseMsMax = 20;
-/** After so long without a command, nobody is in the way. */
+/** After so long without a command, a snapshot delays no client. */
 const idleMsMin = 1_000;
 
 export interface SnapshotPaceParts {

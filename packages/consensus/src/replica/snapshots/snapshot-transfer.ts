@@ -1,9 +1,9 @@
 /**
  * The transfer of a snapshot in chunks, with its sender and its receiver. [Raft §7]
  *
- * One chunk is under way at a time. The receiver's answer names the offset that it wants next, so a lost or doubled
+ * One chunk is in flight at a time. The receiver's answer names the offset that it wants next, so a lost or duplicated
  * message costs a retry and never a wrong byte. The number of a transfer names the file that is sent: after a long
- * interruption the same file is offered under the same number, and the receiver goes on from the part that it has.
+ * interruption the same file is offered under the same number, and the receiver continues from the part that it has.
  */
 import { type Clock, CodedError, type NodeId } from '@quorate/core';
 import type { SnapshotMeta, SnapshotReader, SnapshotStore, SnapshotWriter } from '@quorate/storage';
@@ -62,14 +62,14 @@ export class SnapshotSender {
     this.#nextId = options.firstTransfer;
   }
 
-  /** Begins a transfer, or goes on with one; does nothing while one to this peer is under way. */
+  /** Begins a transfer, or continues with one; does nothing while one to this peer is in progress. */
   start(to: NodeId): void {
     if (this.#transfers.has(to)) return;
     this.#transfers.set(to, 'opening');
     this.#open(to).catch(() => this.#end(to, false));
   }
 
-  /** The receiver wants to go on from `nextOffset`, or refuses with -1. */
+  /** The receiver wants to continue from `nextOffset`, or refuses with -1. */
   progress(from: NodeId, id: number, nextOffset: number): void {
     const transfer = this.#transfers.get(from);
     if (transfer === undefined || transfer === 'opening' || transfer.id !== id) return;
@@ -82,7 +82,7 @@ export class SnapshotSender {
     this.#sendChunk(transfer);
   }
 
-  /** Whether any transfer is under way. */
+  /** Whether any transfer is in progress. */
   get isSending(): boolean {
     return this.#transfers.size > 0;
   }
@@ -105,7 +105,7 @@ export class SnapshotSender {
   async #open(to: NodeId): Promise<void> {
     const meta = this.#choose(to);
     if (meta === undefined)
-      throw new CodedError('ERR_LOG_CORRUPT', 'the log is compacted but no snapshot is here', {});
+      throw new CodedError('ERR_LOG_CORRUPT', 'the log is compacted, but its snapshot is missing', {});
     const { snapshots } = this.#options;
     const reader = await snapshots.reader(meta).catch((error: unknown) => {
       this.#cannotBeRead(meta, error);
@@ -192,7 +192,7 @@ export class SnapshotSender {
   #cannotBeRead(meta: SnapshotMeta, error: unknown): void {
     const { snapshots, warn, damaged } = this.#options;
     if (!snapshots.holds(meta)) return;
-    warn('a snapshot cannot be read: the one before takes its place', error);
+    warn('a snapshot cannot be read: the previous one is used instead', error);
     snapshots
       .foundDamaged(meta)
       .catch((reason) => warn('no other snapshot can be read', reason))
