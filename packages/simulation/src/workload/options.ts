@@ -13,32 +13,32 @@ import { algorithmSource } from '../algorithms.ts';
 import type { Calmable } from '../cluster/circumstances.ts';
 import { type StrikeKind, strikeKinds } from '../cluster/fault-plan.ts';
 
-/** Equal options and an equal workload give equal runs, on every machine. */
+/** Options of {@link simulateCluster}. The same options and workload produce the same run on every machine. */
 export interface ClusterSimulationOptions<D extends AnyDefinition = StateMachineDefinition> {
   readonly seed: number;
-  /** `raft`, the default, `multi-paxos`, or the path or URL of a protocol's module. */
+  /** `raft` (the default), `multi-paxos`, or the path or URL of a protocol module. */
   readonly algorithm?: string | URL;
-  /** Members, 1 to 7, named `a`, `b`, `c` and so on; default 3. */
+  /** The number of members, 1 to 7. They are named `a`, `b`, `c` and so on. Default: 3. */
   readonly nodes?: number;
-  /** What `propose` and `query` of the cluster talk to. */
+  /** The state machine that serves `propose` and `query`. Pass the definition itself, not a URL. */
   readonly stateMachine?: D;
-  /** What `openGroup` can open, by key. */
+  /** The state machines that `openGroup` can open, by key. */
   readonly stateMachines?: Readonly<Record<string, AnyDefinition>>;
-  /** What `spawn` runs instead of the module that it is given, by name. */
+  /** Service actors by name. `spawn` runs these instead of loading a module. */
   // biome-ignore lint/suspicious/noExplicitAny: stands for a definition of any types
   readonly actors?: Readonly<Record<string, ServiceActorDefinition<any, any>>>;
   /**
-   * The kinds of faults that the seed injects; default `true`, all. With `false` there are none, and all circumstances
-   * are calm.
+   * The kinds of faults to inject. `true` (the default) allows all kinds. `false` injects none, and also turns off
+   * all adverse conditions, such as message loss and clock drift.
    */
   readonly faults?: boolean | readonly StrikeKind[];
-  /** Circumstances to be made harmless: see `calmable`. */
+  /** The adverse conditions to turn off. See {@link calmable}. */
   readonly calm?: readonly Calmable[];
-  /** Timeouts and sizes of the replicas, instead of those that the seed draws. */
+  /** Overrides the replica timeouts and size limits that the seed would choose. */
   readonly tuning?: Partial<ReplicaTuning>;
-  /** The virtual time after which a workload counts as hung; default ten minutes. */
+  /** The virtual time after which the workload counts as hung. Default: 600,000 (ten minutes). */
   readonly virtualMsMax?: number;
-  /** Keeps the whole trace, not only its last lines. */
+  /** Whether to keep the whole trace instead of only its last lines. Default: `false`. */
   readonly keepTrace?: boolean;
 }
 

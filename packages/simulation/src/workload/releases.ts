@@ -3,7 +3,7 @@ import type { AnyDefinition, GroupMachines } from '@quorate/consensus/internal';
 import { SimulatedMachines } from '../cluster/simulated-machines.ts';
 import type { ClusterSimulationOptions } from './options.ts';
 
-/** The state machines of one release of an app, as the options of `simulateCluster` name them. */
+/** The state machines of one release of an app, for {@link WorkloadCluster.deploy}. */
 export type Release = Pick<ClusterSimulationOptions<AnyDefinition>, 'stateMachine' | 'stateMachines'>;
 
 export class Releases {

@@ -5,7 +5,10 @@ import type { Mend } from '../cluster/fault-injector.ts';
 import { checkAmong } from './options.ts';
 import type { WorkloadRun } from './workload-run.ts';
 
-/** As `ClusterFaults`, for nodes and clients. Throws CodedError `ERR_OPTION_INVALID` for an unknown name. */
+/**
+ * Injects faults into the nodes and clients of a simulated cluster, as `ClusterFaults` does for a real one. The
+ * methods throw a `CodedError` with `ERR_OPTION_INVALID` for an unknown name.
+ */
 export class ScriptedFaults {
   readonly #run: WorkloadRun;
   /** What ends each fault, by its description. */
@@ -15,7 +18,7 @@ export class ScriptedFaults {
     this.#run = run;
   }
 
-  /** Ends the thread of a node, which keeps what it has written, or a client, whose calls then never settle. */
+  /** Kills a node or a client. A node keeps what it has written. A client's pending calls never settle. */
   async kill(name: string): Promise<void> {
     const { clients, cluster, injector } = this.#run;
     const known = this.#known(name);
@@ -26,14 +29,14 @@ export class ScriptedFaults {
     this.#begin(`down ${name}`, () => injector.bringDown(known, () => cluster.kill(known)));
   }
 
-  /** Cuts the power of a node: what it has not synced may be lost or torn. */
+  /** Simulates a power failure on a node. Unsynced writes may be lost or torn. */
   async crash(name: string): Promise<void> {
     const { cluster, injector } = this.#run;
     const node = this.#node(name);
     this.#begin(`down ${node}`, () => injector.bringDown(node, () => cluster.crash(node)));
   }
 
-  /** Starts a node anew on its data; resolves when it has recovered. */
+  /** Restarts a node with its data. Resolves when the node has recovered. */
   async restart(name: string): Promise<void> {
     const node = this.#node(name);
     await this.kill(node);
@@ -41,7 +44,7 @@ export class ScriptedFaults {
     await this.#run.waitFor(() => this.#run.cluster.node(node).opened);
   }
 
-  /** Holds back the timers and messages of a node or client until `resume`. Its clock goes on. */
+  /** Suspends the timers and messages of a node or client until `resume`. Its clock keeps running. */
   async pause(name: string): Promise<void> {
     const known = this.#known(name);
     const clock = this.#run.clients.get(known)?.clock;
@@ -57,7 +60,7 @@ export class ScriptedFaults {
     this.#end(`pause ${this.#known(name)}`);
   }
 
-  /** Cuts the links between nodes that share no set. Clients still reach every node. */
+  /** Cuts the links between nodes that are not in the same set. Clients can still reach every node. */
   async partition(sets: readonly (readonly string[])[]): Promise<void> {
     const { members } = this.#run.cluster;
     checkAmong('node', sets.flat(), members);
@@ -67,7 +70,7 @@ export class ScriptedFaults {
     }
   }
 
-  /** Cuts a node or client off from all others: loses what it would receive (`in`), what it sends (`out`), or both. */
+  /** Isolates a node or client by dropping its incoming messages (`in`), its outgoing messages (`out`), or both. */
   async isolate(name: string, direction: 'in' | 'out' | 'both' = 'both'): Promise<void> {
     const known = this.#known(name);
     checkAmong('direction', [direction], ['in', 'out', 'both']);
@@ -84,24 +87,24 @@ export class ScriptedFaults {
     else this.#end(`cut ${from}>${to}`);
   }
 
-  /** Sets the faults of a node's disk, such as `{ hang: true }`; those that are left out are removed. */
+  /** Replaces the faults of a node's disk, for example with `{ hang: true }`. Omitted faults are cleared. */
   disk(name: string, conditions: DiskConditions): void {
     const node = this.#node(name);
     this.#begin(`disk ${node}`, () => this.#run.injector.impairDisk(node, conditions));
   }
 
-  /** Sets the wall clock of a node forwards or backwards. */
+  /** Moves the wall clock of a node forward, or backward if `byMs` is negative. */
   jumpClock(name: string, byMs: number): void {
     if (!Number.isFinite(byMs)) throw optionInvalid('byMs', byMs, 'a number of milliseconds');
     this.#run.cluster.node(this.#node(name)).jumpWallClock(byMs);
   }
 
-  /** Ends the scripted cuts, pauses and faults of disks. Killed nodes stay down. */
+  /** Ends the link faults, pauses and disk faults that the workload injected. Killed nodes stay down. */
   async heal(): Promise<void> {
     for (const fault of this.#mends.keys()) if (!fault.startsWith('down ')) this.#end(fault);
   }
 
-  /** Ends all faults, those of the seed for good, and starts the nodes that are down. */
+  /** Ends all faults, permanently stops the seed's random faults, and restarts the nodes that are down. */
   stop(): void {
     for (const fault of this.#mends.keys()) this.#end(fault);
     this.#run.stopSeededFaults();

@@ -11,21 +11,24 @@ import { type ClusterSimulationOptions, checkOptions } from './options.ts';
 import { WorkloadCluster } from './workload-cluster.ts';
 import { WorkloadRun } from './workload-run.ts';
 
-/** What happened in a run in which all held. */
+/** The result of a simulation in which every check passed. */
 export interface ClusterSimulationResult<Value> {
-  /** What the workload returned. */
+  /** The value that the workload returned. */
   readonly value: Value;
   readonly virtualMs: number;
-  /** Over all groups. */
+  /** The number of leader changes in all groups. */
   readonly leaderChanges: number;
   readonly faults: FaultCounts & NetworkCounts;
   readonly strikes: StrikeCounts;
-  /** Equal for equal runs. */
+  /** A checksum of the trace. Identical runs have the same checksum. */
   readonly traceChecksum: string;
   readonly trace: string;
 }
 
-/** A workload threw or hung, or an invariant was broken. The message names the seed; `cause` is the original error. */
+/**
+ * Thrown when the workload throws or hangs, or when an invariant is violated. The message includes the seed, and
+ * `cause` is the original error.
+ */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
   readonly #trace: string;
@@ -35,19 +38,33 @@ export class SimulationFailure extends Error {
     this.#trace = trace;
   }
 
-  /** What happened before: the last lines, or all with `keepTrace`. */
+  /** The events that led to the failure: the last lines of the trace, or all of it with `keepTrace`. */
   get trace(): string {
     return this.#trace;
   }
 }
 
 /**
- * Starts a cluster and runs `workload` on it, with the safety properties checked after every step. Then all faults end,
- * and the replicas have to come to the same state. The workload may wait only for what the cluster gives it: real timers
- * and I/O do not run meanwhile.
+ * Runs `workload` on a simulated cluster, in one thread and in virtual time, under faults chosen by the seed.
  *
- * @throws SimulationFailure
- * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
+ * Safety properties are checked after every step. When the workload returns, all faults end and the replicas must
+ * converge on the same state. Real timers and I/O do not run during a simulation, so the workload must await only the
+ * cluster's calls, `sleep` and `clock`.
+ *
+ * @throws {@link SimulationFailure} if the workload throws or hangs, or a check fails.
+ * @throws CodedError `ERR_OPTION_INVALID` or `ERR_MODULE_INVALID`.
+ * @example
+ * ```ts
+ * import assert from 'node:assert/strict';
+ * import { simulateCluster } from 'quorate/simulation';
+ * import counter from './counter.js';
+ *
+ * await simulateCluster({ seed: 1, stateMachine: counter }, async (cluster) => {
+ *   await cluster.propose({ add: 1 }, { timeoutMs: 60_000 });
+ *   await cluster.faults.kill(await cluster.leader());
+ *   assert.equal(await cluster.query('value', { timeoutMs: 60_000 }), 1);
+ * });
+ * ```
  */
 export async function simulateCluster<Value, D extends AnyDefinition = StateMachineDefinition>(
   options: ClusterSimulationOptions<D>,

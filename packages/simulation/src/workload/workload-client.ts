@@ -37,10 +37,13 @@ type GroupCalls<D extends AnyDefinition> = Pick<
   'propose' | 'query' | 'session' | 'status' | 'reconfigure'
 >;
 
-/** A process that uses a simulated cluster. The faults of the cluster know it by its `name`. */
+/** A simulated client process. Pass its `name` to {@link ScriptedFaults} to kill, pause or isolate it. */
 export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> implements ActorSource {
   readonly name: string;
-  /** Drifts as the seed says. Its timers wait while the client is paused, and end when it is killed. */
+  /**
+   * The client's clock, which drifts at a rate chosen by the seed. Its timers are suspended while the client is
+   * paused, and canceled when it is killed.
+   */
   readonly clock: Clock;
   readonly stopped: AbortSignal;
   readonly #run: WorkloadRun;
@@ -84,22 +87,22 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     return this.#connection.numbered(0, this.#version);
   }
 
-  /** As `Cluster.propose`. */
+  /** Proposes a command, like `Cluster.propose`. */
   propose(command: CommandOf<D>, options?: CallOptions): Promise<ResultOf<D>> {
     return this.#first.propose(command, options);
   }
 
-  /** As `Cluster.query`. */
+  /** Runs a query, like `Cluster.query`. */
   query(query: QueryOf<D>, options?: QueryOptions): Promise<AnswerOf<D>> {
     return this.#first.query(query, options);
   }
 
-  /** As `Cluster.session`. */
+  /** Returns a session, like `Cluster.session`. */
   session(name?: string): ReturnType<Group<D>['session']> {
     return this.#first.session(name);
   }
 
-  /** As `Cluster.openGroup`, with the keys of the option `stateMachines`. */
+  /** Opens a group, like `Cluster.openGroup`. Its state machine is a key of the `stateMachines` option. */
   async openGroup<G extends AnyDefinition = StateMachineDefinition>(
     name: string,
     options: OpenGroupOptions,
@@ -108,17 +111,17 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     return this.#connection.open<G>(name, options);
   }
 
-  /** As `Cluster.removeGroup`. */
+  /** Removes a group, like `Cluster.removeGroup`. */
   removeGroup(name: string, options: CallOptions = {}): Promise<boolean> {
     return this.#connection.named.remove(name, options);
   }
 
-  /** As `Cluster.members`. */
+  /** Returns the status of the members, like `Cluster.members`. */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
     return this.#connection.named.members(options);
   }
 
-  /** As `Cluster.spawn`, with the actor of this name in the option `actors`. */
+  /** Spawns a service actor, like `Cluster.spawn`. The actor is looked up by name in the `actors` option. */
   async spawn<M = unknown, R = unknown>(
     name: string,
     _module: URL,
@@ -150,7 +153,10 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     return spawned;
   }
 
-  /** As `Cluster.backup`, into a folder of `fileSystem`, such as a `MemoryFileSystem`: no real disk answers here. */
+  /**
+   * Writes a backup, like `Cluster.backup`. Real I/O does not run in a simulation, so pass an in-memory `fileSystem`
+   * such as a `MemoryFileSystem`.
+   */
   backup(fileSystem: FileSystem, folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
     const { cluster, memories } = this.#run;
     const { random, runtime } = this.#node;
@@ -167,7 +173,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     return backUp(parts, folder, options);
   }
 
-  /** Resolves when so much time has passed on the clock of this client. */
+  /** Resolves after `durationMs` of virtual time, measured by this client's clock. */
   async sleep(durationMs: number): Promise<void> {
     if (!(durationMs >= 0)) throw optionInvalid('durationMs', durationMs, 'a number of milliseconds >= 0');
     await new Promise<void>((resolve) => this.clock.after(durationMs, resolve));

@@ -9,10 +9,13 @@ import { ScriptedFaults } from './scripted-faults.ts';
 import { WorkloadClient } from './workload-client.ts';
 import type { WorkloadRun } from './workload-run.ts';
 
-/** What `simulateCluster` hands to a workload. It is itself the client `app`, whose clock does not drift. */
+/**
+ * The cluster that {@link simulateCluster} passes to a workload. It is also a client, named `app`, whose clock does
+ * not drift.
+ */
 export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> extends WorkloadClient<D> {
   readonly faults: ScriptedFaults;
-  /** For the choices of the workload: drawn from the seed. */
+  /** Seeded randomness. Use it instead of `Math.random` to keep the run reproducible. */
   readonly random: Random;
   readonly #run: WorkloadRun;
 
@@ -23,23 +26,23 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
     this.#run = run;
   }
 
-  /** The names of the nodes, up or down. */
+  /** The names of all nodes, including those that are down. */
   get nodes(): readonly string[] {
     return this.#run.cluster.members;
   }
 
   /**
-   * Starts another client. One that had this name is killed.
-   * @throws CodedError ERR_OPTION_INVALID
+   * Starts another client. An existing client with the same name is killed.
+   * @throws CodedError `ERR_OPTION_INVALID`.
    */
   addClient<C extends AnyDefinition = D>(name: string): WorkloadClient<C> {
     return new WorkloadClient(this.#run, name);
   }
 
   /**
-   * Installs another release of the app. A node has it from its next start on, and a client if it is added afterwards.
-   * @param processes names of nodes and clients; by default all, also future ones
-   * @throws CodedError ERR_OPTION_INVALID
+   * Deploys another release of the app. A node uses it from its next start, and a client if it is added afterwards.
+   * @param processes The names of nodes and clients. Default: all, including future ones.
+   * @throws CodedError `ERR_OPTION_INVALID`.
    */
   deploy(release: Release, processes?: readonly string[]): void {
     checkAmong('release', Object.keys(release), ['stateMachine', 'stateMachines']);
@@ -48,8 +51,8 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
   }
 
   /**
-   * Waits until a node leads. One that is paused or cut off counts until it steps down or another is elected.
-   * @param group the name of an opened group; by default the group of `stateMachine`
+   * Waits for a leader and returns its name. A paused or isolated leader counts until it steps down or is replaced.
+   * @param group The name of an open group. Default: the group of `stateMachine`.
    */
   async leader(group?: string): Promise<string> {
     const { cluster, namedGroups } = this.#run;
@@ -57,12 +60,12 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
     return this.#run.waitFor(() => cluster.leader(group === undefined ? 0 : namedGroups.get(group)));
   }
 
-  /** As `Cluster.reconfigure`; the algorithm may also be a path. */
+  /** Changes the members or the algorithm, like `Cluster.reconfigure`. The algorithm can also be a path. */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
     return this.#run.app.orders.reconfigure(withAlgorithmSource(order), options);
   }
 
-  /** As `Cluster.replace`. */
+  /** Replaces a member, like `Cluster.replace`. */
   replace(node: string, options: ChangeOptions = {}): Promise<number> {
     return this.#run.app.orders.replace(node, options);
   }
