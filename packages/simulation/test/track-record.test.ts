@@ -1,4 +1,4 @@
-/** The public table of scenarios agrees with the scenarios; `REWRITE=1` in the environment writes it anew. */
+/** The public table of scenarios agrees with the scenarios; `REWRITE=1` in the environment regenerates it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';

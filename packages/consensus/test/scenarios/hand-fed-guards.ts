@@ -24,10 +24,10 @@ export const handFedScenarios: readonly {
   readonly title: string;
   readonly source: string;
 }[] = [
-  { scenario: 3, title: 'A shorter append comes late', source: 'akka-raft #66, hashicorp/raft #113' },
+  { scenario: 3, title: 'A shorter append arrives late', source: 'akka-raft #66, hashicorp/raft #113' },
   {
     scenario: 4,
-    title: 'An empty append tells of a commit beyond what it matches',
+    title: 'An empty append carries a commit index beyond the matched entries',
     source: 'copycat #265',
   },
   {
@@ -37,17 +37,17 @@ export const handFedScenarios: readonly {
   },
   {
     scenario: 8,
-    title: 'The highest ballot binds, not the most frequent value',
+    title: 'The value of the highest ballot differs from the most frequent value',
     source: 'Paxos Made Simple §2.2',
   },
   {
     scenario: 61,
-    title: 'A read is confirmed in an epoch, and the next one begins before the state has got so far',
+    title: 'The next epoch begins before a confirmed read can be served',
     source: 'Lamport, Malkhi, Zhou, "Stoppable Paxos", 2008',
   },
   {
     scenario: 62,
-    title: 'A lease is running when the epoch is to end, or the lead to be handed over',
+    title: 'A lease is still valid when the epoch ends or leadership is transferred',
     source: 'Raft thesis §3.10 and §6.4.1',
   },
 ];
