@@ -89,7 +89,7 @@ async function makeDirectory(purpose: string): Promise<string> {
     return await mkdtemp(join(tmpdir(), `quorate-${purpose}-`));
   } catch (error) {
     const errno = (error as NodeJS.ErrnoException).code;
-    const message = `no temporary directory can be made in ${tmpdir()} (${errno}); TMPDIR names another place`;
+    const message = `cannot create a temporary directory in ${tmpdir()} (${errno}); set TMPDIR to use another location`;
     throw new CodedError('ERR_DISK_FAILED', message, { errno }, { cause: error });
   }
 }

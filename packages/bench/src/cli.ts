@@ -22,6 +22,12 @@ import { swapCommand } from './commands/swap.ts';
 import { packageVersion } from './machine.ts';
 import { printError, terminalWidth } from './terminal/lines.ts';
 
+const examples = `
+Examples:
+  quorate-bench run --workload kv --duration 5s
+  quorate-bench sim --seeds 20
+  quorate-bench run --help`;
+
 const subcommands: readonly Command[] = [
   runCommand(),
   compareCommand(),
@@ -42,8 +48,9 @@ function onOneLine(text: string): string {
 
 function createProgram(): Command {
   const program = new Command('quorate-bench')
-    .description('Throughput, latency and availability under faults, each run checked for linearizability')
-    .version(packageVersion());
+    .description('Benchmark Quorate and test it under faults.')
+    .version(packageVersion())
+    .addHelpText('after', examples);
   for (const subcommand of subcommands) program.addCommand(subcommand);
   // Commands that are added with `addCommand()` do not inherit settings.
   for (const command of [program, ...subcommands]) {

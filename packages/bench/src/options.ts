@@ -33,7 +33,7 @@ export function option<T>(
 export const algorithmsOption = (flags = '--algorithm <list>', about = algorithms.join(', ')) =>
   option(
     flags,
-    `${about}; a protocol of your own by the path of its module`,
+    `${about}; for a custom protocol, give the path of its module`,
     (name, text) => listOf(name, text, algorithmSource),
     algorithms.join(','),
   );
@@ -50,7 +50,7 @@ export const workloadOption = () =>
 export const workloadsOption = (names: readonly string[], byDefault: string) =>
   option(
     '--workload <list>',
-    `a run for each: ${names.join(', ')}`,
+    `one run per workload: ${names.join(', ')}`,
     (name, text) => listOf(name, text, (item, one) => choice(item, one, names)),
     byDefault,
   );
@@ -70,12 +70,17 @@ export const timeDefaults = { duration: '10s', timeout: '5s' } as const;
 /** What the operations of a workload are like, as `run` and `peers` take it. */
 export const operationOptions = () => [
   payloadOption(),
-  option('--keys <count>', 'registers, keys, locks, accounts, lists or files', count(1, 10_000_000), '1000'),
-  option('--reads <share>', 'share of operations that read, 0 to 1', share, '0.5'),
-  option('--cas <share>', 'share of the others that compare and set, 0 to 1', share, '0'),
+  option(
+    '--keys <count>',
+    'number of registers, keys, locks, accounts, lists or files',
+    count(1, 10_000_000),
+    '1000',
+  ),
+  option('--reads <share>', 'fraction of operations that are reads, 0 to 1', share, '0.5'),
+  option('--cas <share>', 'fraction of writes that are compare-and-set, 0 to 1', share, '0'),
   option(
     '--timeout <time>',
-    "each operation's own deadline",
+    'timeout of each operation',
     (name, text) => durationMs(name, text, { min: 1, max: 600_000 }),
     timeDefaults.timeout,
   ),
@@ -88,7 +93,7 @@ export function operationSettings({ payload, keys, reads, cas, timeout }: Operat
 export const runDurationOption = (byDefault: string) =>
   option(
     '--duration <time>',
-    'of each run, after its warm-up',
+    'duration of each run, excluding warm-up',
     (name, text) => durationMs(name, text, { min: 500, max: 3_600_000 }),
     byDefault,
   );
@@ -96,7 +101,7 @@ export const runDurationOption = (byDefault: string) =>
 export const warmUpOption = () =>
   option(
     '--warm-up <time>',
-    'load that is not measured; with few clients the code is optimized only after some 20s',
+    'time under load before measuring; with few clients, the JIT compiler needs about 20s',
     (name, text) => durationMs(name, text, { min: 0, max: 600_000 }),
     `${warmUpMsDefault / 1_000}s`,
   );
@@ -109,7 +114,7 @@ export const count = (min: number, max: number) => (name: string, text: string) 
 export const payloadOption = () =>
   option(
     '--payload <size>',
-    `bytes of a value; fewer than ${textBytesMin} are sent as ${textBytesMin}`,
+    `size of a value in bytes; smaller values are padded to ${textBytesMin}`,
     (name, text) => sizeBytes(name, text, { min: payloadBytesMin, max: 2 ** 20 }),
     '16',
   );
@@ -118,7 +123,7 @@ export const shardCount = count(1, 256);
 export const spanCount = count(1, 2);
 
 export const replicasOption = (min: number) =>
-  option('--replicas <count>', 'copies of each shard', count(min, 31));
+  option('--replicas <count>', 'replicas per shard', count(min, 31));
 
 export const preloadOption = () =>
   option(
@@ -144,13 +149,13 @@ export interface ElectionFlags {
 export const electionOptions = () => [
   option(
     '--election-timeout <min-max>',
-    'milliseconds of silence after which a follower stands for election',
+    'milliseconds without a heartbeat before a follower starts an election',
     (name, text) => rangeMs(name, text, { min: 10, max: 60_000 }),
     '150-300',
   ),
   option(
     '--heartbeat <time>',
-    'how often a leader sends one',
+    "interval between the leader's heartbeats",
     (name, text) => durationMs(name, text, { min: 1, max: 30_000 }),
     '50ms',
   ),
@@ -242,7 +247,7 @@ export function choice<const T extends string>(option: string, text: string, cho
 export function listOf<T>(option: string, text: string, item: (option: string, text: string) => T): T[] {
   const items = text.split(',').map((part) => item(option, part.trim()));
   if (new Set(items).size !== items.length)
-    throw optionInvalid(option, text, 'a comma-separated list, nothing twice');
+    throw optionInvalid(option, text, 'a comma-separated list without duplicates');
   return items;
 }
 

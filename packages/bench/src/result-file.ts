@@ -18,11 +18,11 @@ export function requireWritable(
     closeSync(openSync(path, 'a'));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw optionInvalid(option, path, `a file that can be written (the system says ${code})`);
+    throw optionInvalid(option, path, `a writable file (${code})`);
   }
   const same = others.find((other) => other !== undefined && isSameFile(path, other));
   if (isNew) rmSync(path);
-  if (same !== undefined) throw optionInvalid(option, path, `another file than ${JSON.stringify(same)}`);
+  if (same !== undefined) throw optionInvalid(option, path, `a file other than ${JSON.stringify(same)}`);
 }
 
 /** By what the names lead to, since they may be links. A terminal or a pipe can take several outputs. */

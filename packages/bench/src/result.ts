@@ -10,13 +10,13 @@ export interface Machine {
   readonly cpu: string;
   readonly cores: number;
   readonly memoryBytes: number;
-  /** Such as `v20.19.0`. */
+  /** The Node.js version, such as `v20.19.0`. */
   readonly node: string;
-  /** Such as `linux x64`. */
+  /** The operating system and architecture, such as `linux x64`. */
   readonly platform: string;
 }
 
-/** In milliseconds, exact to three digits; null where no operation was measured. */
+/** Latency percentiles in milliseconds, to three significant digits. They are `null` if nothing was measured. */
 export interface LatencySummary {
   readonly p50: number | null;
   readonly p90: number | null;
@@ -25,65 +25,65 @@ export interface LatencySummary {
   readonly max: number | null;
 }
 
-/** How operations ended. Those that `failed` did not happen; those that are `unknown` may have. */
+/** Operations by outcome. A `failed` operation had no effect; an `unknown` one may have taken effect. */
 export interface OperationCounts {
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
 }
 
-/** What became of the writes of a load. */
+/** The result of comparing the writes that clients issued with those that were applied. */
 export interface WriteAudit {
   readonly acknowledged: number;
-  /** Acknowledged, but not carried out. */
+  /** Writes that were acknowledged but not applied. */
   readonly lost: number;
-  /** Carried out more than once, whatever their clients were told. */
+  /** Writes that were applied more than once, regardless of the reported outcome. */
   readonly doubled: number;
-  /** Reported as failed, but carried out. */
+  /** Writes that were reported as failed but were applied. */
   readonly contradicted: number;
 }
 
-/** The operations that ended in one second of a run. Null where none ended well. */
+/** The operations that completed during one second of a run. The latencies are `null` if none succeeded. */
 export interface TimelineSecond {
-  /** 0 for the first. */
+  /** The second of the run, counted from 0. */
   readonly second: number;
   readonly ok: number;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
 }
 
-/** The operations that ended in a shorter part of a run, to show a failover of a few hundred milliseconds. */
+/** The operations that completed during a sub-second interval, short enough to show a failover. */
 export interface TimelineSlice {
-  /** Since the start of the run. The slice ends with the `atMs` of the next one. */
+  /** The start of the slice, relative to the start of the run. It ends at the `atMs` of the next slice. */
   readonly atMs: number;
   readonly ok: number;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
 }
 
-/** A fault as it was carried out. Moments are in milliseconds since the start of the run. */
+/** A fault that was injected. Timestamps are in milliseconds since the start of the run. */
 export interface FaultRecord {
   readonly kind: string;
-  /** The node or link that was hit. */
+  /** The affected node or link. */
   readonly target: string;
   readonly atMs: number;
-  /** Null if it lasted to the end of the run. */
+  /** When the fault ended, or `null` if it lasted until the end of the run. */
   readonly healedAtMs: number | null;
-  /** How long the fault kept operations from being acknowledged; null if none was acknowledged after it. */
+  /** How long the fault blocked acknowledgements, or `null` if nothing was acknowledged after it. */
   readonly firstAckAfterMs: number | null;
 }
 
 /** Where the nodes keep their data. */
 export type StorageKind = 'disk' | 'memory';
 
-/** The values of `--sweep` as they were typed, by the name of the option: `{ payload: '1KiB' }`. */
+/** The `--sweep` values as they were typed, by option name, such as `{ payload: '1KiB' }`. */
 export type Swept = Readonly<Record<string, string>>;
 
-/** Which of the measurements of a sweep, and which of its repeats. */
+/** Identifies a measurement within a sweep and its repeats. */
 export interface Variant {
-  /** Absent without `--sweep`. A row of the limit has only the options that shape it. */
+  /** The swept values; absent without `--sweep`. A limit row has only the options that affect it. */
   readonly swept?: Swept | undefined;
-  /** 1 for the first; absent without `--repeat`. */
+  /** The number of the repeat, counted from 1; absent without `--repeat`. */
   readonly repeat?: number | undefined;
 }
 
@@ -104,10 +104,10 @@ interface Measurement extends Variant {
   readonly latencyMs: LatencySummary;
 }
 
-/** How the store of a workload is spread and filled. What does not apply to the workload is absent. */
+/** How a workload's store is sharded and preloaded. Fields that do not apply to the workload are absent. */
 export interface Layout {
   readonly shards?: number | undefined;
-  /** Copies of each shard; absent: the default of `Kv.open`. */
+  /** Replicas per shard. If absent, the default of `Kv.open` applies. */
   readonly replicas?: number | undefined;
   /** How many shards each transaction of `bank` touches. */
   readonly span?: number | undefined;
@@ -115,129 +115,129 @@ export interface Layout {
   readonly preload?: number | undefined;
 }
 
-/** How often conflicts made the transactions of a load run again, its warm-up included. */
+/** How often transactions were retried because of conflicts, including during warm-up. */
 export interface ConflictCounts {
   readonly transactions: number;
   readonly reruns: number;
 }
 
-/** The keys in all shards of which a node is a member, at one moment. A node without a shard is absent. */
+/** The number of keys on each node at one moment, summed over its shards. Nodes without a shard are omitted. */
 export interface KeysSample {
   readonly atMs: number;
   readonly keysByNode: Readonly<Record<string, number>>;
 }
 
-/** A node joined, and shards moved to it. Moments are in milliseconds since the start of the run. */
+/** The migration of shards to a node that joined. Timestamps are in milliseconds since the start of the run. */
 export interface MigrationRecord {
   readonly newNode: string;
-  /** When the join was ordered. */
+  /** When the join was requested. */
   readonly atMs: number;
-  /** From then until `rebalance` returned. */
+  /** The time from `atMs` until `rebalance` returned. */
   readonly tookMs: number;
-  /** How many copies of shards there are, and how many moved where. */
+  /** The total number of shard replicas, and how many moved to the new node and to other nodes. */
   readonly copies: { readonly total: number; readonly toNewNode: number; readonly toOtherNodes: number };
-  /** Of the operations that ended before the join. */
+  /** The baseline latency, of operations that completed before the join. */
   readonly calmLatencyMs: LatencySummary;
-  /** Of those that were outstanding at some time of the join or the move. */
+  /** The latency of operations that were in flight at any time during the join or the migration. */
   readonly movingLatencyMs: LatencySummary;
   readonly samples: readonly KeysSample[];
-  /** Why it was not completed. */
+  /** The reason why the migration did not complete, if it failed. */
   readonly failure?: string;
 }
 
 /** The result of one algorithm under one load. */
 export interface RunResult extends Measurement, Layout {
   readonly algorithm: string;
-  /** A result without it is of `register`. */
+  /** The name of the workload. If absent, it is `register`. */
   readonly workload?: string;
   readonly timeline: readonly TimelineSecond[];
   readonly faults: readonly FaultRecord[];
-  /** Whether the history was recorded. That takes time, which is part of every figure. */
+  /** Whether the history was recorded. If so, every figure includes the cost of recording. */
   readonly recorded: boolean;
-  /** The part of `cpuMicrosecondsPerOperation` that recording took; absent without a history. */
+  /** The part of `cpuMicrosecondsPerOperation` that was spent on recording; absent without a history. */
   readonly recordingMicrosecondsPerOperation?: number;
-  /** Whether the workload's property held, such as linearizable; null if not checked, or the checker gave up. */
+  /** Whether the run passed its check, such as linearizability; `null` if it was not checked or was inconclusive. */
   readonly verified: boolean | null;
-  /** Absent unless the workload accounts for its writes. */
+  /** Present only for workloads that audit their writes. */
   readonly audit?: WriteAudit;
-  /** Throughput as a share of that of `register` with the same algorithm and clients; absent if that was not run. */
+  /** Throughput relative to the `register` run with the same algorithm and clients, if there was one. */
   readonly registerRatio?: number;
-  /** Throughput as a share of that of the first run that differs only in its layout, and that layout. */
+  /** The layout of the first run that differs from this one only in layout, and the throughput relative to it. */
   readonly baseline?: Layout & { readonly ratio: number };
   readonly conflicts?: ConflictCounts | undefined;
   readonly migration?: MigrationRecord | undefined;
-  /** Throughput as a share of the limit for the same clients, payload and storage, with decoded commands. */
+  /** Throughput relative to the `decoded` limit for the same clients, payload and storage. */
   readonly limitRatio: number | null;
   readonly keys: number;
-  /** Share of operations that read, 0 to 1. */
+  /** The fraction of operations that are reads, 0 to 1. */
   readonly reads: number;
-  /** Share of the others that compare and set. Absent in results of earlier versions. */
+  /** The fraction of writes that are compare-and-set. Absent in results of earlier versions. */
   readonly compareAndSets?: number;
   readonly consistency: string;
-  /** Whether the members shared the reads. Absent in results of earlier versions, where they did not. */
+  /** Whether reads were spread over the members. Absent in results of earlier versions, which did not spread them. */
   readonly spread?: boolean;
-  /** Null in a closed loop. */
+  /** The target rate of an open loop, or `null` for a closed loop. */
   readonly ratePerSecond: number | null;
   readonly slices: readonly TimelineSlice[];
-  /** The reason for `verified` in one line, if there is more to say than yes or no. */
+  /** A one-line explanation of `verified`, if one is needed. */
   readonly verdictNote?: string;
-  /** In what the load differs from that of the limit, in one line. */
+  /** A one-line description of how this load differs from the load of the limit. */
   readonly limitNote?: string;
-  /** The operations that did not end well, by the code of the error. */
+  /** The number of unsuccessful operations, by error code. */
   readonly errors: Readonly<Record<string, number>>;
-  /** What the cluster warned of, and which nodes stopped for good; each only once. */
+  /** The cluster's warnings and permanent node failures, without duplicates. */
   readonly warnings: readonly string[];
 }
 
-/** One row of the limit: the same bytes without a protocol. */
+/** One measurement of the machine's limit, which moves the same bytes without a consensus protocol. */
 export interface LimitRow extends Measurement {
   readonly mode: 'opaque' | 'decoded';
 }
 
-/** Where a result comes from. Every command writes this. */
+/** Describes where and when a result was measured. Every command includes it in its result. */
 export interface ResultContext {
   readonly machine: Machine;
-  /** Of Quorate. Absent in results of earlier versions. */
+  /** The Quorate version. Absent in results of earlier versions. */
   readonly version?: string;
-  /** The commit as Git names it, with `-dirty` if files had changed; null outside a checkout. */
+  /** The Git commit, with `-dirty` if there were uncommitted changes; `null` outside a checkout. */
   readonly commit: string | null;
-  /** The command that was typed. */
+  /** The command line that produced the result. */
   readonly commandLine: string;
-  /** ISO 8601, UTC. */
+  /** The start time, in ISO 8601 format and UTC. */
   readonly startedAt: string;
 }
 
-/** What `limit --json` writes. */
+/** The result that `quorate-bench limit --json` writes. */
 export interface LimitResult extends ResultContext {
   readonly limits: readonly LimitRow[];
 }
 
-/** The timeouts that all runs had, in milliseconds. */
+/** The timeouts that all runs used, in milliseconds. */
 export interface Timeouts {
   readonly electionTimeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;
-  /** Each operation's own deadline. */
+  /** The timeout of each operation. */
   readonly operationTimeoutMs: number;
 }
 
-/** How long a small write and its `fdatasync` took on the disk of the runs, before they began. */
+/** The latency of a small write followed by `fdatasync`, measured on the benchmark's disk before the runs. */
 export interface DiskSync {
   readonly writeBytes: number;
-  /** How many were timed, one after the other. */
+  /** The number of sequential syncs that were timed. */
   readonly syncs: number;
   readonly p50Ms: number | null;
   readonly maxMs: number | null;
 }
 
-/** What `run --json` writes. */
+/** The result that `quorate-bench run --json` writes. */
 export interface BenchResult extends ResultContext {
   readonly seed: number;
   readonly runs: readonly RunResult[];
   /** Absent in results of earlier versions. */
   readonly timeouts?: Timeouts;
-  /** Null with storage in memory. Absent in results of earlier versions. */
+  /** This is `null` with in-memory storage, and absent in results of earlier versions. */
   readonly diskSync?: DiskSync | null;
-  /** A sweep or its repeats were ended by an error or a signal, and these are the runs until then. */
+  /** Set if an error or a signal interrupted a sweep or its repeats. `runs` then holds the completed runs. */
   readonly incomplete?: true;
   /** Empty without `--limit`. */
   readonly limits: readonly LimitRow[];

@@ -53,6 +53,6 @@ test('compare exits with 0 if nothing is worse, 1 if something is, and 2 with on
   expect(JSON.parse(readFileSync(join(cwd, 'out.json'), 'utf8')).pairs[0].figures[0].change).toBe('worse');
   expect(compare('both.json out.json')).toMatchObject({
     status: 2,
-    stderr: 'quorate-bench: "out.json" is not a result of run --json: runs is missing or wrong\n',
+    stderr: 'quorate-bench: "out.json" is not a result of run --json: runs is missing or invalid\n',
   });
 });

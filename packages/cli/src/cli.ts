@@ -9,13 +9,14 @@ import { columns, wrapped } from './layout.ts';
 import { reportLines } from './report-lines.ts';
 
 const inspectHelp = `
-It takes no lock and repairs nothing, so the cluster may be running. It reads
-all logs and snapshots, or all of a backup, and verifies their checksums.
+Reads all logs and snapshots, or a whole backup, and verifies their checksums.
+The command takes no lock and changes nothing, so you can run it while the
+cluster is running.
 
 Exit code:
   0  the data is intact
-  1  something is damaged, lacking or unfinished
-  2  the directory holds no data of Quorate, or the usage is wrong
+  1  data is damaged, missing or incomplete
+  2  the directory contains no Quorate data, or the usage is invalid
 
 Examples:
   quorate inspect ./data
@@ -40,8 +41,9 @@ function errorText(message: string): string {
 }
 
 const program = new Command('quorate')
-  .description('Tools for the data of a Quorate cluster')
+  .description('Tools for Quorate data directories and backups.')
   .version(packageVersion())
+  .addHelpText('after', '\nExample:\n  quorate inspect ./data')
   .exitOverride()
   .configureHelp({ helpWidth: columns })
   .configureOutput({
@@ -57,8 +59,8 @@ const program = new Command('quorate')
   });
 program
   .command('inspect')
-  .description('show what a directory holds')
-  .argument('<directory>', 'of a cluster, of one of its nodes, or of a backup')
+  .description('Show the contents of a data directory or backup, and check it for damage.')
+  .argument('<directory>', 'directory of a cluster, a node or a backup')
   .option('--json', 'print the report as JSON')
   .addHelpText('after', inspectHelp)
   .action(inspect);

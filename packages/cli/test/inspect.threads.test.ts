@@ -73,7 +73,7 @@ test('data of the first release is shown; its damage is named, and the rest stil
   );
 
   flip(join(directory, 'cluster.json'), 20);
-  expect(inspect(directory).text).toMatch(/Node b: .*Problem cluster.json: the checksum does not fit/);
+  expect(inspect(directory).text).toMatch(/Node b: .*Problem cluster.json: the checksum does not match/);
 });
 
 test('a cluster that runs is shown with its named groups, and goes on', async () => {
@@ -124,7 +124,10 @@ test('a backup is shown and verified', () => {
     text: expect.stringMatching(/Holds 5 groups, 1 file .*quorate-files .*No damage/),
   });
   flip(firstIn(join(folder, 'data')), 1);
-  expect(inspect(folder)).toEqual({ status: 1, text: expect.stringContaining('the checksum does not fit') });
+  expect(inspect(folder)).toEqual({
+    status: 1,
+    text: expect.stringContaining('the checksum does not '),
+  });
   rmSync(join(folder, 'backup.json'));
   expect(inspect(folder)).toEqual({ status: 1, text: expect.stringContaining('was not finished') });
 });

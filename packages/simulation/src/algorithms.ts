@@ -4,11 +4,11 @@ import { algorithms, type Protocol } from '@quorate/consensus';
 import { loadProtocol } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 
-/** An algorithm that has been found and loaded. */
+/** An algorithm that {@link loadAlgorithm} has loaded. */
 export interface Algorithm {
-  /** What reports call it: the `name` of its protocol. */
+  /** The `name` of the protocol, which reports use. */
   readonly name: string;
-  /** What a cluster is given: the name of a built-in algorithm, or else the URL of the module. */
+  /** The value to pass to a cluster: the name of a built-in algorithm, or the URL of the module. */
   readonly source: string;
 }
 
@@ -20,9 +20,9 @@ export function isBuiltIn(algorithm: string): boolean {
 }
 
 /**
- * Turns a built-in name, a path or a `file:` URL into what `Cluster.start` takes. A relative path starts at the working
- * directory.
- * @throws CodedError ERR_OPTION_INVALID
+ * Converts a built-in name, a path or a `file:` URL to the form that `Cluster.start` accepts. A relative path is
+ * resolved from the working directory.
+ * @throws CodedError `ERR_OPTION_INVALID`.
  */
 export function algorithmSource(option: string, algorithm: string | URL): string {
   const text: unknown = algorithm instanceof URL ? algorithm.href : algorithm;
@@ -39,8 +39,8 @@ export function algorithmSource(option: string, algorithm: string | URL): string
 }
 
 /**
- * Loads the protocol that a built-in name, a path or a `file:` URL stands for.
- * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
+ * Loads a protocol by its built-in name, path or `file:` URL.
+ * @throws CodedError `ERR_OPTION_INVALID` or `ERR_MODULE_INVALID`.
  */
 export async function loadAlgorithm(algorithm: string | URL): Promise<Algorithm> {
   const source = algorithmSource('algorithm', algorithm);

@@ -69,7 +69,7 @@ describe('a transcript', () => {
   });
 
   test('without a source is refused', () => {
-    expect(() => parseTranscript('00-test', '# 0. A title\n\ncluster a\n')).toThrow(/no line "Source: "/);
+    expect(() => parseTranscript('00-test', '# 0. A title\n\ncluster a\n')).toThrow(/no "Source: " line/);
   });
 });
 

@@ -9,12 +9,12 @@ import { errnoOf } from './disk/disk-error.ts';
 import type { FileSystem } from './disk/file-system.ts';
 import { readSealed, sealBroken, writeSealed } from './sealed-file.ts';
 
-/** The content of the superblock. */
+/** The contents of the superblock, the file that identifies a node's directory. */
 export interface Superblock {
   readonly clusterId: string;
   readonly node: string;
   readonly diskId: string;
-  /** The directory has held a log. If there is none now, it was deleted. */
+  /** Whether a log was created in the directory. If so, a missing log means that it was deleted. */
   readonly isEstablished: boolean;
 }
 
@@ -31,24 +31,25 @@ export interface NodeDirectory {
   establish(): Promise<void>;
 }
 
-/** The expected owner of the directory, and the disk id for an empty one. */
+/** Options of {@link openNodeDirectory}: the expected owner of the directory, and the disk ID to use if it is new. */
 export type NodeDirectoryOptions = {
   readonly fileSystem: FileSystem;
   readonly directory: string;
   readonly clusterId: string;
   readonly node: string;
 } & (
-  | { /** The disk id that a new directory gets. */ readonly diskId: string }
-  | { /** Draws the disk id of a new directory. */ readonly random: Random }
+  | { /** The disk ID for a new directory. */ readonly diskId: string }
+  | { /** Generates the disk ID for a new directory. */ readonly random: Random }
 );
 
 const superblockName = 'superblock.json';
 const formatVersion = 1;
 
 /**
- * Opens the directory, or makes a superblock if it is empty; durable once this resolves.
- * @throws ERR_FOREIGN_DATA it belongs to another cluster or node, has another format, or holds files but no superblock;
- *   ERR_LOG_CORRUPT the superblock is damaged; what the file system throws
+ * Opens a node's directory. If it is empty, creates a superblock, which is durable when the promise resolves.
+ * @throws CodedError `ERR_FOREIGN_DATA` if the directory belongs to another cluster or node, has an unsupported
+ * format, or has files but no superblock.
+ * @throws CodedError `ERR_LOG_CORRUPT` if the superblock is damaged. File system errors are passed through.
  */
 export async function openNodeDirectory(options: NodeDirectoryOptions): Promise<NodeDirectory> {
   const { fileSystem, directory, clusterId, node } = options;
@@ -73,8 +74,8 @@ export async function openNodeDirectory(options: NodeDirectoryOptions): Promise<
 }
 
 /**
- * Reads the superblock of a directory; undefined when the directory is empty or does not exist.
- * @throws as {@link openNodeDirectory}
+ * Reads the superblock of a directory. Resolves with `undefined` if the directory is empty or does not exist.
+ * @throws CodedError for the same reasons as {@link openNodeDirectory}.
  */
 export async function readNodeDirectory(options: {
   readonly fileSystem: FileSystem;
@@ -88,7 +89,7 @@ export async function readNodeDirectory(options: {
   // A first start that was interrupted may leave locks and unfinished files.
   const others = names.filter((name) => !name.startsWith('lock.') && !name.endsWith('.tmp'));
   if (others.length === 0) return undefined;
-  throw new CodedError('ERR_FOREIGN_DATA', `${directory} holds ${others[0]} but no superblock`, {
+  throw new CodedError('ERR_FOREIGN_DATA', `${directory} contains ${others[0]} but no superblock`, {
     directory,
     found: others[0],
     expected: superblockName,
@@ -96,8 +97,8 @@ export async function readNodeDirectory(options: {
 }
 
 /**
- * Renames a directory. overlayfs refuses that for a directory from the image of a container; then the files are moved
- * one by one, the superblock first, because without it the rest is not taken for a node's data.
+ * Renames a directory. On overlayfs, a directory from a container image cannot be renamed, so its files are moved one
+ * by one instead. The superblock goes first, so that the remaining files cannot be mistaken for a node's data.
  */
 export async function moveDirectory(fileSystem: FileSystem, from: string, to: string): Promise<void> {
   try {
@@ -149,7 +150,7 @@ function parseSuperblock(found: Readonly<Record<string, unknown>>, path: string)
     );
   }
   if (typeof cluster !== 'string' || typeof node !== 'string' || typeof disk !== 'string') {
-    throw sealBroken(path, 'cluster, node and disk are not all there');
+    throw sealBroken(path, 'the cluster, node or disk ID is missing');
   }
   return { clusterId: cluster, node, diskId: disk, isEstablished: established === true };
 }

@@ -15,18 +15,21 @@ import type { RecoveredLog } from './wal/record.ts';
 import { readLog, recoverEntries, type TornTail } from './wal/recovery.ts';
 import type { SegmentPlace } from './wal/segment.ts';
 
-/** What a log holds. */
+/** The result of {@link inspectLog}. */
 export interface LogInspection {
   readonly segments: number;
-  /** One for each group and epoch, sorted. `lastIndex` is 0 where there is no entry. */
+  /** One item per group and epoch, sorted. `lastIndex` is 0 if there are no entries. */
   readonly logs: readonly (Omit<RecoveredLog, 'entries'> & { readonly lastIndex: number })[];
-  /** What the next start would remove. */
+  /** The torn tail that the next start would remove, if there is one. */
   readonly torn: TornTail | undefined;
   /** Reads the entries of a group that are not in its newest snapshot. */
   entriesOf(group: number): Promise<readonly RecoveredLog[]>;
 }
 
-/** Reads and checks all segments of a log. @throws as `WriteAheadLog.open` */
+/**
+ * Reads and verifies all segments of a log without changing them.
+ * @throws CodedError for the same reasons as {@link WriteAheadLog.open}.
+ */
 export async function inspectLog(place: SegmentPlace): Promise<LogInspection> {
   const { catalog, segments, torn } = await readLog(place);
   return {
@@ -37,16 +40,19 @@ export async function inspectLog(place: SegmentPlace): Promise<LogInspection> {
   };
 }
 
-/** A file in the folder of the snapshots. */
+/** A snapshot file that {@link listSnapshots} found. */
 export interface SnapshotFile extends SnapshotPosition {
   readonly path: string;
-  /** Its content. @throws ERR_LOG_CORRUPT where it is damaged */
+  /**
+   * Yields the contents of the snapshot.
+   * @throws CodedError `ERR_LOG_CORRUPT` on reaching a damaged part.
+   */
   read(): AsyncGenerator<Uint8Array>;
 }
 
 const blocksAtOnce = 16;
 
-/** The finished snapshot files in a folder, which are not read yet. */
+/** Lists the completed snapshot files in a directory, without reading them. */
 export async function listSnapshots(
   fileSystem: FileSystem,
   directory: string,
@@ -80,15 +86,15 @@ async function* contentOf(
   }
 }
 
-/** The process that has locked a directory, as far as its record tells. */
+/** The process that holds a directory lock, according to the lock's record. */
 export interface LockInspection {
   readonly pid: number | undefined;
   readonly host: string | undefined;
-  /** Undefined where this machine cannot tell. */
+  /** Whether the process is running, or `undefined` if this machine cannot determine that. */
   readonly isRunning: boolean | undefined;
 }
 
-/** Undefined if the directory has no lock. */
+/** Describes the holder of a directory's lock. Resolves with `undefined` if the directory has no lock. */
 export async function inspectLock(
   fileSystem: FileSystem,
   directory: string,

@@ -13,8 +13,9 @@ import { type File, type FileSystem, writeDurably } from './disk/file-system.ts'
 const bytesMax = 1024 * 1024;
 
 /**
- * @returns the content; undefined when there is no file
- * @throws ERR_LOG_CORRUPT the file is damaged; what the file system throws
+ * Reads and verifies a checksummed JSON file that {@link writeSealed} wrote.
+ * @returns The contents, or `undefined` if the file does not exist.
+ * @throws CodedError `ERR_LOG_CORRUPT` if the file is damaged. File system errors are passed through.
  */
 export async function readSealed(
   fileSystem: FileSystem,
@@ -23,11 +24,14 @@ export async function readSealed(
   const text = await readText(fileSystem, path);
   if (text === undefined) return undefined;
   const [line = '', checksum] = text.split('\n');
-  if (checksum !== checksumOf(line)) throw sealBroken(path, 'the checksum does not fit');
+  if (checksum !== checksumOf(line)) throw sealBroken(path, 'the checksum does not match');
   return parseObject(line, path);
 }
 
-/** Replaces the file `name` atomically, by way of `name.tmp`. Durable once this resolves. */
+/**
+ * Atomically replaces the file `name` with checksummed JSON, through `name.tmp`. It is durable when the promise
+ * resolves.
+ */
 export async function writeSealed(
   fileSystem: FileSystem,
   place: { readonly directory: string; readonly name: string },
@@ -73,7 +77,7 @@ function parseObject(line: string, path: string): Readonly<Record<string, unknow
   } catch {
     value = undefined;
   }
-  if (typeof value !== 'object' || value === null) throw sealBroken(path, 'it is no JSON object');
+  if (typeof value !== 'object' || value === null) throw sealBroken(path, 'the content is not a JSON object');
   return value as Record<string, unknown>;
 }
 

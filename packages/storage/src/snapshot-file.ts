@@ -10,7 +10,7 @@ import { CodedError } from '@quorate/core';
 import type { File } from './disk/file-system.ts';
 import { frameMask, getUint53, putUint53 } from './wal/frame.ts';
 
-/** Identifies a snapshot. It contains everything up to `index` of the epoch; `reign` is that of the last entry. */
+/** Identifies a snapshot, which covers all entries up to `index`. `reign` is the term or ballot of the last entry. */
 export interface SnapshotPosition {
   readonly group: number;
   readonly epoch: number;

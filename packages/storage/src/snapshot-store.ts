@@ -23,7 +23,7 @@ import {
 
 /** A durable snapshot. */
 export interface SnapshotMeta extends SnapshotPosition {
-  /** Size of its content. */
+  /** The size of the snapshot's contents. */
   readonly sizeBytes: number;
 }
 
@@ -31,9 +31,9 @@ export interface SnapshotMeta extends SnapshotPosition {
 export interface SnapshotWriter {
   /** Appends to the content. The bytes are copied. */
   append(chunk: Uint8Array): Promise<void>;
-  /** Syncs the full blocks so far, so that less is left for a later sync, which those of the log would wait for. */
+  /** Syncs the complete blocks written so far. This keeps the final sync short, so that it does not delay the log. */
   sync(): Promise<void>;
-  /** Resolves when the snapshot survives a power failure. */
+  /** Completes the snapshot. Resolves when it is durable. */
   commit(): Promise<SnapshotMeta>;
   /** Removes what was written. */
   abort(): Promise<void>;
@@ -43,8 +43,8 @@ export interface SnapshotWriter {
 export interface SnapshotReader {
   readonly sizeBytes: number;
   /**
-   * Reads up to `bytesMax` (>= 1) bytes of content from `offset`. There are fewer only at the end.
-   * @throws ERR_LOG_CORRUPT when this part is damaged
+   * Reads up to `bytesMax` (at least 1) bytes at `offset`. It returns fewer only at the end of the snapshot.
+   * @throws CodedError `ERR_LOG_CORRUPT` if this part is damaged.
    */
   read(offset: number, bytesMax: number): Promise<Uint8Array>;
   close(): Promise<void>;
@@ -61,7 +61,20 @@ interface Held {
 const unsyncedBytesMax = 4 * 1024 * 1024;
 const blocksPerVerification = 16;
 
-/** The snapshots of a node, complete or absent. The previous one is kept until the newest is known to be intact. */
+/**
+ * Stores the snapshots of a node. Each is written atomically, and the previous one is kept until the newest is known
+ * to be intact.
+ * @example
+ * ```ts
+ * import { MemoryFileSystem, SnapshotStore } from 'quorate/storage';
+ *
+ * const store = await SnapshotStore.open({ fileSystem: new MemoryFileSystem(), directory: '/snapshots' });
+ * const writer = await store.create({ group: 0, epoch: 1, index: 42, reign: 1 });
+ * await writer.append(Buffer.from('state'));
+ * await writer.commit();
+ * console.log(store.latest(0)?.index); // 42
+ * ```
+ */
 export class SnapshotStore {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
@@ -72,9 +85,8 @@ export class SnapshotStore {
   #temporaries = 0;
 
   /**
-   * Opens the store and removes unfinished files. Checks the newest snapshot of each group, and if it is damaged the
-   * previous one, and so on.
-   * @throws what the file system throws
+   * Opens the store and removes unfinished files. It verifies the newest snapshot of each group, and falls back to
+   * older ones if that is damaged. File system errors are passed through.
    */
   static async open(options: {
     readonly fileSystem: FileSystem;
@@ -92,14 +104,14 @@ export class SnapshotStore {
   }
 
   /**
-   * The newest intact snapshot of the group, by epoch and then by index. The object stays the same as long as the file
-   * does, because another file at the same position may have other bytes.
+   * Returns the group's newest intact snapshot, by epoch and then by index. It returns the same object for as long as
+   * the file is the same, because another file at the same position may have different bytes.
    */
   latest(group: number): SnapshotMeta | undefined {
     return this.#held.get(group)?.find(({ meta }) => meta !== undefined)?.meta;
   }
 
-  /** Reports a damaged snapshot. The previous one takes its place, if that is intact. */
+  /** Marks a snapshot as damaged. The previous one becomes the latest, if it is intact. */
   async foundDamaged(snapshot: SnapshotMeta): Promise<void> {
     const held = this.#held.get(snapshot.group) ?? [];
     const damaged = held.find(({ meta }) => meta === snapshot);
@@ -147,7 +159,10 @@ export class SnapshotStore {
     };
   }
 
-  /** @throws ERR_LOG_CORRUPT when there is no such snapshot, or its header or footer is damaged */
+  /**
+   * Opens a snapshot for reading.
+   * @throws CodedError `ERR_LOG_CORRUPT` if the snapshot does not exist, or its header or footer is damaged.
+   */
   async reader(meta: SnapshotPosition): Promise<SnapshotReader> {
     const path = this.#path(meta);
     const known = [...(this.#held.get(meta.group) ?? []), ...this.#damaged];
@@ -176,8 +191,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Removes the snapshots of the group that are older than the oldest one its log needs. The same holds for damaged
-   * ones, because they may only have been unreadable for a moment, or may be about to be replaced.
+   * Removes the group's snapshots that are older than `oldestNeeded`. Newer ones are kept even if they are damaged,
+   * because they may have been unreadable only temporarily, or may be about to be replaced.
    */
   async prune(oldestNeeded: Omit<SnapshotPosition, 'reign'>): Promise<void> {
     const { group, epoch, index } = oldestNeeded;
@@ -193,7 +208,7 @@ export class SnapshotStore {
     if (gone.length > 0) await this.#fileSystem.syncDirectory(this.#directory);
   }
 
-  /** Removes one snapshot that no log names. */
+  /** Removes a snapshot. No log may refer to it. */
   async remove(position: SnapshotPosition): Promise<void> {
     const path = this.#path(position);
     const held = this.#held.get(position.group) ?? [];

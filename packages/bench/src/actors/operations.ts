@@ -86,6 +86,7 @@ async function askOnceAndStop(receiver: Pick<Thread, 'ask'> & { stop(): unknown 
 
 /** @returns 1, for the one ask that was checked */
 function checked(count: number, sent: number): number {
-  if (count !== sent) throw new DeliveryError(`of ${sent} messages, not each arrived once and in order`);
+  if (count !== sent)
+    throw new DeliveryError(`at least one of ${sent} messages was lost, duplicated or out of order`);
   return 1;
 }

@@ -23,38 +23,39 @@ interface ActorsFlags {
   readonly json?: string;
 }
 
-const difference = `Quorate sends the messages of one turn together and gives each ask a deadline;
-the others post each message alone. What is spawned is an actor in Quorate, a
-proxied function in comlink, and a new channel with a bare MessagePort.`;
+const difference = `Quorate batches the messages of one event-loop turn and gives each ask a
+deadline. The other libraries post each message separately. Spawning creates an
+actor in Quorate, a proxied function in comlink, and a channel with MessagePort.`;
 
 const notes = `
-The app's thread sends small numbered messages to one other thread. The receiver
-counts them, and every answer is compared with what was sent. The libraries take
+The main thread sends small numbered messages to one other thread. The receiver
+counts them, and every reply is checked against its request. The libraries take
 turns in each round, after a warm-up as long as three rounds.
 
 ${difference}
 
-Exit code: 0 all is well; 1 a message or an answer was lost, doubled or out of
-order; 2 wrong usage.`;
+Exit code:
+  0  success
+  1  a message or reply was lost, duplicated or out of order
+  2  invalid usage
+
+Example:
+  quorate-bench actors --json actors.json`;
 
 export function actorsCommand(): Command {
   return new Command('actors')
-    .description(
-      "Measures tell, ask and spawn of Quorate's actors beside comlink, piscina and a bare MessagePort.",
-    )
-    .addOption(
-      option('--clients <count>', 'tells in a burst, and asks outstanding', count(1, 100_000), '1024'),
-    )
-    .addOption(option('--rounds <count>', 'of which the median is taken', count(1, 1_000), '5'))
+    .description("Compare the speed of Quorate's actors with comlink, piscina and MessagePort.")
+    .addOption(option('--clients <count>', 'tells per burst, and asks in flight', count(1, 100_000), '1024'))
+    .addOption(option('--rounds <count>', 'number of rounds; the median is reported', count(1, 1_000), '5'))
     .addOption(
       option(
         '--duration <time>',
-        'of each row in each round',
+        'time per measurement in each round',
         (name, text) => durationMs(name, text, { min: 10, max: 600_000 }),
         '300ms',
       ),
     )
-    .option('--json <file>', 'write the whole result there')
+    .option('--json <file>', 'write the full result to this file')
     .addHelpText('after', notes)
     .action((flags: ActorsFlags) => run(flags).catch(reportDeliveryError));
 }

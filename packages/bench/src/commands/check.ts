@@ -8,6 +8,16 @@ import { printError, printVerdict } from '../terminal/lines.ts';
 import { checkFiles } from '../verification/check-files.ts';
 import type { Malformed } from '../verification/file-worker.ts';
 
+const notes = `
+Exit code:
+  0  every history is linearizable
+  1  a history is not linearizable, or its verdict is unknown
+  2  invalid usage, or a file that is not a valid history
+
+Example:
+  quorate-bench run --algorithm raft --history history.jsonl
+  quorate-bench check --model cas-register history.jsonl`;
+
 interface CheckOptions {
   readonly model: ModelName;
   readonly timeout?: number;
@@ -23,20 +33,19 @@ type FileResult = { readonly file: string } & (LinearizabilityVerdict | { readon
 export function checkCommand(): Command {
   return new Command('check')
     .description(
-      'check recorded histories for linearizability; name the first operation that cannot be placed',
+      'Check recorded histories for linearizability, and report the first operation that violates it.',
     )
-    .argument('<files...>', 'history files: one JSON event a line, or one array of them')
+    .argument('<files...>', 'history files: one JSON event per line, or a JSON array of events')
     .addOption(
-      new Option('--model <name>', 'what each key is').choices([...modelNames]).makeOptionMandatory(),
+      new Option('--model <name>', 'data type of each key').choices([...modelNames]).makeOptionMandatory(),
     )
     .addOption(
-      option(
-        '--timeout <time>',
-        'give up the search in a file after so long: its verdict is unknown then',
-        (name, text) => durationMs(name, text, { min: 1, max: 86_400_000 }),
+      option('--timeout <time>', 'time limit per file, after which the verdict is unknown', (name, text) =>
+        durationMs(name, text, { min: 1, max: 86_400_000 }),
       ),
     )
     .option('--json <file>', 'write the verdicts to this file')
+    .addHelpText('after', notes)
     .action(runCheck);
 }
 
@@ -46,7 +55,7 @@ async function runCheck(files: readonly string[], options: CheckOptions): Promis
   const results: FileResult[] = [];
   for await (const { file, judgement } of checkFiles(files, { model, timeoutMs })) {
     if ('unreadable' in judgement) {
-      throw optionInvalid('<files...>', file, `a file that can be read (${judgement.unreadable})`);
+      throw optionInvalid('<files...>', file, `a readable file (${judgement.unreadable})`);
     }
     results.push({ file, ...judgement });
     if ('malformed' in judgement) {

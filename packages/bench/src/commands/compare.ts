@@ -16,33 +16,37 @@ interface CompareFlags {
 }
 
 const notes = `
-Runs under the same conditions are partners. If each file has one algorithm
-only, these two are compared. Noise is known from repeats, so write the files
-with run --repeat 5 or more: single runs give hints and no verdict.
+Runs with the same settings are compared in pairs. If each file contains only
+one algorithm, those two algorithms are compared. Noise is estimated from
+repeated runs, so create the files with "run --repeat 5" or more. Single runs
+give only hints, not a verdict.
 
+Exit code:
+  0  no regression was found
+  1  a metric of B is significantly worse, or a run of B failed its check, lost
+     its quorum or acknowledged nothing
+  2  invalid usage, an invalid result file, or no runs to compare
+
+Examples:
   quorate-bench compare before.json after.json
-  quorate-bench compare both.json both.json --algorithm raft,multi-paxos
-
-Exit code: 0 nothing is shown to be worse; 1 a figure of B is worse beyond
-noise, or a run of B failed its check, lost its quorum or acknowledged nothing;
-2 wrong usage, a file that is no result, or no run with a partner.`;
+  quorate-bench compare both.json both.json --algorithm raft,multi-paxos`;
 
 export function compareCommand(): Command {
   return new Command('compare')
     .description(
-      'Pairs the runs of two results of run --json, and says which of throughput, latency, CPU time and the ' +
-        'gap after faults changed beyond noise.',
+      'Compare two results of "run --json", and report significant changes in throughput, latency, CPU time ' +
+        'and recovery time.',
     )
-    .argument('<A.json>', 'the baseline')
-    .argument('<B.json>', 'what is judged against it')
+    .argument('<A.json>', 'the baseline result')
+    .argument('<B.json>', 'the result to compare with the baseline')
     .addOption(
       option(
         '--algorithm <of-A,of-B>',
-        'take only these runs from each file; names, or paths of protocols',
+        'compare only the runs of these algorithms (names or module paths)',
         readAlgorithms,
       ),
     )
-    .option('--json <file>', 'write the whole result there')
+    .option('--json <file>', 'write the full result to this file')
     .addHelpText('after', notes)
     .action(compare);
 }

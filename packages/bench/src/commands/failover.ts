@@ -39,29 +39,32 @@ interface FailoverFlags extends ElectionFlags, LayoutFlags {
 const kindNames = failoverKinds.map(({ name }) => name);
 
 const notes = `
-Each trial strikes a whole cluster at a random moment of the heartbeat, and
-takes the time from the order to strike to the first write acknowledged under
-another leader; of a transfer, the longest time between two acknowledgements
-around it. Then the node restarts, resumes or is reachable again, and the next
-trial begins once all have caught up. For figures that can be relied on take
---trials 500: all four kinds of one algorithm then take about a quarter of an
-hour where nothing else runs, and much of that is a dead node's restart.
+The cluster runs under load, on real threads and a real disk. Each trial removes
+the leader at a random point in the heartbeat interval, and measures the time
+from requesting the fault to the first write acknowledged by a new leader. For a
+transfer, it measures the longest gap between two acknowledgements. The next
+trial starts when the old leader is back and all nodes have caught up.
 
-Every write is accounted for: none acknowledged may be lost, none carried out
-twice, and the history must be linearizable. The disk is that of the temporary
-directory; TMPDIR names another place. With --workload lock, each lock must have
-one holder at a time and growing tokens. The other workloads are described by
-run --help.
+For reliable figures, use --trials 500. All four kinds then take about 15
+minutes per algorithm on an idle machine, much of it spent restarting nodes.
 
-Exit code: 0 all is well; 1 a trial could not be carried out, or a write, a lock
-or the history is at fault; 2 wrong usage, or an error such as a full disk.`;
+The command checks that no acknowledged write is lost or applied twice, and that
+the history is linearizable. With --workload lock, it checks mutual exclusion
+and increasing fencing tokens. See "run --help" for the other workloads.
+
+Data is written to the temporary directory. Set TMPDIR to use another disk.
+
+Exit code:
+  0  success
+  1  a trial could not be completed, or a check failed
+  2  invalid usage, or an error such as a full disk
+
+Example:
+  quorate-bench failover --algorithm raft --trials 20`;
 
 export function failoverCommand(): Command {
   const command = new Command('failover')
-    .description(
-      'Takes the leader away again and again, on real threads and a real disk under load, and shows how long ' +
-        'the cluster needs to serve again: median, p99, max, mean and the distribution.',
-    )
+    .description('Measure how long a cluster takes to recover from losing its leader.')
     .addOption(algorithmsOption())
     .addOption(
       option(
@@ -71,20 +74,22 @@ export function failoverCommand(): Command {
         kindNames.join(','),
       ),
     )
-    .addOption(option('--trials <count>', 'of each algorithm and kind', count(1, 100_000), '50'))
+    .addOption(option('--trials <count>', 'trials per algorithm and kind', count(1, 100_000), '50'))
     .addOption(workloadOption())
     .addOption(
-      option('--outstanding <count>', 'operations outstanding, in a closed loop', count(1, 100_000), '64'),
+      option('--outstanding <count>', 'operations in flight (closed loop)', count(1, 100_000), '64'),
     );
   for (const one of [...layoutOptions(), ...electionOptions()]) command.addOption(one);
   return command
     .option(
       '--no-hint',
-      "do not report the end of a leader's thread to the other nodes, so that only its silence shows it",
+      "do not notify the other nodes when the leader's thread exits, so that they must wait for a timeout",
     )
-    .addOption(option('--seed <number>', 'of moments, keys and values (default: drawn)', count(0, seedMax)))
-    .option('--no-verify', 'keep no history and check nothing')
-    .option('--json <file>', 'write the whole result there, every trial with its parts')
+    .addOption(
+      option('--seed <number>', 'seed for timing, keys and values (default: random)', count(0, seedMax)),
+    )
+    .option('--no-verify', 'do not record or check the history')
+    .option('--json <file>', 'write the full result, with the phases of each trial, to this file')
     .addHelpText('after', notes)
     .action(run);
 }

@@ -23,27 +23,32 @@ interface GroupsFlags {
 const groupCount = count(1, 4_096);
 
 const notes = `
-Each number of groups is measured on a fresh cluster of three nodes on disk, in
-a process of its own: how long it takes to start, and until every group has a
-leader and has acknowledged a first write; then one more write of each group,
-all at once; and then, while nobody asks for anything, the messages between the
-nodes, the CPU time, and the memory of the whole process. What a group costs in
-memory is what it adds to the smallest cluster.
+For each group count, a new three-node cluster starts in a separate process, on
+real threads and a real disk. The command measures:
 
-The disk is that of the temporary directory; TMPDIR names another place.
+  - the time to start, and until every group has acknowledged its first write
+  - the time for one more write to all groups concurrently
+  - messages between nodes, CPU time and process memory while idle
 
-Exit code: 0 all is well; 2 wrong usage, or an error such as a full disk.`;
+Memory per group is the increase over the smallest cluster.
+
+Data is written to the temporary directory. Set TMPDIR to use another disk.
+
+Exit code:
+  0  success
+  2  invalid usage, or an error such as a full disk
+
+Example:
+  quorate-bench groups --groups 1,100`;
 
 export function groupsCommand(): Command {
   return new Command('groups')
-    .description(
-      'Starts clusters of few and of many groups, on real threads and a real disk, and shows what they cost.',
-    )
+    .description('Measure the startup time, idle CPU time and memory of many groups.')
     .addOption(algorithmsOption())
     .addOption(
       option(
         '--groups <list>',
-        'on each of three nodes, 1 to 4096',
+        'group counts to measure, each 1 to 4096',
         (name, text) => listOf(name, text, groupCount),
         '1,64,256,1000',
       ),
@@ -51,7 +56,7 @@ export function groupsCommand(): Command {
     .addOption(
       option(
         '--idle <time>',
-        'how long each is watched while it has nothing to do',
+        'how long to measure each idle cluster',
         (name, text) => durationMs(name, text, { min: 100, max: 600_000 }),
         '5s',
       ),
@@ -59,19 +64,19 @@ export function groupsCommand(): Command {
     .addOption(
       option(
         '--clients <list>',
-        'also measure the throughput, with so many writes outstanding in all groups together',
+        'also measure throughput, with this many writes in flight across all groups',
         (name, text) => listOf(name, text, count(1, 100_000)),
       ),
     )
     .addOption(
       option(
         '--duration <time>',
-        'of each load, after a warm-up as long',
+        'duration of each throughput run, and of its warm-up',
         (name, text) => durationMs(name, text, { min: 100, max: 600_000 }),
         '4s',
       ),
     )
-    .option('--json <file>', 'write the whole result there')
+    .option('--json <file>', 'write the full result to this file')
     .addHelpText('after', notes)
     .action(run);
 }

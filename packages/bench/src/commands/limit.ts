@@ -11,6 +11,14 @@ import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { print } from '../terminal/lines.ts';
 import { limitTable } from '../terminal/run-tables.ts';
 
+const notes = `
+Sends the same bytes through the same threads and fdatasync calls as a cluster
+would. Each load is measured twice: with opaque commands, and with commands that
+every replica decodes.
+
+Example:
+  quorate-bench limit --clients 1,64 --duration 2s`;
+
 interface LimitFlags {
   readonly clients: number[];
   readonly payload: number;
@@ -23,14 +31,11 @@ interface LimitFlags {
 
 export function limitCommand(): Command {
   return new Command('limit')
-    .description(
-      'What this machine gives without a protocol: the same bytes through the same threads and the same ' +
-        'fdatasyncs, once as opaque commands and once decoded at each replica.',
-    )
+    .description('Measure the throughput limit of this machine without a consensus protocol.')
     .addOption(
       option(
         '--clients <list>',
-        'operations outstanding',
+        'operations in flight',
         (name, text) => listOf(name, text, count(1, 100_000)),
         '1,64,1024,8192',
       ),
@@ -39,7 +44,7 @@ export function limitCommand(): Command {
     .addOption(
       option(
         '--duration <time>',
-        'of each row, after its warm-up',
+        'duration of each measurement, excluding warm-up',
         (name, text) => durationMs(name, text, { min: 100, max: 600_000 }),
         '3s',
       ),
@@ -54,7 +59,8 @@ export function limitCommand(): Command {
       ),
     )
     .addOption(option('--nodes <count>', 'replicas', count(1, 31), '3'))
-    .option('--json <file>', 'write the whole result there')
+    .option('--json <file>', 'write the full result to this file')
+    .addHelpText('after', notes)
     .action(runLimit);
 }
 

@@ -49,14 +49,14 @@ const otherNames = Object.keys(others) as (keyof typeof others)[];
 const startMsUsual = 1_500;
 
 const difference = `Quorate's members are threads of this process, and its client batches calls.
-The others' are processes on loopback, and each call is a request from Node.
-Quorate and etcd ask a quorum for a read; JetStream's leader answers alone.`;
+The other systems run as processes on loopback, with one request per call.
+Quorate and etcd confirm reads with a quorum; JetStream's leader does not.`;
 
 const notes = `
-Each row has a new cluster of three members. Quorate and etcd acknowledge a
-write after fdatasync on a quorum, JetStream without a sync. The data is in the
-temporary directory (TMPDIR), and the servers listen on free ports of 127.0.0.1.
-A server that already runs is never used.
+Each run starts a new three-member cluster. Quorate and etcd acknowledge a write
+after fdatasync on a quorum; JetStream acknowledges without a sync. Data is
+written to the temporary directory (TMPDIR), and the servers listen on free
+ports of 127.0.0.1. The command never connects to an existing server.
 
 ${difference}
 
@@ -65,14 +65,17 @@ JetStream needs:  apt install nats-server; npm install nats
 
 With --cas, JetStream up to 2.9.20 can fail the check (nats-server #4320).
 
-Exit code: 0 all is well, also if a peer is not installed; 1 a system could not
-be measured, or failed its check; 2 wrong usage.`;
+Exit code:
+  0  success, even if a peer is not installed
+  1  a system could not be measured, or failed its check
+  2  invalid usage
+
+Example:
+  quorate-bench peers --workload kv --clients 64 --duration 5s`;
 
 export function peersCommand(): Command {
   const command = new Command('peers')
-    .description(
-      'Runs the same work on keys and locks against Quorate, etcd and NATS JetStream, and checks each.',
-    )
+    .description('Run the same key-value and lock workloads on Quorate, etcd and NATS JetStream.')
     .addOption(algorithmsOption())
     .addOption(
       option(
@@ -86,7 +89,7 @@ export function peersCommand(): Command {
     .addOption(
       option(
         '--clients <list>',
-        'operations outstanding, a run for each',
+        'operations in flight; one run per value',
         (name, text) => listOf(name, text, count(1, 100_000)),
         '1,64,1024',
       ),
@@ -95,9 +98,9 @@ export function peersCommand(): Command {
     .addOption(warmUpOption());
   for (const one of operationOptions()) command.addOption(one);
   return command
-    .addOption(option('--seed <number>', 'of keys and operations (default: drawn)', count(0, seedMax)))
-    .option('--no-verify', 'keep no history and check nothing')
-    .option('--json <file>', 'write the whole result there')
+    .addOption(option('--seed <number>', 'seed for keys and operations (default: random)', count(0, seedMax)))
+    .option('--no-verify', 'do not record or check the history')
+    .option('--json <file>', 'write the full result to this file')
     .addHelpText('after', notes)
     .action(run);
 }

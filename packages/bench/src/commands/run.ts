@@ -73,45 +73,58 @@ interface RunFlags extends OperationFlags {
 const clientsDefault = { closedLoop: 64, openLoop: 1_024 };
 
 const notes = `
-Workloads: register is a bare state machine; kv does the same through Kv; lock
-acquires and releases one of --keys locks, and ignores --payload, --reads, --cas
-and --consistency. With register in the list, the others are shown as a share
-of its rate.
+Workloads:
+  register     Reads and writes registers in a bare state machine. If it is in
+               the list, the other workloads are shown relative to its rate.
+  kv           Performs the same operations through Kv.
+  lock         Acquires and releases one of --keys locks. Ignores --payload,
+               --reads, --cas and --consistency.
+  bank         Transfers money between --keys accounts. --reads is the fraction
+               of transactions that audit four accounts.
+  list-append  Reads and appends to --keys lists in transactions.
+  migration    Runs kv on 64 shards with 3 replicas while a node joins and takes
+               over its share of the shards.
+  files        Writes and reads --keys whole files of --payload bytes, in blocks
+               of 256 KiB. Ignores --cas and --consistency.
 
-bank moves money among --keys accounts, and --reads of its transactions audit
-four of them. list-append reads and appends to --keys lists. Both have 8 shards
-by default, and ignore --payload, --cas and --consistency. migration is kv on 64
-shards with 3 replicas, while a node joins and takes its share of them. Of
-several --shards or --span, each is shown as a share of the rate of the first.
+bank and list-append use 8 shards by default, and ignore --payload, --cas and
+--consistency. With several values of --shards or --span, each run is shown
+relative to the first.
 
-files writes and reads --keys whole files of --payload bytes, in blocks of
-256 KiB, and ignores --cas and --consistency.
+Faults:
+  The run is divided equally among the faults, and each is injected halfway
+  through its part. With --storage memory, a killed node loses its data and its
+  vote and cannot rejoin, so the kills must leave a majority running.
 
-Faults strike one after the other, each in the middle of its share of the run.
-With --storage memory a killed node stays away: all it had is gone, its vote
-too, and a blank node must not vote. So kills must leave a majority.
+Sweeps:
+  --sweep accepts any option listed above it. Several sweeps run every
+  combination. Join faults with +, as in faults=none,leader-kill+partition. For
+  a switch, write verify=on,off or spread=on,off.
 
---sweep takes any option above it; several give every combination. Write
-faults=none,leader-kill+partition for a run with two faults, and verify=on,off
-or spread=on,off for a switch.
+The cluster runs on real threads and writes to the temporary directory. Set
+TMPDIR to use another disk.
 
-The disk is that of the temporary directory; TMPDIR names another place.
+Exit code:
+  0  success
+  1  a check failed or was inconclusive, a run acknowledged nothing, or the
+     quorum was lost
+  2  invalid usage, or an error such as a full disk
 
-Exit code: 0 all is well; 1 a check failed or came to no verdict, a run
-acknowledged nothing, or no quorum was left; 2 wrong usage, or an error such as
-a full disk.`;
+Examples:
+  quorate-bench run --workload kv --clients 1,64 --duration 5s
+  quorate-bench run --faults leader-kill,partition --report report.html
+  quorate-bench run --sweep payload=16,1KiB --repeat 5 --json before.json`;
 
 export function runCommand(): Command {
   const command = new Command('run')
     .description(
-      'Runs a workload on a cluster of each algorithm, on real threads and a real disk, strikes it with faults, ' +
-        'and checks that what the clients saw is linearizable.',
+      'Measure throughput and latency, optionally under faults, and check the history for linearizability.',
     )
     .addOption(algorithmsOption())
     .addOption(workloadsOption(workloadNames, workloadDefault))
-    .addOption(option('--nodes <count>', 'worker threads (default: 3; 4 with migration)', count(1, 31)))
+    .addOption(option('--nodes <count>', 'number of nodes (default: 3; 4 for migration)', count(1, 31)))
     .addOption(
-      option('--shards <list>', 'of the store, a run for each (default: see below)', (name, text) =>
+      option('--shards <list>', 'number of shards; one run per value (default: see below)', (name, text) =>
         listOf(name, text, shardCount),
       ),
     )
@@ -119,7 +132,7 @@ export function runCommand(): Command {
     .addOption(
       option(
         '--span <list>',
-        'bank: shards in a transaction, 1 or 2, a run for each (default: 2)',
+        'bank: shards per transaction, 1 or 2; one run per value (default: 2)',
         (name, text) => listOf(name, text, spanCount),
       ),
     )
@@ -127,7 +140,7 @@ export function runCommand(): Command {
     .addOption(
       option(
         '--storage <kind>',
-        'disk: a reply only after fdatasync on a quorum; or memory',
+        'disk (acknowledge after fdatasync on a quorum) or memory',
         (name, text) => choice(name, text, ['disk', 'memory']),
         'disk',
       ),
@@ -135,14 +148,14 @@ export function runCommand(): Command {
     .addOption(
       option(
         '--clients <list>',
-        'operations outstanding, a run for each (default: 64; 1024 with --rate)',
+        'operations in flight; one run per value (default: 64; 1024 with --rate)',
         (name, text) => listOf(name, text, count(1, 100_000)),
       ),
     )
     .addOption(
       option(
         '--rate <per-second>',
-        'open loop: operations due per second, latency from the moment each was due; --clients bounds those outstanding',
+        'operations per second (open loop); latency counts from the scheduled start, and --clients limits the operations in flight',
         count(1, 10_000_000),
       ),
     )
@@ -153,36 +166,45 @@ export function runCommand(): Command {
     .addOption(
       option(
         '--consistency <level>',
-        `of the reads: ${consistencies.join(', ')}`,
+        `read consistency: ${consistencies.join(', ')}`,
         (name, text) => choice(name, text, consistencies),
         'linearizable',
       ),
     )
-    .option('--spread', 'register: followers share the reads with the leader')
+    .option('--spread', 'register: spread reads over the leader and the followers')
     .addOption(
       option(
         '--faults <list>',
-        'what strikes, one after the other; list prints them all',
+        'faults to inject, in order; "list" shows the choices',
         (_, text) => (text === 'list' ? text : readFaults(text)),
         'none',
       ),
     )
     .addOption(
-      option('--seed <number>', 'of keys, operations and targets (default: drawn)', count(0, seedMax)),
+      option(
+        '--seed <number>',
+        'seed for keys, operations and fault targets (default: random)',
+        count(0, seedMax),
+      ),
     )
-    .option('--no-verify', 'keep no history and check nothing')
+    .option('--no-verify', 'do not record or check the history')
     .option(
       '--sweep <option=list>',
-      'a run for each value, such as payload=16,1KiB; may be given again',
+      'run once per value, such as payload=16,1KiB; can be repeated',
       (text: string, earlier: readonly string[] = []) => [...earlier, text],
     )
     .addOption(
-      option('--repeat <count>', 'do all runs so often, in turn, and show medians', count(1, 1_000), '1'),
+      option(
+        '--repeat <count>',
+        'repeat all runs this many times, interleaved, and show medians',
+        count(1, 1_000),
+        '1',
+      ),
     )
-    .option('--history <file>', 'write the history there; of several runs, one file each')
-    .option('--limit', 'measure the limit of this machine beside the runs, and their share of it')
-    .option('--report <file>', 'write an HTML report there')
-    .option('--json <file>', 'write the whole result there')
+    .option('--history <file>', 'write the history to this file (one file per run)')
+    .option('--limit', "also measure this machine's limit, and show each run relative to it")
+    .option('--report <file>', 'write an HTML report to this file')
+    .option('--json <file>', 'write the full result to this file')
     .addHelpText('after', notes)
     .action(run);
 }

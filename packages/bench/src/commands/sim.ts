@@ -21,6 +21,25 @@ import { describeFailure, describeSeeds } from '../sim/seeds-report.ts';
 import { type SeedsOptions, type SeedsResult, simulateSeeds } from '../sim/simulate-seeds.ts';
 import { print } from '../terminal/lines.ts';
 
+const notes = `
+Each seed simulates a whole cluster in one thread, with crashes that lose
+unsynced writes, kills, pauses, cut links, bad networks, failing disks and
+drifting clocks. Safety is checked after every step, and each read is checked
+against its consistency level. At the end all faults are removed: the cluster
+must respond, the replicas must agree, and the history must be linearizable.
+
+When a seed fails, the failure is shrunk and a command to reproduce it is shown.
+
+Exit code:
+  0  every seed or scenario passed
+  1  a seed or scenario failed
+  2  invalid usage
+
+Examples:
+  quorate-bench sim --algorithm raft --seeds 20
+  quorate-bench sim --algorithm raft --seed 7 --seeds 1 --trace trace.txt
+  quorate-bench sim --scenario list`;
+
 interface SimFlags {
   readonly algorithm: string[];
   readonly seeds: number;
@@ -42,58 +61,59 @@ interface SimFlags {
 
 export function simCommand(): Command {
   return new Command('sim')
-    .description(
-      'Simulate whole clusters, each in one thread under one seed: crashes that lose unsynced writes, kills, ' +
-        'pauses, cut links, storms, sick disks, drifting clocks. Safety is checked after every step, the promise ' +
-        'of every read when it is answered; then all is mended, and answers, equal states and a linearizable ' +
-        'history are demanded. A failure is made small, and one command repeats it.',
-    )
+    .description('Test clusters under random faults in a deterministic simulation.')
     .addOption(algorithmsOption())
-    .addOption(option('--seeds <count>', 'how many seeds for each algorithm', count(1, 1_000_000), '100'))
-    .addOption(option('--seed <seed>', 'the first seed', count(0, seedMax), '1'))
+    .addOption(option('--seeds <count>', 'number of seeds per algorithm', count(1, 1_000_000), '100'))
+    .addOption(option('--seed <seed>', 'first seed', count(0, seedMax), '1'))
     .addOption(
       option(
         '--operations <count>',
-        'operations acknowledged in each seed, at least',
+        'minimum number of acknowledged operations per seed',
         count(1, 1_000_000),
         '1000',
       ),
     )
     .addOption(
-      option('--threads <count>', 'simulations at the same time', count(1, 256)).default(
+      option('--threads <count>', 'simulations to run in parallel', count(1, 256)).default(
         availableParallelism(),
         'one per core',
       ),
     )
-    .addOption(option('--nodes <count>', 'members; default: as each seed has it', count(1, 7)))
+    .addOption(option('--nodes <count>', 'number of members (default: chosen by the seed)', count(1, 7)))
     .addOption(
-      option('--strikes <list>', 'which faults of the seed strike, by number, or none', (name, text) =>
-        text === 'none' ? [] : listOf(name, text, count(0, 1_000)),
+      option(
+        '--strikes <list>',
+        "inject only these of the seed's faults, by number, or none",
+        (name, text) => (text === 'none' ? [] : listOf(name, text, count(0, 1_000))),
       ),
     )
     .addOption(
-      option('--calm <list>', `make harmless, of ${calmable.join(', ')}`, (name, text) =>
+      option('--calm <list>', `turn off these adverse conditions: ${calmable.join(', ')}`, (name, text) =>
         listOf(name, text, (item, one) => choice(item, one, calmable)),
       ),
     )
     .addOption(
       option(
         '--leader-changes <count>',
-        'leaders are struck until so many have changed; default 1',
+        'inject leader faults until the leader has changed this many times (default: 1)',
         count(0, 1_000),
       ),
     )
     .addOption(
-      option('--plant <bug>', 'take a guard out, to see it caught', (name, text) =>
+      option('--plant <bug>', 'plant a known bug, to check that it is detected', (name, text) =>
         choice(name, text, Object.keys(plantedBugs)),
       ),
     )
-    .option('--keep-going', 'run all seeds even after one has failed', false)
-    .option('--no-shrink', 'leave the first failure as large as it is')
-    .option('--trace <file>', 'write the whole trace there; with --seeds 1')
-    .option('--scenario <name>', 'play one scenario, or all, instead of seeds; list tells which there are')
-    .option('--rewrite', 'with --scenario: write down what was seen; read the difference', false)
-    .option('--json <file>', 'write the whole result there')
+    .option('--keep-going', 'continue after a seed fails', false)
+    .option('--no-shrink', 'do not shrink the first failure')
+    .option('--trace <file>', 'write the full trace to this file; requires --seeds 1')
+    .option(
+      '--scenario <name>',
+      'run a scenario instead of seeds; "all" runs every one, and "list" shows them',
+    )
+    .option('--rewrite', 'with --scenario: overwrite the expected output with the actual output', false)
+    .option('--json <file>', 'write the full result to this file')
+    .addHelpText('after', notes)
     .action(runSim);
 }
 

@@ -33,33 +33,43 @@ interface SwapFlags extends ElectionFlags, LayoutFlags {
 }
 
 const notes = `
-The stall of a swap is the longest time between two acknowledgements, from the
-order until soon after the new algorithm has a leader. Every write is accounted
-for: none acknowledged may be lost, none carried out twice, and the history must
-be linearizable. The disk is that of the temporary directory; TMPDIR names
-another place. With --workload lock, each lock must have one holder at a time
-and growing tokens. The other workloads are described by run --help.
+The cluster runs under load, on real threads and a real disk, and switches back
+and forth between two algorithms. The stall of a swap is the longest gap between
+two acknowledgements, from the request until shortly after the new algorithm has
+a leader.
 
-Exit code: 0 all is well; 1 a swap could not be carried out, or a write, a lock
-or the history is at fault; 2 wrong usage, or an error such as a full disk.`;
+The command checks that no acknowledged write is lost or applied twice, and that
+the history is linearizable. With --workload lock, it checks mutual exclusion
+and increasing fencing tokens. See "run --help" for the other workloads.
+
+Data is written to the temporary directory. Set TMPDIR to use another disk.
+
+Exit code:
+  0  success
+  1  a swap could not be completed, or a check failed
+  2  invalid usage, or an error such as a full disk
+
+Example:
+  quorate-bench swap --swaps 10 --workload kv`;
 
 export function swapCommand(): Command {
   const command = new Command('swap')
-    .description(
-      'Swaps the algorithm of a running cluster, there and back, on real threads and a real disk under load, ' +
-        'and shows how long each swap stalls it.',
+    .description('Measure how long a running cluster stalls when its algorithm is swapped.')
+    .addOption(algorithmsOption('--algorithm <two>', 'the initial algorithm and the one to swap to'))
+    .addOption(
+      option('--swaps <count>', 'number of swaps; a round trip counts as two', count(1, 100_000), '20'),
     )
-    .addOption(algorithmsOption('--algorithm <two>', 'where it begins, and what it is swapped for'))
-    .addOption(option('--swaps <count>', 'there and back are two', count(1, 100_000), '20'))
     .addOption(workloadOption())
     .addOption(
-      option('--outstanding <count>', 'operations outstanding, in a closed loop', count(1, 100_000), '1024'),
+      option('--outstanding <count>', 'operations in flight (closed loop)', count(1, 100_000), '1024'),
     );
   for (const one of [...layoutOptions(), ...electionOptions()]) command.addOption(one);
   return command
-    .addOption(option('--seed <number>', 'of moments, keys and values (default: drawn)', count(0, seedMax)))
-    .option('--no-verify', 'keep no history and check nothing')
-    .option('--json <file>', 'write the whole result there, every swap')
+    .addOption(
+      option('--seed <number>', 'seed for timing, keys and values (default: random)', count(0, seedMax)),
+    )
+    .option('--no-verify', 'do not record or check the history')
+    .option('--json <file>', 'write the full result, with every swap, to this file')
     .addHelpText('after', notes)
     .action(run);
 }

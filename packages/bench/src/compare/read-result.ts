@@ -22,11 +22,11 @@ export function readResult(file: string): StoredResult {
   try {
     value = JSON.parse(text);
   } catch {
-    throw refusal(file, text.trim() === '' ? 'is empty' : 'is not JSON, or is cut short');
+    throw refusal(file, text.trim() === '' ? 'is empty' : 'is not valid JSON, or is truncated');
   }
   const wrong = object(resultShape)(value);
   if (wrong !== undefined) {
-    const what = wrong === '' ? 'it is no object' : `${wrong.slice(1)} is missing or wrong`;
+    const what = wrong === '' ? 'it is not an object' : `${wrong.slice(1)} is missing or invalid`;
     throw refusal(file, `is not a result of run --json: ${what}`);
   }
   const result = { ...(value as Omit<StoredResult, 'file'>), file };
@@ -43,7 +43,7 @@ function readBytes(file: string): Buffer {
     const stats = statSync(file);
     if ((stats.isFile() || stats.isFIFO()) && stats.size <= fileBytesMax) return readFileSync(file);
   } catch (error) {
-    throw refusal(file, `cannot be read (the system says ${(error as NodeJS.ErrnoException).code})`);
+    throw refusal(file, `cannot be read (${(error as NodeJS.ErrnoException).code})`);
   }
   throw refusal(file, `is not a file of at most ${fileBytesMax / 2 ** 20} MiB`);
 }

@@ -124,7 +124,7 @@ async function awaitCalm(
     const now = leaderOfWhole(group.status());
     if (now?.leader === before.leader && now.term === before.term) return { before, calmGapMs };
   }
-  throw new CodedError('ERR_NO_QUORUM', `no leader stayed for ${calmMs} ms within ${trialMsMax} ms`, {
+  throw new CodedError('ERR_NO_QUORUM', `no leader was stable for ${calmMs} ms within ${trialMsMax} ms`, {
     calmMs,
   });
 }

@@ -8,42 +8,42 @@ import { wordsOf } from '../report/words.ts';
 import type { StorageKind } from '../result.ts';
 import { filled, terminalWidth } from '../terminal/lines.ts';
 
-/** The cluster at the moment at which a fault strikes. */
+/** The state of the cluster at the moment when a fault is injected. */
 export interface Scene {
   readonly faults: Pick<ClusterFaults, 'kill' | 'restart' | 'pause' | 'resume' | 'partition' | 'heal'>;
   readonly leader: string;
-  /** Every other node of its group that is up, in the order of the members. */
+  /** The other running nodes of the leader's group, in membership order. */
   readonly followers: readonly string[];
-  /** All members of the cluster, if the leader's group may be on only some of them. */
+  /** All members of the cluster. Set when the leader's group may be placed on only some of them. */
   readonly members?: readonly string[] | undefined;
-  /** Whether a killed node finds its data again: not if it was kept in memory only. */
+  /** Whether a killed node keeps its data. This is `false` with in-memory storage. */
   readonly isDurable: boolean;
   readonly random: Random;
 }
 
-/** A fault that has struck. */
+/** A fault that has been injected. */
 export interface Struck {
-  /** The node or link that was hit. */
+  /** The affected node or link. */
   readonly target: string;
-  /** Ends the fault; undefined if it lasts for good. */
+  /** Ends the fault. It is `undefined` if the fault is permanent. */
   readonly mend: (() => Promise<void>) | undefined;
 }
 
 /** A fault that a run can schedule by name. */
 export interface Fault {
   readonly name: string;
-  /** One sentence: what happens, and how it is mended. */
+  /** A one-sentence description of the fault and of how it ends. */
   readonly sentence: string;
-  /** The smallest cluster that it can strike. */
+  /** The minimum number of nodes that the fault needs. */
   readonly nodesMin: number;
-  /** Whether it ends a node's thread. A node without a disk does not come back from that. */
+  /** Whether the fault kills a node's thread. A node with in-memory storage cannot rejoin after that. */
   readonly isKill: boolean;
   strike(scene: Scene): Promise<Struck>;
 }
 
 export const leaderKill: Fault = {
   name: 'leader-kill',
-  sentence: "the leader's thread is ended where it stands; later it restarts on the data that it left",
+  sentence: "kills the leader's thread, and later restarts it with its data",
   nodesMin: 1,
   isKill: true,
   strike: (scene) => killNode(scene.leader, scene),
@@ -51,7 +51,7 @@ export const leaderKill: Fault = {
 
 export const followerKill: Fault = {
   name: 'follower-kill',
-  sentence: "a follower's thread is ended where it stands; later it restarts and catches up",
+  sentence: "kills a follower's thread, and later restarts it so that it catches up",
   nodesMin: 2,
   isKill: true,
   strike(scene) {
@@ -70,7 +70,7 @@ async function killNode(node: string, { faults, isDurable }: Scene): Promise<Str
 
 export const partition: Fault = {
   name: 'partition',
-  sentence: 'the leader is cut off with a minority, while clients reach both sides; later the links heal',
+  sentence: 'isolates the leader in a minority while clients can reach both sides, and later heals the links',
   nodesMin: 2,
   isKill: false,
   async strike({ faults, leader, followers, members = followers }) {
@@ -85,7 +85,7 @@ export const partition: Fault = {
 /** As a process stands still under SIGSTOP, or in a very long garbage collection. */
 export const leaderPause: Fault = {
   name: 'leader-pause',
-  sentence: "the leader's thread stands still, timers and all; later it goes on and must not be believed",
+  sentence: "freezes the leader's thread and its timers, and later resumes it as a stale leader",
   nodesMin: 1,
   isKill: false,
   async strike({ faults, leader }) {
@@ -98,7 +98,7 @@ const option = '--faults';
 const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPause];
 
 /** What `--faults` takes for a run without any. */
-const none = { name: 'none', sentence: 'nothing is done to the cluster' };
+const none = { name: 'none', sentence: 'injects no fault' };
 const names = [none, ...faults].map(({ name }) => name);
 
 /** What `--faults list` prints: the name of each, and what it does. */
@@ -113,8 +113,8 @@ export function faultList(): string {
 }
 
 /**
- * Reads `none`, or the names of faults, which then strike one after the other in that order.
- * @throws CodedError `ERR_OPTION_INVALID`
+ * Parses a comma-separated list of fault names, or `none`. A run injects the faults in this order.
+ * @throws CodedError `ERR_OPTION_INVALID`.
  */
 export function readFaults(text: string): readonly Fault[] {
   const chosen = listOf(option, text, (name, item) => choice(name, item, names));
@@ -125,8 +125,8 @@ export function readFaults(text: string): readonly Fault[] {
 }
 
 /**
- * Refuses faults that would leave the cluster without a majority for good, and faults that it is too small for.
- * @throws CodedError `ERR_OPTION_INVALID`
+ * Checks that the cluster is large enough for the faults, and that they do not cost it its majority permanently.
+ * @throws CodedError `ERR_OPTION_INVALID` otherwise.
  */
 export function requireSurvivable(
   chosen: readonly Fault[],
@@ -138,7 +138,7 @@ export function requireSurvivable(
   }
   const kills = chosen.filter(({ isKill }) => isKill).length;
   if (storage === 'memory' && nodes - kills < majoritySize(nodes)) {
-    const allowed = `as many kills as leave a majority: in memory, a killed node of ${nodes} never comes back`;
+    const allowed = `only as many kills as leave a majority of ${nodes} nodes, because a killed node cannot rejoin with --storage memory`;
     throw optionInvalid(option, text, allowed);
   }
 }

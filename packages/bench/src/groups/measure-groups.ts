@@ -51,7 +51,7 @@ export async function measureGroups(options: GroupsOptions): Promise<GroupsRow> 
       child.once('message', (message) => resolve(message as Report));
       child.once('error', reject);
       child.once('exit', (code) =>
-        reject(new CodedError('ERR_STOPPED', `the measuring process ended with ${code}`, {})),
+        reject(new CodedError('ERR_STOPPED', `the measuring process exited with ${code}`, {})),
       );
     });
     if ('row' in report) return report.row;

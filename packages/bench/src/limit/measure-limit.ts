@@ -25,22 +25,30 @@ const commandOverheadBytes = 64;
  */
 const outstandingBytesMax = 256 * 2 ** 20;
 
-/** The load that the machine is measured under. */
+/** Options of {@link measureLimit}. */
 export interface LimitOptions {
-  /** How many operations are outstanding. There are two rows for each number. */
+  /** Numbers of operations in flight. Each number produces two rows, one for each `mode`. */
   readonly clients: readonly number[];
   readonly nodes: number;
   readonly storage: StorageKind;
   readonly payloadBytes: number;
-  /** How long each row is measured, after its warm-up. */
+  /** The duration of each measurement, excluding warm-up. */
   readonly durationMs: number;
-  /** Default: 1,500. */
+  /** The time under load before measuring. Default: 1,500. */
   readonly warmUpMs?: number;
 }
 
 /**
- * @param onProgress is told how far the whole measurement is, 0 to 1, and what comes next
- * @throws CodedError `ERR_OPTION_INVALID`, `ERR_DISK_FULL` or `ERR_DISK_FAILED`
+ * Measures the throughput that this machine reaches without a consensus protocol, like `quorate-bench limit`.
+ * @param onProgress Called with the overall progress, from 0 to 1, and a label for the next measurement.
+ * @throws CodedError `ERR_OPTION_INVALID`, `ERR_DISK_FULL` or `ERR_DISK_FAILED`.
+ * @example
+ * ```ts
+ * import { measureLimit } from 'quorate/bench';
+ *
+ * const rows = await measureLimit({ clients: [64], nodes: 3, storage: 'disk', payloadBytes: 16, durationMs: 1_000 });
+ * for (const { mode, latencyMs } of rows) console.log(mode, latencyMs.p50);
+ * ```
  */
 export async function measureLimit(
   options: LimitOptions,
@@ -66,7 +74,7 @@ export function requireMeasurable(options: LimitOptions): void {
       throw optionInvalid(
         '--payload',
         options.payloadBytes,
-        `with ${clients} outstanding, at most ${outstandingBytesMax} bytes in all`,
+        `at most ${outstandingBytesMax} bytes in total for ${clients} operations in flight`,
       );
     }
   }

@@ -14,10 +14,10 @@ export interface LayoutFlags extends Layout {
 const replicasMin = 3;
 
 export const layoutOptions = () => [
-  option('--nodes <count>', 'worker threads (default: 3; 4 for migration)', count(replicasMin, 31)),
-  option('--shards <count>', "of the store (default: the workload's)", shardCount),
+  option('--nodes <count>', 'number of nodes (default: 3; 4 for migration)', count(replicasMin, 31)),
+  option('--shards <count>', 'number of shards (default: depends on the workload)', shardCount),
   replicasOption(replicasMin),
-  option('--span <count>', 'bank: shards in a transaction, 1 or 2', spanCount),
+  option('--span <count>', 'bank: shards per transaction, 1 or 2', spanCount),
   preloadOption(),
 ];
 

@@ -105,7 +105,7 @@ async function watchDeletions(client: Etcd3, ended: AbortSignal): Promise<Deleti
     const signal = AbortSignal.timeout(Math.max(deadline - Date.now(), 0));
     while ((deletedAtRevision.get(key) ?? 0) < Number(entry.create_revision)) {
       await once(deletions, key, { signal }).catch(() => {
-        throw new CodedError('ERR_LOCK_HELD', `${key} was still ahead at the deadline`);
+        throw new CodedError('ERR_LOCK_HELD', `timed out waiting for ${key} to be released`);
       });
     }
   };

@@ -70,7 +70,7 @@ function startMember({ name, command, env, readyText }: Server, { clientUrl, arg
     child.once('close', (code, signal) => {
       clearTimeout(timer);
       const reason = signal ?? `code ${code}: ${lastLine}`;
-      failure = new CodedError('ERR_STOPPED', `a member of ${name} ended with ${reason}`);
+      failure = new CodedError('ERR_STOPPED', `a member of ${name} exited with ${reason}`);
       reject(failure);
     });
   });

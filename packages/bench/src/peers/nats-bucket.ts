@@ -28,7 +28,12 @@ export async function createBucket(connections: readonly NatsConnection[], name:
       return bucketAt(await connectionToLeader(connections, name), name);
     } catch (cause) {
       if (systemClock.nowMs() > deadlineMs || connections.some((one) => one.isClosed())) {
-        throw new CodedError('ERR_NO_QUORUM', `JetStream made no bucket: ${messageOf(cause)}`, {}, { cause });
+        throw new CodedError(
+          'ERR_NO_QUORUM',
+          `JetStream could not create the bucket: ${messageOf(cause)}`,
+          {},
+          { cause },
+        );
       }
       await pause(systemClock, betweenAttemptsMs);
     }

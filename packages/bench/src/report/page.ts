@@ -38,7 +38,7 @@ function policyFor(scripts: readonly Html[]): string {
   return `default-src 'none'; style-src 'unsafe-inline'; script-src ${hashes.join(' ')}`;
 }
 
-/** Renders a result as a page of HTML. The same result gives the same text. */
+/** Renders a result as an HTML page. The output is deterministic. */
 export function renderReport(result: BenchResult): string {
   const scripts = [inlineScript(chartLibraryAsset('uPlot.iife.min.js')), inlineScript(ownAsset('charts.js'))];
   const styles = trustedMarkup(`${chartLibraryAsset('uPlot.min.css')}\n${ownAsset('report.css')}`);
@@ -145,8 +145,16 @@ time, explains every read.</li>
 }
 
 /**
- * Writes the report to a file, and replaces what is there. The directory must exist.
- * @throws CodedError `ERR_DISK_FULL` or `ERR_DISK_FAILED`
+ * Writes the HTML report to `path`, replacing any existing file. The directory must exist.
+ * @throws CodedError `ERR_DISK_FULL` or `ERR_DISK_FAILED`.
+ * @example
+ * ```ts
+ * import { readFileSync } from 'node:fs';
+ * import { writeReport } from 'quorate/bench';
+ *
+ * // result.json was written by `quorate-bench run --json result.json`.
+ * writeReport(JSON.parse(readFileSync('result.json', 'utf8')), 'report.html');
+ * ```
  */
 export function writeReport(result: BenchResult, path: string): void {
   writeTextFile(path, renderReport(result));

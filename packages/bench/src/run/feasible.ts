@@ -18,14 +18,14 @@ export function requireFeasible(plan: RunPlan): void {
     throw optionInvalid(
       '--storage',
       storage,
-      'disk, since a node that is killed in a migration has to come back',
+      'disk, because a node that is killed during a migration must be able to restart',
     );
   const { shards = 1, replicas = 1, nodes } = plan;
   if (plan.workload === migrationKind.name && shards * replicas <= nodes)
     throw optionInvalid(
       '--shards',
       shards,
-      `more than ${Math.floor(nodes / replicas)}, or no copy has to move`,
+      `more than ${Math.floor(nodes / replicas)}, so that at least one replica has to move`,
     );
   const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
   if (preload > preloadMax)

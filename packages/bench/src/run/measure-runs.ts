@@ -19,8 +19,34 @@ import { forEachStep } from './series-progress.ts';
 export type Measured = Pick<BenchResult, 'runs' | 'limits' | 'timeouts' | 'diskSync'>;
 
 /**
- * @param onProgress is told how far all of it is
- * @throws CodedError see {@link measureRun} and {@link measureLimit}
+ * Runs the benchmark for each combination of algorithm, workload and client count, like `quorate-bench run`.
+ * @param onProgress Called with the overall progress.
+ * @throws CodedError if a cluster cannot be started, or for the reasons given at {@link measureLimit}.
+ * @example
+ * ```ts
+ * import { measureRuns, readFaults } from 'quorate/bench';
+ *
+ * const { runs } = await measureRuns({
+ *   algorithms: ['raft'],
+ *   clients: [64],
+ *   nodes: 3,
+ *   storage: 'disk',
+ *   durationMs: 2_000,
+ *   ratePerSecond: undefined,
+ *   keys: 1_000,
+ *   payloadBytes: 16,
+ *   reads: 0.5,
+ *   compareAndSets: 0,
+ *   consistency: 'linearizable',
+ *   timeoutMs: 5_000,
+ *   seed: 1,
+ *   faults: readFaults('leader-kill'),
+ *   verify: true,
+ *   historyFile: undefined,
+ *   limit: false,
+ * });
+ * for (const { algorithm, verified, faults } of runs) console.log(algorithm, verified, faults);
+ * ```
  */
 export async function measureRuns(options: RunOptions, onProgress: OnProgress = () => {}): Promise<Measured> {
   const algorithms = options.algorithms.map((one) => algorithmSource('algorithms', one));

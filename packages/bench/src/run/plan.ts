@@ -11,33 +11,33 @@ import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 import { type LayoutChoices, layoutsOf } from '../workloads/layout.ts';
 import { listOptions } from './sweep.ts';
 
-/** What all runs of a bench have in common. */
+/** The settings that all runs of a benchmark share. */
 export interface RunConditions
   extends Omit<WorkloadSettings, 'isRecorded' | 'measuresOutages' | keyof Layout>,
     Variant {
   readonly nodes: number;
   readonly storage: StorageKind;
-  /** Operations that are due per second, whether or not earlier ones have ended; undefined: a closed loop. */
+  /** Operations to start per second, whether or not earlier ones have completed; `undefined` for a closed loop. */
   readonly ratePerSecond: number | undefined;
-  /** How long each run is measured, after its warm-up. */
+  /** The duration of each run, excluding warm-up. */
   readonly durationMs: number;
-  /** How long the load runs before it is measured; default: 1,500. */
+  /** The time under load before measuring. Default: 1,500. */
   readonly warmUpMs?: number;
   readonly faults: readonly Fault[];
   readonly verify: boolean;
 }
 
-/** The options of `run`, checked. */
+/** Options of {@link measureRuns}: the parsed options of `quorate-bench run`. */
 export interface RunOptions extends RunConditions, LayoutChoices {
   /** `raft`, `multi-paxos`, or the path or `file:` URL of a protocol's module. */
   readonly algorithms: readonly string[];
-  /** There is a run for each; default: `register` alone. */
+  /** The workloads, with one run for each. Default: only `register`. */
   readonly workloads?: readonly string[];
-  /** How many operations are outstanding; in an open loop, the most that may be. There is a run for each number. */
+  /** Numbers of operations in flight, with one run for each. In an open loop, each is an upper limit. */
   readonly clients: readonly number[];
-  /** The file for the history. Of several runs each has its own, with the run's name before the extension. */
+  /** The file to write the history to. With several runs, each run's name is inserted before the extension. */
   readonly historyFile: string | undefined;
-  /** Whether to measure the limit beside the runs. */
+  /** Whether to measure the machine's limit as well. */
   readonly limit: boolean;
 }
 

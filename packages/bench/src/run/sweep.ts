@@ -53,7 +53,7 @@ export function combinationsOf(texts: readonly string[], command: Command): Comb
 /** @throws CodedError `ERR_OPTION_INVALID` */
 export function requireFewRuns(runs: number): void {
   if (runs > runsMax)
-    throw optionInvalid('--sweep and --repeat', `${runs} runs`, `at most ${runsMax} runs in all`);
+    throw optionInvalid('--sweep and --repeat', `${runs} runs`, `at most ${runsMax} runs in total`);
 }
 
 function readSweep(text: string, command: Command): Sweep {
@@ -70,7 +70,7 @@ function readSweep(text: string, command: Command): Sweep {
   const items = listOptions.includes(name) ? [list] : list.split(',').map((item) => item.trim());
   const values = items.map((item) => ({ text: item, value: readValue(name, item, option) }));
   if (new Set(values.map(({ value }) => JSON.stringify(value))).size < values.length)
-    throw optionInvalid('--sweep', text, 'a comma-separated list, no value twice');
+    throw optionInvalid('--sweep', text, 'a comma-separated list without duplicates');
   return { name, flag, values };
 }
 

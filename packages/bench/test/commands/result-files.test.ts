@@ -19,5 +19,5 @@ test.each([
   writeFileSync(join(directory, 'old'), JSON.stringify(sampleResult()));
   symlinkSync('old', join(directory, 'link'));
   const typed = line.split(' ').map((word) => word.replace('@', directory));
-  await expect(commandOf().parseAsync(typed, { from: 'user' })).rejects.toThrow('another file than');
+  await expect(commandOf().parseAsync(typed, { from: 'user' })).rejects.toThrow('a file other than');
 });

@@ -16,7 +16,7 @@ async function refusal(...args: readonly string[]): Promise<string> {
 
 test.each([
   ['--algorithm', 'zab', /raft, multi-paxos/],
-  ['--algorithm', 'raft,raft', /nothing twice/],
+  ['--algorithm', 'raft,raft', /without duplicates/],
   ['--workload', 'queue', /register, kv, lock/],
   ['--nodes', '0', /1 to 31/],
   ['--storage', 'tape', /disk, memory/],
@@ -48,7 +48,7 @@ test('values that are smaller than the shortest text are accepted, and the help 
   // The refusal of a later option shows that these were accepted.
   for (const bytes of ['8', '9'])
     expect(await refusal('--payload', bytes, '--keys', '0')).toContain('--keys');
-  expect(runCommand().helpInformation()).toMatch(/fewer than 10 are\s+sent as 10/);
+  expect(runCommand().helpInformation()).toMatch(/smaller\s+values\s+are\s+padded\s+to\s+10/);
 });
 
 test('kills that nothing in memory survives are refused', async () => {
@@ -61,7 +61,7 @@ test('a history of locks is refused, since there is none', async () => {
 });
 
 test.each([
-  ['--workload migration --shards 1', /--shards.*no copy has to move/],
+  ['--workload migration --shards 1', /--shards.*one replica has to move/],
   ['--workload register,lock --spread', /--workload.*lock.*with --spread: register/],
   ['--shards 4', /--shards.*other than register/],
   ['--workload kv --shards 257', /--shards.*1 to 256/],

@@ -17,7 +17,7 @@ async function refusal(...args: readonly string[]): Promise<string> {
 test.each([
   ['--algorithm', 'raft', /two different algorithms/],
   ['--algorithm', 'raft,zab', /raft, multi-paxos/],
-  ['--algorithm', 'raft,raft', /nothing twice/],
+  ['--algorithm', 'raft,raft', /without duplicates/],
   ['--swaps', '0', /1 to/],
   ['--outstanding', 'many', /1 to/],
   ['--election-timeout', '300', /two whole numbers/],

@@ -52,11 +52,11 @@ test.each([
 
 test.each([
   ['is empty', ''],
-  ['is not JSON, or is cut short', text.slice(0, 500)],
-  ['it is no object', 'null'],
-  ['runs is missing or wrong', '{"limits":[]}'],
+  ['is not valid JSON, or is truncated', text.slice(0, 500)],
+  ['it is not an object', 'null'],
+  ['runs is missing or invalid', '{"limits":[]}'],
   ['has no runs', JSON.stringify(sampleResult({ runs: [] }))],
-  ['runs[0].latencyMs.p50 is missing or wrong', text.replace('"p50":', '"p50":"x","was":')],
+  ['runs[0].latencyMs.p50 is missing or invalid', text.replace('"p50":', '"p50":"x","was":')],
 ])('a bad file is refused in one line: %s', (why, content) => {
   const file = fileOf(content);
   expect(() => readResult(file)).toThrow(why);

@@ -50,7 +50,7 @@ test.each([
   ['--sweep json=a,b', /--sweep.*algorithm, workload, nodes/],
   ['--sweep payload=16,7', /--payload.*from 8/],
   ['--sweep payload=16,', /--payload.*from 8/],
-  ['--sweep payload=1KiB,1024', /no value twice/],
+  ['--sweep payload=1KiB,1024', /without duplicates/],
   ['--sweep keys=1 --sweep keys=2', /one --sweep for each/],
   ['--sweep keys=1,2 --keys 3', /not both/],
   ['--sweep faults=none,list', /--sweep faults/],

@@ -9,34 +9,34 @@ import type { Effect, Entry, Protocol, ProtocolOptions } from '../protocol.ts';
 import { ProtocolCluster } from './cluster.ts';
 import { FailureDetector } from './failure-detector.ts';
 
-/** One run with random faults: the protocol, the cluster, how long, and the seed that repeats it. */
+/** Options of {@link runChaos}. */
 export interface ChaosSettings<S, M> {
   readonly protocol: Protocol<S, M>;
   readonly nodes: number;
   readonly seed: number;
-  /** How long faults go on, in virtual time. */
+  /** How long to inject faults, in virtual milliseconds. */
   readonly chaosMs?: number;
-  /** So long after all faults have ended, everything must be committed everywhere. */
+  /** The time after the last fault within which every entry must be committed on every node. */
   readonly healMs?: number;
   readonly options?: Partial<ProtocolOptions>;
-  /** Gives leaders the longest lease that is safe, with clocks whose rates differ as much as allowed. */
+  /** Gives leaders the longest safe lease, and lets clock rates differ by the maximum that is allowed. */
   readonly hasLeases?: boolean;
-  /** Asks leaders now and then to transfer leadership to any member. */
+  /** Occasionally asks the leader to transfer leadership to a random member. */
   readonly hasTransfers?: boolean;
-  /** Lets idle leaders quiesce, and stops the load now and then so that they do. */
+  /** Lets idle leaders quiesce, and occasionally pauses the load so that they do. */
   readonly hasQuiescence?: boolean;
-  /** Further checks of one protocol's own properties; called with every effect. */
+  /** Called with every effect. Use it to check properties that are specific to your protocol. */
   readonly observe?: (cluster: ProtocolCluster<S, M>, node: NodeId, effect: Effect<M>) => void;
 }
 
-/** What happened in a run, so that a test can check that enough did. */
+/** Statistics of a run. A test can use them to check that the run exercised enough. */
 export interface ChaosReport {
   readonly accepted: number;
   readonly committed: number;
   readonly readsServed: number;
-  /** Reads that a lease answered. */
+  /** Reads that were served under a leader lease. */
   readonly leaseReads: number;
-  /** Transfers that a leader was asked for. */
+  /** Leadership transfers that were requested. */
   readonly transfers: number;
   readonly leaderChanges: number;
   readonly crashes: number;
@@ -54,9 +54,17 @@ interface Tally {
 }
 
 /**
- * Runs one seed: random faults with every step checked, then none, and everything must be committed everywhere. Equal
- * settings give equal runs.
- * @throws Error naming protocol, size, seed and what does not hold; the `cause` is the broken property
+ * Runs a protocol under random faults and checks safety after every step. The faults then end, and every entry must
+ * be committed on every node. The same settings produce the same run.
+ * @throws Error with the protocol, cluster size, seed and failure in its message. `cause` is the violated property.
+ * @example
+ * ```ts
+ * import { raft } from 'quorate';
+ * import { runChaos } from 'quorate/conformance';
+ *
+ * const { committed, leaderChanges } = runChaos({ protocol: raft, nodes: 5, seed: 1 });
+ * console.log(`${committed} entries committed across ${leaderChanges} leader changes`);
+ * ```
  */
 export function runChaos<S, M>(settings: ChaosSettings<S, M>): ChaosReport {
   try {

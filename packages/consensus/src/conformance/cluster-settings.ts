@@ -4,40 +4,42 @@ import type { Entry, LogIndex, Protocol, ProtocolOptions, RefusalReason } from '
 import { DurableStore } from './durable-store.ts';
 import { LocalClock } from './local-clock.ts';
 
-/** A message under way. */
+/** A message in flight. */
 export interface Envelope<M> {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly message: M;
-  /** What crossed the link, so that a duplicate is decoded anew. */
+  /** The encoded message, so that each duplicate is decoded separately. */
   readonly wire: unknown;
 }
 
 /** How links delay, lose and duplicate messages. */
 export interface NetworkConditions {
-  /** How long a message is under way, in virtual milliseconds. */
+  /** The range of message delays, in virtual milliseconds. */
   readonly delayMs: readonly [min: number, max: number];
-  /** 0 to 1. */
+  /** The probability that a message is lost, 0 to 1. */
   readonly lossChance: number;
-  /** The chance that a message arrives twice, 0 to 1. */
+  /** The probability that a message is delivered twice, 0 to 1. */
   readonly duplicateChance: number;
 }
 
-/** Settings of a simulated cluster. Equal settings, and equal calls, give equal runs. */
+/** Settings of a {@link ProtocolCluster}. The same settings and calls produce the same run. */
 export interface ClusterSettings<S, M> {
   readonly protocol: Protocol<S, M>;
-  /** Number of nodes, named n1, n2, …; or their names. */
+  /** The names of the nodes, or their number. With a number, they are named `n1`, `n2` and so on. */
   readonly nodes: number | readonly string[];
-  /** Default 1. */
+  /** The seed of all random choices. Default: 1. */
   readonly seed?: number;
-  /** Default: no delay, and nothing is lost. */
+  /** The conditions of the links. Default: no delay and no loss. */
   readonly network?: Partial<NetworkConditions>;
-  /** How long a write takes to become durable, in virtual milliseconds. Default: no time. */
+  /** The range of times that a write takes to become durable, in virtual milliseconds. Default: 0. */
   readonly syncMs?: readonly [min: number, max: number];
-  /** How many milliseconds pass on a node's clock in one of the cluster's; drawn at each start of a node. */
+  /** The range of clock rates, relative to virtual time. A node gets a random rate each time it starts. */
   readonly clockRates?: readonly [min: number, max: number];
   readonly options?: Partial<ProtocolOptions>;
-  /** The designated leader: it leads the first reign without an election. Default: none, and the nodes elect one. */
+  /**
+   * The designated leader, which leads the first term or ballot without an election. By default, the nodes elect one.
+   */
   readonly appointed?: string;
 }
 
@@ -46,7 +48,7 @@ export type ProposeOutcome =
   | { readonly type: 'accepted'; readonly first: LogIndex; readonly last: LogIndex }
   | { readonly type: 'refused'; readonly reason: RefusalReason };
 
-/** The outcome of a read: an index means that it may be served from a state that has applied that much. */
+/** The outcome of a read. An index means that the read can be served once the state has applied that index. */
 export type ReadOutcome = 'waiting' | 'refused' | LogIndex;
 
 export interface AskedRead {
@@ -55,19 +57,19 @@ export interface AskedRead {
   outcome: ReadOutcome;
 }
 
-/** One node: its protocol state, what it applied, and its disk. Without `state` it is down. */
+/** A node's protocol state, applied entries and disk. `state` is `undefined` while the node is down. */
 export interface ClusterNode<S> {
   readonly id: NodeId;
   readonly store: DurableStore;
   state: S | undefined;
   incarnation: number;
-  /** Another one for each start. */
+  /** The node's clock, which is replaced at each start. */
   clock: LocalClock;
   paused: boolean;
   diskHeld: boolean;
-  /** When false the node gets no ticks: it answers messages, but begins no election and sends no heartbeats. */
+  /** If `false`, the node gets no ticks. It answers messages, but starts no elections and sends no heartbeats. */
   ticking: boolean;
-  /** All that was committed here since the beginning, snapshots included; index i at [i - 1]. */
+  /** Every entry committed on this node, including those received in snapshots. Index `i` is at `[i - 1]`. */
   committed: Entry[];
 }
 

@@ -12,11 +12,22 @@ import { SimulatedReplicas } from './simulated-replicas.ts';
 export type * from './cluster-settings.ts';
 
 /**
- * Nodes that run one protocol, with no clock and no thread: time passes when it is told to, and every step is
- * checked. For transcripts by hand: hold messages or disks back, and let them go one by one.
+ * A cluster of nodes that run one protocol in virtual time, without threads. Time advances only when you run the
+ * cluster, and safety is checked after every step. To test a specific interleaving, hold back messages or disk syncs
+ * and release them one at a time.
+ * @example
+ * ```ts
+ * import { raft } from 'quorate';
+ * import { ProtocolCluster } from 'quorate/conformance';
+ *
+ * const cluster = new ProtocolCluster({ protocol: raft, nodes: 3 });
+ * cluster.elect('n1');
+ * cluster.partition(['n1'], ['n2', 'n3']);
+ * cluster.runUntil(() => ['n2', 'n3'].includes(cluster.leader() ?? '')); // true
+ * ```
  */
 export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
-  /** The running leader with the highest reign. */
+  /** Returns the running leader with the highest term or ballot, if there is one. */
   leader(): NodeId | undefined {
     let best: { readonly id: NodeId; readonly reign: Reign } | undefined;
     for (const id of this.members) {
@@ -27,14 +38,14 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     return best?.id;
   }
 
-  /** The committed payloads of a node as text, no-ops left out. */
+  /** Returns a node's committed payloads as text, without no-ops. */
   committedTexts(id: string): string[] {
     return this.node(id)
       .committed.filter((entry) => entry.payload.length > 0)
       .map((entry) => new TextDecoder().decode(entry.payload));
   }
 
-  /** Runs in slices of 5 ms until `holds`; false when it did not within `limitMs`. */
+  /** Advances time in steps of 5 ms until `holds` returns `true`. Returns `false` if `limitMs` passes first. */
   runUntil(holds: () => boolean, limitMs = 10_000): boolean {
     const endMs = this.nowMs + limitMs;
     while (!holds()) {
@@ -44,7 +55,7 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     return true;
   }
 
-  /** Makes `id` the leader: only its timers run until it is. */
+  /** Makes `id` the leader by running only its timers until it is elected. */
   elect(id: string): void {
     const ticking = this.members.map((member) => this.node(member).ticking);
     for (const member of this.members) this.node(member).ticking = member === id;
@@ -58,7 +69,7 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     invariant(won, `${id} did not win an election`);
   }
 
-  /** Lets a node take a snapshot of what it applied up to `index` (all of it, unless told). */
+  /** Makes a node take a snapshot up to `index`. Default: everything that it has applied. */
   compact(id: string, index?: number): void {
     const node = this.node(id);
     const upTo = index ?? node.committed.length;
@@ -68,12 +79,12 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     this.scheduleSync(node);
   }
 
-  /** Lets a node send its newest snapshot to another, of its own accord: a replica may do that, leader or not. */
+  /** Makes a node send its newest snapshot to another node unsolicited, which any replica is allowed to do. */
   offerSnapshot(from: string, to: string): void {
     this.sendSnapshot(this.node(from).id, this.node(to).id);
   }
 
-  /** Stops the node's thread: what is due for it waits until `resume`. */
+  /** Pauses a node. Its events are queued until `resume`. */
   pause(id: string): void {
     this.node(id).paused = true;
   }
@@ -82,7 +93,7 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     this.node(id).paused = false;
   }
 
-  /** Syncs of this node do not complete until `releaseDisk`. */
+  /** Blocks the node's syncs until `releaseDisk`. */
   holdDisk(id: string): void {
     this.node(id).diskHeld = true;
   }
@@ -107,12 +118,12 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     this.links.cutOneWay(other, one);
   }
 
-  /** Only nodes of the same side reach each other; a node in no side is alone. */
+  /** Partitions the cluster so that only nodes on the same side can communicate. Unlisted nodes are isolated. */
   partition(...sides: readonly (readonly string[])[]): void {
     this.links.partition(sides);
   }
 
-  /** All links whole and clean, all disks and threads going; nodes that are down stay down. */
+  /** Removes all link faults and resumes all disks and nodes. Nodes that are down stay down. */
   heal(): void {
     this.links.heal();
     for (const id of this.members) {
@@ -130,7 +141,7 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     this.links.conditions = conditions;
   }
 
-  /** Messages for which `matches` holds are held back in `held` instead of sent. */
+  /** Diverts the messages that satisfy `matches` to `held` instead of sending them. */
   set hold(matches: (envelope: Envelope<M>) => boolean) {
     this.links.hold = matches;
   }
@@ -139,7 +150,10 @@ export class ProtocolCluster<S, M> extends SimulatedReplicas<S, M> {
     return this.links.held;
   }
 
-  /** Delivers held messages at once, in the order in which they were sent. @returns how many */
+  /**
+   * Delivers the matching held messages immediately, in the order in which they were sent.
+   * @returns The number of messages delivered.
+   */
   deliverHeld(matches: (envelope: Envelope<M>) => boolean = () => true): number {
     const taken = this.links.takeHeld(matches);
     for (const envelope of taken) this.deliver(envelope);

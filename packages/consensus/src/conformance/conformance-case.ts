@@ -2,9 +2,11 @@
 import type { Protocol } from '../protocol.ts';
 
 /**
- * `interface`: encoding and purity, on which the replica relies.
- * `safety`: no fault leads to a wrong commit or read; and with all nodes up, the cluster makes progress.
- * `liveness`: as long as a majority is up there is a leader that commits; and leadership can be transferred.
+ * A part of the conformance suite.
+ *
+ * - `interface`: the protocol is pure and its encodings work, as the replica requires.
+ * - `safety`: no fault causes a wrong commit or read, and the cluster makes progress when all nodes are up.
+ * - `liveness`: a leader commits whenever a majority is up, and leadership can be transferred.
  */
 export type ConformancePart = 'interface' | 'safety' | 'liveness';
 

@@ -22,7 +22,7 @@ import { replicationCases } from './cases/replication-cases.ts';
 import { snapshotCases } from './cases/snapshot-cases.ts';
 import type { CaseDefinition, ConformancePart } from './conformance-case.ts';
 
-/** A protocol fails a case. `cause` says why. */
+/** Thrown when a protocol fails a conformance case. `cause` has the reason. */
 export class ConformanceFailure extends Error {
   readonly caseName: string;
   readonly protocolName: string;
@@ -38,17 +38,20 @@ export class ConformanceFailure extends Error {
 /** One property that every protocol must have. */
 export interface ConformanceCase {
   readonly part: ConformancePart;
-  /** What must hold, as a sentence. */
+  /** A sentence that states the property. */
   readonly name: string;
-  /** Checks it in virtual time, which takes up to some seconds of real time. @throws ConformanceFailure */
+  /**
+   * Checks the property in virtual time. This can take a few seconds of real time.
+   * @throws {@link ConformanceFailure} if the protocol violates it.
+   */
   readonly run: () => void;
 }
 
-/** Which cases to run, and how many runs with random faults. */
+/** Selects the conformance cases and the number of runs with random faults. */
 export interface ConformanceSettings {
-  /** Only these parts; all of them by default. */
+  /** The parts to run. Default: all. */
   readonly parts?: readonly ConformancePart[];
-  /** Random schedules of faults for each size of cluster, at least 1. Default 20; each takes tens of milliseconds. */
+  /** Random fault schedules per cluster size, at least 1. Each takes tens of milliseconds. Default: 20. */
   readonly seeds?: number;
 }
 
@@ -65,7 +68,18 @@ const definitions: readonly CaseDefinition[] = [
   ...chaosCases,
 ];
 
-/** The cases that `protocol` must pass. Each runs when its `run` is called. */
+/**
+ * Returns the test cases that `protocol` must pass, for use with any test runner. No case runs until you call its
+ * `run`.
+ * @example
+ * ```ts
+ * import { test } from 'node:test';
+ * import { raft } from 'quorate';
+ * import { conformanceCases } from 'quorate/conformance';
+ *
+ * for (const { name, run } of conformanceCases(raft, { seeds: 2 })) test(name, run);
+ * ```
+ */
 export function conformanceCases<State, Message>(
   protocol: Protocol<State, Message>,
   { parts = ['interface', 'safety', 'liveness'], seeds = 20 }: ConformanceSettings = {},
@@ -85,7 +99,10 @@ export function conformanceCases<State, Message>(
     }));
 }
 
-/** Runs all cases. @returns what failed; nothing, if the protocol conforms */
+/**
+ * Runs all conformance cases.
+ * @returns The failures. The array is empty if the protocol conforms.
+ */
 export function conformanceFailures<State, Message>(
   protocol: Protocol<State, Message>,
   settings: ConformanceSettings = {},

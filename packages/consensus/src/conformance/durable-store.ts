@@ -8,16 +8,18 @@ import type { Effect, Entry, LogIndex, RecoveredState, Reign } from '../protocol
 
 type Position = { readonly index: LogIndex; readonly reign: Reign };
 
-/** A compaction is a record of the same log, so everything written before it is durable before it. */
+/**
+ * A write to a {@link DurableStore}. Compactions go to the same log, so they become durable after all earlier writes.
+ */
 export type Write =
   | (Effect<unknown> & { readonly type: 'persist' | 'install' })
   | { readonly type: 'compaction'; readonly snapshot: Position };
 
-/** What a node's disk holds of one protocol, and the writes that are not synced yet: a crash loses those. */
+/** The simulated disk of a node: its durable protocol state, and the unsynced writes that a crash loses. */
 export class DurableStore {
   hardState: Uint8Array | undefined;
   snapshot: Position = { index: 0 as LogIndex, reign: 0 as Reign };
-  /** By index, above the snapshot. */
+  /** The entries after the snapshot, by index. */
   readonly entries = new Map<number, Entry>();
   #lastIndex = 0;
   #unsynced: Write[] = [];
@@ -57,7 +59,7 @@ export class DurableStore {
     this.#unsynced = [];
   }
 
-  /** Whether this disk durably holds `entry`, itself or inside its snapshot. */
+  /** Returns whether `entry` is durable on this disk, in the log or in the snapshot. */
   holds(entry: Entry): boolean {
     if (entry.index <= this.snapshot.index) return true;
     const held = this.entries.get(entry.index);
@@ -82,7 +84,7 @@ export class DurableStore {
   }
 }
 
-/** Whether two entries give the state machine the same command at the same time. Their reigns may differ. */
+/** Returns whether two entries have the same command and timestamp. Their terms or ballots may differ. */
 export function samePayload(one: Entry, other: Entry): boolean {
   if (one === other) return true;
   return one.timeMs === other.timeMs && Buffer.compare(one.payload, other.payload) === 0;

@@ -36,7 +36,8 @@ export class EventQueue<T> {
     const ms = Math.floor(next.atMs);
     this.#takenThisMs = ms === this.#thisMs ? this.#takenThisMs + 1 : 0;
     this.#thisMs = ms;
-    if (this.#takenThisMs > takenPerMsMax) throw new Error(`a storm of messages at ${ms} ms`);
+    if (this.#takenThisMs > takenPerMsMax)
+      throw new Error(`too many messages without time advancing, at ${ms} ms`);
     return this.#queue.pop();
   }
 }

@@ -50,11 +50,11 @@ interface ObservedStep {
 }
 
 /**
- * Checks every step of a {@link ProtocolCluster} for what must never happen under any protocol. Each check throws
- * an Error that names the broken property.
+ * Checks each step of a {@link ProtocolCluster} against the safety properties that all protocols share. A failed
+ * check throws an `Error` that names the violated property.
  */
 export class SafetyChecks {
-  /** Everything that was emitted as committed so far; index i at [i - 1]. */
+  /** Every entry reported as committed so far. Index `i` is at `[i - 1]`. */
   readonly chosen: Entry[] = [];
   readonly #memory: InvariantMemory;
   readonly #watched = new Map<NodeId, Watched>();
@@ -75,7 +75,7 @@ export class SafetyChecks {
         : given;
   }
 
-  /** Every reign that had a leader so far. */
+  /** The leader of every term or ballot that has had one. */
   get leaderOfReign(): Map<Reign, NodeId> {
     return new Map([...this.#memory.leaderOfReign].map(([reign, { node }]) => [reign, node]));
   }
@@ -110,7 +110,7 @@ export class SafetyChecks {
     this.#watched.delete(node);
   }
 
-  /** Every write of `node` up to `mark` has become durable. */
+  /** Records that all writes of `node` up to `mark` are durable. */
   durable(node: NodeId, mark: number): void {
     const { promiseAtMark } = this.#of(node);
     for (const [earlier, promise] of promiseAtMark) {
@@ -148,7 +148,7 @@ export class SafetyChecks {
     }
   }
 
-  /** `node` has emitted `entries` as committed. */
+  /** Checks and records the `entries` that `node` reported as committed. */
   committed(
     node: NodeId,
     entries: readonly Entry[],

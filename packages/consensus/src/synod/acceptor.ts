@@ -12,11 +12,14 @@ import type { Accept, Prepare } from './message.ts';
 
 /** The state of a running acceptor. */
 export interface Acceptor<Value> extends AcceptorRecord<Value> {
-  /** Whom it tells what it accepted. */
+  /** The learners that it notifies when it accepts a proposal. */
   readonly learners: readonly NodeId[];
 }
 
-/** @param record the last one that became durable; undefined on a disk that has never held one */
+/**
+ * Creates an acceptor from its stored state.
+ * @param record The last durable record, or `undefined` if the acceptor has never written one.
+ */
 export function recoverAcceptor<Value>(
   learners: readonly NodeId[],
   record: AcceptorRecord<Value> | undefined,
@@ -42,16 +45,16 @@ export function mayAccept(ballot: Ballot, promised: Ballot | undefined): boolean
 }
 
 /**
- * Accepting binds like promising the same number. Without it an acceptor that was not asked in phase 1 could
- * accept 5 and then promise and accept 4, and what it reports would no longer be its highest. The paper
- * keeps that apart by remembering the highest of both; ignoring prepare 4 is simpler, and always
- * allowed. [PaxosSimple §2.2], [Lampson]
+ * Returns the promise after accepting `ballot`: accepting a proposal also promises its number. Otherwise, an acceptor
+ * that missed phase 1 could accept 5 and then promise and accept 4, and would no longer report its highest proposal.
+ * The paper avoids this by remembering the highest of each. Ignoring prepare 4 is simpler and always allowed.
+ * [PaxosSimple §2.2], [Lampson]
  */
 export function promiseAfterAccept(ballot: Ballot, promised: Ballot | undefined): Ballot {
   return promised !== undefined && isHigher(promised, ballot) ? promised : ballot;
 }
 
-/** Phase 1(b). The promise leaves in the write that keeps it. */
+/** Handles a prepare request, phase 1(b). The promise is sent only after it is durable. */
 export function onPrepare<Value>(
   acceptor: Acceptor<Value>,
   from: NodeId,
@@ -64,9 +67,9 @@ export function onPrepare<Value>(
 }
 
 /**
- * Phase 2(b). Every learner is told: "the obvious algorithm", which lets each of them learn as soon as
- * possible, for as many messages as there are acceptors times learners. A distinguished learner that tells the
- * others would save messages, cost a delay, and be one more thing to fail. [PaxosSimple §2.3]
+ * Handles an accept request, phase 2(b). The acceptor notifies every learner, which the paper calls "the obvious
+ * algorithm". Learners find out as early as possible, at the cost of one message per acceptor and learner. A
+ * distinguished learner would need fewer messages, but adds a delay and a point of failure. [PaxosSimple §2.3]
  */
 export function onAccept<Value>(
   acceptor: Acceptor<Value>,

@@ -8,16 +8,17 @@
 import { invariant, type NodeId } from '@quorate/core';
 
 /**
- * The number of a proposal: by round, then by proposer, so that no two proposers share one. [PaxosSimple §2.2]
+ * A proposal number. Ballots are ordered by round and then by proposer, so no two proposers share one. [PaxosSimple
+ * §2.2]
  */
 export interface Ballot {
-  /** 1 for the first. */
+  /** The round, counted from 1. */
   readonly round: number;
   /** The only proposer that may use this ballot. */
   readonly proposer: NodeId;
 }
 
-/** Whether `one` stands above `other`; above "none yet" stands every ballot. */
+/** Returns whether `one` is higher than `other`. Every ballot is higher than `undefined`. */
 export function isHigher(one: Ballot, other: Ballot | undefined): boolean {
   if (other === undefined) return true;
   if (one.round !== other.round) return one.round > other.round;
@@ -29,9 +30,8 @@ export function isSameBallot(one: Ballot, other: Ballot | undefined): boolean {
 }
 
 /**
- * The lowest ballot of `proposer` above all that it knows of. It has to stand above every ballot that this
- * proposer ever used, in this life or an earlier one: used twice, one number would stand for two values.
- * [PaxosSimple §2.5]
+ * Returns the lowest ballot of `proposer` that is higher than all `known` ones. The result must exceed every ballot
+ * that the proposer has used, even before a restart, or one number could be used for two values. [PaxosSimple §2.5]
  */
 export function ballotAbove(known: readonly (Ballot | undefined)[], proposer: NodeId): Ballot {
   const round = 1 + Math.max(0, ...known.map((ballot) => ballot?.round ?? 0));

@@ -9,44 +9,46 @@ import type { NodeId } from '@quorate/core';
 import type { Ballot } from './ballot.ts';
 import type { Proposal, SynodMessage } from './message.ts';
 
-/** What a proposer has to remember after a restart. */
+/** The state that a proposer must keep across restarts. */
 export interface ProposerRecord {
   readonly role: 'proposer';
-  /** The highest ballot that it has tried to issue. Never goes back. */
+  /** The highest ballot that the proposer has tried to issue. It never decreases. */
   readonly tried: Ballot | undefined;
 }
 
-/** What an acceptor has to remember after a restart. */
+/** The state that an acceptor must keep across restarts. */
 export interface AcceptorRecord<Value> {
   readonly role: 'acceptor';
-  /** Nothing below it may be accepted. Never goes back, and is never below `accepted`. */
+  /** The lowest ballot that may still be accepted. It never decreases, and is never lower than `accepted`. */
   readonly promised: Ballot | undefined;
   readonly accepted: Proposal<Value> | undefined;
 }
 
-/** A message and whom it is for, the sender included. */
+/** A message and its recipient, which may be the sender itself. */
 export interface Outgoing<Value> {
   readonly to: NodeId;
   readonly message: SynodMessage<Value>;
 }
 
-/** What the caller does for a participant, in the order given. */
+/**
+ * An action that the caller must perform for a participant. Perform effects in the order in which they are returned.
+ */
 export type Effect<Value> =
   /**
-   * Make `record` durable in place of the record of the same role, then send. Writes of one process become
-   * durable in the order of their effects. A participant that dies in between has promised nothing.
+   * Durably replace the record of the same role with `record`, then send `thenSend`. A process's writes must become
+   * durable in order. A participant that crashes before sending has promised nothing.
    */
   | {
       readonly type: 'persist';
       readonly record: ProposerRecord | AcceptorRecord<Value>;
       readonly thenSend: readonly Outgoing<Value>[];
     }
-  /** Leaves at once: it promises nothing. */
+  /** Send the message immediately. It makes no promise, so it need not wait for a write. */
   | ({ readonly type: 'send' } & Outgoing<Value>)
-  /** This value, and no other, has been chosen. Told once in a life. */
+  /** This value has been chosen. It is reported once per incarnation. */
   | { readonly type: 'learned'; readonly value: Value };
 
-/** What a rule answers: the state after it, which replaces the one before, and what is to be done. */
+/** The result of a step: the next state, and the effects to perform. */
 export interface Step<State, Value> {
   readonly state: State;
   readonly effects: readonly Effect<Value>[];

@@ -16,15 +16,15 @@ export interface Acceptances<Value> {
   readonly acceptors: readonly NodeId[];
 }
 
-/** What a learner has heard, and what it has learned. */
+/** The state of a learner. */
 export interface Learner<Value> {
   readonly acceptors: readonly NodeId[];
-  /** By ballot. Acceptances of several ballots are never added up, even of one value. */
+  /** The acceptances of each ballot. Different ballots are never counted together, even if they have the same value. */
   readonly heard: readonly Acceptances<Value>[];
   readonly learned: { readonly value: Value } | undefined;
 }
 
-/** A learner that has heard nothing yet. */
+/** Creates a learner in its initial state. */
 export function newLearner<Value>(acceptors: readonly NodeId[]): Learner<Value> {
   return { acceptors, heard: [], learned: undefined };
 }
@@ -38,8 +38,8 @@ export function isChosen<Value>(heard: Acceptances<Value>, acceptors: readonly N
 }
 
 /**
- * An acceptor says that it has accepted; with a majority for one proposal its value is learned, once.
- * [PaxosSimple §2.3]
+ * Handles an acceptor's notice that it accepted a proposal. The value is learned, once, when a majority has accepted
+ * the same proposal. [PaxosSimple §2.3]
  */
 export function onAccepted<Value>(
   learner: Learner<Value>,

@@ -4,7 +4,7 @@
  */
 import type { Ballot } from './ballot.ts';
 
-/** A value under a number; there is at most one value under each. */
+/** A value with its proposal number. Each number has at most one value. */
 export interface Proposal<Value> {
   readonly ballot: Ballot;
   readonly value: Value;
@@ -16,7 +16,7 @@ export interface Prepare {
   readonly ballot: Ballot;
 }
 
-/** Phase 1(b), acceptor to proposer: nothing below `ballot` will be accepted here any more. */
+/** Phase 1(b), acceptor to proposer: a promise not to accept any proposal below `ballot`. */
 export interface Promised<Value> {
   readonly type: 'promise';
   readonly ballot: Ballot;
@@ -37,15 +37,15 @@ export interface Accepted<Value> {
 }
 
 /**
- * "It is probably a good idea to abandon a proposal if some proposer has begun trying to issue a
- * higher-numbered one" [PaxosSimple §2.2]: an acceptor that refuses says why. Nothing depends on it.
+ * An acceptor's rejection. It is an optimization that safety does not depend on: "It is probably a good idea to
+ * abandon a proposal if some proposer has begun trying to issue a higher-numbered one" [PaxosSimple §2.2].
  */
 export interface Nack {
   readonly type: 'nack';
   readonly ballot: Ballot;
-  /** What the acceptor has promised instead. */
+  /** The ballot that the acceptor has already promised. */
   readonly promised: Ballot;
 }
 
-/** Everything that participants say to each other. Plain data. */
+/** Any message between participants. Messages are plain data. */
 export type SynodMessage<Value> = Prepare | Promised<Value> | Accept<Value> | Accepted<Value> | Nack;

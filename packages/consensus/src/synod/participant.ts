@@ -19,21 +19,21 @@ export interface Participant<Value> {
 }
 
 /**
- * What a participant finds on its disk; both are undefined if it has never run. If the disk has lost them, it must not
- * run again.
+ * A participant's durable state. Both fields are `undefined` before its first run. A participant that has lost this
+ * state must not run again.
  */
 export interface StableStorage<Value> {
   readonly proposer: ProposerRecord | undefined;
   readonly acceptor: AcceptorRecord<Value> | undefined;
 }
 
-/** What a participant is told. */
+/** An input to {@link stepParticipant}. */
 export type ParticipantInput<Value> =
-  /** Try to have a value chosen: `value`, unless another may be chosen already. Call again to try again. */
+  /** Tries to get a value chosen: `value`, unless another may already have been chosen. Repeat the input to retry. */
   | { readonly type: 'propose'; readonly value: Value }
   | { readonly type: 'receive'; readonly from: NodeId; readonly message: SynodMessage<Value> };
 
-/** The storage after a `persist` effect has become durable. */
+/** Returns the contents of `storage` after the `record` of a `persist` effect has been written. */
 export function writtenTo<Value>(
   storage: StableStorage<Value>,
   record: ProposerRecord | AcceptorRecord<Value>,
@@ -41,7 +41,10 @@ export function writtenTo<Value>(
   return record.role === 'proposer' ? { ...storage, proposer: record } : { ...storage, acceptor: record };
 }
 
-/** @param names `participants` are all of them, `self` included: each proposes, accepts and learns */
+/**
+ * Creates a participant, or recovers one from its stable storage.
+ * @param names `participants` lists all of them, including `self`. Each is a proposer, an acceptor and a learner.
+ */
 export function startParticipant<Value>(
   names: { readonly self: NodeId; readonly participants: readonly NodeId[] },
   storage: StableStorage<Value>,
@@ -56,8 +59,30 @@ export function startParticipant<Value>(
 }
 
 /**
- * Takes one input. Pure: returns the next state and the effects, and changes nothing. An outdated message has no
- * effect.
+ * Processes one input and returns the next state and the effects to perform. The function is pure, and it ignores
+ * outdated messages.
+ * @example
+ * ```ts
+ * import type { NodeId } from 'quorate';
+ * import { type ParticipantInput, startParticipant, stepParticipant } from 'quorate/synod';
+ *
+ * // A single participant, which sends every message to itself.
+ * const self = 'a' as NodeId;
+ * let participant = startParticipant<string>({ self, participants: [self] }, { proposer: undefined, acceptor: undefined });
+ * const inputs: ParticipantInput<string>[] = [{ type: 'propose', value: 'blue' }];
+ * for (const input of inputs) {
+ *   const { state, effects } = stepParticipant(participant, input);
+ *   participant = state;
+ *   for (const effect of effects) {
+ *     if (effect.type === 'learned') console.log(effect.value); // blue
+ *     if (effect.type === 'send') inputs.push({ type: 'receive', from: self, message: effect.message });
+ *     if (effect.type === 'persist') {
+ *       // A real participant must make effect.record durable here.
+ *       for (const { message } of effect.thenSend) inputs.push({ type: 'receive', from: self, message });
+ *     }
+ *   }
+ * }
+ * ```
  */
 export function stepParticipant<Value>(
   participant: Participant<Value>,

@@ -18,14 +18,14 @@ interface Answer<Value> {
   readonly accepted: Proposal<Value> | undefined;
 }
 
-/** How far a proposer is with its present ballot. */
+/** The progress of a proposer's current ballot. */
 export type Attempt<Value> =
   | { readonly phase: 'idle' }
   | {
       readonly phase: 'preparing';
       readonly ballot: Ballot;
       readonly ownValue: Value;
-      /** The promises of `ballot`; one that came twice stands here twice, and counts once. */
+      /** The promises received for `ballot`. A duplicate is stored twice but counted once. */
       readonly answers: readonly Answer<Value>[];
     }
   /** The proposal is issued: no further promise can change its value. */
@@ -35,12 +35,15 @@ export type Attempt<Value> =
 export interface Proposer<Value> extends ProposerRecord {
   readonly self: NodeId;
   readonly acceptors: readonly NodeId[];
-  /** The highest ballot that an acceptor has named when it refused. */
+  /** The highest ballot that an acceptor has reported in a rejection. */
   readonly seen: Ballot | undefined;
   readonly attempt: Attempt<Value>;
 }
 
-/** @param record the last one that became durable; undefined on a disk that has never held one */
+/**
+ * Creates a proposer from its stored state.
+ * @param record The last durable record, or `undefined` if the proposer has never written one.
+ */
 export function recoverProposer<Value>(
   names: { readonly self: NodeId; readonly acceptors: readonly NodeId[] },
   record: ProposerRecord | undefined,
@@ -49,12 +52,12 @@ export function recoverProposer<Value>(
 }
 
 /**
- * Phase 1(a): "A proposer selects a proposal number n and sends a prepare request with number n to a majority
- * of acceptors", here to all. Called again it gives up the attempt before and starts anew with a higher
- * number, which it may do at any time. [PaxosSimple §2.2]
+ * Phase 1(a): "A proposer selects a proposal number n and sends a prepare request with number n to a majority of
+ * acceptors". This implementation sends it to all of them. Calling it again abandons the previous attempt and retries
+ * with a higher number, which is allowed at any time. [PaxosSimple §2.2]
  *
- * The number is durable before anybody hears of it: "Each proposer remembers (in stable storage) the
- * highest-numbered proposal it has tried to issue" [PaxosSimple §2.5].
+ * The number is made durable before it is sent: "Each proposer remembers (in stable storage) the highest-numbered
+ * proposal it has tried to issue" [PaxosSimple §2.5].
  */
 export function prepare<Value>(proposer: Proposer<Value>, ownValue: Value): Step<Proposer<Value>, Value> {
   const ballot = ballotAbove([proposer.tried, proposer.seen], proposer.self);
@@ -88,8 +91,8 @@ export function valueToPropose<Value>(
 }
 
 /**
- * Phase 2(a): with promises of a majority for the ballot of this attempt, the proposal is issued, once. It
- * goes to all acceptors, whether they promised or not. [PaxosSimple §2.2]
+ * Phase 2(a): issues the proposal, once, when a majority has promised the current ballot. The proposal goes to all
+ * acceptors, including those that did not promise. [PaxosSimple §2.2]
  */
 export function onPromise<Value>(
   proposer: Proposer<Value>,
@@ -118,8 +121,8 @@ export function onPromise<Value>(
 }
 
 /**
- * Another proposer uses a higher number: give this attempt up, and begin above that number next time. [PaxosSimple
- * §2.2]
+ * Handles a rejection: abandons the attempt, and remembers the higher number so that the next attempt exceeds it.
+ * [PaxosSimple §2.2]
  */
 export function onNack<Value>(
   proposer: Proposer<Value>,

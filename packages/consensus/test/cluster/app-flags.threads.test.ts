@@ -52,7 +52,7 @@ test('what keeps the thread of a disk from starting is told, and the process end
     await import(${JSON.stringify(programAt('fail-to-start'))});`;
   const flags = ['--input-type=module', '--eval', source, '', temporaryDirectory()];
   const { code, said } = await run(flags);
-  expect(said).toMatch(/^ERR_DISK_FAILED .*: the thread of the disk has ended: .*\/missing\.cjs/);
+  expect(said).toMatch(/^ERR_DISK_FAILED .*: the disk thread exited: .*\/missing\.cjs/);
   expect(code).toBe(0);
 });
 

@@ -11,17 +11,17 @@ import { type History, type OperationKind, operationKinds } from './history.ts';
 import { HistoryRecorder } from './history-recorder.ts';
 import { type HistoryValue, InternedKeys, InternedValues, NO_VALUE } from './history-value.ts';
 
-/** One line of a history: something was asked, or an answer came. The order of the lines is real time. */
+/** One line of a history: the invocation or the completion of an operation. Lines are in real-time order. */
 export interface HistoryEvent {
-  /** A whole number from 0 on. */
+  /** The client that issued the operation, as a non-negative integer. */
   readonly process: number;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: OperationKind;
-  /** Absent: the one key of a history without keys. */
+  /** The key. Omit it if the history has only one object. */
   readonly key?: string | undefined;
-  /** The input, on `invoke`; may be repeated on the completion. */
+  /** The input of an `invoke` event. The completion may repeat it. */
   readonly value?: HistoryValue | readonly [from: HistoryValue, to: HistoryValue] | undefined;
-  /** On `ok`: what a read saw, or whether a cas took effect. */
+  /** For an `ok` event, the value that a read returned, or whether a compare-and-set succeeded. */
   readonly result?: HistoryValue | undefined;
 }
 
@@ -37,7 +37,7 @@ export function historyInvalid(
   return new CodedError('ERR_HISTORY_INVALID', `${unit} ${line}: ${reason}`, { unit, line, reason }, options);
 }
 
-/** Builds a history from events, each checked as it comes. */
+/** Builds a history from events, validating each one as it is added. */
 export class HistoryBuilder {
   readonly #values = new InternedValues();
   readonly #keys = new InternedKeys();
@@ -45,15 +45,16 @@ export class HistoryBuilder {
   readonly #openOperations = new Map<number, { readonly operation: number; readonly event: HistoryEvent }>();
   readonly #places: RecordedPlaces;
 
-  /** @param unit what an event's place is called in errors and verdicts */
+  /** @param unit The word for an event's position in errors and verdicts. */
   constructor(unit: PlaceUnit = 'line') {
     this.#places = new RecordedPlaces(unit);
   }
 
   /**
-   * @param event from anywhere: all of it is checked
-   * @param place where it stands, counted from 1; default: behind the last one
-   * @throws ERR_HISTORY_INVALID naming the place and what is wrong with it
+   * Validates an event and adds it to the history.
+   * @param event The event, which may come from an untrusted source.
+   * @param place Its position, counted from 1. Default: after the last event.
+   * @throws CodedError `ERR_HISTORY_INVALID`, with the position and the reason.
    */
   add(event: unknown, place: number = this.#places.last + 1): void {
     this.#places.add(place);
@@ -64,12 +65,15 @@ export class HistoryBuilder {
     else this.#complete(checked);
   }
 
-  /** Good until the next {@link add}. */
+  /** Returns the history so far. It is valid until the next call of {@link add}. */
   history(): History {
     return { ...this.#recorder.history(), places: this.#places };
   }
 
-  /** @throws ERR_HISTORY_INVALID */
+  /**
+   * Rejects the event at `place`.
+   * @throws CodedError `ERR_HISTORY_INVALID`, always.
+   */
   refuse(place: number, reason: string, options?: ErrorOptions): never {
     throw historyInvalid({ unit: this.#places.unit, line: place }, reason, options);
   }

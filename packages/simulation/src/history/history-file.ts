@@ -14,7 +14,10 @@ import { HistoryParser } from './history-parser.ts';
 /** How much text {@link historyText} yields at a time, about. */
 const chunkCharacters = 2 ** 16;
 
-/** @throws ERR_HISTORY_INVALID naming the line and what is wrong with it */
+/**
+ * Parses the text of a history file.
+ * @throws CodedError `ERR_HISTORY_INVALID`, with the line and the reason.
+ */
 export function parseHistory(text: string): History {
   const parser = new HistoryParser();
   parser.push(text);
@@ -22,8 +25,8 @@ export function parseHistory(text: string): History {
 }
 
 /**
- * Reads a history file of any size, in UTF-8 or UTF-16; only the columns are held in memory, not the text.
- * @throws ERR_HISTORY_INVALID naming the line; what opening or reading the file throws comes as it is
+ * Reads a history file in UTF-8 or UTF-16. The file is streamed, so its text need not fit in memory.
+ * @throws CodedError `ERR_HISTORY_INVALID`, with the line. File system errors are passed through unchanged.
  */
 export async function readHistoryFile(path: string): Promise<History> {
   const parser = new HistoryParser();
@@ -31,7 +34,7 @@ export async function readHistoryFile(path: string): Promise<History> {
   return parser.end();
 }
 
-/** The text of a history's file, in chunks. */
+/** Yields the text of a history file in chunks. */
 export function* historyText(history: History): Generator<string> {
   const operationOfEvent = new Int32Array(history.eventCount);
   for (let operation = 0; operation < history.invokedAt.length; operation++) {
@@ -57,7 +60,7 @@ function eventOf(history: History, operation: number, isInvocation: boolean): Hi
   return { process, type: outcome, f, key, result };
 }
 
-/** Writes the history to a new file, or in place of an old one. What the file system throws comes as it is. */
+/** Writes a history to `path`, replacing any existing file. File system errors are passed through unchanged. */
 export async function writeHistoryFile(path: string, history: History): Promise<void> {
   const file = await open(path, 'w');
   try {

@@ -11,20 +11,32 @@ import { integerValues, type KeyTable, NO_VALUE, numberedKeys, type ValueTable }
 /** Event numbers are 32 bits wide, and every operation takes up to two. */
 const operationsMax = 2 ** 30;
 
-/** What the ids mean that are recorded, and how many operations are expected. */
+/** Options of {@link HistoryRecorder}. */
 export interface HistoryRecorderOptions {
-  /** What value ids mean; default: they are the values, whole numbers from 0 on. */
+  /** Maps value IDs to values. By default, each ID is the value itself, a non-negative integer. */
   readonly values?: ValueTable;
-  /** What key ids mean; default: key 7 is called `k7`. */
+  /** Maps key IDs to names. By default, key 7 is named `k7`. */
   readonly keys?: KeyTable;
-  /** Operations that fit before the columns grow, by doubling; default 1,024. */
+  /** The initial capacity in operations. It doubles as needed. Default: 1,024. */
   readonly capacity?: number;
 }
 
 /**
- * The order of the calls is the real-time order of the events. `invoke…` returns the operation, which is
- * completed at most once by {@link ok}, {@link fail} or {@link info}; what never completes has an unknown
- * outcome. A process has at most one operation open.
+ * Records a history of operations. Call the methods in the real-time order of the events.
+ *
+ * Each `invoke` method returns an operation ID. Complete the operation at most once, with {@link ok}, {@link fail} or
+ * {@link info}. An operation that is never completed has an unknown outcome. A process can have only one operation in
+ * flight.
+ * @example
+ * ```ts
+ * import { HistoryRecorder } from 'quorate/simulation';
+ * import { checkLinearizability } from 'quorate/simulation/histories';
+ *
+ * const recorder = new HistoryRecorder();
+ * recorder.ok(recorder.invokeWrite(0, 0, 42)); // Process 0 writes 42 to key 0.
+ * recorder.ok(recorder.invokeRead(1, 0), 42); // Process 1 reads it.
+ * console.log(checkLinearizability(recorder.history(), 'cas-register').linearizable); // true
+ * ```
  */
 export class HistoryRecorder {
   readonly #values: ValueTable;
@@ -77,7 +89,10 @@ export class HistoryRecorder {
     return this.#invoke(APPEND, process, key, value, NO_VALUE);
   }
 
-  /** @param result of a read the id of the value it saw, of a cas 1 if it took effect and 0 if not */
+  /**
+   * Records that an operation succeeded.
+   * @param result For a read, the ID of the value read. For a compare-and-set, 1 if it took effect and 0 otherwise.
+   */
   ok(operation: number, result: number = NO_VALUE): void {
     this.#complete(operation, OK);
     this.#results[operation] = result;
@@ -91,7 +106,7 @@ export class HistoryRecorder {
     this.#complete(operation, INFO);
   }
 
-  /** What was recorded so far, not copied: it is good until the next event is recorded. */
+  /** Returns the history so far, without copying it. It is valid until the next event is recorded. */
   history(): History {
     const end = this.#operationCount;
     return {

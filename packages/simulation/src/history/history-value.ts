@@ -3,7 +3,7 @@
  */
 import { invariant } from '@quorate/core';
 
-/** What a register or key can hold, as it stands in a history file. */
+/** A value of a register or key, as it is written in a history file. */
 export type HistoryValue = null | boolean | number | string;
 
 /** The id of `null`, in every table. */
@@ -11,18 +11,18 @@ export const NULL_VALUE = -1;
 /** Stands where an operation has no such value at all. */
 export const NO_VALUE = -2;
 
-/** Equal values have equal ids. Ids are whole numbers from 0 on; `null` is {@link NULL_VALUE}. */
+/** Maps values to IDs and back. Equal values have the same non-negative ID, and `null` has {@link NULL_VALUE}. */
 export interface ValueTable {
   idOf(value: HistoryValue): number;
   valueOf(id: number): HistoryValue;
 }
 
-/** The name of a key; undefined for the one key of a history without keys. */
+/** Maps key IDs to names. The name is `undefined` in a history without keys. */
 export interface KeyTable {
   nameOf(id: number): string | undefined;
 }
 
-/** Any value, numbered as it is first met. */
+/** A table that assigns IDs to arbitrary values in order of first use. */
 export class InternedValues implements ValueTable {
   readonly #ids = new Map<HistoryValue, number>();
   readonly #values: HistoryValue[] = [];
@@ -44,7 +44,7 @@ export class InternedValues implements ValueTable {
   }
 }
 
-/** Whole numbers from 0 on that stand for themselves: no table to keep, for millions of operations. */
+/** A table in which each non-negative integer is its own ID. It uses no memory, which suits very long histories. */
 export const integerValues: ValueTable = {
   idOf(value) {
     if (value === null) return NULL_VALUE;
@@ -54,7 +54,7 @@ export const integerValues: ValueTable = {
   valueOf: (id) => (id === NULL_VALUE ? null : id),
 };
 
-/** Names of keys, numbered as they are first met. */
+/** A table that assigns IDs to key names in order of first use. */
 export class InternedKeys implements KeyTable {
   readonly #ids = new Map<string | undefined, number>();
   readonly #names: (string | undefined)[] = [];
@@ -73,7 +73,7 @@ export class InternedKeys implements KeyTable {
   }
 }
 
-/** Keys that are numbered already: `k0`, `k1`, … */
+/** A table that names keys after their IDs: `k0`, `k1` and so on. */
 export const numberedKeys: KeyTable = { nameOf: (id) => `k${id}` };
 
 /** A value for people, in at most eighty characters: of a longer one the end, where appended texts differ. */

@@ -36,25 +36,30 @@ export const INFO = 3;
 /** Later than every event. */
 export const NEVER = 0x7fff_ffff;
 
-/** All columns have the same length, one slot per operation, ascending by `invokedAt`. */
+/** A history in columnar form. Each column has one element per operation, sorted by `invokedAt`. */
 export interface History {
   readonly eventCount: number;
   readonly processes: Int32Array;
   readonly kinds: Uint8Array;
   readonly outcomes: Uint8Array;
   readonly keyIds: Int32Array;
-  /** What is written or appended, or what a cas expects; NO_VALUE for a read. */
+  /** The value that is written or appended, or that a compare-and-set expects. `NO_VALUE` for a read. */
   readonly inputs: Int32Array;
-  /** What a cas writes; NO_VALUE otherwise. */
+  /** The value that a compare-and-set writes. `NO_VALUE` for other operations. */
   readonly targets: Int32Array;
-  /** Of an `ok` read the value it saw; of an `ok` cas 1 if it took effect, else 0; NO_VALUE otherwise. */
+  /**
+   * For an `ok` read, the value read. For an `ok` compare-and-set, 1 if it took effect and 0 if not. Otherwise
+   * `NO_VALUE`.
+   */
   readonly results: Int32Array;
   readonly invokedAt: Int32Array;
-  /** The event that ended it, whatever the outcome; NEVER while open. Invariant: > invokedAt. */
+  /**
+   * The event that completed the operation, with any outcome, or `NEVER` if there is none. Always after `invokedAt`.
+   */
   readonly completedAt: Int32Array;
   readonly values: ValueTable;
   readonly keys: KeyTable;
-  /** Where the events stand in the file that they were read from; default: {@link consecutiveLines}. */
+  /** The positions of the events in their source file. Default: consecutive lines. */
   readonly places?: EventPlaces;
 }
 
@@ -62,7 +67,7 @@ export function placesOf({ places = consecutiveLines }: History): EventPlaces {
   return places;
 }
 
-/** One operation in the words of the history file. */
+/** One operation, with the field names of a history file. */
 export interface HistoryOperation {
   readonly process: number;
   readonly f: OperationKind;
@@ -70,13 +75,16 @@ export interface HistoryOperation {
   readonly value: HistoryValue | readonly [from: HistoryValue, to: HistoryValue] | undefined;
   readonly result: HistoryValue | undefined;
   readonly outcome: OperationOutcome;
-  /** Counted from 1. In a history that was one JSON array, which of its events it is. */
+  /** The line of the invocation, counted from 1. If the history is a JSON array, the position in that array. */
   readonly invokedAtLine: number;
-  /** Undefined while open. */
+  /** The line of the completion, or `undefined` if the operation never completed. */
   readonly completedAtLine: number | undefined;
 }
 
-/** @param operation its place in the columns */
+/**
+ * Returns one operation of a history as an object.
+ * @param operation The index of the operation in the history's columns.
+ */
 export function operationAt(history: History, operation: number): HistoryOperation {
   const f = operationKinds[history.kinds[operation] ?? -1];
   const outcome = operationOutcomes[history.outcomes[operation] ?? -1];

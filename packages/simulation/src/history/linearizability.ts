@@ -12,27 +12,30 @@ import { type ModelName, requireModel } from './history-models.ts';
 import { shownValue } from './history-value.ts';
 import { KeyJudge, type Stuck } from './key-judge.ts';
 
-/** `keyCount` counts the keys on which anything may have happened or was seen. */
+/** The result of {@link checkLinearizability}. `keyCount` counts the keys that were read or may have been changed. */
 export type LinearizabilityVerdict =
   | { readonly linearizable: true; readonly operationCount: number; readonly keyCount: number }
   | {
       readonly linearizable: false;
       readonly operationCount: number;
       readonly keyCount: number;
-      /** Undefined for the one key of a history without keys. */
+      /** The key with the violation, or `undefined` in a history without keys. */
       readonly key: string | undefined;
       /**
-       * Everything that completed earlier can be ordered, this cannot; the answers of operations that
-       * were still under way are known. Of several keys that fail, the one whose operation completed first, as far
-       * as is known: see `keysUndecided`.
+       * The first operation that cannot be linearized, taking into account the results of operations that were still
+       * in flight. All operations that completed earlier can be. If several keys fail, this is the earliest such
+       * operation that was found; see `keysUndecided`.
        */
       readonly firstUnplaceable: HistoryOperation;
-      /** Keys that were not searched to the end, because the verdict was known; one may hold an earlier operation. */
+      /**
+       * The number of keys whose search stopped early because the verdict was known. They may have earlier
+       * violations.
+       */
       readonly keysUndecided: number;
-      /** One line for people: what it saw or did, and what the key must or could have held by then. */
+      /** A one-line explanation of what the operation did or saw, and what the key could have held at the time. */
       readonly explanation: string;
     }
-  /** The search gave up on `key`, and no other key was found bad. */
+  /** The search was abandoned for `key`, and no violation was found on any other key. */
   | {
       readonly linearizable: 'unknown';
       readonly operationCount: number;
@@ -41,17 +44,20 @@ export type LinearizabilityVerdict =
       readonly explanation: string;
     };
 
-/** What the search for an order may cost before its verdict is `unknown`. */
+/** Limits on the search for a linearization. If one is reached, the verdict is `unknown`. */
 export interface LinearizabilityOptions {
-  /** How many operations all searches may look at before they give up; default 2,000,000,000: some minutes. */
+  /**
+   * The maximum number of operations that all searches may inspect. Default: 2,000,000,000, which takes a few
+   * minutes.
+   */
   readonly inspectionsMax?: number;
-  /** How much memory one search may take before it gives up; default 256 MiB. */
+  /** The maximum memory of one search. Default: 256 MiB. */
   readonly searchBytesMax?: number;
-  /** Asked now and then, several times a second; false ends the work, and what is not decided by then is `unknown`. */
+  /** Called several times per second. Return `false` to stop the check; undecided keys are then `unknown`. */
   readonly goesOn?: (progress: CheckProgress) => boolean;
 }
 
-/** How far a check is. */
+/** The progress of a linearizability check. */
 export interface CheckProgress {
   readonly keysDecided: number;
   readonly keyCount: number;
@@ -61,7 +67,15 @@ const inspectionsMaxDefault = 2_000_000_000;
 const searchBytesMaxDefault = 2 ** 28;
 
 /**
- * @throws ERR_HISTORY_INVALID naming the line, if the history holds operations that the model has not
+ * Checks whether a history is linearizable with respect to a model.
+ * @throws CodedError `ERR_HISTORY_INVALID`, with the line, if the model does not support one of the operations.
+ * @example
+ * ```ts
+ * import { checkLinearizability, readHistoryFile } from 'quorate/simulation/histories';
+ *
+ * const verdict = checkLinearizability(await readHistoryFile('history.jsonl'), 'cas-register');
+ * if (verdict.linearizable !== true) console.log(verdict.explanation);
+ * ```
  */
 export function checkLinearizability(
   history: History,

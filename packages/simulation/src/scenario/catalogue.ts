@@ -8,7 +8,7 @@ import { parseTranscript, renderTranscript, type Transcript } from './transcript
 const folder = new URL('../../scenarios/', import.meta.url);
 const extension = '.txt';
 
-/** Sorted, so by number. */
+/** Returns the names of all scenarios, sorted by number. */
 export function scenarioNames(): readonly string[] {
   return readdirSync(folder)
     .filter((file) => file.endsWith(extension))
@@ -16,13 +16,16 @@ export function scenarioNames(): readonly string[] {
     .sort();
 }
 
-/** @throws CodedError ERR_OPTION_INVALID when there is no such scenario, or its file is malformed */
+/**
+ * Reads the transcript of a scenario.
+ * @throws CodedError `ERR_OPTION_INVALID` if the scenario does not exist or its file is malformed.
+ */
 export function readScenario(name: string): Transcript {
   if (!scenarioNames().includes(name)) throw optionInvalid('scenario', name, scenarioNames().join(', '));
   return parseTranscript(name, decodedFile(readFileSync(new URL(`${name}${extension}`, folder))));
 }
 
-/** Writes the scenario with new outputs; somebody must read the difference. */
+/** Overwrites the expected outputs in a scenario's file. Review the diff afterwards. */
 export function rewriteScenario(transcript: Transcript, outputs: readonly (readonly string[])[]): void {
   writeFileSync(new URL(`${transcript.name}${extension}`, folder), renderTranscript(transcript, outputs));
 }

@@ -6,20 +6,29 @@ import { type Plant, ScenarioFailure, ScenarioRunner } from './scenario-runner.t
 import type { Transcript } from './transcript.ts';
 import { perform } from './vocabulary.ts';
 
-/** What came of playing a scenario under one algorithm. */
+/** The result of playing a scenario with one algorithm. */
 export interface PlayedTranscript {
   /** The name of the protocol. */
   readonly algorithm: string;
-  /** What was seen, one list of lines for each block that was played. */
+  /** The actual output: one list of lines for each block that was played. */
   readonly outputs: readonly (readonly string[])[];
-  /** What does not hold, and in which line; undefined if everything does. Another output is not meant here. */
+  /** The failed check and its line, or `undefined`. Use {@link firstDifference} to compare the outputs. */
   readonly failure: string | undefined;
 }
 
 /**
- * @param given `raft`, `multi-paxos`, or the path or URL of a protocol's module
- * @param plant a bug that the scenario must notice
- * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
+ * Plays a scenario on a simulated cluster.
+ * @param given `raft`, `multi-paxos`, or the path or URL of a protocol module.
+ * @param plant A bug to plant, which the scenario should detect.
+ * @throws CodedError `ERR_OPTION_INVALID` or `ERR_MODULE_INVALID`.
+ * @example
+ * ```ts
+ * import { firstDifference, playTranscript, readScenario } from 'quorate/simulation';
+ *
+ * const transcript = readScenario('02-lost-grant');
+ * const played = await playTranscript(transcript, 'raft');
+ * console.log(played.failure ?? firstDifference(transcript, played) ?? 'passed');
+ * ```
  */
 export async function playTranscript(
   transcript: Transcript,
@@ -56,7 +65,7 @@ function whatFailed(error: unknown): string {
   return `${code}: ${message}`;
 }
 
-/** The first block that was seen otherwise than the transcript says, in lines for people; undefined if none was. */
+/** Describes the first block whose actual output differs from the transcript. Returns `undefined` if all match. */
 export function firstDifference(
   transcript: Transcript,
   { algorithm, outputs }: PlayedTranscript,

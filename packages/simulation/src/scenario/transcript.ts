@@ -38,9 +38,9 @@ export interface Block {
   readonly output: readonly string[];
 }
 
-/** A scenario as its file tells it: a story in comments, commands, and what is seen after each. */
+/** A parsed scenario file: comments, commands, and the expected output of each command. */
 export interface Transcript {
-  /** Number and name of the scenario, as its file is called. */
+  /** The number and name of the scenario, as in its file name. */
   readonly name: string;
   /** The first line of the comment that opens the file. */
   readonly title: string;
@@ -120,12 +120,11 @@ function parseOpening(
   const opening = filled.slice(0, end < 0 ? filled.length : end).map((line) => line.replace(/^# ?/, ''));
   const field = (key: string): string => {
     const line = opening.find((one) => one.startsWith(`${key}: `));
-    if (line === undefined) throw invalid(name, `its opening comment has no line "${key}: "`);
+    if (line === undefined) throw invalid(name, `its opening comment has no "${key}: " line`);
     return line.slice(key.length + 2);
   };
   const [title] = opening;
-  if (title === undefined || title === '')
-    throw invalid(name, 'it does not open with its title as a comment');
+  if (title === undefined || title === '') throw invalid(name, 'it does not start with a title comment');
   return {
     title,
     source: field('Source'),

@@ -33,7 +33,7 @@ function fixedWords({ form }: Verb): number {
   return form.split(' ').filter((word) => !/^[A-Z]+$/.test(word)).length;
 }
 
-/** How each command reads, for people. */
+/** The syntax of each scenario command, for display. */
 export const commandForms: readonly string[] = verbs.map(({ form }) => form).sort();
 
 /** Carries out one command. @throws CodedError ERR_OPTION_INVALID when it is none */

@@ -117,7 +117,7 @@ function withMessages(
   };
 }
 
-/** Guards that can be taken out, by name; each goes red within a few seeds. */
+/** The bugs that can be planted in a protocol, by name. The simulation detects each within a few seeds. */
 export const plantedBugs = {
   'reply-before-persist': replyBeforePersist,
   'count-votes-twice': countVotesTwice,

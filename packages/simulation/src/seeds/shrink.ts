@@ -9,18 +9,19 @@ import { type SimulationOptions, type SimulationResult, simulate } from './simul
 
 /** The smallest failing run that was found. */
 export interface Shrunk {
-  /** What to repeat it with. */
+  /** The options that reproduce the failure. */
   readonly options: SimulationOptions;
   readonly result: SimulationResult;
-  /** Runs that it took. */
+  /** The number of runs that shrinking took. */
   readonly attempts: number;
 }
 
 type Run = (options: SimulationOptions) => Promise<SimulationResult>;
 
 /**
- * @param failing a run that fails, and its result
- * @param limits `attemptsMax`: runs after which the smallest so far is good enough; default 60
+ * Searches for a smaller simulation that still fails.
+ * @param failing The options and result of a failing run.
+ * @param limits `attemptsMax` is the maximum number of runs to try. Default: 60.
  */
 export async function shrink(
   failing: { readonly options: SimulationOptions; readonly result: SimulationResult },

@@ -33,70 +33,77 @@ import { noOrders, Operator, type OrderCounts } from './operator.ts';
 import { plant } from './planted-bugs.ts';
 import { type CountsByLevel, SimulatedWorkload } from './simulated-workload.ts';
 
-/** One seed, and what to do otherwise than it says. Equal options give equal runs, on every machine. */
+/**
+ * Options of {@link simulate}: a seed, and overrides of its choices. The same options produce the same run on every
+ * machine.
+ */
 export interface SimulationOptions {
   /** `raft`, `multi-paxos`, or the path or `file:` URL of a protocol's module. */
   readonly algorithm: string;
   readonly seed: number;
-  /** Operations that must be acknowledged before the end; default 1,000. */
+  /** The minimum number of acknowledged operations. Default: 1,000. */
   readonly operations?: number;
-  /** Changes of leader that must be seen before the end, with three nodes or more; default 1. */
+  /** The minimum number of leader changes, in a cluster of three or more nodes. Default: 1. */
   readonly leaderChanges?: number;
-  /** Members, 1 to 7; by default as the plan has it. */
+  /** The number of members, 1 to 7. Default: chosen by the seed. */
   readonly nodes?: number;
-  /** Which strikes of the plan happen, by place from 0 on; default all. */
+  /** The faults to inject, as zero-based positions in the seed's fault plan. Default: all. */
   readonly strikes?: readonly number[];
-  /** Circumstances to be made harmless: see `calmable`. */
+  /** The adverse conditions to turn off. See {@link calmable}. */
   readonly calm?: readonly string[];
-  /** Operations outstanding all the time, over two clients; default 16. */
+  /** The number of operations kept in flight, across two clients. Default: 16. */
   readonly outstanding?: number;
-  /** Share of answers to clients that are lost during chaos; by default as the plan has it for all. */
+  /**
+   * The fraction of responses to clients that are lost while faults are active. Default: the seed's general loss
+   * rate.
+   */
   readonly answersDropRate?: number;
   /**
-   * Whether an operator gives orders during chaos: members join and leave, the algorithm is swapped, the lead is
-   * handed over, a disk is exchanged. Default: one does in half of all seeds.
+   * Whether a simulated operator changes members, swaps the algorithm, transfers leadership and replaces disks while
+   * faults are active. Default: in half of all seeds.
    */
   readonly isOperated?: boolean;
-  /** Takes a guard out: see `plantedBugs`. */
+  /** The name of a bug to plant. See {@link plantedBugs}. */
   readonly plantedBug?: string;
   /** Keeps the whole trace in the result. */
   readonly keepTrace?: boolean;
 }
 
-/** What one run did, saw and found. Times are virtual. */
+/** The statistics and verdict of a simulation. All times are virtual. */
 export interface SimulationResult {
   /** The name of the protocol. */
   readonly algorithm: string;
   readonly seed: number;
   readonly nodes: number;
-  /** Undefined if all held; else what did not, in one line. */
+  /** A one-line description of the check that failed, or `undefined` if all passed. */
   readonly violation: string | undefined;
   readonly acknowledged: number;
   readonly refused: number;
   readonly unknown: number;
   readonly leaderChanges: number;
-  /** Epochs that were entered, the first included. */
+  /** The number of epochs, including the first. */
   readonly epochs: number;
   readonly steps: number;
   readonly virtualMs: number;
-  /**
-   * From the end of all faults to the first acknowledgement of something asked after it; undefined if it never came.
-   */
+  /** The time from the end of all faults until a new request was first acknowledged, or `undefined` if none was. */
   readonly firstAnswerMs: number | undefined;
-  /** With the number of first members whose clocks drift. */
+  /** Counts of injected faults. `driftingClocks` is the number of initial members whose clocks drift. */
   readonly faults: FaultCounts & NetworkCounts & { readonly driftingClocks: number };
   readonly strikes: StrikeCounts;
   readonly orders: OrderCounts;
-  /** Whether an order of the whole history was searched for to the end; not in a run that ended before. */
+  /** Whether the linearizability check of the whole history ran to completion. It is `false` if the run ended early. */
   readonly isHistoryJudged: boolean;
-  /** Reads answered by level, and those of them that saw what somebody knew to be overwritten. */
+  /**
+   * The number of answered reads by consistency level. `staleReads` counts those that returned a value which some
+   * client already knew to be overwritten.
+   */
   readonly reads: CountsByLevel;
   readonly staleReads: CountsByLevel;
-  /** Those that saw what their own session knew to be overwritten. */
+  /** The reads that returned a value which their own session already knew to be overwritten. */
   readonly readsBehindSession: CountsByLevel;
-  /** How many strikes the plan of the seed has, carried out or not. */
+  /** The number of faults in the seed's plan, whether or not they were injected. */
   readonly planned: number;
-  /** Equal for equal runs. */
+  /** A checksum of the trace. Identical runs have the same checksum. */
   readonly traceChecksum: string;
   readonly trace: string;
 }
@@ -131,8 +138,16 @@ const spareNames = ['w', 'x', 'y'] as readonly string[] as readonly NodeId[];
 const clientNames = ['client-1', 'client-2'] as readonly string[] as readonly NodeId[];
 
 /**
- * Runs one seed to its end. Resolves also when something did not hold: the result says what.
- * @throws CodedError ERR_OPTION_INVALID, ERR_MODULE_INVALID
+ * Runs the built-in register workload on a simulated cluster, for one seed. A failed check does not reject the
+ * promise; it is reported in `violation`.
+ * @throws CodedError `ERR_OPTION_INVALID` or `ERR_MODULE_INVALID`.
+ * @example
+ * ```ts
+ * import { simulate } from 'quorate/simulation';
+ *
+ * const result = await simulate({ algorithm: 'raft', seed: 1, operations: 100 });
+ * console.log(result.violation ?? `passed after ${result.leaderChanges} leader changes`);
+ * ```
  */
 export async function simulate(given: SimulationOptions): Promise<SimulationResult> {
   const { name, source } = await loadAlgorithm(given.algorithm);

@@ -59,7 +59,7 @@ interface Turn {
 /** The outcome of an operation, as the process was told. */
 type End = 'done' | 'refused' | 'unknown';
 
-/** How many, for each consistency level. */
+/** A count for each consistency level. */
 export type CountsByLevel = Record<Consistency, number>;
 
 const noCounts = (): CountsByLevel => ({ linearizable: 0, lease: 0, session: 0, eventual: 0 });

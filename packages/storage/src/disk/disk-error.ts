@@ -7,19 +7,19 @@ const notSupported: ReadonlySet<string> = new Set(['EINVAL', 'ENOSYS', 'ENOTSUP'
 
 /** What the file system lacks when it does not support an operation. */
 const neededFor: Readonly<Record<string, string>> = {
-  'sync-directory': 'cannot sync a directory, so a loss of power could take whole files',
-  lock: 'has no sockets or no symbolic links, by which a directory is locked',
+  'sync-directory': 'cannot sync a directory, so a power failure could lose whole files',
+  lock: 'does not support sockets or symbolic links, which the directory lock needs',
 };
 
 function meaningOf(errno: string, operation: string): string | undefined {
   const lack = notSupported.has(errno) ? neededFor[operation] : undefined;
   if (lack === undefined) return systemErrorMeaning(errno);
-  return `its file system ${lack}: keep the data on another one`;
+  return `its file system ${lack}; move the data to another file system`;
 }
 
 /**
- * `ERR_DISK_FULL` when there is no space left, and otherwise `ERR_DISK_FAILED`. `details` has `errno` (the system's
- * name), `operation` and `path`.
+ * Creates an `ERR_DISK_FULL` error if `errno` means that no space is left, and an `ERR_DISK_FAILED` error otherwise.
+ * Its `details` contain `errno` (such as `EIO`), `operation` and `path`.
  */
 export function diskError(errno: string, operation: string, path: string, cause?: unknown): CodedError {
   const code = fullDisk.has(errno) ? 'ERR_DISK_FULL' : 'ERR_DISK_FAILED';
@@ -47,14 +47,14 @@ export function fileIsClosed(operation: string, path: string): CodedError {
   return new CodedError('ERR_DISK_FAILED', `${operation} ${path}: the file was closed`, details);
 }
 
-/** The operating system's name for a failure; undefined when `error` did not come from a disk. */
+/** Returns the system error code of a disk error, such as `EIO`, or `undefined` for other errors. */
 export function errnoOf(error: unknown): string | undefined {
   if (!(error instanceof CodedError)) return undefined;
   const { errno } = error.details;
   return typeof errno === 'string' ? errno : undefined;
 }
 
-/** Any error of a disk as a coded error. */
+/** Converts a file system error to a `CodedError`. A `CodedError` is returned unchanged. */
 export function asDiskError(error: unknown, operation: string, path: string): CodedError {
   if (error instanceof CodedError) return error;
   return diskError(systemErrorName(error) ?? 'UNKNOWN', operation, path, error);

@@ -1,6 +1,6 @@
 /** The calls of {@link FileSystem} as plain data, for disks that inject faults or record what happens. */
 
-/** The calls by name; `create` is an `open` that creates the file. */
+/** The kinds of file system calls. `create` is an `open` that creates the file. */
 export type DiskOperationKind =
   | 'open'
   | 'create'
@@ -16,7 +16,7 @@ export type DiskOperationKind =
   | 'remove'
   | 'sync-directory';
 
-/** One call. `bytes` is the size of a read or write, and 0 for other calls. */
+/** A file system call. `bytes` is the size of a read or write, and 0 for other calls. */
 export interface DiskOperation {
   readonly kind: DiskOperationKind;
   readonly path: string;

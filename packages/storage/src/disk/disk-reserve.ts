@@ -21,7 +21,10 @@ function stepBytesOf({ totalBytes }: DiskSpace): number {
   return Math.min(Math.ceil(totalBytes / 32 / steps), mebibyte / 2);
 }
 
-/** The reserve of one node. It does nothing on a disk that does not report its space, such as one in memory. */
+/**
+ * Reserves disk space for a node's log, as a margin of free space and a reserve file. It has no effect on a file
+ * system that does not report its free space, such as an in-memory one.
+ */
 export class DiskReserve {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
@@ -29,14 +32,17 @@ export class DiskReserve {
   #isFilled = false;
   #latestChange: Promise<unknown> = Promise.resolve();
 
-  /** @param directory of the node */
+  /** @param directory The node's directory. */
   constructor(fileSystem: FileSystem, directory: string) {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
     this.#path = `${directory}/reserve`;
   }
 
-  /** Call it before writing data other than the log. @throws CodedError ERR_DISK_FULL if that would use the margin */
+  /**
+   * Checks that `bytes` can be written without using the margin. Call it before writing anything other than the log.
+   * @throws CodedError `ERR_DISK_FULL` otherwise.
+   */
   async requireRoom(bytes: number): Promise<void> {
     await this.fill();
     const space = await knownSpace(this.#fileSystem, this.#directory);
@@ -47,7 +53,7 @@ export class DiskReserve {
     throw new CodedError('ERR_DISK_FULL', line, { path: this.#directory, freeBytes, reservedBytes });
   }
 
-  /** Creates or completes the file, if that leaves the margin free. */
+  /** Creates the reserve file or grows it to its full size, if that leaves the margin free. */
   async fill(): Promise<void> {
     if (this.#isFilled) return;
     await this.#inTurn(async (space) => {
@@ -68,7 +74,10 @@ export class DiskReserve {
     });
   }
 
-  /** Releases one step of the file if the disk is full. It never fails: without the room, the log waits as before. */
+  /**
+   * Frees a part of the reserve file if the disk is full. It never rejects; if nothing is freed, the log keeps
+   * waiting.
+   */
   async release(): Promise<void> {
     await this.#inTurn(async (space) => {
       const stepBytes = stepBytesOf(space);

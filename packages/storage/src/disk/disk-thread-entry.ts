@@ -68,7 +68,7 @@ function perform(request: DiskRequest): unknown {
       return spaceOf(fs.statfsSync(request[1]));
     default:
       request satisfies never;
-      throw new Error('no such call of a disk');
+      throw new Error('unknown disk operation');
   }
 }
 

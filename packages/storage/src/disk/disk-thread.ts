@@ -12,14 +12,15 @@ import { nodeFileSystem } from './node-file-system.ts';
 import { SharedWrite } from './shared-write.ts';
 import type { SystemCalls } from './system-calls.ts';
 
-/** A disk whose calls do not wait for those of other disks. */
+/** A worker thread that performs the file system calls of one disk, so that they never wait for another disk. */
 export interface DiskThread {
-  /** The real disk, as in {@link nodeFileSystem}. Calls are made one after the other. */
+  /** The real file system, like {@link nodeFileSystem}. Calls run sequentially. */
   readonly fileSystem: FileSystem;
   /**
-   * Ends the thread. Pending and later calls fail at once with `ERR_DISK_FAILED`. Resolves when the thread has ended,
-   * which on a disk that hangs takes until the call returns. Until then it may still change the disk, so nobody else
-   * may open the directory.
+   * Stops the thread. Pending and later calls reject immediately with `ERR_DISK_FAILED`.
+   *
+   * Resolves when the thread has exited. On a hung disk, that happens only when the blocked call returns. Until then
+   * the thread may still write, so do not reopen the directory.
    */
   close(): Promise<void>;
 }
@@ -33,8 +34,8 @@ interface Waiting {
 const readBytesMax = 1024 * 1024;
 
 /**
- * Starts a disk thread. It ends with the thread that started it, and does not keep that one alive while it is idle.
- * @throws CodedError `ERR_THREAD_REFUSED`
+ * Starts a disk thread. It exits with its parent thread, and does not keep the parent alive while it is idle.
+ * @throws CodedError `ERR_THREAD_REFUSED` if the thread cannot be started.
  */
 export function startDiskThread(): DiskThread {
   const doorbell = new Int32Array(new SharedArrayBuffer(4));
@@ -103,8 +104,8 @@ export function startDiskThread(): DiskThread {
 
 /** @param diedOf undefined when the thread was closed */
 function gone(diedOf: unknown): Error {
-  const why = diedOf === undefined ? 'was closed' : `has ended: ${threadFailureOf(diedOf)}`;
-  return Object.assign(new Error(`the thread of the disk ${why}`, { cause: diedOf }), { code: 'ECANCELED' });
+  const why = diedOf === undefined ? 'was closed' : `exited: ${threadFailureOf(diedOf)}`;
+  return Object.assign(new Error(`the disk thread ${why}`, { cause: diedOf }), { code: 'ECANCELED' });
 }
 
 function isError(reply: DiskReply): reply is DiskCallError {

@@ -4,35 +4,38 @@ import { diskError } from './disk-error.ts';
 import { type DiskOperation, type DiskOperationKind, totalBytes } from './disk-operation.ts';
 import { type File, type FileSystem, sectorBytes, writeDurably } from './file-system.ts';
 
-/** A failed device, a full one, and a read-only one. */
+/** The errors that can be injected: an I/O error, a full disk, or a read-only file system. */
 export type FaultErrno = 'EIO' | 'ENOSPC' | 'EROFS';
 
-/** The faults of a disk. What is left out is healthy. */
+/** The faults to inject into a disk. An empty object means a healthy disk. */
 export interface DiskConditions {
   readonly fail?: {
     readonly errno: FaultErrno;
-    /** The operations that fail. Default: those that fail so on a real disk, for `EIO` `write` and `datasync`. */
+    /**
+     * The operations that fail. Default: those that would fail on a real disk, such as `write` and `datasync` for
+     * `EIO`.
+     */
     readonly on?: readonly DiskOperationKind[];
-    /** Share of these operations that fail, 0 to 1. Default 1. */
+    /** The fraction of those operations that fail, 0 to 1. Default: 1. */
     readonly rate?: number;
     /** How many operations fail. Default: no limit. */
     readonly times?: number;
   };
-  /** Operations that hang until the conditions change. `true`: all. */
+  /** The operations that hang until the conditions change, or `true` for all. */
   readonly hang?: true | readonly DiskOperationKind[];
   /** Delay of every operation in milliseconds. Needs `clock`. */
   readonly delayMs?: number;
 }
 
-/** Randomness and time for the faults. */
+/** Options of {@link faultyFileSystem}. */
 export interface FaultyOptions {
-  /** For `rate`, and for the part of a write that a full disk still takes. */
+  /** Decides which operations fail under `rate`, and how much of a write still fits on a full disk. */
   readonly random: Random;
-  /** For `delayMs`. */
+  /** The clock that `delayMs` requires. */
   readonly clock?: Pick<Clock, 'after'>;
   /**
-   * Called for each `datasync` that was made to fail. A disk in memory then loses the file's unsynced writes, as Linux
-   * does: they can still be read, but no later sync writes them.
+   * Called for each injected `datasync` failure. Use it to make an in-memory disk lose the file's unsynced writes, as
+   * Linux does: they remain readable, but no later sync persists them.
    */
   readonly onSyncFailed?: (path: string) => void;
 }
@@ -46,7 +49,7 @@ export interface FaultCounts {
 
 /** A disk whose faults can be changed while it is used. */
 export type FaultyFileSystem = FileSystem & {
-  /** Replaces all conditions. `{}` makes the disk healthy, and operations that hang continue. */
+  /** Replaces all conditions. Pass `{}` to make the disk healthy and resume hung operations. */
   set(conditions: DiskConditions): void;
   readonly counts: FaultCounts;
 };
@@ -58,8 +61,19 @@ const failedBy: Readonly<Record<FaultErrno, readonly DiskOperationKind[]>> = {
 };
 
 /**
- * Adds faults to a disk. An operation that is made to fail does not reach `inner`, except for the part of a write that
- * a full disk still takes.
+ * Wraps a file system to inject failures, hangs and delays. A failed operation does not reach `inner`, except for the
+ * part of a write that still fits on a full disk.
+ * @example
+ * ```ts
+ * import { seededRandom } from 'quorate/core';
+ * import { errnoOf, faultyFileSystem, MemoryFileSystem } from 'quorate/storage';
+ *
+ * const disk = faultyFileSystem(new MemoryFileSystem(), { random: seededRandom(1) });
+ * await disk.makeDirectory('/data');
+ * const file = await disk.open('/data/file', 'create');
+ * disk.set({ fail: { errno: 'EIO', times: 1 } });
+ * await file.datasync().catch((error) => console.log(errnoOf(error))); // EIO
+ * ```
  */
 export function faultyFileSystem(inner: FileSystem, options: FaultyOptions): FaultyFileSystem {
   const faults = new Faults(options);

@@ -8,31 +8,32 @@
  * in any order. After a failed `datasync` nothing is known about the writes before it.
  */
 
-/** A disk writes a sector as a whole: after a crash it has either its old or its new content. */
+/** The size of a sector. Sector writes are assumed to be atomic: after a crash, each has its old or its new content. */
 export const sectorBytes = 512;
 
 /** An open file. Positions and sizes are in bytes. */
 export interface File {
-  /** Reads into `into` from `position`. Resolves with the bytes read, which are fewer only at the end of the file. */
-  read(into: Uint8Array, position: number): Promise<number>;
   /**
-   * Writes all of `buffers`, one after the other, from `position`. Resolves when the operating system has taken them.
+   * Fills `into` from `position`. Resolves with the number of bytes read, which is smaller only at the end of the
+   * file.
    */
+  read(into: Uint8Array, position: number): Promise<number>;
+  /** Writes all `buffers` consecutively at `position`. Resolves when the operating system has accepted them. */
   write(buffers: readonly Uint8Array[], position: number): Promise<void>;
-  /** Resolves when everything written to this file before the call survives a power failure (`fdatasync`). */
+  /** Resolves when everything written to this file before the call is durable (`fdatasync`). */
   datasync(): Promise<void>;
-  /** `write` and `datasync` in one call, for disks where each call wakes another thread. See {@link writeDurably}. */
+  /** Combines `write` and `datasync`, which saves a round trip to a disk thread. See {@link writeDurably}. */
   readonly writeDurably?: (buffers: readonly Uint8Array[], position: number) => Promise<void>;
   sizeBytes(): Promise<number>;
   truncate(sizeBytes: number): Promise<void>;
   /**
-   * Resolves when pending calls have ended and the file is closed. Every call after this one, also another `close`,
-   * fails with `ERR_DISK_FAILED` and `EBADF`, and does not reach the file.
+   * Closes the file after pending calls have completed. Every later call, including another `close`, rejects with
+   * `ERR_DISK_FAILED` and `EBADF` without touching the file.
    */
   close(): Promise<void>;
 }
 
-/** Writes `buffers` from `position`. Resolves when they, and everything written before, survive a power failure. */
+/** Writes `buffers` at `position`. Resolves when they and all earlier writes to the file are durable. */
 export function writeDurably(file: File, buffers: readonly Uint8Array[], position: number): Promise<void> {
   return file.writeDurably?.(buffers, position) ?? writeThenSync(file, buffers, position);
 }
@@ -43,27 +44,29 @@ async function writeThenSync(file: File, buffers: readonly Uint8Array[], positio
 }
 
 /**
- * `read`: must exist. `update`: must exist, for reading and writing. `create`: must not exist, for reading and writing.
+ * How to open a file: `read` opens an existing file read-only, `update` opens an existing file for reading and
+ * writing, and `create` creates a file for reading and writing and fails if it exists.
  */
 export type OpenMode = 'read' | 'update' | 'create';
 
 /**
- * Fails with a `CodedError`: `ERR_DISK_FULL` when no space is left, and otherwise `ERR_DISK_FAILED`. `details.errno`
- * has the system's name, such as `EIO`, `EROFS` or `ENOENT`.
+ * The file system interface that all storage uses. Calls reject with a `CodedError`: `ERR_DISK_FULL` if no space is
+ * left, and `ERR_DISK_FAILED` otherwise. `details.errno` is the system error code, such as `EIO`, `EROFS` or
+ * `ENOENT`.
  */
 export interface FileSystem {
   open(path: string, mode: OpenMode): Promise<File>;
-  /** The names in the directory, sorted; an empty array when it does not exist. */
+  /** Lists the names in a directory, sorted. Resolves with an empty array if the directory does not exist. */
   list(directory: string): Promise<readonly string[]>;
-  /** Makes the directory and its parents. They survive a power failure once this resolves. */
+  /** Creates a directory and its parents. They are durable when the promise resolves. */
   makeDirectory(directory: string): Promise<void>;
-  /** Renames atomically, replacing `to`. Survives a power failure only after `syncDirectory` of the parent. */
+  /** Renames atomically, replacing `to`. The rename is durable only after `syncDirectory` on the parent. */
   rename(from: string, to: string): Promise<void>;
   /** Removes a file or an empty directory, if it exists. */
   remove(path: string): Promise<void>;
-  /** Resolves when created, renamed and removed names in `directory` survive a power failure. */
+  /** Resolves when all creations, renames and removals in `directory` are durable. */
   syncDirectory(directory: string): Promise<void>;
-  /** The space of the disk that holds `path`. A disk without a fixed size does not have this call. */
+  /** Reports the size and free space of the disk that holds `path`. Absent if the disk has no fixed size. */
   readonly space?: ((path: string) => Promise<DiskSpace>) | undefined;
 }
 

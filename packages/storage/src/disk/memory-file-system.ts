@@ -11,13 +11,13 @@ import { type DiskOperation, totalBytes } from './disk-operation.ts';
 import type { File, FileSystem, OpenMode } from './file-system.ts';
 import { MemoryFile, type Surviving } from './memory-file.ts';
 
-/** How long its operations take. */
+/** Options of {@link MemoryFileSystem}. */
 export interface MemoryFileSystemOptions {
-  /** Called for each operation, which resolves after it. By default operations take no time. */
+  /** Called for each operation, which completes when the returned promise resolves. By default there is no delay. */
   readonly settle?: (operation: DiskOperation) => Promise<void>;
 }
 
-/** What a crash did, to count the faults of a run. */
+/** Counts of the unsynced changes that a simulated crash kept and lost. */
 export interface CrashReport extends Surviving {
   readonly directoryOperationsKept: number;
   readonly directoryOperationsDropped: number;
@@ -42,7 +42,22 @@ function parentOf(path: string): string {
   return slash <= 0 ? (slash === 0 ? '/' : '') : path.slice(0, slash);
 }
 
-/** A disk in memory. `crash` loses what a power failure may lose. */
+/**
+ * An in-memory file system for tests. Its `crash` method loses the data that a real power failure could lose.
+ * @example
+ * ```ts
+ * import { seededRandom } from 'quorate/core';
+ * import { MemoryFileSystem, writeDurably } from 'quorate/storage';
+ *
+ * const disk = new MemoryFileSystem();
+ * await disk.makeDirectory('/data');
+ * const file = await disk.open('/data/file', 'create');
+ * await writeDurably(file, [Buffer.from('synced')], 0);
+ * await disk.syncDirectory('/data');
+ * disk.crash(seededRandom(1));
+ * console.log(Buffer.from(disk.image('/data/file')).toString()); // synced
+ * ```
+ */
 export class MemoryFileSystem implements FileSystem {
   readonly #settle: ((operation: DiskOperation) => Promise<void>) | undefined;
   readonly #directories = new Set<string>(['', '/']);
@@ -59,8 +74,8 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   /**
-   * The file system as one process sees it: after a crash or {@link detach}, every operation on it and on its open
-   * files rejects. The methods of this object itself go on working.
+   * Returns a view of the file system for one simulated process. After {@link crash} or {@link detach}, every
+   * operation on the view and its open files rejects. The `MemoryFileSystem` itself remains usable.
    */
   mount(): FileSystem {
     const generation = this.#generation;
@@ -94,8 +109,8 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   /**
-   * A power failure: each unsynced write is kept, dropped, or torn at 512-byte sectors, and each unsynced name is kept
-   * or dropped, as `random` decides. Open files are closed.
+   * Simulates a power failure and closes all open files. `random` decides whether each unsynced write is kept,
+   * dropped or torn at a 512-byte sector boundary, and whether each unsynced directory change is kept or dropped.
    */
   crash(random: Random): CrashReport {
     this.#generation++;
@@ -119,30 +134,30 @@ export class MemoryFileSystem implements FileSystem {
     };
   }
 
-  /** The process is killed and the disk is not: open files are closed, and nothing is lost. */
+  /** Simulates a process crash: open files are closed, but no data is lost. */
   detach(): void {
     this.#generation++;
   }
 
   /**
-   * What a failed `fdatasync` does on Linux: the unsynced writes of the file can still be read, but no later sync
-   * writes them to the disk.
+   * Simulates a failed `fdatasync` on Linux: the file's unsynced writes remain readable, but no later sync persists
+   * them.
    */
   loseUnsynced(path: string): void {
     this.#existing(path, 'datasync').loseUnsynced();
   }
 
-  /** Every path, sorted. */
+  /** Returns all paths, sorted. */
   paths(): readonly string[] {
     return [...this.#names.keys()].sort();
   }
 
-  /** A copy of the content as running code sees it. */
+  /** Returns a copy of a file's current contents, including unsynced writes. */
   image(path: string): Uint8Array {
     return this.#existing(path, 'read').image();
   }
 
-  /** A copy of the content that would certainly survive a crash now. */
+  /** Returns a copy of the contents that are guaranteed to survive a crash. */
   syncedImage(path: string): Uint8Array {
     return this.#existing(path, 'read').syncedImage();
   }

@@ -121,9 +121,10 @@ function skipBytes(buffers: readonly Uint8Array[], bytes: number): Uint8Array[] 
 }
 
 /**
- * The real disk. By default its calls run on the threads that Node shares in the whole process. Paths are absolute.
- * Errors are `ERR_DISK_FULL` for `ENOSPC` and `EDQUOT`, and otherwise `ERR_DISK_FAILED`, with the system's name in
- * `details.errno`.
+ * Returns the real file system. By default, calls run on Node's shared thread pool. Paths must be absolute.
+ *
+ * `ENOSPC` and `EDQUOT` are reported as `ERR_DISK_FULL`, and other errors as `ERR_DISK_FAILED`. `details.errno` is
+ * the system error code.
  */
 export function nodeFileSystem(calls: SystemCalls = poolCalls): FileSystem {
   const syncDirectory = async (directory: string): Promise<void> => {

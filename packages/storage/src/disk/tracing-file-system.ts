@@ -4,7 +4,7 @@ import type { DiskOperation, DiskOperationKind } from './disk-operation.ts';
 import { totalBytes } from './disk-operation.ts';
 import type { File, FileSystem } from './file-system.ts';
 
-/** One operation that has ended. */
+/** A completed file system operation. */
 export interface DiskEvent {
   readonly kind: DiskOperationKind;
   readonly path: string;
@@ -12,14 +12,14 @@ export interface DiskEvent {
   readonly to?: string;
   /** Position in the file; for reads, writes and truncations only. */
   readonly position?: number;
-  /** Bytes moved. */
+  /** The number of bytes read or written. */
   readonly length: number;
   readonly startMs: number;
   readonly endMs: number;
-  /** Place in the order of all starts and ends, for operations with equal times. */
+  /** The position in the sequence of all starts and ends, which orders operations that have equal timestamps. */
   readonly startOrder: number;
   readonly endOrder: number;
-  /** A copy of what was written, if it was asked for. */
+  /** A copy of the written bytes, if `withBytes` is set. */
   readonly bytes?: Uint8Array;
   /** Set when the operation failed. */
   readonly error?: unknown;
@@ -34,7 +34,10 @@ export interface TracingOptions {
 
 type Facts = Pick<DiskEvent, 'to' | 'position' | 'bytes'>;
 
-/** `sink` is called when an operation has ended, before its caller continues. */
+/**
+ * Wraps a file system to report every operation. `sink` is called when an operation completes, before its caller
+ * resumes.
+ */
 export function tracingFileSystem(
   inner: FileSystem,
   sink: (event: DiskEvent) => void,

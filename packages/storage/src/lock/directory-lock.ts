@@ -34,19 +34,19 @@ import {
 } from './lock-claim.ts';
 import type { LockHolder } from './lock-holder.ts';
 
-/** The lock of this process on a directory. */
+/** A directory lock held by this process. */
 export interface DirectoryLock {
-  /** Set when the lock was taken from a holder on another machine, or from one that may still run. */
+  /** Set if the lock was taken over from a holder on another machine, or from one that may still be running. */
   readonly warning: string | undefined;
-  /** Releases the lock. May be called twice. The end of the process releases it, too. */
+  /** Releases the lock. It is safe to call more than once. The lock is also released when the process exits. */
   release(): Promise<void>;
 }
 
-/** How a directory is locked. */
+/** Options of {@link lockDirectory}. */
 export interface DirectoryLockOptions {
   /**
-   * Takes the lock over from a holder that does not answer and that this machine cannot check. Set it only where
-   * something else prevents two processes from using the directory. Default false.
+   * Takes over the lock from a holder that does not respond and that this machine cannot check. Set it only if
+   * something else prevents two processes from using the directory at the same time. Default: `false`.
    */
   readonly takeOverLock?: boolean;
 }
@@ -57,11 +57,22 @@ const levelsMax = 8;
 const attemptsMax = 20;
 
 /**
- * Locks the directory for this process, and creates it if it does not exist. The lock does not keep the process alive.
+ * Locks a directory for this process, creating the directory if necessary. The lock does not keep the process alive.
  * It needs a file system with sockets and symbolic links, so it does not work on Windows.
- * @throws ERR_DIRECTORY_IN_USE another process (or another part of this one) holds the lock, or may hold it:
- *   `details.isKnown` is false when that cannot be told from here. ERR_DISK_FULL, ERR_DISK_FAILED the directory cannot
- *   be written
+ * @throws CodedError `ERR_DIRECTORY_IN_USE` if this or another process holds the lock, or may hold it.
+ * `details.isKnown` is `false` if this machine cannot determine whether the holder is running.
+ * @throws CodedError `ERR_DISK_FULL` or `ERR_DISK_FAILED` if the directory cannot be written.
+ * @example
+ * ```ts
+ * import { lockDirectory } from 'quorate/storage';
+ *
+ * const lock = await lockDirectory('./data');
+ * try {
+ *   // No other process can lock ./data here.
+ * } finally {
+ *   await lock.release();
+ * }
+ * ```
  */
 export async function lockDirectory(
   directory: string,
@@ -200,22 +211,20 @@ function inUse({ place, claim }: Attempt, level: number, { state, holder }: Hold
   const { path } = place;
   const isKnown = state === 'alive';
   const isSelf = isKnown && isSameProcess(holder, claim.self);
-  const who = isSelf
-    ? 'this process itself: whatever has it open here has to be stopped first'
-    : saidOf(holder);
+  const who = isSelf ? 'this process itself; stop the cluster that has it open first' : saidOf(holder);
   const message = isKnown
     ? `${path} is in use by ${who}`
-    : `${path} is locked by ${who}, which does not answer, and nobody can tell from here whether it still runs. ` +
-      `If it does not, remove ${path}/${nameOf(level)}, or start with takeOverLock: true`;
+    : `${path} is locked by ${who}, which does not respond and may still be running. ` +
+      `If it has stopped, remove ${path}/${nameOf(level)}, or start with takeOverLock: true`;
   const { pid, host } = holder ?? {};
   return new CodedError('ERR_DIRECTORY_IN_USE', message, { directory: path, isKnown, pid, host });
 }
 
 function warningOf({ place, claim }: Attempt, { state, holder }: HolderFacts): string | undefined {
   const taken = `the lock of ${place.path} was taken over from ${saidOf(holder)}`;
-  if (state === 'unknown') return `${taken}, which did not answer: whether it still runs is not known`;
+  if (state === 'unknown') return `${taken}, which did not respond and may still be running`;
   if (holder === undefined || holder.boot === claim.self.boot) return undefined;
-  return `${taken}, which ended with the machine or container that it ran on`;
+  return `${taken}, whose machine or container has stopped`;
 }
 
 /** A process id alone may belong to a process in another container, or to one that has ended. */

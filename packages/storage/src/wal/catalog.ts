@@ -40,7 +40,7 @@ interface CatalogLog extends LogName {
   extents: Extent[];
 }
 
-/** The log whose entries keep the oldest segment, and how many segments that keeps. */
+/** The log whose entries prevent the oldest segment from being deleted, and the number of segments that it retains. */
 export interface Pinning extends LogName {
   readonly segments: number;
 }

@@ -124,7 +124,7 @@ export class ForwardCopy {
   #requireAll(log: LogCopies, path: string): void {
     for (const index of this.#catalog.liveIn(this.#sequence, log)?.values() ?? []) {
       if (log.entries.has(index)) continue;
-      throw damaged(path, 0, `entry ${index} of group ${log.group}, epoch ${log.epoch} is not there`);
+      throw damaged(path, 0, `entry ${index} of group ${log.group}, epoch ${log.epoch} is missing`);
     }
   }
 

@@ -10,7 +10,7 @@ import {
 import { type Checkpoint, checkpointHeadBytes, entryHeadBytes, snapshotReplaces } from './frame-buffer.ts';
 import type { LogEntry, LogRecord } from './record.ts';
 
-/** A frame and its bytes [start, end) in the segment. Byte arrays in it are views. */
+/** A frame and its byte range [start, end) in the segment. Its byte arrays are views, not copies. */
 export type SegmentFrame = { readonly start: number; readonly end: number } & (
   | ({ readonly kind: 'commit' } & CommitMark)
   | { readonly kind: 'checkpoint'; readonly checkpoint: Checkpoint }
@@ -136,7 +136,7 @@ function decodeEntries(
   return at === bodyEnd ? entries : undefined;
 }
 
-/** The bytes [start, end) of each entry in the segment, in the order of the record. */
+/** Returns the byte range [start, end) of each of a frame's entries in the segment, in order. */
 export function entryRanges(
   frame: SegmentFrame,
 ): readonly { readonly start: number; readonly end: number }[] {

@@ -5,11 +5,11 @@
  * the snapshot position and the entries of every (group, epoch).
  */
 
-/** One entry of a group's log. An empty payload is a no-op. The log and the protocols do not look into the payload. */
+/** An entry of a group's log. The payload is opaque to the log and the protocols. An empty payload is a no-op. */
 export interface LogEntry {
-  /** Position in the log of its epoch; the first entry has 1. Raft: index. Paxos: slot. */
+  /** The position in the log, counted from 1. Raft calls it the index, and Paxos the slot. */
   readonly index: number;
-  /** The reign under which the entry was last written. Raft: term. Paxos: the ballot at which it was accepted. */
+  /** The Raft term of the entry, or the Paxos ballot in which it was last accepted. */
   readonly reign: number;
   /** The proposing leader's wall clock, milliseconds since 1970; 0 in a no-op. */
   readonly timeMs: number;
@@ -32,7 +32,7 @@ export interface TruncateRecord {
   readonly after: number;
 }
 
-/** Replaces the hard state, whose bytes belong to the protocol (such as vote and term, or the promised ballot). */
+/** Replaces the hard state: the protocol's opaque durable state, such as its term and vote or its promised ballot. */
 export interface HardStateRecord {
   readonly type: 'hard-state';
   readonly group: number;
@@ -41,14 +41,14 @@ export interface HardStateRecord {
 }
 
 /**
- * Notes a durable snapshot of everything up to `index`. A lower index than before does not move the position back,
- * because entries that were forgotten do not return. `replaces` says which entries are forgotten:
+ * Records a durable snapshot of all entries up to `index`. An index lower than the previous one does not move the
+ * position back, because discarded entries cannot return. `replaces` selects the entries to discard:
  *
- * - `earlier-snapshot`: the snapshot was taken from this log. The entries since the previous snapshot are kept: that
- *   one and they give the same state if the new one is damaged. Older entries are forgotten.
- * - `prefix`: the snapshot came from another node. All entries up to `index` are forgotten, because they may differ
+ * - `earlier-snapshot`: the snapshot was taken from this log. Entries up to the previous snapshot are discarded.
+ *   Later ones are kept, so that the state can be rebuilt if the new snapshot is damaged.
+ * - `prefix`: the snapshot came from another node. All entries up to `index` are discarded, because they may differ
  *   from it.
- * - `log`: the entries above `index` are forgotten too, because they conflicted with it.
+ * - `log`: the entries after `index` are discarded too, because they conflict with the snapshot.
  */
 export interface SnapshotRecord {
   readonly type: 'snapshot';
@@ -60,9 +60,8 @@ export interface SnapshotRecord {
 }
 
 /**
- * Removes everything of the group in `epoch` and earlier epochs. Epoch 0 is never forgotten, because a group keeps
- * there what outlives its epochs. No later record may name a forgotten epoch; the log checks that, also after a
- * restart.
+ * Removes the group's data in `epoch` and all earlier epochs except epoch 0, where a group keeps data that outlives
+ * its epochs. No later record may refer to a removed epoch; the log enforces this across restarts.
  */
 export interface ForgetRecord {
   readonly type: 'forget';
@@ -72,8 +71,8 @@ export interface ForgetRecord {
 }
 
 /**
- * Removes everything of the group, also epoch 0 and which epochs were forgotten. Later records begin the group anew, in
- * any epoch.
+ * Removes all of a group's data, including epoch 0 and the record of removed epochs. Later records can recreate the
+ * group in any epoch.
  */
 export interface DropRecord {
   readonly type: 'drop';
@@ -82,8 +81,8 @@ export interface DropRecord {
 }
 
 /**
- * Replaces the mark of the group in `epoch`: the hash that its state had when the entry at `index` was applied. Index 0
- * says that no earlier mark counts. A snapshot from another node removes the mark, for it replaces that state.
+ * Replaces the group's state mark in `epoch`: the hash of its state after the entry at `index` was applied. Index 0
+ * revokes earlier marks. A snapshot from another node also removes the mark, because it replaces the state.
  */
 export interface StateHashRecord {
   readonly type: 'state-hash';
@@ -109,31 +108,33 @@ export interface SnapshotEnd {
   readonly reign: number;
 }
 
-/** The snapshots that a log knows of. */
+/** The snapshot positions that a log has recorded. */
 export interface SnapshotEnds {
   /** The newest snapshot. */
   readonly snapshot: SnapshotEnd;
   /**
-   * Entries above this one are kept. It is the previous snapshot, or the newest one if that came from another node.
-   * Invariant: heldAbove.index <= snapshot.index.
+   * The position after which entries are kept: the previous snapshot, or the newest one if that came from another
+   * node. `heldAbove.index` never exceeds `snapshot.index`.
    */
   readonly heldAbove: SnapshotEnd;
 }
 
-/** For a log without snapshots. */
+/** The {@link SnapshotEnds} of a log that has no snapshots. */
 export const noSnapshots: SnapshotEnds = {
   snapshot: { index: 0, reign: 0 },
   heldAbove: { index: 0, reign: 0 },
 };
 
-/** What a replay found for one (group, epoch). */
+/** The recovered state of one group in one epoch. */
 export interface RecoveredLog extends SnapshotEnds {
   readonly group: number;
   readonly epoch: number;
   readonly hardState: Uint8Array | undefined;
-  /** Entries above `heldAbove`, ascending. Those of Raft are contiguous, those of Multi-Paxos may have gaps. */
+  /**
+   * The entries after `heldAbove`, in ascending order. They are contiguous in Raft, and may have gaps in Multi-Paxos.
+   */
   readonly entries: readonly LogEntry[];
-  /** The latest mark, if there is one. */
+  /** The latest state mark, if there is one. */
   readonly stateHash?: StateHashRecord;
 }
 

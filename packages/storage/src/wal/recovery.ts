@@ -44,7 +44,10 @@ export interface RecoveryResult {
   readonly torn: TornTail | undefined;
 }
 
-/** A commit that was being written when the node stopped, and was removed. Nothing in it had been acknowledged. */
+/**
+ * An incomplete commit that was being written when the node stopped, and that recovery removed. None of it had been
+ * acknowledged.
+ */
 export interface TornTail {
   readonly path: string;
   readonly position: number;
@@ -155,7 +158,7 @@ async function readSegment(
   const scan = await scanFile(place, { sequence }, (frame) => {
     if (frame.kind === 'record') {
       if (frame.record.type !== 'forget' && catalog.isForgotten(frame.record)) {
-        throw corrupt(path, frame.start, 'a record names an epoch that was forgotten');
+        throw corrupt(path, frame.start, 'a record refers to an epoch that was already removed');
       }
       catalog.apply(frame.record, sequence);
     } else if (frame.kind === 'checkpoint' && !catalog.restore(frame.checkpoint, isOldest)) {
@@ -166,7 +169,7 @@ async function readSegment(
   if (header !== undefined && header.diskId !== place.diskId) {
     throw new CodedError(
       'ERR_FOREIGN_DATA',
-      `${path} belongs to disk ${header.diskId}, this is disk ${place.diskId}`,
+      `${path} belongs to disk ${header.diskId}, but this is disk ${place.diskId}`,
       { path, found: header.diskId, expected: place.diskId },
     );
   }
@@ -186,7 +189,8 @@ async function scanFile(
   const file = await place.fileSystem.open(path, 'read');
   try {
     const sizeBytes = end ?? (await file.sizeBytes());
-    if (sizeBytes > segmentBytesMax) throw corrupt(path, segmentBytesMax, 'no segment is so large');
+    if (sizeBytes > segmentBytesMax)
+      throw corrupt(path, segmentBytesMax, 'the file is too large to be a segment');
     return await readFromFile(file, scanSegment(sizeBytes, { diskId: place.diskId, sequence }, visit));
   } finally {
     await file.close();
@@ -223,7 +227,7 @@ export async function recoverEntries(
     throw corrupt(
       segmentPath(place.directory, segment.sequence),
       stop,
-      'the disk gives other bytes than before',
+      'the disk returned different bytes on a second read',
     );
   }
   return logs.map(({ group, epoch, hardState, snapshot, heldAbove }) => {
@@ -280,7 +284,7 @@ async function repairTail(place: SegmentPlace, { sequence, path, scan }: ReadSeg
   return orClose(segment, async () => {
     await segment.file.read(bytes, from);
     if (!areFramesWhole(bytes.subarray(scan.lastCommit - from), segment.seed, scan.lastCommit)) {
-      throw corrupt(path, scan.lastCommit, 'the disk gives other bytes than before');
+      throw corrupt(path, scan.lastCommit, 'the disk returned different bytes on a second read');
     }
     await writeDurably(segment.file, [bytes, cut], from);
   });

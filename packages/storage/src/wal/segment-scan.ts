@@ -15,21 +15,21 @@ import { decodeSegmentHeader, type SegmentHeader, segmentHeaderBytes } from './s
 import { pieceBytes, type Range, type Reading, readFrom, SegmentBytes } from './segment-bytes.ts';
 import { judgeTail, type TailEvidence, type TailVerdict } from './tail-verdict.ts';
 
-/** The content of a segment file, as far as it makes sense. */
+/** The result of scanning a segment file up to its first invalid frame. */
 export interface SegmentScan {
-  /** Undefined when the segment does not begin with a complete header; then there are no frames either. */
+  /** The header, or `undefined` if it is incomplete. A segment without a header has no frames. */
   readonly header: SegmentHeader | undefined;
   /** Where the last complete commit ends. */
   readonly end: number;
-  /** Where the next frame should begin but none does: at `end`, or inside the incomplete commit there. */
+  /** The first position without a valid frame: either `end`, or a position inside the incomplete commit after it. */
   readonly stop: number;
   /** Where the last complete commit begins; 0 when there is none. */
   readonly lastCommit: number;
   /** The oldest segment that must exist, according to the last complete commit; 0 when there is none. */
   readonly oldestSequence: number;
-  /** Whether the first commit is complete, and with it every checkpoint that the header announces. */
+  /** Whether the first commit is complete, including every checkpoint that the header announces. */
   readonly isHeadWhole: boolean;
-  /** Where the last byte that is not zero ends. */
+  /** The position after the last non-zero byte. */
   readonly dataEnd: number;
   readonly evidence: TailEvidence;
 }
@@ -246,9 +246,8 @@ export interface DecodedSegment extends SegmentScan {
 }
 
 /**
- * Decodes the bytes of a segment file. Without `identity` it trusts the header. Byte arrays in the result are views of
- * `bytes`.
- * @throws ERR_FOREIGN_DATA when this version does not read the format of the segment
+ * Decodes a segment file. Without `identity`, the header is trusted. Byte arrays in the result are views of `bytes`.
+ * @throws CodedError `ERR_FOREIGN_DATA` if this version does not support the segment's format.
  */
 export function decodeSegment(bytes: Uint8Array, identity?: SegmentIdentity): DecodedSegment {
   const frames: SegmentFrame[] = [];

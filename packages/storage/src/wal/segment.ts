@@ -18,13 +18,13 @@ const zeroBytesMax = 4 * mebibyte;
 
 /** The header of a segment file. */
 export interface SegmentHeader {
-  /** 1 for the first segment of a log, and one more for each further one. */
+  /** The number of the segment in its log, counted from 1. */
   readonly sequence: number;
   /** Where the previous segment ended; everything before that was synced. 0 for the first segment. */
   readonly previousEnd: number;
   /** How many checkpoint frames follow the first commit frame. */
   readonly checkpoints: number;
-  /** The id of the disk that the log was made for; at most 64 bytes of UTF-8. */
+  /** The ID of the disk that the log was created for, at most 64 bytes of UTF-8. */
   readonly diskId: string;
   /** Everything before this position was synced. Written when the log is idle or closed, and 0 until then. */
   readonly syncedTo: number;
@@ -32,12 +32,12 @@ export interface SegmentHeader {
   readonly isNextInUse: boolean;
 }
 
-/** The name of the segment file with this sequence (>= 1). */
+/** Returns the file name of the segment with this sequence number, which must be at least 1. */
 export function segmentName(sequence: number): string {
   return `${String(sequence).padStart(16, '0')}.log`;
 }
 
-/** The sequence of a segment file; undefined for another name. */
+/** Returns the sequence number in a segment's file name, or `undefined` for any other name. */
 export function segmentSequence(name: string): number | undefined {
   const sequence = /^\d{16}\.log$/.test(name) ? Number(name.slice(0, 16)) : 0;
   return sequence >= 1 && Number.isSafeInteger(sequence) ? sequence : undefined;

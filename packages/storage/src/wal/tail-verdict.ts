@@ -5,9 +5,9 @@
  * before. Any other damage has another cause and must not be cut off, because the data may have been acknowledged.
  */
 
-/** What is known about the first place in a log without a complete commit. */
+/** What is known about the first position in a log that has no complete commit. */
 export interface TailEvidence {
-  /** Whether this place was certainly synced: a later commit or segment was begun, or the header records it. */
+  /** Whether this position is known to have been synced, from a later commit, a later segment or the header. */
   readonly isKnownSynced: boolean;
   /** Whether there are only zeroes from here to the end of the file. */
   readonly isZeroToEnd: boolean;
@@ -15,10 +15,13 @@ export interface TailEvidence {
   readonly isExplainedByZeroes: boolean;
 }
 
-/** `end`: the log ends here. `torn`: an interrupted commit, to be removed. `rot`: damage, to be reported. */
+/**
+ * `end`: the log ends here. `torn`: an interrupted commit, which must be removed. `rot`: corruption, which must be
+ * reported.
+ */
 export type TailVerdict = 'end' | 'torn' | 'rot';
 
-/** The reasons for each case are in `FORMAT.md`. */
+/** Decides whether the tail of a log is its regular end, a torn write or corruption. `FORMAT.md` explains each case. */
 export function judgeTail(evidence: TailEvidence): TailVerdict {
   if (evidence.isKnownSynced) return 'rot';
   if (evidence.isZeroToEnd) return 'end';

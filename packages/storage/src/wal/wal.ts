@@ -30,34 +30,42 @@ import { SegmentWriter } from './segment-writer.ts';
 /** Options of {@link WriteAheadLog.open}. */
 export interface WriteAheadLogOptions {
   readonly fileSystem: FileSystem;
-  /** Created if it does not exist. Nothing else may write files there that are named like segments. */
+  /** The directory of the log, which is created if necessary. Nothing else may write files with segment names there. */
   readonly directory: string;
-  /** With `defer` alone the log never waits for room on the disk, and records its end only when it is closed. */
+  /**
+   * The clock. If it has only `defer`, the log does not wait for disk space, and records its end only when it is
+   * closed.
+   */
   readonly clock: LogClock;
   /**
-   * The size that segments grow to, 1 KiB to 1 GiB. Default 64 MiB. The first one has at most 4 MiB, so that a node
-   * starts at once, and a commit that is larger than a segment gets a larger one.
+   * The size that segments grow to, 1 KiB to 1 GiB. Default: 64 MiB. The first segment is at most 4 MiB, so that a
+   * node starts quickly. A commit that is larger than a segment gets a larger segment.
    */
   readonly segmentBytes?: number;
   /**
-   * How many segments behind the present one an idle group may keep; 1 or more, default 4. Beyond that its entries are
-   * copied forward, once half of the log is no longer needed.
+   * How many segments before the current one an idle group may retain, at least 1. Default: 4. Beyond that, its
+   * entries are copied forward once half of the log is no longer needed.
    */
   readonly pinnedSegmentsMax?: number;
-  /** Identifies the disk, at most 64 bytes of UTF-8. A log that was made under another id is refused. Default ''. */
+  /**
+   * Identifies the disk, in at most 64 bytes of UTF-8. A log that was created with a different ID is rejected.
+   * Default: `''`.
+   */
   readonly diskId?: string;
   /**
-   * Leaves the entries that are in the newest snapshot out of `recovered`. {@link WriteAheadLog.recoverHeld} returns
-   * them if that snapshot is damaged. Default false.
+   * Omits the entries that the newest snapshot covers from `recovered`. If that snapshot is damaged, read them with
+   * {@link WriteAheadLog.recoverHeld}. Default: `false`.
    */
   readonly omitSnapshotted?: boolean;
-  /** The directory has held a log, so a missing one is ERR_LOG_CORRUPT. Default false. */
+  /**
+   * Whether to reject with `ERR_LOG_CORRUPT` if the directory has no log, instead of creating one. Default: `false`.
+   */
   readonly mustExist?: boolean;
-  /** Called once when a write or a sync has failed. The log has stopped, and no `onDurable` follows. */
+  /** Called once if a write or a sync fails. The log has then stopped, and no further `onDurable` is called. */
   readonly onFailure: (error: CodedError) => void;
   /**
-   * Called each time the disk has no room for another segment; the log waits until there is some. Without this
-   * callback, and while the log is being opened, a full disk is a failure.
+   * Called each time the disk has no space for another segment. The log waits until there is space. Without this
+   * callback, or while the log is opening, a full disk is a failure.
    */
   readonly onFull?: (error: CodedError) => void;
   /** Called after each commit, with the time that its write and sync took. */
@@ -67,12 +75,15 @@ export interface WriteAheadLogOptions {
 /** The part of a clock that a log needs. */
 export type LogClock = Pick<Clock, 'defer'> & Partial<Pick<Clock, 'after' | 'nowMs'>>;
 
-/** Gives a record, or none, when a sync is about to begin. `isLast`: the log is idle or closing, so none may follow. */
+/**
+ * Returns an optional record just before a sync. `isLast` means that the log is idle or closing, so no other sync may
+ * follow.
+ */
 export type LateRecord = (isLast: boolean) => LogRecord | undefined;
 
 /** The state of a log at one moment. */
 export interface WriteAheadLogStatus {
-  /** Segment files in use. */
+  /** The number of segment files in use. */
   readonly segments: number;
   /** Bytes written and synced since the log was opened, without the zeroes of prepared segments. */
   readonly syncedBytes: number;
@@ -82,9 +93,9 @@ export interface WriteAheadLogStatus {
   readonly pendingBytes: number;
   /** Bytes of entries that were copied forward since the log was opened; not part of `syncedBytes`. */
   readonly copiedBytes: number;
-  /** The log whose entries keep the oldest segments. A snapshot of its group would free them. */
+  /** The log whose entries retain the oldest segments. A snapshot of its group would free them. */
   readonly pinnedBy: Pinning | undefined;
-  /** Why the log has stopped, if it has. */
+  /** The error that stopped the log, if it has failed. */
   readonly failure: CodedError | undefined;
 }
 
@@ -117,7 +128,28 @@ const idlePerCommit = 10;
 const atOnceInRowMax = 16;
 const resolved = Promise.resolve();
 
-/** The log of a node, for all its groups. The caller has to hold the lock of the directory. */
+/**
+ * A node's write-ahead log, which all of its groups share. Concurrent appends share one write and one sync. The
+ * caller must hold the directory lock; see {@link lockDirectory}.
+ * @example
+ * ```ts
+ * import { systemClock } from 'quorate/core';
+ * import { lockDirectory, nodeFileSystem, WriteAheadLog } from 'quorate/storage';
+ *
+ * const lock = await lockDirectory('./data');
+ * const log = await WriteAheadLog.open({
+ *   fileSystem: nodeFileSystem(),
+ *   directory: `${process.cwd()}/data/log`,
+ *   clock: systemClock,
+ *   onFailure: (error) => console.error(error),
+ * });
+ * const index = (log.recovered[0]?.entries.length ?? 0) + 1;
+ * const entry = { index, reign: 1, timeMs: Date.now(), payload: Buffer.from('hello') };
+ * log.append([{ type: 'entries', group: 0, epoch: 1, entries: [entry] }], () => console.log('durable'));
+ * await log.close();
+ * await lock.release();
+ * ```
+ */
 export class WriteAheadLog {
   #recovered: readonly RecoveredLog[];
   readonly #recoverHeld: (group: number) => Promise<readonly RecoveredLog[]>;
@@ -158,9 +190,11 @@ export class WriteAheadLog {
   #groupCommits = 0;
 
   /**
-   * Recovers the log in the directory, or begins one, and records that all of it is synced.
-   * @throws ERR_LOG_CORRUPT damage that is not a torn tail, with `details.path` and `details.position`;
-   *   ERR_FOREIGN_DATA it was made under another disk id or format; ERR_DISK_FULL, ERR_DISK_FAILED; ERR_OPTION_INVALID
+   * Recovers the log in the directory, or creates one, and records that all of it is synced.
+   * @throws CodedError `ERR_LOG_CORRUPT` for damage other than a torn tail, with `details.path` and
+   * `details.position`.
+   * @throws CodedError `ERR_FOREIGN_DATA` if the log has a different disk ID or an unsupported format.
+   * @throws CodedError `ERR_DISK_FULL`, `ERR_DISK_FAILED` or `ERR_OPTION_INVALID`.
    */
   static async open(options: WriteAheadLogOptions): Promise<WriteAheadLog> {
     const { fileSystem, directory, diskId = '', segmentBytes = segmentBytesDefault } = options;
@@ -179,7 +213,11 @@ export class WriteAheadLog {
     const recovery = await recoverLog(place);
     if (options.mustExist === true && recovery.tail === undefined) {
       const details = { path: directory, position: 0 };
-      throw new CodedError('ERR_LOG_CORRUPT', `${directory} has held a log, which is gone`, details);
+      throw new CodedError(
+        'ERR_LOG_CORRUPT',
+        `the log in ${directory} is missing, although one was created there`,
+        details,
+      );
     }
     const room = new DiskRoom(options.clock, options.onFull);
     const writer = new SegmentWriter(place, { segmentBytes, pinnedSegmentsMax }, room, recovery);
@@ -221,15 +259,15 @@ export class WriteAheadLog {
     this.#markWhenIdle();
   }
 
-  /** The content of the log when it was opened, one for each (group, epoch), sorted. */
+  /** The contents of the log when it was opened: one item per group and epoch, sorted. */
   get recovered(): readonly RecoveredLog[] {
     return this.#recovered;
   }
 
   /**
-   * The same as {@link WriteAheadLog.recovered} for one group, with all entries that the log holds. They are read from
-   * the disk, so call this before anything is appended for that group. The commits of other groups wait meanwhile.
-   * @throws ERR_LOG_CORRUPT, ERR_DISK_FAILED
+   * Like {@link WriteAheadLog.recovered} for one group, but with every entry that the log holds. The entries are read
+   * from disk, so call this before appending to the group. Commits of other groups wait until it completes.
+   * @throws CodedError `ERR_LOG_CORRUPT` or `ERR_DISK_FAILED`.
    */
   recoverHeld(group: number): Promise<readonly RecoveredLog[]> {
     // A commit may remove the segments that are being read.
@@ -242,18 +280,19 @@ export class WriteAheadLog {
   }
 
   /**
-   * Frees the recovered entries, which would otherwise stay in memory while the log is open.
-   * @param isOfNoUse chooses the groups; default: all
+   * Frees the recovered entries, which otherwise stay in memory while the log is open.
+   * @param isOfNoUse Selects the groups. Default: all.
    */
   forgetRecovered(isOfNoUse: (group: number) => boolean = () => true): void {
     this.#recovered = this.#recovered.filter(({ group }) => !isOfNoUse(group));
   }
 
   /**
-   * Appends the records in order. `onDurable` is called once they, and everything appended before, survive a power
-   * failure, in the order of the appends. It is never called if the log has failed or was closed. The records and their
-   * bytes must not change until then. After a crash there are all records of one call or none. Without records it only
-   * waits for what was appended before.
+   * Appends records in order and atomically: after a crash, either all records of a call are present or none is.
+   *
+   * `onDurable` is called when the records and all earlier ones are durable. Callbacks run in the order of the
+   * appends, and are never called if the log has failed or was closed. Do not modify the records or their bytes
+   * before the callback. With an empty array, the call only waits for earlier appends.
    */
   append(records: readonly LogRecord[], onDurable: () => void): void {
     if (this.#failure !== undefined || this.#closed !== undefined) return;
@@ -272,23 +311,23 @@ export class WriteAheadLog {
   }
 
   /**
-   * Asks `late` for a record, once, when the log syncs anyway: for a commit, to record that it is idle, or to close. The
-   * record stands behind everything that was appended until then.
+   * Calls `late` once for a record to add to the next sync, without causing a sync. That sync is for a commit, for
+   * becoming idle, or for closing. The record follows everything that was appended until then.
    */
   appendWithNextSync(late: LateRecord): void {
     this.#late.add(late);
   }
 
   /**
-   * Waits until everything appended is durable or the log has failed, records that its end is synced, so that later
-   * damage is recognised, and closes the files. It waits for a disk that hangs, but not for a full one.
+   * Waits until all appends are durable or the log has failed, and closes the files. It first records that the end is
+   * synced, so that later damage can be detected. It waits for a hung disk, but not for space on a full one.
    */
   close(): Promise<void> {
     this.#closed ??= this.#shutDown();
     return this.#closed;
   }
 
-  /** How long the commit that is being written has taken so far; 0 if there is none. */
+  /** How long the commit in progress has taken so far, or 0 if there is none. */
   get writingForMs(): number {
     return this.#inFlight === undefined ? 0 : (this.#clock.nowMs?.() ?? 0) - this.#inFlightSinceMs;
   }

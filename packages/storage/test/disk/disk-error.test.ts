@@ -26,7 +26,7 @@ test.runIf(process.platform === 'linux')(
 test.each([
   ['EMFILE', 'open', 'too many files are open in this process'],
   ['EROFS', 'create', 'the file system is read-only'],
-  ['EPERM', 'lock', 'its file system has no sockets or no symbolic links'],
+  ['EPERM', 'lock', 'its file system does not support sockets or symbolic links'],
 ])('%s at %s: %s', (errno, operation, meaning) => {
   const error = asDiskError(systemError(errno), operation, '/data');
   expect(error).toMatchObject({ code: 'ERR_DISK_FAILED', details: { errno } });

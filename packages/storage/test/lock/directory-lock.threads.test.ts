@@ -192,12 +192,12 @@ describe('a holder that does not answer', () => {
       code: 'ERR_DIRECTORY_IN_USE',
       details: { directory, isKnown: false, pid: 7, host: 'db-0' },
     });
-    expect(String(error)).toContain(`process 7 on db-0, which does not answer`);
+    expect(String(error)).toContain(`process 7 on db-0, which does not respond`);
     expect(String(error)).toContain(`remove ${directory}/lock.0.sock, or start with takeOverLock: true`);
     expect(readdirSync(directory)).toEqual(['lock.0.sock', `${onSharedDisk}.json`]);
 
     const lock = await lockDirectory(directory, { takeOverLock: true });
-    expect(lock.warning).toContain('process 7 on db-0, which did not answer');
+    expect(lock.warning).toContain('process 7 on db-0, which did not respond');
     await expect(lockDirectory(directory, { takeOverLock: true })).rejects.toMatchObject({
       details: { isKnown: true, pid: process.pid },
     });
@@ -208,7 +208,7 @@ describe('a holder that does not answer', () => {
   test('is dead where the file system is local: its machine was restarted, or lost the disk', async () => {
     leave(onLocalDisk, elsewhere);
     const lock = await lockDirectory(directory);
-    expect(lock.warning).toContain('process 7 on db-0, which ended with the machine');
+    expect(lock.warning).toContain('process 7 on db-0, whose machine or container has stopped');
     await lock.release();
   });
 

@@ -11,10 +11,16 @@ import { stateMachineSafety } from './state-machine-safety.ts';
 
 export { InvariantMemory, type NodeView } from './memory.ts';
 
-/** Checks one property. @returns how it is broken, or undefined */
+/**
+ * Checks one safety property.
+ * @returns A description of the violation, or `undefined` if the property holds.
+ */
 export type SafetyProperty = (views: readonly NodeView[], memory: InvariantMemory) => string | undefined;
 
-/** In this order: state machine safety notes what is chosen, and those after it read that. */
+/**
+ * The safety properties, in the order in which they must be checked. State machine safety records which entries are
+ * chosen, and the properties after it depend on that.
+ */
 export const safetyProperties: Readonly<Record<string, SafetyProperty>> = {
   'election safety': electionSafety,
   monotonic,
@@ -29,8 +35,9 @@ export const safetyProperties: Readonly<Record<string, SafetyProperty>> = {
 const inOrder = Object.entries(safetyProperties);
 
 /**
- * @param views every node that a step has changed and that is up
- * @returns which property is broken and how, or undefined
+ * Checks all safety properties after a step.
+ * @param views The running nodes that the step changed.
+ * @returns The violated property with a description, or `undefined` if all hold.
  */
 export function checkInvariants(views: readonly NodeView[], memory: InvariantMemory): string | undefined {
   memory.beginStep(views);

@@ -9,10 +9,10 @@ import type { NodeId } from '@quorate/core';
 import type { Entry, LogIndex, ProtocolInspection, Reign } from '../../protocol.ts';
 import { majoritySize } from '../../quorum/majority.ts';
 
-/** One node that is up. */
+/** The state of a running node, as the safety checks see it. */
 export interface NodeView extends ProtocolInspection {
   readonly node: NodeId;
-  /** Grows with every restart of the node. */
+  /** The node's incarnation, which increases with every restart. */
   readonly life: number;
   /** Highest index handed to the state machine. */
   readonly appliedIndex: number;
@@ -63,20 +63,22 @@ interface Remembered {
   readonly change: LogChange;
 }
 
-/** What earlier steps showed of a run: what is chosen, who led, what each node has promised. One for each run. */
+/** The history that the safety checks need: chosen entries, past leaders and promises. Create one for each run. */
 export class InvariantMemory {
-  /** `raft`, `multi-paxos`, or another: some properties are one protocol's own. */
+  /** The name of the protocol. Some properties are checked only for `raft` or `multi-paxos`. */
   readonly algorithm: string;
   readonly members: readonly NodeId[];
-  /** Leads the first reign without an election; all members begin with a promise to it. */
+  /** The node that leads the first term or ballot without an election. All members start with a promise to it. */
   readonly designatedLeader: NodeId | undefined;
-  /** How many nodes elect a leader, at least. Two such sets need not meet, but each meets every set that can choose. */
+  /**
+   * The size of an election quorum. Two election quorums need not intersect, but each intersects every commit quorum.
+   */
   readonly electing: number;
-  /** How many nodes choose an entry, at least. */
+  /** The size of a commit quorum. */
   readonly choosing: number;
   /**
-   * Whether a leader has the promises of a quorum, and learned from them what was chosen before it. So it is in
-   * Raft and Multi-Paxos; another protocol may appoint its leader in another way.
+   * Whether a leader collects promises from a quorum and learns the chosen entries from it, as in Raft and
+   * Multi-Paxos. Other protocols may appoint their leader differently.
    */
   readonly electsByQuorum: boolean;
 
@@ -84,11 +86,11 @@ export class InvariantMemory {
   readonly chosen = new Map<LogIndex, ChosenEntry>();
   /** The highest index in `chosen`. */
   lastChosen = 0 as LogIndex;
-  /** What this step added to `chosen`, ascending. */
+  /** The entries that the current step added to `chosen`, in ascending order. */
   chosenInStep: ChosenEntry[] = [];
-  /** Promises that are certainly durable, by node. */
+  /** The promise of each node that is known to be durable. */
   readonly promiseFloors = new Map<NodeId, { readonly reign: Reign; readonly leader: NodeId }>();
-  /** The highest reign in which a leader was seen. */
+  /** The highest term or ballot that had a leader, and that leader. */
   lastLed: { readonly reign: Reign; readonly leader: NodeId } | undefined;
 
   readonly #proposals = new Map<LogIndex, Map<Reign, NumberedProposal>>();
@@ -98,7 +100,7 @@ export class InvariantMemory {
   constructor(options: {
     readonly algorithm: string;
     readonly members: readonly NodeId[];
-    /** How many choose; undefined: a majority. */
+    /** The size of a commit quorum. Default: a majority. */
     readonly acceptQuorum?: number | undefined;
     readonly designatedLeader?: NodeId | undefined;
     /** @deprecated Use `designatedLeader`. */
@@ -119,7 +121,7 @@ export class InvariantMemory {
     return this.designatedLeader;
   }
 
-  /** Whether the node is exactly as it was seen last, in all that a checker looks at. */
+  /** Returns whether the node is unchanged since it was last seen, in every field that the checks use. */
   knows(view: NodeView): boolean {
     const last = this.#now.get(view.node);
     return (
@@ -138,7 +140,7 @@ export class InvariantMemory {
     );
   }
 
-  /** Takes in what the step has changed. Every node that has changed must be among the views. */
+  /** Records the changes of a step. `views` must include every node that changed. */
   beginStep(views: readonly NodeView[]): void {
     this.chosenInStep = [];
     for (const view of views) {
@@ -149,7 +151,7 @@ export class InvariantMemory {
     }
   }
 
-  /** All proposals ever seen at `index`, by reign. The caller adds new ones. */
+  /** Returns all proposals seen at `index`, by term or ballot. The caller adds new ones to the map. */
   proposalsAt(index: LogIndex): Map<Reign, NumberedProposal> {
     const known = this.#proposals.get(index);
     if (known !== undefined) return known;
@@ -158,7 +160,7 @@ export class InvariantMemory {
     return ofIndex;
   }
 
-  /** What the node was before the step, in the same life; undefined if it has just started. */
+  /** Returns the node's state before the step, or `undefined` if this incarnation has just started. */
   before(view: NodeView): Omit<Remembered, 'change'> | undefined {
     const before = this.#before.get(view.node);
     return before?.view.life === view.life ? before : undefined;
@@ -168,7 +170,7 @@ export class InvariantMemory {
     return (this.#now.get(view.node) as Remembered).change;
   }
 
-  /** Every node that was ever seen: as it is, or as it was when it went down. */
+  /** Returns the last known state of every node seen so far, including nodes that are down. */
   latestViews(): NodeView[] {
     return [...this.#now.values()].map(({ view }) => view);
   }

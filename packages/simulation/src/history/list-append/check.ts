@@ -11,18 +11,33 @@ import { keyHistories, lostAppend, wrongRead, wrongValue } from './key-history.t
 import { type CycleAnomaly, type Finding, type ListTransaction, quoted } from './transaction.ts';
 
 export interface ListAppendOptions {
-  /** Whether a transaction has to follow all that were acknowledged before it began; default true. */
+  /**
+   * Whether to check strict serializability: a transaction must follow all that were acknowledged before it began.
+   * Default: `true`.
+   */
   readonly realTime?: boolean;
 }
 
-/** Of several anomalies it names one. */
+/** The result of {@link checkListAppend}. If there are several anomalies, it reports one. */
 export type ListAppendVerdict =
   | { readonly serializable: true }
   | ({ readonly serializable: false } & Finding);
 
 /**
- * End the history with a read of every key: an append that is lost after the last read of its key cannot be noticed.
- * @throws CodedError `ERR_HISTORY_INVALID` if a value is appended to a key twice, or a transaction ends before it begins
+ * Checks whether a history of list-append transactions is serializable. End the history with a read of every key,
+ * because an append that is lost after the last read cannot be detected.
+ * @throws CodedError `ERR_HISTORY_INVALID` if a value is appended to a key twice, or a transaction ends before it
+ * begins.
+ * @example
+ * ```ts
+ * import { checkListAppend } from 'quorate/simulation/histories';
+ *
+ * const verdict = checkListAppend([
+ *   { operations: [{ f: 'append', key: 'x', value: 1 }], outcome: 'ok', invokedAt: 0, completedAt: 1 },
+ *   { operations: [{ f: 'read', key: 'x', value: [] }], outcome: 'ok', invokedAt: 2, completedAt: 3 },
+ * ]);
+ * console.log(verdict.serializable); // false: the read missed an acknowledged append
+ * ```
  */
 export function checkListAppend(
   history: readonly ListTransaction[],

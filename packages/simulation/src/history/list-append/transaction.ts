@@ -1,16 +1,16 @@
 /** A history of transactions over lists, and what can be wrong with it. */
 
-/** No value is appended to the same key twice. A key that is missing is read as the empty list. */
+/** An append to a list, or a read of one. Values must be unique per key. A missing key reads as an empty list. */
 export type ListOperation =
   | { readonly f: 'append'; readonly key: string; readonly value: number }
   | { readonly f: 'read'; readonly key: string; readonly value: readonly number[] };
 
 export interface ListTransaction {
-  /** In their order. Reads count only if the outcome is `ok`. */
+  /** The operations in order. Reads are checked only if the outcome is `ok`. */
   readonly operations: readonly ListOperation[];
   /** `failed`: it had no effect. `unknown`: it may take effect at any time after its invocation. */
   readonly outcome: 'ok' | 'failed' | 'unknown';
-  /** On one clock or counter for the whole history. Equal times count as concurrent. */
+  /** The start time, on a clock or counter that the whole history shares. Equal times count as concurrent. */
   readonly invokedAt: number;
   readonly completedAt: number;
 }
@@ -20,14 +20,14 @@ export type CycleAnomaly = 'G0' | 'G1c' | 'G-single' | 'G2';
 
 export type ListAnomaly =
   | CycleAnomaly
-  /** The cycle closes only with the order in real time. */
+  /** A cycle that exists only when real-time order is included. */
   | `${CycleAnomaly}-realtime`
-  /** A read of what a failed transaction appended. */
+  /** An aborted read: a read of a value that a failed transaction appended. */
   | 'G1a'
-  /** A read of only a part of what another transaction appended to a key. */
+  /** An intermediate read: a read of only some of the values that another transaction appended to a key. */
   | 'G1b'
   | 'duplicate'
-  /** A read of what nobody appended. */
+  /** A read of a value that was never appended. */
   | 'garbage'
   | 'incompatible-order'
   /** A read that contradicts the other operations of its own transaction. */
