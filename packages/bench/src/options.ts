@@ -114,7 +114,7 @@ export const count = (min: number, max: number) => (name: string, text: string) 
 export const payloadOption = () =>
   option(
     '--payload <size>',
-    `size of a value in bytes; smaller values are padded to ${textBytesMin}`,
+    `size of a value; padded to at least ${textBytesMin} bytes`,
     (name, text) => sizeBytes(name, text, { min: payloadBytesMin, max: 2 ** 20 }),
     '16',
   );

@@ -136,7 +136,7 @@ describe('quorate-bench check', () => {
     const good = registerFile;
     const { status, stdout, stderr } = run('check', file, good, '--model', 'cas-register', '--json', json);
     expect(status).toBe(2);
-    expect(stderr).toBe(`${file}: line 1: the file has no operation, so there is nothing to judge\n`);
+    expect(stderr).toBe(`${file}: line 1: the file contains no operations to check\n`);
     expect(stdout).toBe(`${good}: linearizable (2 operations, 1 key)\n`);
     const [empty] = JSON.parse(readFileSync(json, 'utf8')).files;
     expect(empty).not.toHaveProperty('linearizable');

@@ -98,7 +98,7 @@ const option = '--faults';
 const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPause];
 
 /** What `--faults` takes for a run without any. */
-const none = { name: 'none', sentence: 'injects no fault' };
+const none = { name: 'none', sentence: 'injects no fault into the cluster' };
 const names = [none, ...faults].map(({ name }) => name);
 
 /** What `--faults list` prints: the name of each, and what it does. */

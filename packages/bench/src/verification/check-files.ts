@@ -49,6 +49,6 @@ export async function* checkFiles(
 function explainLackOfMemory(error: NodeJS.ErrnoException): FileJudgement {
   if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
   return {
-    unreadable: 'Node may not use as much memory; NODE_OPTIONS=--max-old-space-size=8192 allows 8 GiB',
+    unreadable: 'it exceeds the memory limit of Node; NODE_OPTIONS=--max-old-space-size=8192 allows 8 GiB',
   };
 }

@@ -45,7 +45,7 @@ export default async function judgeFile({
         malformed: {
           unit: 'line',
           line: 1,
-          reason: 'the file has no operation, so there is nothing to judge',
+          reason: 'the file contains no operations to check',
         },
       };
     }

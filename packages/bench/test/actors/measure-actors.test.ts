@@ -53,7 +53,7 @@ test('a rate counts the operations of its rounds, without the warm-up and the as
 
 test.each([
   ['loses a tell', 'mine, tell: at least one of 5 messages was lost, duplicated or out of order'],
-  ['doubles a tell', 'mine, tell: of 5 messages'],
+  ['doubles a tell', 'mine, tell: at least one of 5 messages'],
   ['never answers', 'mine, tell: no answer within 30000 ms'],
   ['spawns nothing new', 'mine, spawn: '],
 ] as const)('a library that %s gets no figures, and is stopped', async (fault, message) => {

@@ -48,7 +48,7 @@ test('values that are smaller than the shortest text are accepted, and the help 
   // The refusal of a later option shows that these were accepted.
   for (const bytes of ['8', '9'])
     expect(await refusal('--payload', bytes, '--keys', '0')).toContain('--keys');
-  expect(runCommand().helpInformation()).toMatch(/smaller\s+values\s+are\s+padded\s+to\s+10/);
+  expect(runCommand().helpInformation()).toMatch(/padded\s+to\s+at\s+least\s+10/);
 });
 
 test('kills that nothing in memory survives are refused', async () => {

@@ -55,7 +55,7 @@ test.each([
   ['--sweep keys=1,2 --keys 3', /not both/],
   ['--sweep faults=none,list', /--sweep faults/],
   ['--sweep nodes=3,1 --faults partition', /--faults.*nodes or more/],
-  ['--sweep payload=16,1MiB --clients 1024 --limit', /--payload.*1024 outstanding/],
+  ['--sweep payload=16,1MiB --clients 1024 --limit', /--payload.*1024 operations in flight/],
   ['--sweep keys=1,2 --repeat 501', /2004 runs/],
   ['--repeat 0', /--repeat.*1 to/],
 ])('%s is refused before the first run', async (line, message) => {

@@ -81,7 +81,10 @@ export class HistoryBuilder {
   #invoke(event: HistoryEvent): void {
     const { process } = event;
     if (this.#openOperations.has(process)) {
-      this.refuse(this.#places.last, `process ${process} invokes while its last operation is open`);
+      this.refuse(
+        this.#places.last,
+        `process ${process} invokes an operation before its previous one has completed`,
+      );
     }
     this.#openOperations.set(process, { operation: this.#record(event), event });
   }
@@ -145,7 +148,7 @@ function eventViolation(event: unknown): string | undefined {
   if (key !== undefined && typeof key !== 'string') return `"key" must be text, is ${shown(key)}`;
   const rounded = [value, result].flat().find(isRounded);
   if (rounded !== undefined) {
-    return `a number beyond 2^53, here about ${rounded}, may stand for several values; write it as text`;
+    return `a number beyond 2^53, here about ${rounded}, is not exact; write it as a string`;
   }
   const kind = f as OperationKind;
   if (type === 'invoke') return inputViolation(kind, value);

@@ -79,7 +79,7 @@ class ArrayReader implements EventReader {
       addEvent(this.#builder, element, this.#count);
     }
     if (this.#elements.isClosed && this.#elements.rest.trim() !== '') {
-      this.#builder.refuse(this.#count, 'more follows behind the end of the array');
+      this.#builder.refuse(this.#count, 'unexpected text after the end of the array');
     }
     if (this.#elements.rest.length > eventCharactersMax) {
       this.#builder.refuse(this.#count + 1, 'the event is too long');
@@ -99,7 +99,7 @@ function addEvent(builder: HistoryBuilder, text: string, place: number): void {
   try {
     event = JSON.parse(text);
   } catch (cause) {
-    const what = text.includes(NO_TEXT) ? 'bytes that are no text in UTF-8' : 'not JSON';
+    const what = text.includes(NO_TEXT) ? 'invalid UTF-8' : 'not JSON';
     builder.refuse(place, `${what}; an event is an object such as ${exampleEvent}`, { cause });
   }
   builder.add(event, place);

@@ -53,7 +53,7 @@ describe('a malformed line is named with what is wrong', () => {
     ['{"process":1,"type":"invoke","f":"delete"}', 'line 2: "f" must be one of read, write, cas, append'],
     [
       '{"process":1,"type":"invoke","f":"write","value":9007199254740993}',
-      'line 2: a number beyond 2^53, here about 9007199254740992, may stand for several values; write it as text',
+      'line 2: a number beyond 2^53, here about 9007199254740992, is not exact; write it as a string',
     ],
     ['{"process":1,"type":"invoke","f":"cas","value":[1,1e999]}', 'line 2: a number beyond 2^53'],
     ['{"process":1,"type":"invoke","f":"read","key":3}', 'line 2: "key" must be text, is 3'],
@@ -78,7 +78,7 @@ describe('a malformed line is named with what is wrong', () => {
       'line 2: process 0 completes a write, but its open operation is a read',
     ],
     ['{"process":0,"type":"fail","f":"read","key":"k"}', 'line 2: process 0 completes on key "k" what it'],
-    [invokeRead, 'line 2: process 0 invokes while its last operation is open'],
+    [invokeRead, 'line 2: process 0 invokes an operation before its previous one has completed'],
     [
       '{"process":1,"type":"info","f":"read"}',
       'line 2: process 1 completes an operation that it has not invoked',

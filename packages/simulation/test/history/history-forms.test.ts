@@ -106,7 +106,7 @@ describe('a place is named as it is found in the file', () => {
     [`[${lines[0]},]`, 'event 2: not JSON'],
     [`[${lines[0]} ${lines[1]}]`, 'event 1: not JSON'],
     [`[${lines[0]},${lines[1]}`, 'event 2: the file ends before the array does'],
-    [`[${lines[0]}]\n[${lines[1]}]`, 'event 1: more follows behind the end of the array'],
+    [`[${lines[0]}]\n[${lines[1]}]`, 'event 1: unexpected text after the end of the array'],
     [`[${lines[2]}]`, 'event 1: process 0 completes an operation that it has not invoked'],
   ])('when it is refused: %s', (text, message) => {
     expect(() => parseHistory(text)).toThrow(message);
@@ -127,9 +127,7 @@ describe('a place is named as it is found in the file', () => {
       Buffer.from(text.slice(text.indexOf(lines[2] as string)), 'latin1'),
     ]);
     for (const lengths of [[2 ** 16], [7]]) {
-      await expect(parseBytes(cut(bytes, lengths))).rejects.toThrow(
-        `${place}: bytes that are no text in UTF-8`,
-      );
+      await expect(parseBytes(cut(bytes, lengths))).rejects.toThrow(`${place}: invalid UTF-8`);
     }
   });
 });

@@ -27,12 +27,15 @@ function persistsBeforePromising(trial: Trial): void {
     const before = cluster.status(leader).commitIndex;
     const sparedNode = cluster.members[spared] as NodeId;
     for (const member of othersThan(cluster, sparedNode)) cluster.holdDisk(member);
-    must(cluster.propose(leader, 'not durable').type === 'accepted', 'accepting needs no disk');
+    must(
+      cluster.propose(leader, 'not durable').type === 'accepted',
+      'a proposal is accepted without waiting for the disk',
+    );
     cluster.run(cluster.options.electionTimeoutMs[0] / 2);
     for (const member of cluster.members) {
       must(
         cluster.status(member).commitIndex === before,
-        `${member} commits nothing that one disk of three holds`,
+        `${member} does not commit an entry that is on only one of three disks`,
       );
     }
     cluster.heal();
@@ -55,7 +58,7 @@ function markIsExact(trial: Trial): void {
     cluster.propose(alone, text);
     cluster.run(1);
   }
-  must(store.unsyncedCount > 0, 'what is accepted is written');
+  must(store.unsyncedCount > 0, 'accepted entries are written to disk');
   must(cluster.committedTexts(alone).length === 0, 'nothing is committed before it is durable');
   while (store.unsyncedCount > 0) {
     cluster.syncWrites(alone, 1);
@@ -63,7 +66,7 @@ function markIsExact(trial: Trial): void {
     // As much as the mark says is committed; `SafetyChecks` checks that it is not more.
     must(
       cluster.committedTexts(alone).length === durable,
-      `with ${durable} entries durable as many are committed`,
+      `with ${durable} entries durable, exactly that many are committed`,
     );
   }
   must(cluster.committedTexts(alone).length === 3, 'all are committed once all are durable');
@@ -75,7 +78,7 @@ function markIsCumulative(trial: Trial): void {
   cluster.syncWrites(alone, cluster.node(alone).store.unsyncedCount);
   must(
     cluster.committedTexts(alone).join() === 'first,second,third',
-    'the last mark of a group commit stands for all of it',
+    'the last mark of a group commit covers all of its writes',
   );
 }
 
@@ -85,7 +88,7 @@ function crashAtEveryWrite(trial: Trial): void {
     for (let victim = 0; victim < 3; victim++) {
       let writes = 1;
       while (writes <= 16 && crashAtWrite(trial, { victim, writes, isAppointed })) writes += 1;
-      must(writes > 3, 'a node writes what it is told to keep');
+      must(writes > 3, 'a node persists the entries that it receives');
     }
   }
 }
@@ -151,7 +154,7 @@ function blackout(trial: Trial): void {
           held.every(
             (entry, at) => Buffer.compare(entry.payload, chosen[at]?.payload ?? entry.payload) === 0,
           ),
-        `${member} has again what was committed before`,
+        `${member} recovers the entries that were committed before`,
       );
     }
   }

@@ -19,7 +19,7 @@ export const encodingCases: readonly CaseDefinition[] = [
 function sampleWires(protocol: AnyProtocol, countMax: number): readonly (readonly unknown[])[] {
   const wires: (readonly unknown[])[] = [];
   watchLivelyRuns(protocol, { encoded: (wire) => wires.push(copyOfPlainData(wire) as readonly unknown[]) });
-  must(wires.length > 100, 'nodes talk');
+  must(wires.length > 100, 'nodes exchange messages');
   const stride = Math.max(1, Math.floor(wires.length / countMax));
   return wires.filter((_, at) => at % stride === 0);
 }
@@ -29,7 +29,10 @@ function roundTrip({ protocol }: Trial): void {
     must(Array.isArray(wire), 'a message is encoded as a positional array');
     const carried = decodeValue(encodeValue(wire));
     const again = protocol.encodeMessage(protocol.decodeMessage(carried));
-    must(isDeepStrictEqual(plain(again), plain(wire)), `${JSON.stringify(wire)} comes back as it was`);
+    must(
+      isDeepStrictEqual(plain(again), plain(wire)),
+      `${JSON.stringify(wire)} is unchanged by decoding and encoding`,
+    );
   }
 }
 
@@ -57,7 +60,7 @@ function isRefused(protocol: AnyProtocol, wire: unknown): boolean {
   }
   must(
     holdsSafeNumbers(message),
-    `${JSON.stringify(wire)} would be a message with numbers beyond the safe ones`,
+    `${JSON.stringify(wire)} does not decode to a message with unsafe integers`,
   );
   return false;
 }
@@ -78,7 +81,7 @@ function garbage({ protocol }: Trial): void {
     [2 ** 40],
     [null],
   ];
-  for (const wire of never) must(isRefused(protocol, wire), `${String(wire)} is no message`);
+  for (const wire of never) must(isRefused(protocol, wire), `${String(wire)} is rejected as a message`);
 }
 
 type Path = readonly number[];
@@ -132,11 +135,14 @@ const perhaps: readonly unknown[] = [
 
 function spoilt({ protocol }: Trial): void {
   for (const wire of sampleWires(protocol, 150)) {
-    must(isRefused(protocol, wire.slice(0, -1)), `${JSON.stringify(wire)} without its last field is refused`);
+    must(
+      isRefused(protocol, wire.slice(0, -1)),
+      `${JSON.stringify(wire)} without its last field is rejected`,
+    );
     isRefused(protocol, [...wire, 1]);
     for (const path of pathsOf(wire).slice(0, 60)) {
       for (const field of neverInPlaceOf(fieldAt(wire, path))) {
-        const what = `${JSON.stringify(wire)} with ${String(field)} at ${path.join('/')} is refused`;
+        const what = `${JSON.stringify(wire)} with ${String(field)} at ${path.join('/')} is rejected`;
         must(isRefused(protocol, withField(wire, path, field)), what);
       }
       for (const field of perhaps) isRefused(protocol, withField(wire, path, field));

@@ -27,12 +27,21 @@ function appointed(trial: Trial): void {
       const cluster = clusterOf(trial, nodes, { appointed: chosen });
       cluster.input(chosen, { type: 'tick' });
       must(cluster.status(chosen).role === 'leader', `${chosen} leads after one step`);
-      must(cluster.propose(chosen, 'first words').type === 'accepted', 'and takes proposals');
+      must(
+        cluster.propose(chosen, 'first words').type === 'accepted',
+        'the designated leader accepts proposals',
+      );
       const hasty = clusterOf(trial, nodes, { appointed: chosen });
-      must(hasty.propose(chosen, 'at once').type === 'accepted', 'a proposal may be its first step');
-      must(settle(hasty) === chosen, 'and the others follow it all the same');
-      must(settle(cluster) === chosen, 'the others follow it');
-      must(cluster.committedTexts(chosen).join() === 'first words', 'and what it took is committed');
+      must(
+        hasty.propose(chosen, 'at once').type === 'accepted',
+        "a proposal may be the designated leader's first step",
+      );
+      must(settle(hasty) === chosen, 'the others follow a designated leader whose first step is a proposal');
+      must(settle(cluster) === chosen, 'the others follow the designated leader');
+      must(
+        cluster.committedTexts(chosen).join() === 'first words',
+        'the proposal that the designated leader accepted is committed',
+      );
     }
   }
 }
@@ -103,7 +112,7 @@ function baseOfEpoch(trial: Trial): void {
   for (const member of [leader, follower]) {
     must(member.status().commitIndex === base, 'everything before the epoch is committed');
     const page = trial.protocol.committedFrom(member.state, base, { bytesMax: 100, entriesMax: 1 });
-    must(page === undefined, 'and forgotten');
+    must(page === undefined, 'the entries before the epoch are not in the log');
   }
   const payload = new Uint8Array([1]);
   const effects = [
@@ -113,7 +122,7 @@ function baseOfEpoch(trial: Trial): void {
   const accepted = effects.find(({ type }) => type === 'accepted');
   must(accepted?.type === 'accepted' && accepted.first > base, 'the first index lies above the base');
   const writes = effects.flatMap((effect) => (effect.type === 'persist' ? effect.entries : []));
-  must(writes[0]?.index === base + 1, 'and the log has no gap after it');
+  must(writes[0]?.index === base + 1, 'the log has no gap after the base');
   for (const effect of effects) {
     const outgoing = effect.type === 'persist' ? effect.thenSend : effect.type === 'send' ? [effect] : [];
     for (const { to, message } of outgoing) {
@@ -137,12 +146,15 @@ function announcement(trial: Trial): void {
   cluster.propose(leader, 'to be announced');
   cluster.run(0);
   const { commitIndex } = cluster.status(leader);
-  must(cluster.committedTexts(leader).length === 1, 'with no delays a proposal is committed at once');
+  must(cluster.committedTexts(leader).length === 1, 'without delays, a proposal is committed immediately');
   const effects = effectsOf(cluster, leader);
   cluster.input(leader, { type: 'announce' });
   must(effects.length > 0, 'an announcement is sent');
   cluster.run(0);
   for (const member of othersThan(cluster, leader)) {
-    must(cluster.status(member).commitIndex === commitIndex, `${member} knows without a heartbeat`);
+    must(
+      cluster.status(member).commitIndex === commitIndex,
+      `${member} learns of the commit without a heartbeat`,
+    );
   }
 }

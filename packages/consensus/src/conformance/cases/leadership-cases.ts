@@ -38,12 +38,12 @@ function oneLeader(trial: Trial): void {
       const cluster = clusterOf(trial, nodes, { seed });
       const leader = settle(cluster);
       const leaders = cluster.members.filter((member) => cluster.status(member).role === 'leader');
-      must(leaders.length === 1, `of ${nodes} one leads, not ${leaders.join(' and ')}`);
+      must(leaders.length === 1, `exactly one of ${nodes} nodes leads, not ${leaders.join(' and ')}`);
       const { reign } = cluster.status(leader);
       cluster.run(2_000);
       must(
         cluster.leader() === leader && cluster.status(leader).reign === reign,
-        'a leader without faults goes on leading',
+        'a leader keeps its leadership when there are no faults',
       );
     }
   }
@@ -70,10 +70,10 @@ function followersRefuse(trial: Trial): void {
     const outcome = cluster.propose(follower, `at ${follower}`, `at ${follower} too`);
     must(
       outcome.type === 'refused' && outcome.reason === 'not-leader',
-      'a proposal to a follower is refused as not-leader',
+      'a proposal to a follower is rejected with not-leader',
     );
-    must(cluster.status(follower).lastIndex === lastIndex, 'nothing of what is refused is appended');
-    must(cluster.readOutcome(cluster.read(follower)) === 'refused', 'a read at a follower is refused');
+    must(cluster.status(follower).lastIndex === lastIndex, 'a rejected proposal is not appended');
+    must(cluster.readOutcome(cluster.read(follower)) === 'refused', 'a read at a follower is rejected');
     const effects = effectsOf(cluster, follower);
     cluster.input(follower, { type: 'transfer', to: follower });
     must(effects.length === 0, 'a follower ignores a transfer: it has no leadership to transfer');
@@ -81,12 +81,12 @@ function followersRefuse(trial: Trial): void {
     cluster.input(follower, { type: 'announce' });
     must(
       effects.every(({ type }) => type !== 'role' && type !== 'transfer-failed'),
-      'a follower is no leader to seal or announce anything',
+      'a follower ignores requests to seal or announce',
     );
   }
-  must(cluster.leader() === leader, 'none of it disturbs the leader');
+  must(cluster.leader() === leader, 'requests to a follower do not disturb the leader');
   cluster.run(500);
-  must(cluster.committedTexts(leader).length === 0, 'nothing of what was refused is committed');
+  must(cluster.committedTexts(leader).length === 0, 'a rejected proposal is not committed');
 }
 
 function transferEnds(trial: Trial): void {
@@ -106,7 +106,7 @@ function transferEnds(trial: Trial): void {
       const outcome = cluster.propose(leader, `meanwhile ${++number}`);
       must(
         outcome.type === 'refused' && outcome.reason === 'handing-over',
-        'proposals are refused as handing-over until the transfer has ended',
+        'proposals are rejected with handing-over until the transfer has ended',
       );
       return false;
     }, 4 * cluster.options.electionTimeoutMs[1]);
@@ -125,10 +125,13 @@ function transferToNobody(trial: Trial): void {
     cluster.run(4 * cluster.options.electionTimeoutMs[1]);
     must(
       effects.filter((effect) => effect.type === 'transfer-failed' && effect.to === to).length === 1,
-      `a transfer to ${to === leader ? 'oneself' : 'a stranger'} fails, and once`,
+      `a transfer to ${to === leader ? 'the leader itself' : 'a non-member'} fails exactly once`,
     );
     must(cluster.leader() === leader, 'a leader whose transfer failed still leads');
-    must(cluster.propose(leader, `after ${to}`).type === 'accepted', 'and takes proposals again');
+    must(
+      cluster.propose(leader, `after ${to}`).type === 'accepted',
+      'a leader whose transfer failed accepts proposals again',
+    );
   }
 }
 
@@ -141,7 +144,7 @@ function transferSucceeds(trial: Trial): void {
     cluster.input(leader, { type: 'transfer', to });
     must(
       cluster.runUntil(() => cluster.leader() === to, cluster.options.electionTimeoutMs[0]),
-      'the target leads before anyone could have missed the leader',
+      'the target leads before an election timeout could elapse',
     );
     leader = settle(cluster);
     must(leader === to, 'the target keeps the lead');
@@ -172,7 +175,7 @@ function replaced(trial: Trial, nodes: number, strike: (cluster: AnyCluster, lea
     cluster.heal();
     if (!cluster.isUp(leader)) cluster.restart(leader);
     commitEverywhere(cluster, 'whole again');
-    must(runningNodes(cluster).length === nodes, 'all are there');
+    must(runningNodes(cluster).length === nodes, 'all committed entries are in the log');
   }
 }
 

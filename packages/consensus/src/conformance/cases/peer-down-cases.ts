@@ -53,7 +53,10 @@ function aloneByNotice(trial: Trial): void {
       cluster.input(alone, { type: 'peer-silent', peer });
     }
     cluster.run(50);
-    must(cluster.status(alone).role !== 'leader', 'one of three does not lead, whatever it is told');
+    must(
+      cluster.status(alone).role !== 'leader',
+      'one node of three does not lead alone, whatever notices it receives',
+    );
   }
   cluster.heal();
   commitEverywhere(cluster, 'together again');
@@ -72,7 +75,7 @@ function silence(trial: Trial): void {
     cluster.run(cluster.options.electionTimeoutMs[0]);
     return others.some((member) => cluster.status(member).role === 'leader');
   });
-  must(isReplaced, 'told of it, the others elect another');
+  must(isReplaced, 'the others elect a new leader when notified of its silence');
   cluster.restart(leader);
   commitEverywhere(cluster, 'active again');
 }

@@ -48,7 +48,7 @@ function determinism({ protocol }: Trial): void {
     for (const { input, nowMs: atMs, effects } of steps) {
       const again: Effect<unknown>[] = [];
       protocol.step(state, input, atMs, again);
-      must(isDeepStrictEqual(again, effects), `a '${input.type}' step repeated has the same effects`);
+      must(isDeepStrictEqual(again, effects), `repeating a '${input.type}' step produces the same effects`);
     }
   }
 }
@@ -75,6 +75,6 @@ function nothingChanged({ protocol }: Trial): void {
   });
   must(
     bytes.every(({ held, copy }) => Buffer.compare(held, copy) === 0),
-    'bytes stay what they were',
+    'a step does not modify byte arrays',
   );
 }

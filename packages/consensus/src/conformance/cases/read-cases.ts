@@ -100,7 +100,7 @@ function sealEndsLease(trial: Trial): void {
     const read = cluster.read(leader, { mayUseLease: true });
     must(
       typeof cluster.readOutcome(read) !== 'number',
-      'what a sealed leader answers by itself, it answers from a lease',
+      'a sealed leader answers reads without a quorum only under a lease',
     );
     cluster.heal();
     cluster.run(25);

@@ -33,17 +33,20 @@ function inOrder(trial: Trial): void {
     for (let batch = 0; batch < 30; batch++) {
       const texts = Array.from({ length: 1 + (batch % 4) }, (_, at) => `batch ${batch}, text ${at}`);
       const outcome = cluster.propose(leader, ...texts);
-      must(outcome.type === 'accepted', 'a leader without faults accepts');
-      must(outcome.first === last + 1, 'what is accepted follows on what was accepted before');
+      must(outcome.type === 'accepted', 'a leader accepts proposals when there are no faults');
+      must(outcome.first === last + 1, 'accepted proposals get consecutive indexes');
       last = outcome.last;
       proposed.push(...texts);
       cluster.run(batch % 3);
     }
     settle(cluster);
     for (const member of cluster.members) {
-      must(cluster.committedTexts(member).join() === proposed.join(), `${member} has all, in order`);
+      must(cluster.committedTexts(member).join() === proposed.join(), `${member} has all entries, in order`);
     }
-    must(cluster.node(leader).committed.at(-1)?.index === last, 'indexes are those that were told');
+    must(
+      cluster.node(leader).committed.at(-1)?.index === last,
+      'entries are committed at the indexes that were reported',
+    );
   }
 }
 
@@ -55,7 +58,7 @@ function largeEntries(trial: Trial): void {
   cluster.propose(leader, ...texts.map((text) => `${text} again`));
   settle(cluster);
   for (const member of cluster.members) {
-    must(cluster.committedTexts(member).length === texts.length * 2, `${member} has all of them`);
+    must(cluster.committedTexts(member).length === texts.length * 2, `${member} has all entries`);
   }
 }
 
@@ -66,10 +69,10 @@ function noMajority(trial: Trial): void {
   const companion = otherThan(cluster, leader);
   cluster.partition([leader, companion]);
   const outcome = cluster.propose(leader, 'of the minority');
-  must(outcome.type === 'accepted', 'a leader does not know at once that it is cut off');
+  must(outcome.type === 'accepted', 'a leader does not immediately know that it is partitioned');
   cluster.run(cluster.options.electionTimeoutMs[0] / 2);
   for (const member of [leader, companion]) {
-    must(cluster.status(member).commitIndex === before, 'two of five commit nothing');
+    must(cluster.status(member).commitIndex === before, 'two nodes of five commit nothing');
   }
   cluster.heal();
   commitEverywhere(cluster, 'of all');
@@ -88,9 +91,12 @@ function catchUp(trial: Trial): void {
   cluster.restart(late);
   must(
     cluster.runUntil(() => cluster.committedTexts(late).length === texts.length),
-    'a follower that was away gets all that it missed',
+    'a follower that was down receives every entry that it missed',
   );
-  must(cluster.committedTexts(late).join() === texts.join(), 'in the order of the others');
+  must(
+    cluster.committedTexts(late).join() === texts.join(),
+    'a follower that was down has its entries in the same order as the others',
+  );
 }
 
 function overload(trial: Trial): void {
@@ -103,18 +109,21 @@ function overload(trial: Trial): void {
     accepted += 1;
     outcome = cluster.propose(leader, `twenty bytes of text ${accepted}`);
   }
-  must(outcome.type === 'refused' && outcome.reason === 'overloaded', 'above its limit it refuses');
-  must(accepted >= 1 && accepted <= 6, 'at its limit, not far below or above');
+  must(
+    outcome.type === 'refused' && outcome.reason === 'overloaded',
+    'a leader rejects proposals above its limit',
+  );
+  must(accepted >= 1 && accepted <= 6, 'a leader starts rejecting proposals close to its limit');
   const { lastIndex } = cluster.status(leader);
   cluster.propose(leader, 'refused as well');
-  must(cluster.status(leader).lastIndex === lastIndex, 'nothing of what is refused is appended');
+  must(cluster.status(leader).lastIndex === lastIndex, 'a rejected proposal is not appended');
   cluster.heal();
   commitEverywhere(cluster, 'room again');
   const large = 'L'.repeat(300);
   settle(cluster);
   must(
     cluster.propose(cluster.leader() as NodeId, large).type === 'accepted',
-    'one batch above the limit goes when nothing else is open: it must not be refused for ever',
+    'a batch above the limit is accepted when nothing else is in flight',
   );
 }
 
@@ -148,7 +157,7 @@ function stranger(trial: Trial): void {
     }
   }
   const after = cluster.members.map((member) => JSON.stringify(cluster.status(member)));
-  must(after.join() === before.join(), 'only members have a say');
+  must(after.join() === before.join(), 'messages from non-members have no effect');
   commitEverywhere(cluster, 'undisturbed');
 }
 

@@ -71,24 +71,21 @@ function compaction(trial: Trial): void {
   const { snapshotIndex } = cluster.status(leader);
   must(snapshotIndex === committed.length - 3, 'the snapshot index is that of the compaction');
   const held = cluster.protocol.inspect(cluster.stateOf(leader)).entriesAbove(0 as LogIndex);
-  must(held.length >= 3, 'what is above the snapshot is kept');
+  must(held.length >= 3, 'entries after the snapshot are kept');
   must(
     held.every(({ index }) => index > snapshotIndex),
-    'what the snapshot holds is forgotten',
+    'entries that the snapshot covers are discarded',
   );
   cluster.crash(leader);
   cluster.run(50);
   cluster.restart(leader);
   must(
     cluster.status(leader).commitIndex >= snapshotIndex,
-    'what a snapshot holds is committed, after a restart too',
+    'entries that a snapshot covers count as committed, even after a restart',
   );
-  must(cluster.status(leader).snapshotIndex === snapshotIndex, 'the snapshot stays where it was');
+  must(cluster.status(leader).snapshotIndex === snapshotIndex, 'the snapshot index is unchanged');
   commitEverywhere(cluster, 'after the restart');
-  must(
-    cluster.committedTexts(leader).slice(0, texts.length).join() === texts.join(),
-    'nothing of it is lost',
-  );
+  must(cluster.committedTexts(leader).slice(0, texts.length).join() === texts.join(), 'no entry is lost');
 }
 
 function caughtUp({ cluster, late, texts }: Behind): void {
@@ -106,7 +103,7 @@ function install(trial: Trial): void {
   caughtUp(behind);
   must(
     effects.some(({ type }) => type === 'install'),
-    'it installed a snapshot',
+    'the lagging follower installed a snapshot',
   );
   cluster.propose(cluster.leader() ?? leader, 'on top of the snapshot');
   settle(cluster);
@@ -145,7 +142,7 @@ function oldSnapshot(trial: Trial): void {
   }
   must(
     effects.every(({ type }) => type !== 'install'),
-    'what is committed here already is not taken back for a snapshot',
+    'a snapshot does not roll back committed entries',
   );
   commitEverywhere(cluster, 'unharmed');
 }
@@ -160,7 +157,7 @@ function bystander(trial: Trial): void {
   cluster.hold = ({ to }) => to === late;
   cluster.offerSnapshot(other, late);
   cluster.run(20);
-  must(cluster.status(late).leader !== other, 'who sends a snapshot and does not lead is no leader');
+  must(cluster.status(late).leader !== other, 'a node that sends a snapshot is not mistaken for the leader');
   cluster.node(late).ticking = true;
   cluster.heal();
   caughtUp(behind);
@@ -208,7 +205,7 @@ function pages(trial: Trial): void {
     let next = (snapshotIndex + 1) as LogIndex;
     while (next <= commitIndex) {
       const page = protocol.committedFrom(state, next, limits);
-      must(page !== undefined && page.length >= 1, 'a page holds one entry at least');
+      must(page !== undefined && page.length >= 1, 'a page holds at least one entry');
       must(page.length <= limits.entriesMax, 'a page keeps to its limit of entries');
       const bytes = page.reduce((sum, { payload }) => sum + payload.byteLength, 0);
       must(page.length === 1 || bytes <= limits.bytesMax, 'a page keeps to its limit of bytes');
@@ -217,16 +214,19 @@ function pages(trial: Trial): void {
         const chosen = committed[entry.index - 1];
         must(
           chosen !== undefined && Buffer.compare(chosen.payload, entry.payload) === 0,
-          'a page holds what is committed, and nothing else',
+          'a page holds only committed entries',
         );
         next = (next + 1) as LogIndex;
       }
     }
     must(next === commitIndex + 1, 'the pages end with the last committed entry');
-    must(protocol.committedFrom(state, next, limits)?.length === 0, 'then there is nothing for now');
+    must(
+      protocol.committedFrom(state, next, limits)?.length === 0,
+      'there is no page after the last committed entry',
+    );
     must(
       protocol.committedFrom(state, snapshotIndex, limits) === undefined,
-      'of what is forgotten it says so',
+      'a request for compacted entries is reported as such',
     );
   }
 }
