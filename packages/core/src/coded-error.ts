@@ -5,34 +5,34 @@
  * class, and cross threads as plain data: {@link errorToData}, {@link errorFromData}.
  */
 
-/** All codes and what each of them guarantees. Codes may be added, and are never renamed. */
+/** All error codes, and what each guarantees. New codes may be added; existing ones are never renamed. */
 export const errorCodes = {
-  ERR_NOT_LEADER: 'this node does not lead; nothing was appended',
+  ERR_NOT_LEADER: 'this node is not the leader; nothing was appended',
   ERR_OUTCOME_UNKNOWN: 'the command may or may not take effect',
   ERR_COMMAND_FAILED: 'the state machine threw; the command was applied and that is its result',
-  ERR_OVERLOADED: 'too much is outstanding; nothing was appended',
+  ERR_OVERLOADED: 'too many calls are in flight; nothing was appended',
   ERR_NO_QUORUM: 'no quorum answered in time; nothing was appended',
-  ERR_STOPPED: 'the part that was asked has stopped',
-  ERR_ABORTED: 'the caller gave up before anything was sent',
-  ERR_SESSION_EXPIRED: 'the session is unknown or past; the command was not executed by this request',
-  ERR_LOG_CORRUPT: 'the log holds damage that a crash does not explain',
+  ERR_STOPPED: 'the cluster, node or actor has stopped',
+  ERR_ABORTED: 'the call was aborted before anything was sent',
+  ERR_SESSION_EXPIRED: 'the session is unknown or has expired; the command was not executed by this request',
+  ERR_LOG_CORRUPT: 'the log is damaged in a way that a crash cannot explain',
   ERR_DISK_FULL: 'no space is left on the disk',
-  ERR_DISK_FAILED: 'the disk refused or failed an operation; the node stops',
+  ERR_DISK_FAILED: 'a disk operation failed; the node stops',
   ERR_FOREIGN_DATA: 'the directory belongs to another cluster, node or state machine version',
   ERR_DIRECTORY_IN_USE: 'another process, or another part of this one, holds the directory',
-  ERR_FRAME_INVALID: 'bytes that arrived are not a message of ours',
-  ERR_VALUE_INVALID: 'a value holds something that cannot be encoded; nothing was sent or stored',
+  ERR_FRAME_INVALID: 'the received bytes are not a valid message',
+  ERR_VALUE_INVALID: 'a value contains something that cannot be encoded; nothing was sent or stored',
   ERR_OPTION_INVALID: 'an option has a value that is not allowed',
   ERR_EPOCH_CHANGED: 'another change of the algorithm or the members came first; this one was not made',
-  ERR_UPGRADE_PENDING: 'the upgrade of the state machine was not over in time; nothing was appended',
-  ERR_STATE_DIVERGED: 'this replica computed another state than the others',
-  ERR_THREAD_REFUSED: 'the system or the flags of the process allow no thread, or Quorate is bundled',
-  ERR_MODULE_INVALID: 'a module could not be loaded or does not export what it must',
-  ERR_HISTORY_INVALID: 'a history holds a line that is not an event, or contradicts an earlier one',
+  ERR_UPGRADE_PENDING: 'the upgrade of the state machine did not finish in time; nothing was appended',
+  ERR_STATE_DIVERGED: 'this replica computed a different state from the others',
+  ERR_THREAD_REFUSED: 'the system or the flags of the process do not allow threads, or Quorate is bundled',
+  ERR_MODULE_INVALID: 'a module could not be loaded or lacks a required export',
+  ERR_HISTORY_INVALID: 'a history contains a line that is not an event, or contradicts an earlier one',
   ERR_ASK_TIMEOUT: 'no answer came before the deadline of an ask, or of a query that waits',
   ERR_ACTOR_FAILED: 'the actor threw while it handled the message',
-  ERR_DEAD_LETTER: 'no actor lives at the address',
-  ERR_CONFLICT: 'the state is not as the call expected, such as another revision; nothing was changed',
+  ERR_DEAD_LETTER: 'there is no actor at the address',
+  ERR_CONFLICT: 'the state, such as a revision, is not as the call expected; nothing was changed',
   ERR_LEASE_EXPIRED: 'the lease or lock is no longer held; nothing was changed',
   ERR_LOCK_HELD: 'the lock was not granted in time, and the caller leaves its queue',
   ERR_COMPACTED: 'the changes after this cursor are no longer kept',
@@ -47,11 +47,16 @@ export const errorCodes = {
 /** One of {@link errorCodes}. */
 export type ErrorCode = keyof typeof errorCodes;
 
-/** Plain facts about an error; they can cross threads and be printed. */
+/** Structured data about an error. It is plain data that can be printed or sent to another thread. */
 export type ErrorDetails = Readonly<Record<string, unknown>>;
 
 /**
- * An error that an app may have to handle. Match on `code`; `details` has the facts and `cause` the underlying error.
+ * An error that an app may need to handle. Check `code`, or call {@link hasCode}. `details` holds structured data, and
+ * `cause` the underlying error.
+ * @example
+ * ```ts
+ * throw new CodedError('ERR_NOT_FOUND', `there is no user ${name}`, { name });
+ * ```
  */
 export class CodedError extends Error {
   override readonly name = 'CodedError';
@@ -65,7 +70,17 @@ export class CodedError extends Error {
   }
 }
 
-/** Whether `error` has this code, whatever its class. */
+/**
+ * Whether `error` has this code. Unlike `instanceof`, this also works across threads and copies of the package.
+ * @example
+ * ```ts
+ * try {
+ *   await greeter.ask({ greet: 'you' }, { timeoutMs: 1_000 });
+ * } catch (error) {
+ *   if (!hasCode(error, 'ERR_ASK_TIMEOUT')) throw error;
+ * }
+ * ```
+ */
 export function hasCode(error: unknown, code: ErrorCode): boolean {
   return typeof error === 'object' && error !== null && (error as { code?: unknown }).code === code;
 }
@@ -104,7 +119,7 @@ export function messageOf(thrown: unknown): string {
   }
 }
 
-/** A line of a stack that names a place in a file. Lines of Node's own modules do not. */
+/** Matches a stack line that points into a file. The lines of Node's own modules do not match. */
 const placeInFile = /^(?: {4}at (?:.*[ (])?)?((?:file:\/\/|\/|[A-Z]:\\).*:\d+)\)?$/m;
 
 /** Where an error was thrown, such as `file:///app/machine.js:14:3`; undefined without a stack. Never throws. */

@@ -35,8 +35,11 @@ export interface DeadLetter {
   /** `node/-` if no actor sent it. */
   readonly from: Address;
   /**
-   * `no-actor`: there is no such actor. `no-link`: there is no link to its node. `stopped`: it ended before it handled
-   * the message. `overloaded`: its mailbox was full. `invalid`: it does not accept such a message.
+   * - `no-actor`: there is no such actor.
+   * - `no-link`: there is no link to its node.
+   * - `stopped`: the actor ended before it handled the message.
+   * - `overloaded`: its mailbox was full.
+   * - `invalid`: it does not accept such a message.
    */
   readonly reason: 'no-actor' | 'no-link' | 'stopped' | 'overloaded' | 'invalid';
   readonly message: unknown;
@@ -49,7 +52,7 @@ export interface ActorFailure {
   readonly error: ErrorData;
 }
 
-/** Limits of one turn, after which timers and links get their time. */
+/** The limits of one turn, after which timers and links get to run. */
 export interface NodeLimits {
   /** Messages handled in one turn; default 1,024. */
   readonly messagesPerTurn?: number;
@@ -70,7 +73,7 @@ export interface NodeRuntimeOptions {
   readonly limits?: NodeLimits;
 }
 
-/** The state of a node at one moment, for people and tests. Counters start with the present incarnation. */
+/** A snapshot of a node's state, for debugging and tests. The counters start at zero in each incarnation. */
 export interface NodeInspection {
   readonly node: NodeId;
   readonly actors: readonly {
@@ -87,7 +90,7 @@ export interface NodeInspection {
   readonly framesInvalid: number;
 }
 
-/** Messages between two looks at the clock, because a look costs as much as a small message. */
+/** How many messages are handled between two reads of the clock. A read costs as much as a small message. */
 const messagesPerLook = 64;
 
 /** One node: its actors, their turns, and its links. {@link ActorSystem} has one in each thread. */
@@ -123,7 +126,7 @@ export class NodeRuntime implements Courier, CellHost {
       onPosted: () => this.#turnSoon(),
       onFrameInvalid: (peer, error) => {
         this.#framesInvalid++;
-        this.log.warn(`frame of ${peer} refused`, { error: errorToData(error) });
+        this.log.warn(`rejected an invalid frame from ${peer}`, { error: errorToData(error) });
         callApart(options.onFrameInvalid, peer, error);
       },
     });
@@ -248,7 +251,7 @@ export class NodeRuntime implements Courier, CellHost {
       if (to.node === this.node) {
         this.#deliver(to.name, { fromNode: this.node, fromName: from, ask, message });
       } else if (!this.#router.post(to.node, [kinds.ask, to.name, from, ask, message])) {
-        throw new CodedError('ERR_DEAD_LETTER', `${address}: no link leads to its node`, { address });
+        throw new CodedError('ERR_DEAD_LETTER', `${address}: there is no link to its node`, { address });
       }
     });
   }
@@ -381,7 +384,7 @@ export class NodeRuntime implements Courier, CellHost {
     if (this.#ready.length > 0) this.#turnSoon();
   }
 
-  /** Lets one cell handle some messages, so few that the others need not wait long. Returns how many. */
+  /** Lets one cell handle a few messages, so that the other cells do not wait long. Returns how many it handled. */
   #workOn(cell: Cell, atMost: number): number {
     const share = Math.min(atMost, messagesPerLook);
     let done = 0;
@@ -449,7 +452,7 @@ export class NodeRuntime implements Courier, CellHost {
   #overflow(cell: Cell, letter: Letter): void {
     const { capacity, overflow } = cell.mailbox;
     if (letter.ask !== 0) {
-      const line = `${addressOf(this.node, cell.name)}: its mailbox holds ${capacity} messages`;
+      const line = `${addressOf(this.node, cell.name)}: its mailbox is full (${capacity} messages)`;
       this.refuse(letter, cell.name, errorToData(new CodedError('ERR_OVERLOADED', line, { capacity })));
       return;
     }
@@ -478,7 +481,7 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   #nobodyAt(address: Address): CodedError {
-    return new CodedError('ERR_DEAD_LETTER', `nobody lives at ${address}`, { address });
+    return new CodedError('ERR_DEAD_LETTER', `there is no actor at ${address}`, { address });
   }
 
   #bury(letter: Omit<DeadLetter, 'to' | 'from'> & { to: Party; fromNode: NodeId; fromName: string }): void {
