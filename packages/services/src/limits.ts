@@ -1,15 +1,22 @@
-/** The limits of the services, and the checks that refuse an argument before anything is sent. */
-import { type CodedError, encodableText, optionInvalid } from '@quorate/core';
+/** The limits of the services, and the checks that reject an argument before anything is sent. */
+import { CodedError, encodableText, optionInvalid } from '@quorate/core';
 
 /** Of a key, a path or the name of a lock, in UTF-8. */
 export const nameBytesMax = 1_024;
 
-/** The error for an argument of any type and size. */
-export function invalid(what: string, value: unknown, allowed: string): CodedError {
-  if (typeof value === 'string' && value.length > 60)
-    return optionInvalid(what, `${value.slice(0, 60)}…`, allowed);
+/**
+ * The error for an invalid argument of any type and size.
+ * @param problem Starts the message in place of the argument, for cases in which its value is not what is wrong.
+ */
+export function invalid(what: string, value: unknown, allowed: string, problem?: string): CodedError {
   const isObject = typeof value === 'function' || (typeof value === 'object' && value !== null);
-  return optionInvalid(what, isObject ? Object.prototype.toString.call(value) : value, allowed);
+  const tag = isObject ? Object.prototype.toString.call(value) : undefined;
+  const isLong = typeof value === 'string' && value.length > 60;
+  const error = optionInvalid(what, tag ?? (isLong ? `${value.slice(0, 60)}…` : value), allowed);
+  const cause = problem ?? (tag && `option ${what}: this ${tag.slice('[object '.length, -1)} is not allowed`);
+  return cause === undefined
+    ? error
+    : new CodedError(error.code, `${cause}; allowed: ${allowed}`, error.details);
 }
 
 /** @param bytesMin 0 for a prefix @throws CodedError ERR_OPTION_INVALID */
@@ -20,7 +27,7 @@ export function checkName(what: string, name: unknown, bytesMin = 1): asserts na
     throw invalid(what, name, 'well-formed text that does not begin with a byte order mark');
 }
 
-/** Whether the text has at most so many bytes of UTF-8. */
+/** Whether the text has at most `bytesMax` bytes of UTF-8. */
 export function fitsIn(text: string, bytesMax: number): boolean {
   return 3 * text.length <= bytesMax || (text.length <= bytesMax && Buffer.byteLength(text) <= bytesMax);
 }

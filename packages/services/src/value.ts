@@ -57,7 +57,7 @@ function encoded(value: unknown, bytesMax = Number.POSITIVE_INFINITY): Uint8Arra
     if (isTooLarge(cause)) refuseSize(`at least ${cause.details.bytes}`, bytesMax);
     throw new CodedError(
       'ERR_OPTION_INVALID',
-      `no MessagePack value: ${messageOf(cause)}`,
+      `the value cannot be encoded as MessagePack: ${messageOf(cause)}`,
       { option: 'value' },
       { cause },
     );
@@ -66,8 +66,12 @@ function encoded(value: unknown, bytesMax = Number.POSITIVE_INFINITY): Uint8Arra
 
 function refuseSize(bytes: string, bytesMax: number): never {
   const allowed = `at most ${bytesMax} bytes`;
-  throw new CodedError('ERR_OPTION_INVALID', `the value has ${bytes} bytes; allowed: ${allowed}`, {
-    option: 'value',
-    allowed,
-  });
+  throw new CodedError(
+    'ERR_OPTION_INVALID',
+    `the value is too large: it has ${bytes} bytes; allowed: ${allowed}`,
+    {
+      option: 'value',
+      allowed,
+    },
+  );
 }

@@ -93,7 +93,7 @@ export class AntiEntropy {
         .catch((error) => {
           if (hasCode(error, 'ERR_ASK_TIMEOUT')) this.#silent.add(peer);
           if (!isUnanswered(error))
-            this.#context.log.error(`cannot pull from ${peer}`, { error: messageOf(error) });
+            this.#context.log.error(`could not pull keys from node ${peer}`, { error: messageOf(error) });
         })
         .finally(() => this.#pulling.delete(peer));
     }

@@ -104,11 +104,12 @@ export class AvailableKv implements AsyncDisposable {
    */
   static async open(cluster: ActorSource, options: CallOptions = {}): Promise<AvailableKv> {
     using call = openingCall(cluster, options, allowed.plain);
-    if (typeof cluster.spawn !== 'function') throw invalid('cluster', cluster, 'one that has `spawn`');
+    if (typeof cluster.spawn !== 'function')
+      throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
     call.lateError = () =>
       new CodedError(
         'ERR_ASK_TIMEOUT',
-        'no node started the store in time, or its restored keys are still being loaded',
+        'timed out opening AvailableKv: no node started the store, or restored keys are still being loaded',
         {},
       );
     const actors = await call.step((step) => spawnStore(cluster, step));
@@ -253,7 +254,7 @@ export class AvailableKv implements AsyncDisposable {
       if (!isSent) throw cause;
       throw new CodedError(
         'ERR_OUTCOME_UNKNOWN',
-        `the write was sent: ${messageOf(cause)}`,
+        `the write was sent and may have been applied: ${messageOf(cause)}`,
         { key },
         { cause },
       );

@@ -38,7 +38,7 @@ async function gather(nodes: Nodes, names: readonly string[], saving: MemorySavi
     if (!(await nodes.withStore(node, status, (source) => transfer(source, local(store)))))
       throw new CodedError(
         'ERR_CONFLICT',
-        `${node} has failed while the keys of AvailableKv were copied`,
+        `${node} failed while the keys of AvailableKv were being copied`,
         {},
       );
   for (const node of names) if (!answering.has(node)) saving.onMissing(node);
@@ -62,9 +62,13 @@ async function answeringOf(nodes: Nodes, names: readonly string[]): ReturnType<N
 }
 
 function noAnswer(nodes: readonly string[]): CodedError {
-  return new CodedError('ERR_ASK_TIMEOUT', `AvailableKv got no answer in time from ${nodes.join(', ')}`, {
-    nodes,
-  });
+  return new CodedError(
+    'ERR_ASK_TIMEOUT',
+    `AvailableKv timed out waiting for a response from ${nodes.join(', ')}`,
+    {
+      nodes,
+    },
+  );
 }
 
 function* encodeValues(store: Store): Generator<Uint8Array> {
@@ -91,7 +95,7 @@ async function decodeValues(saved: AsyncIterable<Uint8Array>): Promise<Store> {
   let rest: Buffer | undefined;
   for await (const chunk of saved) {
     if (rest === undefined && chunk[0] !== format) {
-      const line = `the keys of AvailableKv were saved in format ${chunk[0]}, this build reads ${format}`;
+      const line = `the keys of AvailableKv were saved in format ${chunk[0]}, but this version reads only format ${format}`;
       throw new CodedError('ERR_FOREIGN_DATA', line, { found: chunk[0], expected: format });
     }
     rest = Buffer.concat(rest === undefined ? [chunk.subarray(1)] : [rest, chunk]);
@@ -103,5 +107,5 @@ async function decodeValues(saved: AsyncIterable<Uint8Array>): Promise<Store> {
     }
   }
   if (rest?.length === 0) return store;
-  throw new CodedError('ERR_FRAME_INVALID', 'the saved keys of AvailableKv end in the middle', {});
+  throw new CodedError('ERR_FRAME_INVALID', 'the saved keys of AvailableKv are truncated', {});
 }

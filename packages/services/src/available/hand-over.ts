@@ -105,7 +105,7 @@ class Relay {
     if (silent.length > 0 && ![...sources, ...targets].some(([, { isFilled }]) => isFilled))
       return `no answer from ${silent.sort().join(', ')}, and no other node has received the older keys since it started`;
     const stuck = await this.#copy(sources, targets);
-    if (stuck.length > 0) return `no remaining member has taken the keys of ${stuck.join(', ')}`;
+    if (stuck.length > 0) return `no remaining member has accepted the keys of ${stuck.join(', ')}`;
     const answering = [...sources, ...targets].map(([node]) => node);
     for (const node of silent) {
       if (!(await this.#isPulledBy(answering, node)))

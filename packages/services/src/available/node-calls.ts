@@ -39,7 +39,9 @@ export class NodeCalls {
     if (node !== undefined && !this.nodes.includes(node)) throw invalid('node', node, this.nodes.join(', '));
     call.lateError = () => {
       const nodes = node === undefined ? this.nodes : [node];
-      return new CodedError('ERR_ASK_TIMEOUT', `no answer in time from ${nodes.join(', ')}`, { nodes });
+      return new CodedError('ERR_ASK_TIMEOUT', `timed out waiting for a response from ${nodes.join(', ')}`, {
+        nodes,
+      });
     };
     const queue = this.#queues.get(node) ?? new CallQueue();
     this.#queues.set(node, queue);

@@ -34,7 +34,7 @@ export class Nodes {
   async ask<T>(node: string, request: Request, answer: Schema<T>, timeoutMs = patienceMs): Promise<T> {
     using call = new Call(this.#clock, { timeoutMs }).endsWith(this.#signal);
     call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', `no answer in time from ${node}`, { nodes: [node] });
+      new CodedError('ERR_ASK_TIMEOUT', `timed out waiting for a response from ${node}`, { nodes: [node] });
     // Wrapped, because an answer that is undefined would count as none.
     const [answered] = await this.#calls.ask(
       call,

@@ -12,8 +12,8 @@ export async function untilAllHavePulled(calls: NodeCalls, call: Call, clock: Cl
   const silent = new Set(calls.nodes);
   call.lateError = () => {
     const nodes = [...(silent.size > 0 ? silent : behind)];
-    const why = silent.size > 0 ? 'no answer in time from' : 'not all other nodes were reached in time by';
-    return new CodedError('ERR_ASK_TIMEOUT', `${why} ${nodes.join(', ')}`, { nodes });
+    const why = silent.size > 0 ? 'did not respond' : 'could not reach every other node';
+    return new CodedError('ERR_ASK_TIMEOUT', `sync timed out: ${nodes.join(', ')} ${why}`, { nodes });
   };
 
   async function untilPulled(node: string): Promise<void> {

@@ -24,7 +24,7 @@ export function parseVersion(key: string, version: unknown): VersionVector {
       if (!hasCode(error, 'ERR_FRAME_INVALID')) throw error;
     }
   }
-  throw invalid('version', version, 'the version that a get of this key gave');
+  throw invalid('version', version, 'a version that get() returned for this key');
 }
 
 function checksumOf(key: string, vector: string): string {

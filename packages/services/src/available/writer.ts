@@ -103,7 +103,7 @@ function requireRoom({ key, replaced, bytes }: PlannedPut, [, siblings]: KeyStat
   if (siblings.length < siblingsMax && bytesOf(siblings) + bytes <= siblingBytesMax) return;
   throw new CodedError(
     'ERR_CONFLICT',
-    `the key has ${siblings.length} values of ${bytesOf(siblings)} bytes; allowed: ${siblingsMax} values of ${siblingBytesMax} bytes. Get it, and put with its version`,
+    `the key has ${siblings.length} values of ${bytesOf(siblings)} bytes; allowed: ${siblingsMax} values of ${siblingBytesMax} bytes. Call get(), merge the values, and pass its version to put()`,
     { key, values: siblings.length },
   );
 }

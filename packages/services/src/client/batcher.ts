@@ -63,7 +63,7 @@ export class Batcher<Item, Field = unknown> {
   add(item: Item, receiver: Receiver<unknown>, deadlineMs: number, signal?: AbortSignal): void {
     const { outstandingMax } = this.#parts;
     if (this.#outstanding >= outstandingMax) {
-      const line = `${outstandingMax} calls are outstanding`;
+      const line = `too many calls are in flight (the limit is ${outstandingMax}); await some before making more`;
       return receiver.reject(new CodedError('ERR_OVERLOADED', line, { outstandingMax }));
     }
     const open = this.#open;

@@ -38,13 +38,12 @@ export function conditionsOf({ ifRevision, lease, lock }: ConditionOptions): Con
     conditions.ifRevision = ifRevision;
   }
   if (lease !== undefined) {
-    if (lease?.id === undefined) throw invalid('lease', lease, 'what `await kv.lease()` gives');
+    if (lease?.id === undefined) throw invalid('lease', lease, 'the result of `await kv.lease()`');
     checkWhole('lease.id', lease.id, 1);
     conditions.lease = lease.id;
   }
   if (lock !== undefined) {
-    if (lock?.token === undefined)
-      throw invalid('lock', lock, 'a lock that was acquired, or its { name, token }');
+    if (lock?.token === undefined) throw invalid('lock', lock, 'an acquired lock, or its { name, token }');
     checkName('lock.name', lock.name);
     checkWhole('lock.token', lock.token, 1);
     conditions.lock = [lock.name, lock.token];

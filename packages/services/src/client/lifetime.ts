@@ -10,7 +10,7 @@ import type { ServiceGroup } from './service-group.ts';
 export function openingCall(cluster: GroupSource, options: CallOptions, names: readonly string[]): Call {
   const timeoutMs = timeoutMsOf(options, names);
   if (typeof cluster?.openGroup !== 'function')
-    throw invalid('cluster', cluster, 'what `await Cluster.start()` gives');
+    throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
   return new Call(cluster.clock, { ...options, timeoutMs }).endsWith(cluster.stopped);
 }
 

@@ -49,7 +49,12 @@ export async function runAttempt(
       const former = puts.get(key);
       const bytes = putBytes + bytesOf(stored) + (former === undefined ? bytesOf(key) : -bytesOf(former));
       if (bytes > putBytesMax || (former === undefined && puts.size === putsMax))
-        throw invalid('key', key, `at most ${putsMax} keys and ${putBytesMax} bytes in the puts of a task`);
+        throw invalid(
+          'key',
+          key,
+          `at most ${putsMax} keys and ${putBytesMax} bytes`,
+          'the task has put too much data',
+        );
       puts.set(key, stored);
       putBytes = bytes;
     },

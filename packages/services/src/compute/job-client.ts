@@ -32,7 +32,8 @@ export class JobClient {
     this.#number = this.#proposeApart([commandKind.openJob, terms, inputs]);
     this.#number.then(
       () => {
-        call.lateError = () => new CodedError('ERR_ASK_TIMEOUT', `${terms.module} has not ended in time`, {});
+        call.lateError = () =>
+          new CodedError('ERR_ASK_TIMEOUT', `timed out waiting for the task ${terms.module} to finish`, {});
       },
       () => undefined,
     );
@@ -106,7 +107,8 @@ export class JobClient {
       const { key, lease } = this.#terms;
       if (lease === 0)
         throw new CodedError('ERR_ABORTED', `another caller has cancelled the job with ${key}`, {});
-      const line = 'the job was cancelled, because the cluster has not heard of this process for too long';
+      const line =
+        'the job was cancelled because this process stalled or was unreachable until its lease expired';
       throw new CodedError('ERR_LEASE_EXPIRED', line, { lease });
     }
   }

@@ -107,7 +107,7 @@ export class Jobs implements AsyncDisposable {
   static async open(cluster: ActorSource, options: JobsOptions = {}): Promise<Jobs> {
     using call = openingCall(cluster, options, allowed.open);
     if (typeof cluster.spawn !== 'function')
-      throw invalid('cluster', cluster, 'what `await Cluster.start()` gives');
+      throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
     const argument = await settingsOf(cluster, options, call);
     const root = await openRoot(cluster, call);
     await suspendEarlierJobs(root, call);

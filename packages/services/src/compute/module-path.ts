@@ -17,11 +17,11 @@ const root = new URL(
 /** @throws CodedError ERR_OPTION_INVALID */
 export function modulePathOf(task: unknown): string {
   if (!(task instanceof URL) || task.protocol !== 'file:' || task.host !== root.host)
-    throw invalid('task', task, "the URL of a file, as from new URL('./task.js', import.meta.url)");
+    throw invalid('task', task, "a file URL, such as new URL('./task.js', import.meta.url)");
   const path = posix.relative(root.pathname, task.pathname) + task.search;
   // Each assignment carries it, and the size of a batch does not count it.
   if (fitsIn(path, nameBytesMax)) return path;
-  throw invalid('task', path, `a URL with at most ${nameBytesMax} bytes after the root of the app`);
+  throw invalid('task', path, `a URL whose path from the app root is at most ${nameBytesMax} bytes long`);
 }
 
 export function moduleUrlOf(path: string): string {

@@ -77,5 +77,5 @@ export function defineTask<In, Out>(
 export function asTask(exported: unknown, module: string): TaskDefinition {
   const definition = exported as TaskDefinition | undefined;
   if (definition?.[definitionMark] === true) return definition;
-  throw moduleInvalid(module, 'has no default export made by defineTask');
+  throw moduleInvalid(module, 'has no default export created by defineTask()');
 }

@@ -88,7 +88,7 @@ export class ThreadPool implements TaskRunner {
     });
     pool.on('message', (message: ThreadMessage | undefined) => this.#receive(message));
     pool.on('error', (error: unknown) => {
-      this.#context.log.warn('a thread for tasks has failed outside of a task', {
+      this.#context.log.warn('a task thread failed while it was not running a task', {
         error: messageOf(error),
       });
       // Piscina would keep the attempts that wait for a thread which could not start.

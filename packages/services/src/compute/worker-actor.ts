@@ -33,7 +33,8 @@ export function defineWorkerActor(
           worker = new Worker(root, runnerOf(context, settings), settings, call.signal);
           await worker.work();
         } catch (error) {
-          if (!call.signal.aborted) log.warn('the worker begins anew', { error: messageOf(error) });
+          if (!call.signal.aborted)
+            log.warn('restarting the job worker after an error', { error: messageOf(error) });
           await pause(clock, retryAfterMs, call.signal);
         }
       }

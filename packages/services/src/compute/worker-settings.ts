@@ -46,7 +46,11 @@ export async function settingsOf(
   decided.set(cluster, settings);
   for (const option of ['concurrency', 'ttlMs', 'heapMiB'] as const) {
     if (wanted[option] !== undefined && wanted[option] !== settings[option])
-      throw invalid(option, wanted[option], `${settings[option]}, as at the first Jobs.open of this cluster`);
+      throw invalid(
+        option,
+        wanted[option],
+        `${settings[option]}, which the first Jobs.open() of this cluster set`,
+      );
   }
   return settings;
 }

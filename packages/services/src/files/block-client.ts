@@ -212,8 +212,12 @@ function timeoutMsOf(attempt: number): number {
 
 function lost(block: string, failures: ReadonlyMap<string, unknown>): CodedError {
   const silent = [...failures].map(([node, error]) => `; ${node} did not answer: ${messageOf(error)}`);
-  return new CodedError('ERR_DATA_LOST', `no node gave an intact copy of block ${block}${silent.join('')}`, {
-    block,
-    unreachable: [...failures.keys()],
-  });
+  return new CodedError(
+    'ERR_DATA_LOST',
+    `no node returned an intact copy of block ${block}${silent.join('')}`,
+    {
+      block,
+      unreachable: [...failures.keys()],
+    },
+  );
 }

@@ -54,7 +54,8 @@ export function namedPaths(paths: readonly string[]): string {
 /** A sentence for `health()`, or null if no block lacks a copy. */
 export function problemOf(lacking: readonly LackingBlock[]): string | null {
   if (lacking.length === 0) return null;
-  const counted = lacking.length === 1 ? '1 block of a file lacks' : `${lacking.length} blocks of files lack`;
+  const counted =
+    lacking.length === 1 ? '1 file block is missing' : `${lacking.length} file blocks are missing`;
   const gone = new Set(lacking.flatMap(({ copies, paths }) => (copies === 0 ? paths : [])));
-  return `${counted} copies${gone.size === 0 ? '' : `; no member that answers has all of ${namedPaths([...gone])}`}`;
+  return `${counted} copies${gone.size === 0 ? '' : `; these files cannot be read from the reachable members: ${namedPaths([...gone])}`}`;
 }

@@ -48,7 +48,7 @@ export class Download implements AsyncDisposable {
     this.#path = path;
     this.#call = call;
     call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', 'the file was not read to its end in time', { path });
+      new CodedError('ERR_ASK_TIMEOUT', 'timed out before the whole file was read', { path });
   }
 
   /**
@@ -166,7 +166,7 @@ export class Download implements AsyncDisposable {
   }
 }
 
-const downloadEnded = new CodedError('ERR_ABORTED', 'the read was given up', {});
+const downloadEnded = new CodedError('ERR_ABORTED', 'the read was abandoned', {});
 
 function piecesOf(
   blocks: readonly Block[],

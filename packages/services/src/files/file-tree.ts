@@ -121,7 +121,7 @@ export class FileTree {
   async rename(from: string, to: string, call: Call): Promise<void> {
     if (from === to) return void (await this.stat(from, call));
     if (from === rootPath || to.startsWith(`${from}/`))
-      throw invalid('to', to, `a path that is not below ${from}`);
+      throw invalid('to', to, `a path that is not inside ${from}`);
     for (;;) {
       const file = await this.#row(from, call);
       const { rows, reads } = file === null ? await this.#directory(from, call) : readOf([file]);
@@ -174,6 +174,7 @@ export class FileTree {
           'from',
           path,
           `a directory of at most ${renamedFilesMax} files and ${renamedBytesMax} bytes of manifests`,
+          `the directory ${JSON.stringify(path)} is too large to rename`,
         );
     }
     if (rows.length === 0) throw notFound(path);

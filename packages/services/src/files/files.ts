@@ -243,7 +243,12 @@ export class Files implements AsyncDisposable {
     await using download = new Download(this.#parts, path, this.#lifetime.call(options));
     const size = await download.open({});
     if (size > readFileBytesMax)
-      throw invalid('path', path, 'a file of less than 2 GiB; `createReadStream` reads any');
+      throw invalid(
+        'path',
+        path,
+        'a file smaller than 2 GiB; use createReadStream() for larger ones',
+        `${JSON.stringify(path)} is too large for readFile()`,
+      );
     const whole = Buffer.alloc(size);
     let at = 0;
     for (let bytes = await download.next(); bytes !== undefined; bytes = await download.next()) {

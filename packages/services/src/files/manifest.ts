@@ -50,10 +50,14 @@ export async function blockNameOf(bytes: Uint8Array, clock: Clock): Promise<stri
 export function checkBlockCount(count: number): void {
   if (count <= blocksMax) return;
   const allowed = `at most ${blocksMax} blocks`;
-  throw new CodedError('ERR_OPTION_INVALID', `the file is too large; allowed: ${allowed}. Raise blockBytes`, {
-    option: 'data',
-    allowed,
-  });
+  throw new CodedError(
+    'ERR_OPTION_INVALID',
+    `the file is too large; allowed: ${allowed}. Increase blockBytes`,
+    {
+      option: 'data',
+      allowed,
+    },
+  );
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

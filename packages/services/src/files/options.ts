@@ -117,7 +117,7 @@ export function optionsOf<Options extends ReadFileOptions>(
 export function encodingOf({ encoding }: ReadFileOptions): BufferEncoding | undefined {
   if (encoding === undefined || encoding === null) return undefined;
   if (Buffer.isEncoding(encoding)) return encoding;
-  throw invalid('encoding', encoding, 'an encoding of Buffer, such as utf8');
+  throw invalid('encoding', encoding, 'a Buffer encoding, such as utf8');
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

@@ -139,7 +139,7 @@ function uploadTransfer(upload: Upload, call: Call, limits: IdleLimits): Transfe
 
 function sourceDestroyed(): CodedError {
   const line =
-    'the stream that was piped into the upload was destroyed before its end, and the file is unchanged';
+    'the stream that was piped into the upload was destroyed before it ended, and the file is unchanged';
   return new CodedError('ERR_ABORTED', line, {});
 }
 

@@ -38,7 +38,7 @@ export class Upload implements Disposable {
     this.#hold = new UploadHold(parts, call);
     this.#blocks = new StoredBlocks(parts, call);
     call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', 'the file was not written in time, and is as it was', {});
+      new CodedError('ERR_ASK_TIMEOUT', 'the write timed out, and the file is unchanged', {});
   }
 
   /** Resolves when the bytes are copied and there is room for more. */
@@ -180,4 +180,4 @@ function isOtherRevision(error: unknown): boolean {
   );
 }
 
-const uploadEnded = new CodedError('ERR_ABORTED', 'the upload was given up', {});
+const uploadEnded = new CodedError('ERR_ABORTED', 'the upload was abandoned', {});

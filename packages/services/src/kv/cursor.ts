@@ -13,7 +13,7 @@ const numbers = String.raw`\d{1,16}(?:-\d{1,16}){0,255}`;
 const cursorPattern = new RegExp(String.raw`^(${numbers})(?:\.(${numbers})\.([\w-]{1,1400}))?$`);
 
 export function refuseCursor(text: unknown): never {
-  throw invalid('from', text, 'the cursor of a change in this store, under the same prefix');
+  throw invalid('from', text, 'the cursor of a change from a watch of the same prefix in this store');
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

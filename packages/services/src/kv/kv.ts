@@ -417,11 +417,17 @@ export class Kv implements AsyncDisposable {
       throw invalid(
         'lock',
         lock.name,
-        'a lock of `Locks`: in a sharded store the names are in another group',
+        'a lock from Locks',
+        'in a sharded store, a lock from Names cannot guard a key',
       );
     // By tag and not by shard, or it would work for some keys by chance.
     if (key !== undefined && this.#shards.count > 1 && hashedPartOf(lock.name) !== hashedPartOf(key))
-      throw invalid('lock', lock.name, 'a lock with the same {tag} as the key; `transact` takes any lock');
+      throw invalid(
+        'lock',
+        lock.name,
+        'a lock with the same {tag} as the key, or any lock in transact()',
+        `in a sharded store, the lock ${JSON.stringify(lock.name)} cannot guard the key ${JSON.stringify(key)}`,
+      );
     return conditions;
   }
 
@@ -434,7 +440,7 @@ export class Kv implements AsyncDisposable {
       });
     for await (const { rows } of mergedPages(this.#shards.under(prefix), ask)) {
       call.lateError = () =>
-        new CodedError('ERR_ASK_TIMEOUT', 'the list was not read to its end in time', {});
+        new CodedError('ERR_ASK_TIMEOUT', 'timed out before the whole list was read', {});
       for (const row of rows) {
         call.throwIfAborted();
         yield entryOf(row);

@@ -61,7 +61,7 @@ export class LeaseKeeper {
       // One that had to wait for a leader would be given up before its first renewal.
       if (tookMs < ttlMs / 3) return new LeaseKeeper(group, terms, { id, sentAtMs });
       if (grants < slowGrantsMax) continue;
-      const line = `a lease of ${ttlMs} ms cannot be kept while a command takes ${tookMs} ms: raise ttlMs`;
+      const line = `a lease of ${ttlMs} ms cannot be renewed in time when a command takes ${tookMs} ms; increase ttlMs`;
       throw new CodedError('ERR_LEASE_EXPIRED', line, { ttlMs, tookMs });
     }
   }

@@ -33,7 +33,7 @@ export class Fence {
     checkWhole('token', token, 1);
     const highest = this.#highest.get(name) ?? 0;
     if (token < highest) {
-      const line = `token ${token} of the lock ${JSON.stringify(name)} is older than ${highest}, which was seen`;
+      const line = `token ${token} of the lock ${JSON.stringify(name)} is older than token ${highest}, which the fence has already seen`;
       throw new CodedError('ERR_LEASE_EXPIRED', line, { name, token, highest });
     }
     this.#highest.set(name, token);

@@ -99,7 +99,7 @@ export class HeldLock implements Lock {
 function releaseUnanswered(): CodedError {
   return new CodedError(
     'ERR_OUTCOME_UNKNOWN',
-    'no answer in time; the release goes on in the background',
+    'timed out waiting for the release, which continues in the background',
     {},
   );
 }

@@ -122,7 +122,7 @@ function notGranted({ name, mode, count }: LockWish): CodedError {
   const shown = JSON.stringify(name);
   const line =
     mode === 'barrier'
-      ? `fewer than ${count} parties came to the barrier ${shown} in time`
-      : `the lock ${shown} was not granted in time`;
+      ? `timed out waiting for ${count} parties to reach the barrier ${shown}`
+      : `timed out waiting for the lock ${shown}`;
   return new CodedError('ERR_LOCK_HELD', line, { name });
 }

@@ -324,7 +324,8 @@ export class Names implements AsyncDisposable {
       throw invalid(
         'lock',
         lock.name,
-        'a lock of `names`: in a sharded store the others are in other groups',
+        'a lock from Names',
+        'in a sharded store, a lock from Locks cannot guard a path',
       );
     return conditions;
   }

@@ -78,7 +78,7 @@ export class HashRing {
     const weight = this.#weights.get(node) ?? 1;
     const count = pointCount(this.#points, weight / this.#averageWeight);
     if (count < 1 || count > pointsPerNodeMax) {
-      const allowed = `a weight that gives 1 to ${pointsPerNodeMax} points, where ${this.#averageWeight} gives ${this.#points}`;
+      const allowed = `a weight that gives 1 to ${pointsPerNodeMax} points, where a weight of ${this.#averageWeight} gives ${this.#points}`;
       throw invalid(`weights.${node}`, weight, allowed);
     }
     const points = positionsOfNode(node, count).map((position) => ({ position, node }));
@@ -104,7 +104,7 @@ export class HashRing {
    */
   nodeOf(key: string): string {
     const [node] = this.nodesOf(key, 1);
-    if (node === undefined) throw new CodedError('ERR_NOT_FOUND', 'the ring has no node; add one first');
+    if (node === undefined) throw new CodedError('ERR_NOT_FOUND', 'the ring has no nodes; add one first');
     return node;
   }
 

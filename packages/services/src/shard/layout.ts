@@ -52,7 +52,7 @@ export async function fixLayout(
 ): Promise<Layout> {
   const layout =
     layouts.get(root) ?? ((await layOut(root, await newLayout(cluster, wanted, call), call)) as Layout);
-  const why = 'as it was fixed by the first opening of the store, lock or put of a task';
+  const why = 'which was fixed permanently by the first Kv.open(), lock request or put() in a task';
   for (const option of ['shards', 'replicas'] as const) {
     if (wanted[option] !== undefined && wanted[option] !== layout[option])
       throw invalid(option, wanted[option], `${layout[option] ?? 'none (all members)'}, ${why}`);

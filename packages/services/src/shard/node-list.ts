@@ -8,7 +8,13 @@ export function checkNodes(nodes: readonly string[], countMin: 0 | 1): void {
   const seen = new Set<string>();
   for (const node of nodes) {
     checkName('nodes', node);
-    if (seen.has(node)) throw invalid('nodes', node, 'each name once');
+    if (seen.has(node))
+      throw invalid(
+        'nodes',
+        node,
+        'distinct names',
+        `the node ${JSON.stringify(node)} is listed more than once`,
+      );
     seen.add(node);
   }
 }

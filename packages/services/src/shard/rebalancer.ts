@@ -74,7 +74,7 @@ export class Rebalancer {
     call.lateError = () =>
       new CodedError(
         'ERR_ASK_TIMEOUT',
-        `${moved} shards were moved in time; another rebalance goes on from there`,
+        `the rebalance timed out after moving ${moved} shards; call rebalance() again to continue`,
         { moved },
       );
     const round = async (): Promise<boolean> => {
@@ -182,7 +182,7 @@ export class Rebalancer {
     if (failures.size === 0) return;
     const shards = [...failures.keys()];
     const [cause] = failures.values();
-    const line = `these shards could not be moved: ${shards.join(', ')}; the first: ${messageOf(cause)}`;
+    const line = `these shards could not be moved: ${shards.join(', ')}; first error: ${messageOf(cause)}`;
     throw new CodedError('ERR_NO_QUORUM', line, { shards }, { cause });
   }
 
@@ -191,7 +191,8 @@ export class Rebalancer {
     const { shard, epoch, members } = move;
     const group = this.#groups[shard] as ServiceGroup;
     await this.#requireNodes(move, 0, outer);
-    if (group.status().epoch !== epoch) throw cannotMove('another client has changed it meanwhile');
+    if (group.status().epoch !== epoch)
+      throw cannotMove('another client changed the members of the shard in the meantime');
     const timeoutMs = this.#moveTimeoutsMs.get(shard) ?? firstMoveTimeoutMs;
     const beganMs = clock.nowMs();
     using call = new Call(clock, {}).endsWith(outer.signal);
@@ -217,9 +218,9 @@ export class Rebalancer {
       .map(({ name }) => name);
     const present = (this.#groups[shard] as ServiceGroup).status().members;
     if (members.some((node) => silent.includes(node) && !present.includes(node)))
-      throw cannotMove('its new member is silent');
+      throw cannotMove('the new member of the shard is not responding');
     if (present.filter((node) => !silent.includes(node)).length < majoritySize(present.length))
-      throw cannotMove(`no majority of its members ${present.join(', ')} lives`);
+      throw cannotMove(`no majority of the shard's members (${present.join(', ')}) is responding`);
   }
 
   #inTurn<T>(call: Call, run: () => Promise<T>): Promise<T> {

@@ -55,11 +55,11 @@ export class Coordinator {
       void this.#recovery.end(id, shards);
       const onlyReads = [home, ...others].every(({ writes }) => writes.length === 0);
       throw onlyReads && hasCode(error, 'ERR_OUTCOME_UNKNOWN')
-        ? aborted('the check of its reads was not answered')
+        ? aborted("the validation of the transaction's reads got no response")
         : error;
     }
     const finished = this.#recovery.finishAll(id, commits, shards);
-    if (!commits) throw aborted(`it took more than ${overdueAfterMs} ms to commit, and was aborted`);
+    if (!commits) throw aborted(`the transaction took more than ${overdueAfterMs} ms to commit, and was aborted`);
     // It is committed whatever happens now. The wait keeps its changes out of a watch that begins next.
     await call.atMost(overdueAfterMs, finished);
   }

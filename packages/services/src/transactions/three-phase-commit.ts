@@ -148,7 +148,10 @@ export function threePhaseParticipant<Work>(
         state: 'uncertain',
         work,
         vote: new Promise<boolean>((resolve) => resolve(resource.vote(work, id))).catch((error) => {
-          context.log.warn('a vote failed, and counts as no', { id, error: messageOf(error) });
+          context.log.warn('vote() threw an error, which counts as a vote to abort', {
+            id,
+            error: messageOf(error),
+          });
           return false;
         }),
         backupTimer: context.timers.after(backupAfterMs(transaction, context.self.address), () => {

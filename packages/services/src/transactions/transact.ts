@@ -72,7 +72,7 @@ function backOff(
   const tookMs = Math.max(1, attemptMs);
   // A commit that meets the deadline has an unknown outcome, so the last attempt begins well before.
   const spareMs = call.leftMs - Math.max(2 * Math.min(tookMs, pauseMsMax), lastAttemptMs);
-  const line = `the transaction had ${attempts} conflicts and no time for more; the last: ${messageOf(conflict)}`;
+  const line = `the transaction ran out of time to retry after ${attempts} conflicts; last conflict: ${messageOf(conflict)}`;
   call.lateError = () => new CodedError('ERR_CONFLICT', line, { ...conflict.details, attempts });
   if (spareMs <= 0) throw call.lateError();
   const pauseMs = random.next() * Math.min(tookMs * 2 ** (attempts - 1), pauseMsMax, spareMs);
@@ -113,13 +113,13 @@ async function rejectIfWriting(attempt: Attempt, shards: Shards): Promise<void> 
 
 function readNotAwaited(): CodedError {
   const line =
-    'the function of the transaction returned while one of its reads was in flight, so nothing was written: ' +
+    'the transaction function returned while one of its reads was in flight, so nothing was written: ' +
     'await every get and list (forEach does not await an async callback)';
   return new CodedError('ERR_OPTION_INVALID', line, { option: 'run' });
 }
 
 function notEnded(): CodedError {
-  return new CodedError('ERR_ASK_TIMEOUT', 'the transaction did not end in time; nothing was written', {});
+  return new CodedError('ERR_ASK_TIMEOUT', 'the transaction timed out; nothing was written', {});
 }
 
 /**

@@ -254,7 +254,7 @@ export class Attempt implements Transaction {
     if (this.#notes !== undefined) return this.#notes;
     throw new CodedError(
       'ERR_STOPPED',
-      'the transaction has ended: its function has to await all that uses it',
+      'the transaction has ended: its function must await all work that uses the transaction',
       {},
     );
   }

@@ -72,7 +72,7 @@ class BufferedSubscription<Item> implements Subscription<Item>, Feed<Item> {
   constructor(lifetime: Lifetime, limits: CallLimits) {
     this.call = lifetime.call(limits);
     this.call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', `the ${limits.timeoutMs} ms of the watch are over`, {});
+      new CodedError('ERR_ASK_TIMEOUT', `the watch timed out after ${limits.timeoutMs} ms`, {});
     const { signal } = this.call;
     whenAborted(signal, () => {
       if (this.#hasEnded) return;

@@ -145,8 +145,8 @@ test('a version grows by one entry for each start of a node that wrote the key, 
 test('an error says whether the write may have had an effect', () =>
   simulated(async ({ cluster, available }) => {
     await cluster.faults.kill('c');
-    await expect(available.put('key', 1, { node: 'c' })).rejects.toThrow('no answer in time from c');
-    await expect(available.sync({ timeoutMs: 3_000 })).rejects.toThrow('no answer in time from c');
+    await expect(available.put('key', 1, { node: 'c' })).rejects.toThrow('waiting for a response from c');
+    await expect(available.sync({ timeoutMs: 3_000 })).rejects.toThrow('c did not respond');
     expect(await codeOf(available.put('key', 2, { signal: AbortSignal.abort() }))).toBe('ERR_ABORTED');
     await using deaf = await openWatched(cluster, async (_, [kind]) => {
       if (kind === 'write') await cluster.faults.isolate('app', 'in');

@@ -40,13 +40,13 @@ const plantedBugs: readonly (readonly [bug: string, test: FilesTest, removal: Re
         async (self, name, ...rest) =>
           (await self.get(name)) === null ? put.call(self, name, ...rest) : null,
     ),
-    /no node gave an intact copy/,
+    /no node returned an intact copy/,
   ],
   [
     'a restarted node sweeps at once',
     tests.sweepAfterRestart,
     answers('removal-guard.ts#RemovalGuard#mayHaveForgotten', false),
-    /no node gave an intact copy/,
+    /no node returned an intact copy/,
   ],
   [
     'the manifest is put before the last block',
@@ -70,7 +70,7 @@ const plantedBugs: readonly (readonly [bug: string, test: FilesTest, removal: Re
     'the sweep does not know of readers',
     tests.readerKeepsVersion,
     answers('download.ts#Download#pin', true),
-    /no node gave an intact copy/,
+    /no node returned an intact copy/,
   ],
 ];
 

@@ -218,7 +218,7 @@ describe('a sweep with more than a page of manifests', () => {
 
   test('red when the pages are taken for one moment', async () => {
     await takeOut([doesNothing('services/src/files/repair/references.ts#ReferenceReader#applyChanges')]);
-    await expect(renames().finally(putAllBack)).rejects.toThrow(/no node gave an intact copy/);
+    await expect(renames().finally(putAllBack)).rejects.toThrow(/no node returned an intact copy/);
   });
 });
 

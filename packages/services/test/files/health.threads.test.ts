@@ -28,7 +28,9 @@ test('after a start, blocks are repaired and health() names the file that is los
   await using cluster = await start();
   const soon = { timeout: 30_000, interval: 200 };
   await vi.waitFor(async () => expect(await readdir(folderOf('a', kept))).toEqual(blockNamesOf(kept)), soon);
-  const problems = ['1 block of a file lacks copies; no member that answers has all of "/lost"'];
+  const problems = [
+    '1 file block is missing copies; these files cannot be read from the reachable members: "/lost"',
+  ];
   await vi.waitFor(
     async () => expect(await cluster.health()).toEqual({ status: 'degraded', problems }),
     soon,

@@ -44,8 +44,8 @@ test(
       expect(await codeOf(Kv.open(cluster, options))).toBe('ERR_OPTION_INVALID');
     await Kv.open(cluster, { shards: 4, replicas: 2 });
     const other = cluster.addClient('other');
-    await expect(Kv.open(other, { shards: 1 })).rejects.toThrow(/shards.*4, as it was fixed/);
-    await expect(Kv.open(other, { replicas: 3 })).rejects.toThrow(/replicas.*2, as it was fixed/);
+    await expect(Kv.open(other, { shards: 1 })).rejects.toThrow(/shards.*4, which was fixed/);
+    await expect(Kv.open(other, { replicas: 3 })).rejects.toThrow(/replicas.*2, which was fixed/);
     expect((await (await Kv.open(other)).shards()).map(({ members }) => members.length)).toEqual([
       2, 2, 2, 2,
     ]);
@@ -128,8 +128,10 @@ test(
     const lock = await locks.acquire('ann');
     await kv.put('{ann}/cart', 1, { lock });
     await expect(kv.put('bob', 1, { lock })).rejects.toThrow(/same \{tag\}/);
-    await expect(names.write('/a', 1, { lock })).rejects.toThrow(/a lock of `names`/);
-    await expect(kv.put('/a', 1, { lock: await names.lock('/a') })).rejects.toThrow(/a lock of `Locks`/);
+    await expect(names.write('/a', 1, { lock })).rejects.toThrow(/allowed: a lock from Names/);
+    await expect(kv.put('/a', 1, { lock: await names.lock('/a') })).rejects.toThrow(
+      /allowed: a lock from Locks/,
+    );
     const elsewhere = keyIn(kv, (kv.shardOf('ann') + 1) % 8);
     await kv.transact((t) => t.put(elsewhere, 'held'), { lock });
     const { held, hold } = await undecided(cluster);

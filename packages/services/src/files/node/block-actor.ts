@@ -61,5 +61,5 @@ function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
 /** A name becomes part of a path. */
 function checked(name: string): string {
   if (isBlockName(name)) return name;
-  throw new CodedError('ERR_FRAME_INVALID', 'the name of a block is 64 hexadecimal digits', {});
+  throw new CodedError('ERR_FRAME_INVALID', 'a block name must be 64 hexadecimal digits', {});
 }

@@ -64,7 +64,11 @@ export class BlockDisk {
   async inTurn<T>(folder: string, work: (lane: Lane) => Promise<T>): Promise<T> {
     const lane = this.#lanes[laneOf(folder)] as Lane;
     if (lane.turns.length >= waitingMax)
-      throw new CodedError('ERR_OVERLOADED', `${waitingMax} blocks wait for the disk`, { waitingMax });
+      throw new CodedError(
+        'ERR_OVERLOADED',
+        `the disk is overloaded: ${waitingMax} blocks are already queued`,
+        { waitingMax },
+      );
     return lane.turns.run(() => {
       const turn = work(lane);
       this.#latestTurns.set(

@@ -47,7 +47,11 @@ export class BlockKeeper {
       if (this.#isLeaving) throw new CodedError('ERR_OVERLOADED', 'the node is handing over its blocks', {});
       const staged = lane.stage(bytes);
       if ((await blockNameOf(staged, this.#context.clock)) !== name)
-        throw new CodedError('ERR_FRAME_INVALID', `block ${name} has arrived with other bytes`, { name });
+        throw new CodedError(
+          'ERR_FRAME_INVALID',
+          `the data received for block ${name} does not match its hash`,
+          { name },
+        );
       this.#guard.mark(name, mark);
       await this.#write(lane, name, staged);
       return this.noteChange();

@@ -30,7 +30,7 @@ export class RemovalGuard {
   /** @throws CodedError ERR_LEASE_EXPIRED */
   requireLatest({ token, life }: RoundId): void {
     if (token === this.#token && life === this.#life) return;
-    throw new CodedError('ERR_LEASE_EXPIRED', 'a later repair has begun, or the node has restarted', {
+    throw new CodedError('ERR_LEASE_EXPIRED', 'a newer repair round has started, or the node has restarted', {
       token,
     });
   }

@@ -64,11 +64,7 @@ export class RepairLock {
   /** Interrupts the other rounds of this process, and admits none until `signal` aborts. */
   prioritize(signal: AbortSignal): void {
     this.#priority = signal;
-    const interrupted = new CodedError(
-      'ERR_LEASE_EXPIRED',
-      'a change of members has interrupted the repair',
-      {},
-    );
+    const interrupted = new CodedError('ERR_LEASE_EXPIRED', 'a membership change interrupted the repair', {});
     for (const round of this.#rounds) round.abort(interrupted);
   }
 

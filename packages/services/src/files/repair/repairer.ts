@@ -87,7 +87,7 @@ export class Repairer {
   ): Promise<CheckReport> {
     const { lock, poller } = this.#parts;
     call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', 'the check did not end in time; its repairs stay', {});
+      new CodedError('ERR_ASK_TIMEOUT', 'the check timed out; the repairs that it completed are kept', {});
     await this.#verifyAll(settings, onProgress, call);
     const checkInTurn = async (turn: RepairTurn): Promise<CheckReport> => {
       const poll = await poller.poll(settings, turn.call);
