@@ -100,6 +100,15 @@ export function optionInvalid(option: string, value: unknown, allowed: string): 
   );
 }
 
+/** The error for an option that does not exist, which is usually a misspelled one. */
+export function optionUnknown(option: string, allowed: string): CodedError {
+  return new CodedError('ERR_OPTION_INVALID', `unknown option ${option}; allowed: ${allowed}`, {
+    option,
+    value: '(not shown)',
+    allowed,
+  });
+}
+
 /** A coded error as it crosses a port. */
 export interface ErrorData {
   readonly code: string;

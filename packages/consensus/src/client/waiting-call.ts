@@ -18,6 +18,7 @@ import {
   type ValueLimits,
   valueLimits,
 } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
 import type { Carried, CarriedByPlace, Outcomes } from '../format/outcomes.ts';
 import type { RequestProgress } from './client-requests.ts';
 
@@ -46,8 +47,7 @@ export function timeoutMsOf(options: CallOptions, names = callOptionNames): numb
     throw optionInvalid('options', options, `an object with ${names.join(', ')}`);
   // A loop and not `Object.keys`, which would make an array forevery call.
   for (const name in options)
-    if (!names.includes(name) && Object.hasOwn(options, name))
-      throw optionInvalid(name, '(given)', names.join(', '));
+    if (!names.includes(name) && Object.hasOwn(options, name)) throw optionUnknown(name, names.join(', '));
   const { timeoutMs = callTimeoutMsDefault, signal } = options;
   if (signal !== undefined && !isAbortSignal(signal))
     throw optionInvalid('signal', Object.prototype.toString.call(signal), abortSignalWanted);

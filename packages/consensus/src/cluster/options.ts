@@ -1,6 +1,7 @@
 /** The options of a cluster and their checks. */
 import { resolve } from 'node:path';
 import { checkName, type NodeId, optionInvalid } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
 import { defaultTuning, groupsMax, type ReplicaTuning } from '../format/tuning.ts';
@@ -140,7 +141,7 @@ export function checkOptions(
     throw optionInvalid('options', options, `an object with ${[...optionNames].join(', ')}`);
   }
   for (const name of Object.keys(options)) {
-    if (!optionNames.has(name)) throw optionInvalid(name, '(given)', [...optionNames].join(', '));
+    if (!optionNames.has(name)) throw optionUnknown(name, [...optionNames].join(', '));
   }
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const members = checkNodes('nodes', options.nodes ?? 3);
@@ -196,7 +197,7 @@ function checkStorage(storage: unknown, platform: NodeJS.Platform): 'memory' | C
   const { directory, traceDirectory, takeOverLock, ...others } = (storage ?? {}) as Partial<ClusterStorage>;
   const [stranger] = Object.keys(others);
   if (stranger !== undefined && typeof storage === 'object')
-    throw optionInvalid(`storage.${stranger}`, '(given)', 'directory, traceDirectory, takeOverLock');
+    throw optionUnknown(`storage.${stranger}`, 'directory, traceDirectory, takeOverLock');
   if (traceDirectory !== undefined && !isPath(traceDirectory)) {
     throw optionInvalid('storage.traceDirectory', traceDirectory, 'a path');
   }

@@ -1,5 +1,6 @@
 /** The option `restart` of a cluster, and its check. */
 import { optionInvalid } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
 
 /** When a node whose thread has died is started again. All values are whole numbers. */
 export interface RestartOptions {
@@ -23,7 +24,7 @@ export function checkRestart(restart: boolean | RestartOptions = true): Required
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw optionInvalid('restart', restart, `true, false, or an object with ${names.join(', ')}`);
   for (const name of Object.keys(given))
-    if (!names.includes(name)) throw optionInvalid(`restart.${name}`, '(given)', names.join(', '));
+    if (!names.includes(name)) throw optionUnknown(`restart.${name}`, names.join(', '));
   const delayMs = checkWhole('delayMs', given.delayMs ?? 1_000, 0, dayMs);
   return {
     delayMs,

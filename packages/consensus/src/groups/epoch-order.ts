@@ -1,5 +1,6 @@
 /** What the app wants to change about an epoch, checked and turned into the epoch that follows the present one. */
 import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import type { PresentEpoch } from '../client/leader-view.ts';
@@ -45,7 +46,7 @@ export function checkOrder(order: EpochOrder, allowed: readonly string[]): Check
   if (typeof order !== 'object' || order === null)
     throw optionInvalid('order', order, `an object with ${allowed.join(', ')}`);
   for (const name of Object.keys(order)) {
-    if (!allowed.includes(name)) throw optionInvalid(name, '(given)', allowed.join(', '));
+    if (!allowed.includes(name)) throw optionUnknown(name, allowed.join(', '));
   }
   const { algorithm, members, acceptQuorum } = order;
   return {

@@ -73,8 +73,10 @@ describe('options', () => {
       code: 'ERR_OPTION_INVALID',
       details: { option, value: expect.any(String), allowed: expect.stringContaining(allowed) },
     });
+    const name = option.replace('.', '\\.');
+    const isUnknown = ['storage.bogus', 'elections'].includes(option);
     expect((error as Error).message).toMatch(
-      new RegExp(`^option ${option.replace('.', '\\.')}: .+ is not allowed`),
+      new RegExp(isUnknown ? `^unknown option ${name}; allowed: ` : `^option ${name}: .+ is not allowed`),
     );
   });
 
@@ -94,7 +96,7 @@ describe('options', () => {
     for (const name of [5, null, 'x'.repeat(257), '\ud800'] as string[])
       expect(() => cluster.session(name)).toThrowError(/^option name: /);
     const { faults } = cluster;
-    expect(() => faults.disk('a', typo)).toThrowError(/^option disk.timeoutMS: /);
+    expect(() => faults.disk('a', typo)).toThrowError(/^unknown option disk.timeoutMS; /);
     await expect(faults.link(none as { from: 'a'; to: 'a' })).rejects.toMatchObject(refusal('link'));
     await expect(faults.partition('a' as unknown as [])).rejects.toMatchObject(refusal('groups'));
     expect(await cluster.query('size', { timeoutMs })).toBe(0);

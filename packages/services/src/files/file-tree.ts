@@ -4,7 +4,7 @@ import { CodedError, hasCode } from '@quorate/core';
 import { type Call, endlessMs } from '../client/call.ts';
 import { pagesOf } from '../client/pages.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { checkName, invalid, nameBytesMax } from '../limits.ts';
+import { fitsIn, invalid, nameBytesMax } from '../limits.ts';
 import {
   type Conditions,
   commandKind,
@@ -126,7 +126,7 @@ export class FileTree {
       const file = await this.#row(from, call);
       const { rows, reads } = file === null ? await this.#directory(from, call) : readOf([file]);
       const moved = rows.map(([key, , value]) => [keyOf(to) + key.slice(keyOf(from).length), value] as const);
-      for (const [key] of moved) checkName('to', pathOf(key));
+      for (const [key] of moved) checkMovedPath(pathOf(key));
       const room = roomFor(to);
       const noFile = file === null ? [[keyOf(to), 0] as const] : [];
       const all = {
@@ -199,7 +199,7 @@ export class FileTree {
     );
   }
 
-  /** Only the session knows whether a command that is given up may still take effect, so that error is passed on. */
+  /** Only the session knows whether an abandoned command may still take effect, so that error is passed on. */
   async #change<T>(call: Call, send: (options: CallOptions) => Promise<T>): Promise<T> {
     call.throwIfAborted();
     try {
@@ -266,4 +266,11 @@ function isADirectory(path: string): CodedError {
 
 function notADirectory(path: string): CodedError {
   return new CodedError('ERR_CONFLICT', `${JSON.stringify(path)} is a file, not a directory`, { path });
+}
+
+/** Its parts were validated separately, so only its length can be wrong. */
+function checkMovedPath(path: string): void {
+  if (fitsIn(path, nameBytesMax)) return;
+  const problem = `the rename would give a file a path of ${Buffer.byteLength(path)} bytes`;
+  throw invalid('to', path, `at most ${nameBytesMax} bytes of UTF-8`, problem);
 }

@@ -13,6 +13,7 @@ import {
   optionInvalid,
   systemClock,
 } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
 import type { DiskConditions, DiskOperationKind, FaultErrno } from '@quorate/storage';
 import { clientNodeName, nodeActorName } from '../../format/names.ts';
 import type { DiskFaultMessage } from '../../format/node-message.ts';
@@ -244,7 +245,7 @@ function checkFields(path: string, given: object, known: Readonly<Record<string,
   if (!isObject(given)) throw optionInvalid(path, given, `{ ${names} }`);
   for (const [name, value] of Object.entries(given)) {
     const field = Object.hasOwn(known, name) ? known[name] : undefined;
-    if (field === undefined) throw optionInvalid(`${path}.${name}`, '(given)', names);
+    if (field === undefined) throw optionUnknown(`${path}.${name}`, names);
     if (value !== undefined && !field.isAllowed(value))
       throw optionInvalid(`${path}.${name}`, value, field.allowed);
   }

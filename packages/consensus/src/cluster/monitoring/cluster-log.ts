@@ -1,5 +1,5 @@
 /** Writes the events of a cluster to the app's logger. */
-import { callApart, optionInvalid } from '@quorate/core';
+import { CodedError, callApart } from '@quorate/core';
 import type { ClusterEvents } from './cluster-events.ts';
 
 /** A logger that takes the fields first and the message second, as those of pino, Fastify and Bunyan do. */
@@ -52,5 +52,10 @@ export function logEvent<Name extends keyof ClusterEvents>(
 export function checkLogger(logger: ClusterLogger | undefined): ClusterLogger | undefined {
   if (logger === undefined || levels.every((level) => typeof logger?.[level] === 'function')) return logger;
   // Not the value itself: a logger may refer to itself, and then cannot be printed.
-  throw optionInvalid('log', '(given)', `a logger with the methods ${levels.join(', ')}`);
+  const allowed = `a logger with the methods ${levels.join(', ')}`;
+  throw new CodedError('ERR_OPTION_INVALID', `option log is not a logger; allowed: ${allowed}`, {
+    option: 'log',
+    value: '(not shown)',
+    allowed,
+  });
 }
