@@ -1,8 +1,8 @@
 /**
  * The commands and queries of the services, and what comes back.
  *
- * Commands stand in logs, and replicas compare hashes of their results. So a command keeps its number, its fields and its
- * results, the text of a refusal included, in every later version.
+ * Commands are stored in logs, and replicas compare hashes of their results. So a command keeps its number, its fields and its
+ * results, including the text of a rejection, in every later version.
  */
 import type { ErrorCode, ErrorDetails } from '@quorate/core';
 import type { JobTerms, Report } from './job-messages.ts';
@@ -58,7 +58,10 @@ export interface ReadSet {
   readonly ranges: readonly ReadRange[];
 }
 
-/** The keys with the prefix in (`after`, `through`] were so many, and none newer than `revision`. Null: no bound. */
+/**
+ * Asserts how many keys with the prefix lie in (`after`, `through`], and that none is newer than `revision`.
+ * Null means unbounded.
+ */
 export type ReadRange = readonly [
   prefix: string,
   after: string | null,
@@ -76,15 +79,15 @@ export type TransactionId = readonly [home: number, number: number];
 /** What a home shard says of a transaction. It knows the other shards only while it has the record. */
 export type Decision = readonly [commits: boolean, others: readonly number[]];
 
-/** The details of the `ERR_LOCK_HELD` with which a shard refuses a call that meets the lock of a transaction. */
+/** The details of the `ERR_LOCK_HELD` with which a shard rejects a call that runs into the lock of a transaction. */
 export interface LockedDetails {
   readonly key: string;
   readonly transaction: TransactionId;
-  /** Of the shard, when it refused. */
+  /** The shard's revision at the time of the rejection. */
   readonly revision: number;
 }
 
-/** How many transactions a shard holds, and the oldest of those that anybody may end. */
+/** How many transactions a shard holds, and the oldest of those that any client may end. */
 export interface Unfinished {
   readonly count: number;
   readonly overdue: readonly TransactionId[];
@@ -116,7 +119,7 @@ export interface LockWish {
   /** The permits of a semaphore, or the parties of a barrier; otherwise 0. */
   readonly count: number;
   readonly lockDelayMs: number;
-  /** Whether it queues if it cannot be granted at once. */
+  /** Whether it queues if it cannot be granted immediately. */
   readonly waits: boolean;
   readonly value: StoredValue;
 }
@@ -218,7 +221,7 @@ export type HolderRow = readonly [token: number, mode: LockWish['mode'], value: 
 
 export type NodeRow = readonly [path: string, generation: number, isDirectory: boolean, isEphemeral: boolean];
 
-/** A result and not a throw: a refusal is an ordinary outcome, which needs no stack and no warning. */
+/** A rejection is returned instead of thrown, because it is an ordinary outcome that needs no stack or warning. */
 export interface Refusal {
   readonly refused: ErrorCode;
   readonly message: string;

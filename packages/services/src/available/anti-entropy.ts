@@ -110,7 +110,7 @@ export class AntiEntropy {
     return [latest, finished];
   }
 
-  /** This node has everything that the peer had so long ago. Null if no pull from it has finished. */
+  /** This node has everything that the peer had this long ago. Null if no pull from it has finished. */
   pulledMsAgo(peer: string): number | null {
     const pull = this.#finished.get(peer);
     return pull === undefined ? null : this.#context.clock.nowMs() - pull.beganMs;

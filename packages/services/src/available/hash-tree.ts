@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { type KeyState, neverWritten } from './key-state.ts';
 
-/** The root has so many branches, and each branch so many leaves. */
+/** The number of branches of the root, and of leaves of each branch. */
 export const fanOut = 128;
 export const leafCount = fanOut * fanOut;
 

@@ -4,7 +4,7 @@ import type { Clock } from '@quorate/core';
 /** By clock and not random, so that a simulated run repeats. */
 const counts = new WeakMap<Clock, number>();
 
-/** The times tell this process from an earlier one of the same name; the node adds that name. */
+/** The times distinguish this process from an earlier one of the same name; the node adds that name. */
 export function nextPutId(clock: Clock): string {
   const count = (counts.get(clock) ?? 0) + 1;
   counts.set(clock, count);

@@ -26,7 +26,7 @@ export async function untilAllHavePulled(calls: NodeCalls, call: Call, clock: Cl
         silent.delete(node);
         first ??= progress;
         const [writer, , finished] = progress;
-        // A node that has restarted numbers its pulls anew.
+        // A node that has restarted starts numbering its pulls again.
         if (finished > (writer === first[0] ? first[1] : 0)) break;
       }
       await pause(clock, pollMs, call.signal);

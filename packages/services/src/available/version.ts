@@ -13,7 +13,7 @@ export function versionOf(key: string, seen: VersionVector): string {
   return checksumOf(key, vector) + vector;
 }
 
-/** The version of another key would replace values that nobody has read. @throws CodedError ERR_OPTION_INVALID */
+/** The version of another key would replace values that were never read. @throws CodedError ERR_OPTION_INVALID */
 export function parseVersion(key: string, version: unknown): VersionVector {
   if (typeof version === 'string' && version.length <= lengthMax) {
     const vector = version.slice(checksumLength);

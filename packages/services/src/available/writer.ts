@@ -13,7 +13,7 @@ import { type Dot, includes, type VersionVector } from './version-vector.ts';
 const siblingsMax = 100;
 const siblingBytesMax = 8 * 2 ** 20;
 
-/** At least so many reservations are remembered. One that is forgotten and asked for again only leaves a gap. */
+/** At least this many reservations are remembered. One that is forgotten and asked for again only leaves a gap. */
 const rememberedMin = 4_096;
 
 /** The first put of a key takes a single counter, because most short-lived keys have no second one. */

@@ -15,7 +15,7 @@ const callsMax = 1_024;
 const bytesMax = 64 * 1024;
 /** By so much at most does a batch outlast the deadline of one of its calls. A session looks at deadlines no more often. */
 const slackMsMax = 10;
-/** With fewer calls under way, waiting would cost more than a larger batch saves. */
+/** With fewer calls in flight, waiting would cost more than a larger batch saves. */
 const holdsFromCalls = 8;
 const holdMsMax = 50;
 
@@ -28,7 +28,7 @@ export interface BatcherParts<Item, Field> {
   readonly mayWait: (item: Item) => boolean;
   /** Appends the fields of a call. @returns about how many bytes they have */
   readonly write: (item: Item, fields: Field[]) => number;
-  /** @returns a result or a refusal for each call */
+  /** @returns a result or a rejection for each call */
   readonly send: (fields: readonly Field[], options: BatchOptions) => Promise<readonly unknown[]>;
 }
 
@@ -59,7 +59,7 @@ export class Batcher<Item, Field = unknown> {
     this.#parts = parts;
   }
 
-  /** The receiver gets a refusal as an error, and ERR_OVERLOADED. */
+  /** The receiver is rejected if the command is, or with ERR_OVERLOADED. */
   add(item: Item, receiver: Receiver<unknown>, deadlineMs: number, signal?: AbortSignal): void {
     const { outstandingMax } = this.#parts;
     if (this.#outstanding >= outstandingMax) {
@@ -70,7 +70,7 @@ export class Batcher<Item, Field = unknown> {
     let batch = open !== undefined && fits(open, deadlineMs, signal) ? open : this.#begin(deadlineMs, signal);
     const from = batch.fields.length;
     const bytes = this.#parts.write(item, batch.fields);
-    // A large call goes alone, so that no other is refused for its size.
+    // A large call is sent alone, so that its size cannot get other calls rejected.
     if (bytes >= bytesMax && batch.receivers.length > 0) {
       batch.fields.length = from;
       batch = this.#begin(deadlineMs, signal);

@@ -29,7 +29,7 @@ const callsBySignal = new WeakMap<AbortSignal, LinkedList<Call>>();
 
 type Abortable = Pick<Receiver<unknown>, 'reject'>;
 
-/** What a call waits for. Whoever has it settles it, unless the call is aborted first. */
+/** What a call waits for. Its owner settles it, unless the call is aborted first. */
 export class Step<T> extends Outcome<T> {
   readonly #steps: LinkedList<Abortable>;
   readonly #link: Link<Abortable>;
@@ -59,7 +59,7 @@ export class Call implements Disposable, Expiring {
   /** Made when a step needs it, because a signal costs more than a command. */
   #controller: AbortController | undefined;
   #aborted: { readonly error: unknown } | undefined;
-  /** Those that are under way. */
+  /** The ones that are in flight. */
   readonly #steps = new LinkedList<Abortable>();
   #heldUpBy: Set<CodedError> | undefined;
   readonly #timer: Timer | undefined;
@@ -84,7 +84,7 @@ export class Call implements Disposable, Expiring {
     return this.deadlineMs - this.#clock.nowMs();
   }
 
-  /** Until when a read goes on that is not cancelled: see `read`. */
+  /** The deadline of a read that is not cancelled: see `read`. */
   get readDeadlineMs(): number {
     return this.deadlineMs + readOutlastsMs;
   }
@@ -134,7 +134,7 @@ export class Call implements Disposable, Expiring {
     return this.unlessAborted(() => run({ timeoutMs }));
   }
 
-  /** Runs a step that goes on by itself when the call is aborted. */
+  /** Runs a step that continues in the background if the call is aborted. */
   unlessAborted<T>(run: () => Promise<T>): Promise<T> {
     try {
       this.throwIfAborted();
@@ -173,7 +173,7 @@ export class Call implements Disposable, Expiring {
     });
   }
 
-  /** Until it is disposed of, this is the error for the deadline. For steps that wait side by side. */
+  /** Until it is disposed of, this is the error for the deadline. For steps that wait concurrently. */
   heldUpBy(error: CodedError): Disposable {
     this.#heldUpBy ??= new Set();
     this.#heldUpBy.add(error);

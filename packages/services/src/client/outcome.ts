@@ -2,7 +2,7 @@
 import { CodedError } from '@quorate/core';
 import { isRefusal, type Refusal } from '../message.ts';
 
-/** Is told once how something has ended. Its methods do not throw. */
+/** Receives the outcome of an operation, exactly once. Its methods do not throw. */
 export interface Receiver<T> {
   resolve(value: T): void;
   reject(error: unknown): void;
@@ -36,7 +36,7 @@ export function errorOf({ refused, message, details }: Refusal): CodedError {
   return new CodedError(refused, message, details);
 }
 
-/** @throws CodedError with the code of a refusal */
+/** @throws CodedError with the code of a rejected call */
 export function accepted<Result>(result: unknown): Result {
   if (isRefusal(result)) throw errorOf(result);
   return result as Result;

@@ -60,7 +60,7 @@ export class ServiceGroup {
   readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
   /** See `queryFirst`. */
   #held: Promise<unknown> | undefined;
-  /** Every answer that the app may see passes through here. @throws CodedError with the code of a refusal */
+  /** Every answer that the app may see passes through here. @throws CodedError with the code of a rejected call */
   readonly #deliver = <Answer>(answer: unknown): Answer => {
     this.alarms.ringOverdue();
     return accepted(answer);
@@ -116,7 +116,7 @@ export class ServiceGroup {
     return this.#group.reconfigure({ members }, options);
   }
 
-  /** Rejects with the code of a refusal. */
+  /** Rejects with the code of a rejected call. */
   propose<Result>(command: Command, options: CallOptions): Promise<Result> {
     if (canBeBatched(command)) {
       const outcome = new Outcome<Result>();
@@ -134,7 +134,7 @@ export class ServiceGroup {
 
   /**
    * As `propose`, under the deadline of the call and the caller's signal. It is no step of the call: only the session knows
-   * whether a command that it gives up may still take effect, so its error has to reach the caller.
+   * whether an abandoned command may still take effect, so its error has to reach the caller.
    */
   proposeIn<Result>(call: Call, command: BatchedCommand): Promise<Result> {
     const outcome = new Outcome<Result>();
@@ -169,13 +169,13 @@ export class ServiceGroup {
       try {
         return accepted(await this.#leaseSession.propose(command, options));
       } catch (error) {
-        // The next command opens the session anew.
+        // The next command reopens the session.
         if (!hasCode(error, 'ERR_SESSION_EXPIRED')) throw error;
       }
     }
   }
 
-  /** Rejects with the code of a refusal. */
+  /** Rejects with the code of a rejected call. */
   query<Answer>(query: Query, options: QueryOptions): Promise<Answer> {
     const isWeak = options.consistency === 'session' || options.consistency === 'eventual';
     if (this.#held === undefined || isWeak)
@@ -198,7 +198,7 @@ export class ServiceGroup {
 
   /**
    * A linearizable query that comes before the commands and linearizable queries which this client makes later, though
-   * nobody awaits it. So a watch sees the write in the line after it.
+   * it is not awaited. A watch therefore sees a write on the next line.
    */
   queryFirst<Answer>(query: Query, call: Call): Promise<Answer> {
     const answer = call.step((options) => this.#group.query(query, options)).then(this.#deliver<Answer>);

@@ -8,10 +8,10 @@ import { fromStored, type StoredValue } from '../value.ts';
 
 export type OnProgress = (value: unknown, index: number) => void;
 
-/** What has come of a task for good. */
+/** The final outcome of a task. */
 export type Finished = readonly [index: number, result: StoredValue | CodedError];
 
-/** How long a caller waits until the cluster has cancelled its job. After that it is told in the background. */
+/** How long a caller waits for the cluster to cancel its job. After that, the cancellation continues in the background. */
 const cancelMsMax = 1_000;
 
 export class JobClient {
@@ -93,7 +93,7 @@ export class JobClient {
     );
   }
 
-  /** Goes on when the call is aborted: a job whose opening was given up could not be cancelled. */
+  /** Continues when the call is aborted, because a job whose creation was abandoned could not be cancelled. */
   async #proposeApart<Result>(command: Command): Promise<Result> {
     using call = this.#lifetime.call({});
     return await call.step((options) => this.#lifetime.group.proposeUntilKnown<Result>(command, options));

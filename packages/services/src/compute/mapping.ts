@@ -1,5 +1,5 @@
 /**
- * One `map`: it reads inputs, submits them and receives results side by side, so that none of these waits for another.
+ * One `map`: it reads inputs, submits them and receives results concurrently, so that none of these waits for another.
  * Only a window of inputs is between being read and being yielded.
  */
 import { type Clock, CodedError, type Timer } from '@quorate/core';

@@ -1,5 +1,5 @@
 /**
- * The module of a task as the log names it: relative to the root of the app. So the log tells nothing of the machine, and
+ * The module of a task as the log names it: relative to the root of the app. So the log reveals nothing about the machine, and
  * each node finds the module in its own copy of the app, wherever that is.
  */
 import { posix } from 'node:path';

@@ -28,7 +28,7 @@ export type ThreadMessage =
   | { readonly type: 'listen'; readonly run: number; readonly port: MessagePort }
   | { readonly type: 'read'; readonly path: string; readonly range: ByteRange; readonly port: MessagePort };
 
-/** A loop that tells its progress at each turn must not flood the node. */
+/** A loop that reports progress in every iteration must not flood the node. */
 const progressEveryMs = 50;
 const loadingMsMax = 30_000;
 

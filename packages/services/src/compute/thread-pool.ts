@@ -20,7 +20,7 @@ interface Run {
   grace?: Timer;
 }
 
-/** How long a task that was aborted has to end by itself. */
+/** How long an aborted task can keep running before its thread is terminated. */
 const graceMs = 1_000;
 const idleThreadMs = 5_000;
 

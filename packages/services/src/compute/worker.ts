@@ -17,7 +17,7 @@ import type { WorkerSettings } from './worker-settings.ts';
 
 /** How often it reports progress, and asks which of its jobs were cancelled. */
 const reviewEveryMs = 100;
-/** After so long without a task it gives up its lease and its threads. */
+/** After this long without a task, the worker releases its lease and its threads. */
 const idleMsMax = 5_000;
 
 export class Worker {
@@ -42,7 +42,7 @@ export class Worker {
   /** Resolves when it has been idle for long. Rejects when it has lost its lease, or does not know what it has taken. */
   async work(): Promise<void> {
     using call = this.#call;
-    // Without a leader it works on: the cluster refuses an old attempt, so the holder need not give up first.
+    // The worker keeps running without a leader. The cluster rejects stale attempts, so the lease needs no local expiry.
     const terms = { ttlMs: this.#ttlMs, graceMs: Number.POSITIVE_INFINITY };
     const lease = await LeaseKeeper.grant(this.#root, terms, call);
     call.endsWith(lease.ended);

@@ -10,14 +10,14 @@ import { areSameTargets, type Targets, type WriteFence } from './write-fence.ts'
 
 /** Of all uploads of a client together, and likewise of its readers. */
 const blocksAtOnce = 16;
-/** Doubled with each attempt, so that a slow disk gets its time. */
+/** Doubles with each attempt, to give a slow disk enough time. */
 const firstTimeoutMs = 2_000;
 const timeoutMsMax = 32_000;
 /** How long a write that has its majority waits for the other replicas. */
 const stragglerMs = 1_000;
 const retryAfterMs = 100;
 const probeEveryMs = 250;
-/** How long a read goes on asking nodes that do not answer, when no other has an intact copy. */
+/** How long a read keeps retrying nodes that do not answer, when no other has an intact copy. */
 const searchMsMax = 10_000;
 
 type Put = Extract<BlockMessage, { type: 'put' }>;
@@ -55,7 +55,7 @@ export class BlockClient {
   /**
    * Resolves when the block is durable on a majority of its replicas, and on the others unless they are slow.
    * @returns the nodes among which it has these copies
-   * @throws CodedError ERR_DISK_FULL, ERR_DISK_FAILED if the disks that refuse leave no majority
+   * @throws CodedError ERR_DISK_FULL, ERR_DISK_FAILED if the disks that reject the block leave no majority
    */
   put(write: BlockWrite, fence: WriteFence, call: Call): Promise<Targets> {
     return this.#writes.run(async () => {
@@ -158,7 +158,7 @@ export class BlockClient {
         if (bytes === undefined) this.#suspect(node);
         else if (bytes === null || !(await this.isIntact(name, bytes))) lacking.add(node);
         else {
-          // They find out for themselves, and the next round of repair mends it.
+          // They find out for themselves, and the next repair round fixes it.
           for (const other of lacking) this.#notify(other, { type: 'verify', name });
           return bytes;
         }

@@ -50,7 +50,7 @@ interface Exchanges {
   /** Answered only if the disk answers. */
   probe: [object, null];
   /**
-   * Lets the scrubber go on. Answered only if the disk works, with what the last round has left if nothing has changed
+   * Lets the scrubber continue. Answered only if the disk works, with what the last round has left if nothing has changed
    * since it began.
    */
   poll: [{ scrubEveryMs: number }, Settled | null];
@@ -58,7 +58,7 @@ interface Exchanges {
   changed: [object, null];
   /** The node is handing over its blocks, and rejects `put` until a round begins on it. */
   leave: [object, null];
-  /** Ends all rounds with a lower token. The answer is the life. */
+  /** Ends all rounds with a lower token. The response identifies the actor's incarnation. */
   begin: [{ token: number }, string];
   /** The answer is the names that stay, because an upload or a backup may need them or the disk has failed. */
   remove: [{ round: RoundId; uploads: OpenUploads; names: readonly string[] }, readonly string[]];

@@ -52,7 +52,8 @@ export class Download implements AsyncDisposable {
   }
 
   /**
-   * Chooses the version. A few blocks are fetched at once, which needs no lease; more are kept from the sweep by one.
+   * Chooses the version. A few blocks are fetched immediately, without a lease; a longer read takes a
+   * lease to protect its blocks from the sweep.
    * @returns how many bytes will come
    */
   async open(range: ByteRange): Promise<number> {

@@ -116,7 +116,7 @@ export class Files implements AsyncDisposable {
     this.#lifetime = new Lifetime(group, 'Files');
     const background = this.#lifetime.call({});
     whenAborted(background.signal, () => background[Symbol.dispose]());
-    // Nothing here relies on the holder's clock, so a lease is given up only when the cluster has ended it.
+    // Nothing here relies on the holder's clock, so a lease counts as lost only when the cluster has ended it.
     const leases = new OwnLeases(this.#lifetime, Number.POSITIVE_INFINITY);
     this.#parts = {
       ...settings,

@@ -1,7 +1,7 @@
 /** Loops over many blocks or files that neither overload the nodes nor block the thread. */
 import type { Clock } from '@quorate/core';
 
-/** Does the work for each item, at most `limit` at once. After a failure no more is begun. */
+/** Runs `work` for each item, at most `limit` at a time. No further work starts after a failure. */
 export async function forEachAtOnce<Item>(
   items: readonly Item[],
   limit: number,

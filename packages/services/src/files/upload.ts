@@ -57,7 +57,7 @@ export class Upload implements Disposable {
     }
   }
 
-  /** Waits until no more than so many blocks are under way. */
+  /** Waits until no more than this many blocks are in flight. */
   async drainTo(count: number): Promise<void> {
     for (const block of this.#underWay.splice(0, this.#underWay.length - count))
       this.#stored.push(await block);
@@ -87,7 +87,7 @@ export class Upload implements Disposable {
         return await this.#commit(path, await this.#appendedTo(file, replicas), replicas, revision);
       } catch (error) {
         if (ifRevision !== undefined) throw error;
-        // A second look cannot tell this: a file that was created and renamed away has revision 0 again.
+        // Reading again cannot detect this: a file that was created and renamed away has revision 0 again.
         if (isOtherRevision(error)) continue;
         if (!hasCode(error, 'ERR_DATA_LOST')) throw error;
         if (((await tree.find(path, this.#call))?.revision ?? 0) === revision) throw error;

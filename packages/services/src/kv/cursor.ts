@@ -5,7 +5,7 @@ export interface Cursor {
   /** Its text begins with this: the number of the shard and a colon, if only one of several is watched. */
   readonly label: string;
   readonly positions: readonly number[];
-  /** While the present entries are given: the revisions at `positions`, and the last key so far. */
+  /** While the current entries are being delivered: the revisions at `positions`, and the last key so far. */
   readonly listing: { readonly revisions: readonly number[]; readonly after: string | null } | undefined;
 }
 
@@ -36,7 +36,7 @@ export function cursorAt(positions: readonly number[]): string {
   return positions.join('-');
 }
 
-/** The cursors of present entries, by their key. */
+/** The cursors of current entries, by their key. */
 export function listingCursors(
   positions: readonly number[],
   revisions: readonly number[],

@@ -1,6 +1,6 @@
 /**
  * A lease of a `Kv` on the client's side. The root group gives it its id. In a sharded store it takes a further lease in each
- * shard that it is used in, and when one of them is lost, all are given up.
+ * shard that it is used in, and when one of them is lost, all are abandoned.
  */
 import type { CallOptions } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';

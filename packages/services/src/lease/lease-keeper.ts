@@ -2,7 +2,7 @@
  * The holder's side of a lease: it renews it, and knows how long it lasts at least.
  *
  * The cluster counts the time to live from the application of a renewal, the holder from its sending, and as if its own
- * clock were the slowest. So the holder gives up first.
+ * clock were the slowest. The holder therefore treats the lease as lost before the cluster expires it.
  */
 import { type CallOptions, clockRateRatioMax } from '@quorate/consensus';
 import { CodedError, hasCode, type Timer } from '@quorate/core';
@@ -14,7 +14,7 @@ import { commandKind } from '../message.ts';
 
 export interface LeaseTerms {
   readonly ttlMs: number;
-  /** How long the holder goes on trying after the lease may have ended. */
+  /** How long the holder keeps trying to renew after the lease may have ended. */
   readonly graceMs: number;
 }
 
@@ -48,7 +48,7 @@ export class LeaseKeeper {
   #timer: Timer | undefined;
   #revoking: Promise<void> | undefined;
 
-  /** A lease whose grant is given up holds nothing, and expires by itself. */
+  /** If the grant is abandoned, the lease holds nothing and simply expires. */
   static async grant(group: ServiceGroup, terms: LeaseTerms, call: Call): Promise<LeaseKeeper> {
     const { ttlMs } = terms;
     for (let grants = 1; ; grants++) {
@@ -58,7 +58,7 @@ export class LeaseKeeper {
       );
       call.throwIfAborted();
       const tookMs = Math.round(group.clock.nowMs() - sentAtMs);
-      // One that had to wait for a leader would be given up before its first renewal.
+      // A lease whose grant had to wait for a leader would count as lost before its first renewal.
       if (tookMs < ttlMs / 3) return new LeaseKeeper(group, terms, { id, sentAtMs });
       if (grants < slowGrantsMax) continue;
       const line = `a lease of ${ttlMs} ms cannot be renewed in time when a command takes ${tookMs} ms; increase ttlMs`;
@@ -86,14 +86,14 @@ export class LeaseKeeper {
     return this.#state;
   }
 
-  /** Aborts when the lease has ended, or was given up. */
+  /** Aborts when the lease has ended, or was abandoned. */
   get ended(): AbortSignal {
     this.#review();
     return this.#ending.signal;
   }
 
   /**
-   * Aborts when nothing is left to tell the cluster: it has ended the lease, or has stopped. A lease that was only given up
+   * Aborts when nothing is left to tell the cluster: it has ended the lease, or has stopped. A lease that was only abandoned
    * may last there for long, since time without a leader does not count.
    */
   get gone(): AbortSignal {

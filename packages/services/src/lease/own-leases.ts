@@ -1,4 +1,7 @@
-/** The leases that one `Kv`, `Locks` or `Files` has taken, until the cluster has ended them: also those that were given up. */
+/**
+ * The leases that one `Kv`, `Locks` or `Files` has taken, until the cluster has ended them. This includes
+ * abandoned leases.
+ */
 import type { CallOptions } from '@quorate/consensus';
 import { whenAborted } from '@quorate/core/internal';
 import type { CallLimits } from '../client/call.ts';

@@ -1,5 +1,5 @@
 /**
- * Tells the waiting requests of one lease their tokens. One query waits for all of them, since a query that waits is a
+ * Delivers tokens to the waiting requests of one lease. One query waits for all of them, since a query that waits is a
  * request of its own to the leader.
  */
 import { Call } from '../client/call.ts';
@@ -11,11 +11,11 @@ import type { GrantRows } from '../message.ts';
 export class Grants {
   readonly #group: ServiceGroup;
   readonly #lease: number;
-  /** By number: the token, or 0. A grant may be told before the answer to its acquire, and is told only once. */
+  /** By number: the token, or 0. A grant can arrive before the response to its acquire, and is reported only once. */
   readonly #expected = new RenewedMap<number, number>();
   readonly #waiters = new RenewedMap<number, Receiver<number>>();
   #latestToken = 0;
-  /** Set while anybody waits. */
+  /** Set while any request is waiting. */
   #asking: Call | undefined;
 
   constructor(group: ServiceGroup, lease: number) {
@@ -28,7 +28,7 @@ export class Grants {
     this.#expected.set(number, 0);
   }
 
-  /** For a request that is in the queue. One that was forgotten meanwhile is told nothing. */
+  /** For a request that is in the queue. It is not notified if it has been forgotten in the meantime. */
   wait(number: number, receiver: Receiver<number>): void {
     const token = this.#expected.get(number);
     if (token === undefined) return;

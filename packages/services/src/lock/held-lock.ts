@@ -1,4 +1,4 @@
-/** A granted lock on the client's side: it tells the app before it can be lost. */
+/** A granted lock on the client's side: it notifies the app before the lock can be lost. */
 import type { CallOptions } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError, type Timer } from '@quorate/core';

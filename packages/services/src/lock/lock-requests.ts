@@ -49,7 +49,7 @@ export class LockRequests {
       const token = await granted.promise;
       if (token === 0) return undefined;
       if (token === rejectionLost) return await this.acquire(wish, call);
-      // The process may have stood still while the grant was under way.
+      // The process may have stalled while the grant was in flight.
       if (keeper.state === 'jeopardy') await call.unlessAborted(() => keeper.changed());
       ended.throwIfAborted();
       return new HeldLock({ clock: this.#group.clock, requests: this, number, wish, token });

@@ -220,7 +220,7 @@ export class Locks implements AsyncDisposable {
       wait: async (options = {}) => {
         this.#lifetime.admit(options);
         const passed = await this.#request(wish, options);
-        // The cluster keeps the fact for this party until it has learned it; nobody waits for its removal.
+        // The cluster remembers that this party has passed until it is told to forget. The caller need not wait for that.
         void passed?.[Symbol.asyncDispose]();
       },
     };

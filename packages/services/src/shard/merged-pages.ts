@@ -16,7 +16,7 @@ interface Listing {
   lastPageRows: number;
 }
 
-/** The pages of all shards together are about so many whole ones. */
+/** The pages of all shards together add up to about this many full pages. */
 const pagesAtOnce = 4;
 
 /** @param ask gives the page of a shard behind a key, with the size of a whole one divided by `divisor` */

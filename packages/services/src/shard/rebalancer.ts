@@ -27,15 +27,15 @@ interface Move {
 
 /** Few, so that copying leaves most of the disks and links to the app. */
 const movesAtOnce = 2;
-/** Doubled for a shard that needs half of it, so that a shard of any size arrives. */
+/** Doubles whenever a move takes more than half of it, so that a shard of any size can be moved. */
 const firstMoveTimeoutMs = 60_000;
 /** For `rebalance`, a node is lost after this time at the latest. */
 const lostOnOrderAfterMs = 3_000;
 /** A lost node that has just returned is heard within this time. */
 const returnMs = 1_000;
-/** A `rebalance` fails when it could move nothing for so long. */
+/** A `rebalance` fails when it has not moved any shard for this long. */
 const stuckAfterMs = 30_000;
-/** A move is given up when a node that it needs has been silent for so long. */
+/** A move is abandoned when a node that it needs has been unresponsive for this long. */
 const abandonAfterMs = 2_000;
 const retryAfterMs = 250;
 export const checksPerLoss = 6;
@@ -166,7 +166,7 @@ export class Rebalancer {
     });
   }
 
-  /** One that fails does not keep the others from moving. @throws CodedError ERR_NO_QUORUM with those that failed */
+  /** A failed move does not block the others. @throws CodedError ERR_NO_QUORUM with those that failed */
   async #moveAll(moves: readonly Move[], call: Call, onMoved: () => void): Promise<void> {
     const failures = new Map<number, unknown>();
     for (const { shard, members } of moves) this.#moving.set(shard, members);

@@ -9,7 +9,7 @@ import { PlacementPlan } from './placement.ts';
 import { Rebalancer } from './rebalancer.ts';
 import { shardOf, tagOf } from './shard-of.ts';
 
-/** How long an opening waits for the leaders of the shards. One that has none must not keep the app from the others. */
+/** How long `open` waits for the shards' leaders. A leaderless shard must not block access to the others. */
 const leadersMsMax = 3_000;
 const rememberedMax = 16_384;
 

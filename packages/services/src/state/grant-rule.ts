@@ -1,4 +1,4 @@
-/** When the first in the queue of a lock is granted. Nobody behind it ever is, so no reader overtakes a writer. */
+/** Decides when the first request in a lock's queue is granted. Later ones wait for it, so no reader overtakes a writer. */
 import type { LockWish } from '../message.ts';
 
 type Wanted = Pick<LockWish, 'mode' | 'count'>;

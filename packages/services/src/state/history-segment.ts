@@ -6,7 +6,7 @@ import { ValueColumn } from './value-column.ts';
 
 const changesMax = 1_024;
 const bytesMax = 2 ** 20;
-/** Sorting the keys costs about as much as so many scans. */
+/** Sorting the keys costs about as much as this many scans. */
 const scansBeforeSorting = 16;
 
 export class HistorySegment {

@@ -1,6 +1,6 @@
 /**
  * The latest changes, as replicated state. Each has a position, counted from 1, which is the same on every replica: so a
- * watcher can go on from its position anywhere, and loses and doubles nothing.
+ * watcher can resume from its position on any replica, without losing or duplicating a change.
  */
 import { NotYet } from '@quorate/consensus';
 import {
@@ -31,7 +31,7 @@ const pageChangesMax = 4_096;
 const pageBytesMax = 2 ** 20;
 /**
  * Whenever this share of the history is new, every watcher is told how far it is, though nothing has changed under its
- * prefix. So it can go on under a leader that has not followed its prefix.
+ * prefix. It can then resume under a leader that has not followed its prefix.
  */
 const progressShare = 1 / 8;
 
@@ -117,7 +117,7 @@ export class History {
     return new NotYet({ prefix: this.#keyTopic + prefix }, this.#progressTopic);
   }
 
-  /** Drops all changes, and goes on after `position`: a watcher with an earlier cursor has to begin anew. */
+  /** Drops all changes, and continues after `position`. A watcher with an earlier cursor has to start over. */
   skipTo(position: number): void {
     this.#segments.length = 0;
     this.#bytes = 0;

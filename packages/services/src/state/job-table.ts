@@ -2,7 +2,7 @@
  * The jobs in the replicated state: which tasks wait, which worker has which attempt, and what came of them.
  *
  * A task leaves the table in the command that writes its puts and its result. So whatever is reported of it later, or by an
- * attempt that is not the present one, finds nothing to change.
+ * attempt that is not the current one, finds nothing to change.
  */
 import { NotYet } from '@quorate/consensus';
 import { invariant } from '@quorate/core';

@@ -64,7 +64,7 @@ export class KeyLocks<Holder extends Access> {
     return holder;
   }
 
-  /** It is dropped when keeping it has cost as much as making it anew. */
+  /** It is dropped when keeping it has cost as much as rebuilding it. */
   #sortedForChange(): SortedMap<string, Holder> | undefined {
     if (this.#sorted !== undefined && ++this.#changesSinceList > this.#sorted.size) this.#sorted = undefined;
     return this.#sorted;

@@ -36,7 +36,7 @@ export type LockRow =
   | readonly ['delay', key: string, notBeforeMs: number]
   | readonly ['request', lease: number, number: number, wish: LockWish, token: number];
 
-/** Is told when a lock of the space `names` gets or loses a holder. */
+/** Is notified when a lock in the `names` space gains or loses a holder. */
 export interface NameLockListener {
   lockChanged(path: string): void;
 }
@@ -134,7 +134,7 @@ export class LockTable {
     return this.#byLease.get(lease)?.byNumber.get(number) !== undefined;
   }
 
-  /** What is held under this token at present. */
+  /** What is currently held under this token. */
   heldWith(token: number): LockWish | undefined {
     return this.#byToken.get(token)?.wish;
   }

@@ -4,7 +4,7 @@ import type { WakeContext } from '@quorate/consensus';
 export class MachineContext {
   /** Grows with every write, lease and grant of a lock. */
   revision = 0;
-  /** Until the first entry there is no time, and nobody to notify. */
+  /** Until the first entry there is no time, and no watcher to notify. */
   entry: WakeContext = { leaseTimeMs: 0, notify: () => undefined };
 
   nextRevision(): number {

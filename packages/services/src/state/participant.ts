@@ -24,7 +24,7 @@ import { type Prepared, PreparedTable } from './prepared-table.ts';
 import { Reservations } from './reservations.ts';
 import type { Store } from './store.ts';
 
-/** From this age on, in lease time, whoever meets a transaction ends it. */
+/** Once a transaction is this old, in lease time, any call that runs into it ends it. */
 export const overdueAfterMs = 2_000;
 
 const overdueAtOnce = 256;
@@ -157,7 +157,7 @@ export class Participant {
     return this.#prepared.nextDue?.dueAtMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Time decides nothing here: it only tells those who wait to ask the home shard. */
+  /** The timeout never decides the outcome. It only prompts waiting calls to ask the home shard. */
   markOverdue(): void {
     const { entry } = this.#context;
     while (this.wakeAtMs <= entry.leaseTimeMs) {

@@ -13,7 +13,7 @@ interface Watched {
 }
 
 const prefixesMax = 200_000;
-/** A prefix is forgotten when nobody has asked for it while so many changes were dropped. */
+/** A prefix is forgotten once this many changes have been dropped without a query for it. */
 const forgottenAfter = 2_000_000;
 
 export class PrefixFloors {

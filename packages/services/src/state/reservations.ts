@@ -1,18 +1,18 @@
 /**
- * Keeps a stream of transactions from starving those who wait for its locks. Locks overlap, so a key that many read, or a
- * prefix under which many write, may never be free. For a short time after somebody has met them, no new ones are given.
+ * Keeps a stream of transactions from starving the calls that wait for its locks. Locks overlap, so a key that many read, or a
+ * prefix under which many write, may never be free. For a short time after a call has run into them, no new ones are granted.
  */
 
 import { type Refusal, refusal } from '../message.ts';
 import type { Access } from './key-locks.ts';
 import type { MachineContext } from './machine-context.ts';
 
-/** A key for one who wants to write it, or a prefix for one who wants to list it. */
+/** A key is reserved for a write, and a prefix for a list. */
 type Purpose = 'write' | 'list';
 
 export type ReservationRow = readonly [purpose: Purpose, name: string, untilMs: number];
 
-/** So long at most does one who has given up delay the others. */
+/** The longest that an abandoned call can delay other calls. */
 const reservedMs = 1_000;
 
 export class Reservations {

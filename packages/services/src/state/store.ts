@@ -21,7 +21,7 @@ interface RecentEntry extends StoredEntry {
 
 export type StoreRow = readonly [key: string, revision: number, value: StoredValue, lease: number];
 
-/** Is told of every change. */
+/** Is notified of every change. */
 export interface ChangeRecorder {
   /** @param value undefined for a deletion */
   record(key: string, revision: number, value: StoredValue | undefined, isNew: boolean): void;

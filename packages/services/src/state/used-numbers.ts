@@ -1,6 +1,6 @@
 /**
  * The numbers that the lock requests of one lease have used. Commands of a client may overtake each other, so an acquire
- * can arrive after the release that gave it up; it must not take a lock that nobody will release.
+ * can arrive after the release that withdrew it; it must not take a lock that will never be released.
  */
 
 export type SavedNumbers = readonly [through: number, above: readonly number[]];

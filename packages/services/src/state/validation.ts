@@ -25,7 +25,7 @@ export function checkReads(store: Store, { keys, ranges }: ReadSet): Refusal | u
   return refusal('ERR_CONFLICT', `the keys under ${JSON.stringify(prefix)} have changed`, { prefix });
 }
 
-/** A key that was written or added has a newer revision; one that was deleted makes them fewer. */
+/** A key that was written or added has a newer revision; a deletion lowers the count. */
 function isUnchanged(store: Store, [prefix, after, through, count, revision]: ReadRange): boolean {
   let found = 0;
   for (const [key, entry] of store.under(prefix, after)) {

@@ -1,8 +1,8 @@
 /**
- * The coordinator of two-phase commit [Gray78], which is the client. All that it decides stands in the log of the
+ * The coordinator of two-phase commit [Gray78], which is the client. Every decision is stored in the log of the
  * transaction's home shard [PaxosCommit], so it may die at any step: `recovery.ts` ends what it leaves.
  *
- * A prepare is refused where it meets a lock, and never waits for it. So there is no deadlock.
+ * A prepare that runs into a lock is rejected instead of waiting, so there are no deadlocks.
  */
 import { CodedError, hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
@@ -59,12 +59,16 @@ export class Coordinator {
         : error;
     }
     const finished = this.#recovery.finishAll(id, commits, shards);
-    if (!commits) throw aborted(`the transaction took more than ${overdueAfterMs} ms to commit, and was aborted`);
+    if (!commits)
+      throw aborted(`the transaction took more than ${overdueAfterMs} ms to commit, and was aborted`);
     // It is committed whatever happens now. The wait keeps its changes out of a watch that begins next.
     await call.atMost(overdueAfterMs, finished);
   }
 
-  /** The first phase: home, and then all others side by side. If it fails, each shard is unlocked when it has answered. */
+  /**
+   * The first phase: prepares the home shard, and then all others concurrently. If it fails, each shard is
+   * unlocked when it has answered.
+   */
   async prepareAll(home: ShardAccess, others: readonly ShardAccess[], call: Call): Promise<TransactionId> {
     try {
       const id = await this.prepare(
@@ -77,7 +81,7 @@ export class Coordinator {
     } catch (error) {
       this.#hasGivenUp = true;
       for (const [shard, id] of this.#prepared) this.#unlock(shard, id);
-      // It has given up its own locks, so it may wait now.
+      // The transaction has released its own locks, so it may wait now.
       if (this.#met !== undefined) await this.#recovery.waitForLock(...this.#met, call);
       throw hasCode(error, 'ERR_OUTCOME_UNKNOWN') ? aborted('the vote of a shard was lost') : error;
     }
@@ -85,7 +89,7 @@ export class Coordinator {
 
   /**
    * Resolves when all these shards have prepared. The commands outlast the call, so that the coordinator learns which locks
-   * it has to release. A shard that has refused holds nothing, and one that has not answered is swept.
+   * it has to release. A shard that has rejected it holds nothing, and one that has not answered is swept.
    */
   prepare(
     accessed: readonly ShardAccess[],

@@ -26,7 +26,7 @@ const attemptsUnreserved = 2;
 
 export type LockedError = CodedError & { readonly details: LockedDetails };
 
-/** Whether a call was refused because it met the lock of a transaction. */
+/** Whether a call was rejected because it ran into the lock of a transaction. */
 export function isLocked(error: unknown): error is LockedError {
   return hasCode(error, 'ERR_LOCK_HELD') && 'transaction' in (error as CodedError).details;
 }
@@ -116,7 +116,7 @@ export class Recovery {
   }
 
   /**
-   * The second phase. It never rejects: what it cannot finish stays for the next who meets it.
+   * The second phase. It never rejects: anything unfinished is left to the next call that runs into it.
    * @param others for a commit, all shards but home: its record may go only when none of them will ask for it
    */
   finishAll(id: TransactionId, commits: boolean, others: readonly number[]): Promise<void> {

@@ -39,7 +39,7 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
         };
       } catch (reason) {
         outcome = { status: 'rejected', reason };
-        // A read has given up waiting for a lock, shortly before the deadline.
+        // A read timed out waiting for a lock, shortly before the deadline.
         if (isLocked(reason) && call.leftMs < lastAttemptMs) call.abort(reason);
       }
       call.lateError = unanswered;

@@ -142,7 +142,7 @@ export class Attempt implements Transaction {
   }
 
   /**
-   * From here on every use is refused: a later write would be lost.
+   * From here on every use is rejected, because a later write would be lost.
    * @param keepsWrites false if its function has thrown
    * @param lock the name of the lock that guards it
    * @returns first the home shard: that of the lock, or else of the written key that is first in key order. So rivals

@@ -1,4 +1,4 @@
-/** The client's side of a watch: it holds the position, and asks whoever leads for the changes after it. */
+/** The client's side of a watch: it holds the position, and asks the current leader for the changes after it. */
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { ChangePage, HistoryName } from '../message.ts';
 import { type StoredValue, sizeOf } from '../value.ts';
@@ -14,7 +14,7 @@ export interface Followed<Item> {
   readonly itemsOf: (page: ChangePage) => readonly Item[];
 }
 
-/** Goes on until the subscription ends. */
+/** Runs until the subscription ends. */
 export async function follow<Item>(
   group: ServiceGroup,
   feed: Feed<Item>,

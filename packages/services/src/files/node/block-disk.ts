@@ -10,7 +10,7 @@ import { BlockFolders } from './block-folders.ts';
 
 type FileSystem = ServiceContext['fileSystem'];
 
-/** The log uses the same disk thread, and waits behind at most so many calls for blocks. */
+/** The log uses the same disk thread, and waits behind at most this many block operations. */
 const laneCount = 2;
 const waitingMax = 64;
 const unfinishedName = 'incoming.tmp';
@@ -111,7 +111,7 @@ export class Lane {
     this.#folders = folders;
   }
 
-  /** A copy that nobody else can change, valid until the turn ends. */
+  /** A copy that no other code can change, valid until the turn ends. */
   stage(bytes: Uint8Array): Uint8Array {
     const staged = this.#room(bytes.length);
     // `set` copies into shared memory byte by byte unless the source is aligned, which that of a message rarely is.
@@ -127,7 +127,7 @@ export class Lane {
     const file = await this.#fileSystem.open(unfinished, 'create').catch(async (error: unknown) => {
       if (hasErrno(error, 'EEXIST')) await this.#fileSystem.remove(unfinished);
       else if (hasErrno(error, 'ENOENT')) {
-        // Somebody has removed the folder, and perhaps all above it.
+        // The folder has been removed, and perhaps its parents too.
         this.#synced.clear();
         await this.#folders.makeDurable(folder, { wasRemoved: true });
       } else throw error;
@@ -148,7 +148,7 @@ export class Lane {
     this.#synced.add(folder);
   }
 
-  /** For a block that an earlier life may have named without syncing the name. */
+  /** For a block that an earlier incarnation may have named without syncing the name. */
   async sync(name: string): Promise<void> {
     const folder = `${this.#directory}/${folderOf(name)}`;
     if (this.#synced.has(folder)) return;

@@ -16,7 +16,7 @@ export class BlockFolders {
     this.#directory = directory;
   }
 
-  /** `makeDirectory` does not sync a folder that exists, which an earlier life or a call that failed may have made. */
+  /** `makeDirectory` does not sync a folder that exists, which an earlier incarnation or a failed call may have created. */
   makeDurable(folder: string, { wasRemoved = false } = {}): Promise<void> {
     return this.#turns.run(async () => {
       const services = parentOf(this.#directory);

@@ -174,7 +174,7 @@ export class BlockKeeper {
     return null;
   }
 
-  /** The next life must not meet a write or a removal of this one. */
+  /** No write or removal may still be in flight when the next incarnation starts. */
   stop(): Promise<void> {
     this.#isStopped = true;
     this.#removalRoom.end();
@@ -188,7 +188,8 @@ export class BlockKeeper {
   }
 
   async #scrub(folder: string): Promise<void> {
-    // One round in each pass finds what nobody has told: a block that has vanished, or garbage whose notice was lost.
+    // One round in each pass finds what was never reported: a block that has vanished, or garbage whose
+    // notification was lost.
     if (folder === '00') this.noteChange();
     for (const name of await this.#inTurn(folder, (lane) => lane.list(folder))) await this.verify(name);
   }

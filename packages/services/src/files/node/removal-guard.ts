@@ -9,7 +9,7 @@ export class RemovalGuard {
   readonly #life: string;
   readonly #blocksByMark = new Map<number, Set<string>>();
   #token = 0;
-  /** Uploads up to this mark may have written to an earlier life, whose marks are forgotten. */
+  /** Uploads up to this mark may have written to an earlier incarnation, whose marks are forgotten. */
   #forgottenThrough: number | undefined;
 
   constructor(life: string) {
@@ -20,7 +20,7 @@ export class RemovalGuard {
     this.#blocksByMark.set(mark, (this.#blocksByMark.get(mark) ?? new Set<string>()).add(name));
   }
 
-  /** @returns the life, which proves that what the round reads next is newer than the start of this actor */
+  /** @returns the incarnation, which proves that what the round reads next is newer than the start of this actor */
   begin(token: number): string {
     this.#token = Math.max(this.#token, token);
     this.requireLatest({ token, life: this.#life });

@@ -1,6 +1,6 @@
 /**
- * Verifies the blocks of a node bit by bit, so that rot is found in blocks which nobody reads. The date says which folder is
- * due, so nothing has to be stored and a restart does not begin anew.
+ * Verifies the blocks of a node gradually, to find corruption in blocks that are never read. The date says which folder is
+ * due, so nothing has to be stored and a restart does not start over.
  */
 import type { Clock } from '@quorate/core';
 

@@ -18,7 +18,7 @@ const removalsAtOnce = 256;
 export interface RoundParts {
   readonly clock: Clock;
   readonly survey: NodeSurvey;
-  /** The members that are not lost. One that is only away keeps its places. */
+  /** The members that are not lost. A member that is only temporarily unreachable keeps its copies. */
   readonly placed: readonly string[];
   readonly members: readonly string[];
   readonly token: number;
@@ -94,7 +94,7 @@ export class RepairRound {
    */
   async secure(name: string, replicas: number, marks: readonly number[] = []): Promise<boolean> {
     const verified = new Set<string>();
-    // Each turn of the loop finds an intact copy, or rules out one that was taken for intact.
+    // Each iteration finds an intact copy, or rules out one that was assumed to be intact.
     for (;;) {
       await this.#fill(name, replicas, verified, marks);
       const [holder] = this.#survey.intactHoldersOf(name);
@@ -118,7 +118,10 @@ export class RepairRound {
     }
   }
 
-  /** A node that cannot take the block is passed over; one that is away is not. @returns those that have it */
+  /**
+   * A node that cannot take the block is skipped, but one that is temporarily unreachable is not. @returns
+   * those that have it
+   */
   async #fill(
     name: string,
     replicas: number,

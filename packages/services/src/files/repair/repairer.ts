@@ -20,7 +20,7 @@ const pollsPerLoss = 6;
 const pollEveryMsMax = 5_000;
 /** The first look comes early, so that an app which runs only briefly also repairs and collects. */
 const firstLookMs = 1_000;
-/** A longer repair goes on in the next round, which knows of the nodes that were lost meanwhile. */
+/** A longer repair continues in the next round, which takes newly lost nodes into account. */
 const repairMsMax = 60_000;
 /** The pause between two rounds grows with the store, so that rounds take a small share of the time while files keep changing. */
 const restMsPerEntry = 0.25;
