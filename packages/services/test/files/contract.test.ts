@@ -22,20 +22,20 @@ const plantedBugs: readonly (readonly [bug: string, test: FilesTest, removal: Re
   [
     'nothing repairs in the background',
     tests.nodeLost,
-    answers('repairer.ts#Repairer#keepRepaired', new Promise(() => undefined)),
+    answers('repair/repairer.ts#Repairer#keepRepaired', new Promise(() => undefined)),
     /copies are still missing/,
   ],
   [
     'the excess goes before the others are verified',
     tests.nodeReturns,
-    answers('repair-round.ts#RepairRound#verify', true),
+    answers('repair/repair-round.ts#RepairRound#verify', true),
     /three intact copies/,
   ],
   [
     'a block that is present is not marked',
     tests.sweepRacesUpload,
     method(
-      at('block-keeper.ts#BlockKeeper#put'),
+      at('node/block-keeper.ts#BlockKeeper#put'),
       (put) =>
         async (self, name, ...rest) =>
           (await self.get(name)) === null ? put.call(self, name, ...rest) : null,
@@ -45,7 +45,7 @@ const plantedBugs: readonly (readonly [bug: string, test: FilesTest, removal: Re
   [
     'a restarted node sweeps at once',
     tests.sweepAfterRestart,
-    answers('removal-guard.ts#RemovalGuard#mayHaveForgotten', false),
+    answers('node/removal-guard.ts#RemovalGuard#mayHaveForgotten', false),
     /no node returned an intact copy/,
   ],
   [
