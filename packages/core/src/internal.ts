@@ -1,6 +1,7 @@
 /** For the other packages of Quorate only. Anything here may change in any version. */
 
 export { whenAborted } from './abort-signal.ts';
+export { isFromGuest } from './actor/actor-ref.ts';
 export { optionUnknown } from './coded-error.ts';
 export { eachOf, failureIn, pause, Turns } from './concurrency.ts';
 export type { ByteStream, ByteStreamEvents } from './socket/byte-stream.ts';

@@ -13,6 +13,7 @@ import {
   nodeOf,
   optionInvalid,
 } from '@quorate/core';
+import { isFromGuest } from '@quorate/core/internal';
 import type { GroupId, NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { EpochChange, MemberStatus, ReplicaStatus } from '../format/message.ts';
 import { decodeClientMessage } from '../format/message-codec.ts';
@@ -283,7 +284,8 @@ export class Client {
   }
 
   #receive(wire: unknown, from: ActorRef): void {
-    // This throws for an invalid message. The message came from this process, so that would be a bug.
+    if (isFromGuest(from)) throw new CodedError('ERR_NOT_ALLOWED', 'only a replica may answer a client');
+    // This throws for an invalid message. It came from a replica, so that would be a bug.
     const message = decodeClientMessage(wire);
     if (message.type !== 'status') {
       return this.#requests.received(message, nodeOf(from));

@@ -8,10 +8,12 @@ import {
   type ActorRef,
   type ActorTimers,
   type Clock,
+  CodedError,
   type NodeId,
   nodeOf,
   type SignsOfLife,
 } from '@quorate/core';
+import { isFromGuest } from '@quorate/core/internal';
 import type { MemberStatus } from '../format/message.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import { type AliveMessage, decodeAlive, encodeAlive, FailureDetector } from './failure-detector.ts';
@@ -111,8 +113,9 @@ export class PeerWatch {
     return this.#liveness.statuses(this.#groups.clusterMembers(), this.#parts.clock.nowMs());
   }
 
-  /** Handles an `AliveMessage` from another node. @throws CodedError ERR_FRAME_INVALID */
+  /** Handles an `AliveMessage` from another node. @throws CodedError ERR_FRAME_INVALID, ERR_NOT_ALLOWED */
   receive(wire: unknown, from: ActorRef): void {
+    if (isFromGuest(from)) throw new CodedError('ERR_NOT_ALLOWED', 'only a member may say that it is alive');
     const node = nodeOf(from);
     const { life, failedGroups, unheard = [] } = decodeAlive(wire);
     if (!this.#peers.has(node)) {

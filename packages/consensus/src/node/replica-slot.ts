@@ -15,9 +15,9 @@ import {
 import { type EpochRecord, epochLogRecord, isEstablished, type NextEpoch } from '../format/epoch.ts';
 import type { GroupId } from '../format/group-catalog.ts';
 import type { ReplicaMessage, ReplicaStatus } from '../format/message.ts';
-import { decodeReplicaMessage } from '../format/message-codec.ts';
 import type { LogIndex, Reign } from '../protocol.ts';
 import { answerAsStopped, HandledRequests, StatusWatchers } from '../replica/clients.ts';
+import { decodeFrom } from '../replica/guests.ts';
 import {
   type OpenedReplica,
   openReplica,
@@ -132,7 +132,7 @@ export class ReplicaSlot {
     if (this.#open !== undefined && this.#isPlacedHere) return void this.#open.behavior.receive(wire, from);
     let message: ReplicaMessage;
     try {
-      message = decodeReplicaMessage(wire);
+      message = decodeFrom(from, wire);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       return this.#context.log.warn(`a message from ${from.address} was rejected`, { error: error.message });

@@ -5,6 +5,7 @@ import { noQueries } from '../format/message-codec.ts';
 import { noMachineMessage } from '../state/no-machine.ts';
 import { mayListen } from './apply-queue.ts';
 import { type Asker, answer, refuse, reject } from './clients.ts';
+import { admitsChange } from './guests.ts';
 import type { PartsReplica, ReplicaOptions, ReplicaParts } from './parts.ts';
 
 type PeerOptions = Pick<ReplicaOptions, 'group' | 'tuning'>;
@@ -85,7 +86,7 @@ export class PeerDispatch {
   }
 }
 
-type ClientOptions = Pick<ReplicaOptions, 'node' | 'state' | 'memberStatuses'>;
+type ClientOptions = Pick<ReplicaOptions, 'node' | 'state' | 'memberStatuses' | 'isPlaced'>;
 type ClientHandlers = Pick<
   ReplicaParts,
   'epochs' | 'proposals' | 'reads' | 'reconfiguration' | 'transfer' | 'upgrade' | 'waitingReads' | 'watchers'
@@ -171,6 +172,7 @@ export class ClientDispatch {
 
   #reconfigure(asker: Asker, { change, withinMs }: ClientRequest & { type: 'reconfigure' }): void {
     const { reconfiguration, upgrade } = this.#parts;
+    if (!admitsChange(asker, change, this.#options.isPlaced === true)) return;
     if (this.#takesOrders(asker)) reconfiguration.begin(asker, upgrade.carriedOver(change), withinMs);
   }
 

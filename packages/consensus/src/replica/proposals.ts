@@ -228,7 +228,7 @@ export class Proposals {
   }
 
   /** As `#keyOf`. Many clients may ask for one name, and only one can wait for the entry, so the others ask again. */
-  #keyOfGroup(asker: Asker, { wanted: { name }, members = [] }: CreateGroup): string | undefined {
+  #keyOfGroup(asker: Asker, { wanted: { name }, members }: CreateGroup): string | undefined {
     const { state, clients, epochs } = this.#parts;
     const allowed = epochs.run.epoch.members;
     const group = state.catalog.get(name);
@@ -236,7 +236,7 @@ export class Proposals {
     if (group !== undefined) answerApplied(asker, { type: 'group', name, group }, state.appliedIndex);
     else if (clients.isExpected(key))
       refuse(asker, 'ERR_OVERLOADED', `group ${name} is being created`, undefined);
-    else if (!members.every((node) => allowed.includes(node)))
+    else if (members !== undefined && !areSomeOf(allowed, members))
       reject(
         asker,
         'ERR_OPTION_INVALID',
@@ -267,6 +267,11 @@ export class Proposals {
     }
     return undefined;
   }
+}
+
+/** Whether `members` names at least one of `allowed`, none twice, and no other node. */
+function areSomeOf(allowed: readonly NodeId[], members: readonly NodeId[]): boolean {
+  return members.length > 0 && allowed.filter((node) => members.includes(node)).length === members.length;
 }
 
 /** If the log is ahead of the wall clock by no more than this, its time pauses until the wall clock is there. */

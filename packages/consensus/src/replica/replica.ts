@@ -13,13 +13,14 @@ import {
   type ReplicaStatus,
   type SnapshotOffer,
 } from '../format/message.ts';
-import { decodeReplicaMessage, encodeReplicaMessage } from '../format/message-codec.ts';
+import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { encodeStop } from '../format/payload.ts';
 import type { ProtocolStatus, Role } from '../protocol.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import { type Asker, answerAsStopped } from './clients.ts';
 import { ClientDispatch, PeerDispatch } from './dispatch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
+import { decodeFrom } from './guests.ts';
 import { buildParts, type PartsReplica, type ReplicaOptions, type ReplicaParts } from './parts.ts';
 import type { Proposals } from './proposals.ts';
 import type { Reads } from './reads.ts';
@@ -108,7 +109,7 @@ export class Replica implements PartsReplica {
   /** Handles a message from a peer's replica or from a client. What cannot be decoded is reported and dropped. */
   receive(wire: unknown, from: ActorRef, fromNode: NodeId): void {
     try {
-      const message = decodeReplicaMessage(wire);
+      const message = decodeFrom(from, wire);
       // A second copy is dropped without an answer, even by a stopped replica: a refusal would be wrong if the first copy
       // takes effect.
       if ('request' in message && !this.#parts.handled.isFirst(from.address, message.request)) return;

@@ -228,7 +228,8 @@ export class Cell {
     resources.current = letter;
     let answer: unknown;
     try {
-      answer = behavior.receive(message, this.#host.refFrom(this.name, letter.fromNode, letter.fromName));
+      const from = this.#host.refFrom(this.name, letter.fromNode, letter.fromName, letter.isFromGuest);
+      answer = behavior.receive(message, from);
     } catch (error) {
       resources.current = undefined;
       if (life === this.#life) this.#threw(letter, error);
@@ -257,10 +258,14 @@ export class Cell {
     );
   }
 
-  /** A coded error thrown at an ask is its answer; any other error is a failure of the actor. */
+  /**
+   * A coded error is the answer to an ask, and rejects the tell of a guest, which must not be able to fail an actor by
+   * leaving out the ask. Any other error is a failure of the actor.
+   */
   #threw(letter: Letter, error: unknown): void {
     if (letter.ask !== 0) this.#host.refuse(letter, this.name, errorToData(error));
-    if (letter.ask === 0 || !isCoded(error)) this.#fail(error);
+    if (!isCoded(error) || (letter.ask === 0 && letter.isFromGuest !== true)) this.#fail(error);
+    else if (letter.ask === 0) this.#host.lost(letter, this.name, 'invalid');
   }
 
   #fail(error: unknown): void {

@@ -17,6 +17,8 @@ export interface Letter {
   readonly fromName: string;
   readonly ask: number;
   readonly message: unknown;
+  /** Whether it arrived over the link of a guest. */
+  readonly isFromGuest?: boolean;
 }
 
 /** What a context needs of its actor. */
@@ -37,7 +39,7 @@ export interface ActorContextHost<Cell extends ContextCell> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  refFrom(sender: string, node: NodeId, name: string): ActorRef;
+  refFrom(sender: string, node: NodeId, name: string, isOfGuest?: boolean): ActorRef;
   spawnUnder(
     parent: Cell | undefined,
     name: string,

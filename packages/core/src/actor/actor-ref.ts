@@ -62,14 +62,16 @@ export interface Courier {
 export class BoundRef implements ActorRef {
   readonly node: NodeId;
   readonly name: string;
+  readonly isOfGuest: boolean;
   readonly #courier: Courier;
   readonly #sender: string;
 
-  constructor(courier: Courier, sender: string, node: NodeId, name: string) {
+  constructor(courier: Courier, sender: string, node: NodeId, name: string, isOfGuest: boolean) {
     this.#courier = courier;
     this.#sender = sender;
     this.node = node;
     this.name = name;
+    this.isOfGuest = isOfGuest;
   }
 
   get address(): string {
@@ -92,4 +94,12 @@ export class BoundRef implements ActorRef {
 /** The node on which the actor lives. */
 export function nodeOf(ref: Pick<ActorRef, 'address'>): NodeId {
   return ref instanceof BoundRef ? ref.node : parseAddress(ref.address).node;
+}
+
+/**
+ * Whether the message that `receive` got with `from` arrived over the link of a guest. The link decides this and not the
+ * name, because a cluster that accepts no guests may give its members any names.
+ */
+export function isFromGuest(from: ActorRef): boolean {
+  return (from as Partial<BoundRef>).isOfGuest === true;
 }

@@ -46,7 +46,8 @@ export interface Behavior<M, R> {
    * Return a promise to reply later. The next message does not wait for it (see `turns` in {@link ActorOptions}), so
    * check your state again after an `await`.
    *
-   * A `CodedError` that is thrown for an ask becomes the reply, and the actor keeps running. Any other error is a
+   * A `CodedError` that is thrown for an ask becomes the reply, and the actor keeps running. It also keeps running
+   * if it throws one for a tell from another process; that message is reported as a dead letter. Any other error is a
    * failure of the actor, which its restart policy handles.
    */
   receive(message: M, from: ActorRef): R | Promise<R>;

@@ -122,7 +122,7 @@ export class NodeRuntime implements Courier, CellHost {
     this.log = logApart(options.log ?? silentLog);
     this.#asks = new AskTable(options.clock, options.random.fork('asks'));
     this.#router = new Router({
-      onEnvelope: (peer, envelope) => this.#open(peer, envelope),
+      onEnvelope: (peer, envelope, isFromGuest) => this.#open(peer, envelope, isFromGuest),
       onPosted: () => this.#turnSoon(),
       onFrameInvalid: (peer, error) => {
         this.#framesInvalid++;
@@ -258,8 +258,8 @@ export class NodeRuntime implements Courier, CellHost {
 
   // --- CellHost: what cells need -------------------------------------------------------------------
 
-  refFrom(sender: string, node: NodeId, name: string): ActorRef {
-    return new BoundRef(this, sender, node, name);
+  refFrom(sender: string, node: NodeId, name: string, isOfGuest = false): ActorRef {
+    return new BoundRef(this, sender, node, name, isOfGuest);
   }
 
   spawnUnder(
@@ -396,7 +396,7 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   /** Handles one envelope from `peer`. */
-  #open(peer: NodeId, [kind, to, from, ask, body]: Envelope): void {
+  #open(peer: NodeId, [kind, to, from, ask, body]: Envelope, isFromGuest: boolean): void {
     switch (kind) {
       case kinds.tell:
       case kinds.ask:
@@ -405,6 +405,7 @@ export class NodeRuntime implements Courier, CellHost {
           fromName: from,
           ask: kind === kinds.ask ? ask : 0,
           message: body,
+          isFromGuest,
         });
         break;
       case kinds.answer:

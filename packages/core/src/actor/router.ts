@@ -18,6 +18,7 @@ import {
   messageLimits,
 } from '../wire/frame.ts';
 import { freeIfLarge, smallBytesMax } from '../wire/large-bytes.ts';
+import { isName, nobody } from './address.ts';
 
 export interface PeerCounters {
   framesSent: number;
@@ -39,7 +40,7 @@ interface Peer {
 }
 
 export interface RouterEvents {
-  onEnvelope(peer: NodeId, envelope: Envelope): void;
+  onEnvelope(peer: NodeId, envelope: Envelope, isGuest: boolean): void;
   onFrameInvalid(peer: NodeId, error: CodedError): void;
   /** Something was posted, so `flush` has to be called at the end of the turn. */
   onPosted(): void;
@@ -137,12 +138,14 @@ export class Router {
       this.#refuse(peer, from, error);
       return false;
     }
+    const isGuest = from.link.isGuest === true;
     let isValid = true;
     from.counters.bytesReceived += frame.length;
     from.counters.messagesReceived += envelopes.length;
     for (const envelope of envelopes) {
       try {
-        this.#events.onEnvelope(peer, envelope);
+        if (isGuest) checkNames(envelope);
+        this.#events.onEnvelope(peer, envelope, isGuest);
       } catch (error) {
         this.#refuse(peer, from, error);
         isValid = false;
@@ -169,6 +172,12 @@ export class Router {
     peer.waitingBytes = 0;
     peer.link.send(frame);
   }
+}
+
+/** An actor may parse the address of its sender, which throws for an invalid name. */
+function checkNames([, to, from]: Envelope): void {
+  if ((isName(to) || to === nobody) && (isName(from) || from === nobody)) return;
+  throw new CodedError('ERR_FRAME_INVALID', 'envelope: the name of an actor is invalid');
 }
 
 /** @throws CodedError `ERR_VALUE_INVALID` */

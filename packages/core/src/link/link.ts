@@ -14,6 +14,8 @@ export interface Link {
   close(): void;
   /** Undefined where the peer shares no memory with this node, so that heartbeats have to be messages. */
   readonly signsOfLife?: SignsOfLife | undefined;
+  /** Whether the peer is a client in another process. Its messages are not trusted to be valid. Default: false. */
+  readonly isGuest?: boolean;
 }
 
 /**

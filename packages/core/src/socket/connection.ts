@@ -101,9 +101,10 @@ export class Connection {
   }
 
   /** Completes the handshake: the connection becomes the runtime's link to `peer`. */
-  link(peer: NodeId): void {
+  link(peer: NodeId, { isGuest }: { readonly isGuest: boolean }): void {
     this.#reader.bytesMax = frameBytesMax;
     this.#runtime.attachLink(peer, {
+      isGuest,
       send: (frame) => this.send(frame),
       close: () => {
         this.#peer = undefined;

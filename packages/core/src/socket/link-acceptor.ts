@@ -109,7 +109,7 @@ export class LinkAcceptor {
     if (!this.#endHandshake(connection)) return;
     this.#guests.set(peer, connection);
     connection.send(encodeHello({ role: 'member', name: runtime.node, peer, clusterId }));
-    connection.link(peer);
+    connection.link(peer, { isGuest: true });
     callApart(onLinked, peer);
   }
 

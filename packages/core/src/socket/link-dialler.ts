@@ -115,7 +115,7 @@ export class LinkDialler {
     this.#timer?.cancel();
     this.#backOffMs = backOffMsMin;
     attempt.isLinked = true;
-    connection.link(this.#options.peer);
+    connection.link(this.#options.peer, { isGuest: false });
     callApart(() => this.#options.onLinked());
   }
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   type Clock,
+  CodedError,
   defineActor,
   encodeFrame,
   encodeValue,
@@ -11,6 +12,7 @@ import {
   seededRandom,
   silentLog,
 } from '../../src/index.ts';
+import { isFromGuest } from '../../src/internal.ts';
 import { FrameReader } from '../../src/socket/frame-reader.ts';
 import { decodeAnswer, encodeHello } from '../../src/socket/hello.ts';
 import { LinkAcceptor, type LinkAcceptorOptions } from '../../src/socket/link-acceptor.ts';
@@ -269,6 +271,7 @@ describe('a connection', () => {
     ['an oversized frame', oversized],
     ['a wrong checksum', frameOf([0, 'echo', '-', 0, null]).fill(0, 4, 8)],
     ['an invalid envelope', frameOf([99, 'echo', '-', 0, null])],
+    ['a sender that is no name', frameOf([0, 'echo', 'a/b', 0, null])],
     ['a second hello', helloOf('app~1')],
   ])('is closed by %s, and no other is', async (_, bytes) => {
     const { clock, raw, guest, settled, senders } = world();
@@ -298,6 +301,24 @@ describe('a connection', () => {
     reader.read(new Uint8Array(mib), () => true);
     expect(reader.heldBytes).toBeLessThanOrEqual(8 * mib);
   });
+});
+
+test('an actor that rejects a tell with a coded error survives it only from a guest', async () => {
+  const { clock, runtime, raw } = world();
+  const fromGuest: boolean[] = [];
+  const strict = defineActor(() => ({
+    receive(_, from) {
+      fromGuest.push(isFromGuest(from));
+      throw new CodedError('ERR_CONFLICT', 'not now');
+    },
+  }));
+  const ref = runtime.spawn('strict', strict);
+  raw(helloOf('app~1'), frameOf([0, 'strict', '-', 0, null]));
+  await clock.settle();
+  expect(runtime.inspect()).toMatchObject({ deadLetters: 1, actors: [{}, { name: 'strict' }] });
+  ref.tell(null);
+  await clock.settle();
+  expect([fromGuest, runtime.inspect().actors.length]).toEqual([[true, false], 1]);
 });
 
 describe('back-pressure', () => {

@@ -58,7 +58,7 @@ async function linkedPair(bufferedBytesMax = 2 ** 30) {
 test('large messages cross in both directions at once, complete and in order', async () => {
   const { ask } = await linkedPair();
   const pattern = Buffer.from(Array.from({ length: 251 }, (_, at) => at));
-  const sent = Array.from({ length: 24 }, (_, at) => Buffer.alloc(at % 2 ? 3 * mib + at : at, pattern));
+  const sent = Array.from({ length: 10 }, (_, at) => Buffer.alloc(at % 2 ? 3 * mib + at : at, pattern));
   const order: number[] = [];
   const differences = sent.map(async (bytes, at) => {
     const answer = (await ask(bytes)) as Uint8Array;

@@ -1,42 +1,47 @@
 /** The actor that stores a node's blocks. Each node loads this module. */
 import { defineServiceActor } from '@quorate/consensus';
-import { assertNever, CodedError, freeIfLarge, nodeOf } from '@quorate/core';
+import { assertNever, freeIfLarge, nodeOf } from '@quorate/core';
+import { isFromGuest } from '@quorate/core/internal';
 import type { BlockMessage } from '../block-message.ts';
-import { isBlockName } from './block-disk.ts';
 import { BlockKeeper } from './block-keeper.ts';
+import { anyBlockMessage } from './block-schema.ts';
 
 /**
  * The actor that stores the blocks of {@link Files} on each node. You need it only for a simulated cluster:
  * pass `actors: { [blockActorName]: blockActor }`.
  */
-export const blockActor = defineServiceActor<BlockMessage, unknown>((context) => {
-  const keeper = new BlockKeeper(context);
-  return {
-    async receive(message, from) {
-      const answer = await handle(keeper, message);
-      // On the same node bytes go by reference, and stay the sender's.
-      if (nodeOf(from) === context.node) return answer;
-      if (message.type === 'put') freeIfLarge(message.bytes);
-      // By then the answer is packed.
-      if (answer instanceof Uint8Array) context.clock.defer(() => freeIfLarge(answer));
-      return answer;
-    },
-    stopped: () => keeper.stop(),
-  };
-});
+export const blockActor = defineServiceActor<BlockMessage, unknown>(
+  (context) => {
+    const keeper = new BlockKeeper(context);
+    return {
+      async receive(message, from) {
+        const answer = await handle(keeper, message);
+        // On the same node bytes go by reference, and stay the sender's.
+        if (nodeOf(from) === context.node) return answer;
+        // A guest cannot be trusted to send a large block in a frame of its own, and freeing it would empty the others.
+        if (message.type === 'put' && !isFromGuest(from)) freeIfLarge(message.bytes);
+        // By then the answer is packed.
+        if (answer instanceof Uint8Array) context.clock.defer(() => freeIfLarge(answer));
+        return answer;
+      },
+      stopped: () => keeper.stop(),
+    };
+  },
+  { accepts: anyBlockMessage },
+);
 
 export default blockActor;
 
 function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
   switch (message.type) {
     case 'put':
-      return keeper.put(checked(message.name), message.bytes, message.mark);
+      return keeper.put(message.name, message.bytes, message.mark);
     case 'get':
-      return keeper.get(checked(message.name));
+      return keeper.get(message.name);
     case 'verify':
-      return keeper.verify(checked(message.name));
+      return keeper.verify(message.name);
     case 'copy':
-      return keeper.copy(checked(message.name), message.sources, message.marks);
+      return keeper.copy(message.name, message.sources, message.marks);
     case 'list':
       return keeper.list(message.from);
     case 'probe':
@@ -50,16 +55,10 @@ function handle(keeper: BlockKeeper, message: BlockMessage): unknown {
     case 'begin':
       return keeper.begin(message.token);
     case 'remove':
-      return keeper.remove(message.round, message.uploads, message.names.map(checked));
+      return keeper.remove(message.round, message.uploads, message.names);
     case 'settle':
       return keeper.settle(message.round, message.settled);
     default:
       return assertNever(message, 'message');
   }
-}
-
-/** A name becomes part of a path. */
-function checked(name: string): string {
-  if (isBlockName(name)) return name;
-  throw new CodedError('ERR_FRAME_INVALID', 'a block name must be 64 hexadecimal digits', {});
 }

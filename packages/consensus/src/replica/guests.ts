@@ -1,0 +1,37 @@
+/** What a replica accepts from a guest: the requests of a client, and none of the messages between members. */
+import { type ActorRef, CodedError, messageOf } from '@quorate/core';
+import { isFromGuest } from '@quorate/core/internal';
+import { type EpochChange, isClientRequest, type ReplicaMessage } from '../format/message.ts';
+import { decodeReplicaMessage } from '../format/message-codec.ts';
+import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
+import { type Asker, reject } from './clients.ts';
+
+/** @throws CodedError ERR_FRAME_INVALID; ERR_NOT_ALLOWED if a guest has sent a message of members */
+export function decodeFrom(from: ActorRef, wire: unknown): ReplicaMessage {
+  const message = decodeReplicaMessage(wire);
+  if (!isFromGuest(from) || isClientRequest(message)) return message;
+  throw new CodedError('ERR_NOT_ALLOWED', `only a member may send the message ${message.type}`);
+}
+
+/**
+ * Whether a change of epoch may proceed. If not, the client has been told why.
+ *
+ * Any client may move a placed group. The other groups change together with the nodes, which only their process controls.
+ * The checks that a client makes are repeated for a guest, because an epoch without a possible quorum is permanent.
+ */
+export function admitsChange(asker: Asker, change: EpochChange, isPlaced: boolean): boolean {
+  if (!isFromGuest(asker.client)) return true;
+  if (!isPlaced) {
+    reject(asker, 'ERR_NOT_ALLOWED', 'only the process that runs the nodes may reconfigure this group');
+    return false;
+  }
+  try {
+    checkNodes('members', change.members);
+    checkAcceptQuorum(change.acceptQuorum, change);
+    for (const node of [...change.renewed, ...(change.disks?.keys() ?? [])]) checkNodes('members', [node]);
+    return true;
+  } catch (error) {
+    reject(asker, 'ERR_OPTION_INVALID', messageOf(error));
+    return false;
+  }
+}
