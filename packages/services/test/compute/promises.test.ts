@@ -48,7 +48,7 @@ const plantedBugs: readonly PlantedBug[] = [
   {
     test: promises.pausedWorker,
     bug: 'the attempt is not checked',
-    plant: () => [method(`${compute}/job-table.ts#JobTable#isPresentAttempt`, () => () => true)],
+    plant: () => [method('services/src/state/job-table.ts#JobTable#isPresentAttempt', () => () => true)],
     red: /the old attempt has completed the task/,
   },
   {
@@ -76,7 +76,7 @@ const plantedBugs: readonly PlantedBug[] = [
   {
     test: promises.alwaysThrows,
     bug: 'retries are endless',
-    plant: () => [method(`${compute}/job-table.ts#JobTable#hasRetries`, () => () => true)],
+    plant: () => [method('services/src/state/job-table.ts#JobTable#hasRetries', () => () => true)],
     red: /tried without end/,
   },
   {
