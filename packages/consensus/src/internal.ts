@@ -29,4 +29,5 @@ export { type OpenNodeOptions, openNode } from './node/open-node.ts';
 export { type RunningNode, runNode } from './node/run-node.ts';
 export { ServiceHost } from './node/service-host.ts';
 export type { OpenedReplica } from './replica/open-replica.ts';
+export { checkCallerVersion, requireServed, servedVersionsOf } from './state/machine-versions.ts';
 export type { AnyDefinition } from './state-machine.ts';

@@ -158,6 +158,12 @@ export interface StateMachineOptions {
    * it, so it must be deterministic, like `apply`. By default the snapshot is passed on unchanged.
    */
   migrate?(saved: unknown): unknown;
+  /**
+   * Whether callers of `previous` are still served after the upgrade. Default: `false`. Their commands and queries reach
+   * `apply` and `query` of this version unchanged, so these must accept them and respond as those callers expect. It
+   * covers only `previous` itself, not the versions before it.
+   */
+  readonly servesPrevious?: boolean | undefined;
 }
 
 const definitionMark = 'quorate.state-machine';
@@ -171,9 +177,10 @@ export interface StateMachineDefinition<
 > {
   readonly kind: typeof definitionMark;
   readonly version: number;
-  /** See {@link StateMachineOptions} for `previous` and `migrate`. */
+  /** See {@link StateMachineOptions} for `previous`, `migrate` and `servesPrevious`. */
   readonly previous?: StateMachineDefinition;
   readonly migrate?: (saved: unknown) => unknown;
+  readonly servesPrevious?: true;
   create(): StateMachine<Command, Query, Result, Answer>;
 }
 
@@ -220,16 +227,20 @@ export function defineStateMachine<Command, Query = never, Result = void, Answer
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */
-function upgradeOf(options: StateMachineOptions): Pick<StateMachineDefinition, 'previous' | 'migrate'> {
-  const { version, previous, migrate } = options;
+function upgradeOf(
+  options: StateMachineOptions,
+): Pick<StateMachineDefinition, 'previous' | 'migrate' | 'servesPrevious'> {
+  const { version, previous, migrate, servesPrevious = false } = options;
+  if (typeof servesPrevious !== 'boolean')
+    throw optionInvalid('servesPrevious', servesPrevious, 'true, false');
   if (migrate !== undefined && typeof migrate !== 'function')
     throw optionInvalid('migrate', migrate, 'a function');
-  if (previous === undefined && migrate === undefined) return {};
+  if (previous === undefined && migrate === undefined && !servesPrevious) return {};
   if (!isDefinition(previous))
     throw optionInvalid('previous', previous, 'what defineStateMachine returned for the version before');
   if (previous.version >= version)
     throw optionInvalid('previous', `version ${previous.version}`, `a version below ${version}`);
-  return migrate === undefined ? { previous } : { previous, migrate };
+  return { previous, ...(migrate && { migrate }), ...(servesPrevious && { servesPrevious }) };
 }
 
 function isDefinition(value: unknown): value is StateMachineDefinition {

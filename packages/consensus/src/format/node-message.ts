@@ -81,8 +81,13 @@ export interface NodeMetrics {
 export interface NodeRoles {
   /** Groups in which it has a vote and has not failed. */
   readonly voting: readonly number[];
-  /** Groups that it leads, each with the number of voters that a commit needs, and the version in force. */
-  readonly leading: readonly (readonly [group: number, quorum: number, version: number])[];
+  /** Groups that it leads, each with the size of its quorum, the version in force, and the versions that it serves. */
+  readonly leading: readonly (readonly [
+    group: number,
+    quorum: number,
+    version: number,
+    served: readonly number[],
+  ])[];
   /** Groups in which it has no vote. */
   readonly learning: readonly number[];
   readonly failed: readonly number[];

@@ -16,6 +16,7 @@ import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../
 import type { NextEpoch } from '../format/epoch.ts';
 import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { MemberStatus } from '../format/message.ts';
+import { checkCallerVersion, requireServed } from '../state/machine-versions.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
 import { checkMembers } from './epoch-order.ts';
 import { PlacedGroups } from './placed-groups.ts';
@@ -31,12 +32,19 @@ export interface OpenGroupOptions extends CallOptions {
   readonly members?: readonly string[] | undefined;
   /** With `false` the call resolves once the group exists, even if it has no quorum. Default `true`. */
   readonly waitForLeader?: boolean | undefined;
+  /**
+   * The version of the state machine under which this process calls the group: the module's own (the default), or its
+   * `previous` if it has `servesPrevious`. Every `openGroup` of a group in one process must use the same version.
+   */
+  readonly version?: number | undefined;
 }
 
 /** A state machine that this process has for a key. */
 export interface GroupMachine {
   /** Loads it on trial. @throws CodedError ERR_MODULE_INVALID */
   version(signal: AbortSignal): Promise<number>;
+  /** The versions of the callers that it serves, ascending. Default: only its own. */
+  servedVersions?(signal: AbortSignal): Promise<readonly number[]>;
   /** Lets the nodes open the groups of its key. */
   supply(): void;
 }
@@ -56,7 +64,7 @@ export interface NamedGroupsParts {
   readonly onChange?: () => void;
 }
 
-const optionNames = ['stateMachine', 'members', 'waitForLeader', 'timeoutMs', 'signal'];
+const optionNames = ['stateMachine', 'members', 'waitForLeader', 'version', 'timeoutMs', 'signal'];
 
 /** Opens the named groups of a cluster. Exported for simulators; apps use a `Cluster`. */
 export class NamedGroups {
@@ -132,23 +140,41 @@ export class NamedGroups {
   async open(name: string, options: OpenGroupOptions): Promise<number> {
     checkName('name', name);
     timeoutMsOf(options, optionNames);
-    const { stateMachine, members: given, waitForLeader = true, ...callOptions } = options;
+    const { stateMachine, members: given, waitForLeader = true, version, ...callOptions } = options;
+    checkCallerVersion(version);
     const members = checkMembers(given);
     if (typeof waitForLeader !== 'boolean')
       throw optionInvalid('waitForLeader', waitForLeader, 'true, false');
     const { key, machine } = this.#resolve(name, stateMachine);
     return this.operations.atOnce(callOptions, async (operation) => {
-      const wanted = { name, key, version: await this.#versionOf(machine, name, operation) };
+      const module = { name, key, version: await this.#versionOf(machine, name, operation) };
+      if (version !== undefined && version !== module.version)
+        requireServed(version, await this.#load(name, operation, (signal) => servedBy(machine, signal)));
+      // A new group begins at the caller's version, so that the nodes and callers of the previous release can use it.
+      const wanted = { ...module, version: version ?? module.version };
+      const supplyFor = (group: NamedGroup): void => supply(machine, group, module);
       for (;;) {
-        const group = this.#known(name) ?? (await this.#create(wanted, members, machine, operation));
-        supply(machine, group, wanted);
-        this.#parts.client(group.number).callUnder(wanted.version);
+        const group = this.#known(name) ?? (await this.#create(wanted, members, supplyFor, operation));
+        supplyFor(group);
+        this.#callUnder(group, wanted.version);
         if (group.placement !== undefined) this.placed.note(group.number);
         if (waitForLeader) await this.#awaitLeader(group, operation);
         // Another client may have removed it, and then the name is free.
         if (!this.#parts.client(group.number).isRemoved) return group.number;
       }
     });
+  }
+
+  /** All handles of a group share one client, so a second version would also apply to the calls of the first. */
+  #callUnder({ name, number }: NamedGroup, version: number): void {
+    const client = this.#parts.client(number);
+    if (client.version !== undefined && client.version !== version)
+      throw optionInvalid(
+        'version',
+        version,
+        `${client.version}, under which this process has opened ${name}`,
+      );
+    client.callUnder(version);
   }
 
   #known(name: string): NamedGroup | undefined {
@@ -222,7 +248,7 @@ export class NamedGroups {
   #create(
     wanted: WantedGroup,
     members: readonly NodeId[] | undefined,
-    machine: GroupMachine,
+    supplyFor: (group: NamedGroup) => void,
     operation: AdminOperation,
   ): Promise<NamedGroup> {
     const { client } = this.#parts;
@@ -232,7 +258,7 @@ export class NamedGroups {
         this.#known(wanted.name) ?? (await client(0).createGroup(wanted, operation.callOptions(), members));
       this.#note(group);
       // Before the turn ends, or the next change would find the group closed.
-      supply(machine, group, wanted);
+      supplyFor(group);
       operation.decided();
       this.#parts.onChange?.();
       return group;
@@ -251,14 +277,23 @@ export class NamedGroups {
     this.#byNumber.set(group.number, group);
   }
 
-  async #versionOf(machine: GroupMachine, name: string, operation: AdminOperation): Promise<number> {
+  #versionOf(machine: GroupMachine, name: string, operation: AdminOperation): Promise<number> {
+    return this.#load(name, operation, (signal) => machine.version(signal));
+  }
+
+  /** Waits for an answer that needs the module of a group. */
+  async #load<T>(
+    name: string,
+    operation: AdminOperation,
+    ask: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const line = `group ${name}: no node has loaded its state machine in time`;
     const withName = (error: unknown): never => {
       if (!(error instanceof CodedError)) throw error;
       throw new CodedError(error.code, `group ${name}: ${error.message}`, { ...error.details, name });
     };
     return operation.wait(
-      () => machine.version(operation.signal).catch(withName),
+      () => ask(operation.signal).catch(withName),
       () => unanswered('ERR_NO_QUORUM', line, this.#parts.client(0).outages(), { name }),
     );
   }
@@ -275,6 +310,10 @@ function supply(machine: GroupMachine, found: WantedGroup, { name, key, version 
     `group ${name} was created with version ${found.version} of the state machine ${found.key}; this is version ${version} of ${key}`,
     { name, key: found.key, version: found.version },
   );
+}
+
+async function servedBy(machine: GroupMachine, signal: AbortSignal): Promise<readonly number[]> {
+  return machine.servedVersions?.(signal) ?? [await machine.version(signal)];
 }
 
 function closedError(closed: readonly NamedGroup[]): CodedError {

@@ -8,6 +8,7 @@ import { Connection } from '../groups/connection.ts';
 import { GroupClients } from '../groups/group-clients.ts';
 import type { GroupSource } from '../groups/group-source.ts';
 import type { OpenGroupOptions } from '../groups/named-groups.ts';
+import { servedVersionsOf } from '../state/machine-versions.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 
 export interface NodeGroupsParts {
@@ -46,6 +47,7 @@ export class NodeGroups implements GroupSource {
         // The app supplies the modules, and the opening waits until it has.
         resolve: (key) => ({
           version: async () => (await loadMachine(key)).version,
+          servedVersions: async () => servedVersionsOf(await loadMachine(key)),
           supply: () => undefined,
         }),
       },

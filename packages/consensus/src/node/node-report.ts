@@ -66,14 +66,19 @@ export class NodeReporter {
 
   #roles(): NodeRoles {
     const [voting, learning, failed]: [number[], number[], number[]] = [[], [], []];
-    const leading: [number, number, number][] = [];
+    const leading: NodeRoles['leading'][number][] = [];
     let failure: NodeRoles['failure'] = null;
     for (const [group, { replica, state }] of this.#replicas) {
       const status = replica.status();
       const { role, acceptQuorum, members } = status;
       (role === 'failed' ? failed : role === 'learner' ? learning : voting).push(group);
       if (role === 'leader')
-        leading.push([group, acceptQuorum ?? majoritySize(members.length), state.version]);
+        leading.push([
+          group,
+          acceptQuorum ?? majoritySize(members.length),
+          state.version,
+          state.servedVersions,
+        ]);
       failure ??= status.failure ?? null;
     }
     return { voting, leading, learning, failed, failure, syncingForMs: this.#log?.writingForMs ?? 0 };

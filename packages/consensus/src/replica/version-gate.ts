@@ -1,8 +1,9 @@
 /**
- * Lets a command or a query through only under the version of the state machine that its caller has.
+ * Admits a command or a query only under a version of the state machine that serves its caller.
  *
  * A call of a later version is rejected for now, and its client repeats it until the upgrade is over or the deadline has
- * come. A call of an earlier version is rejected permanently. A client that names no version counts as having this node's.
+ * come. A call of an earlier version is rejected permanently, unless the version in force has `servesPrevious` for it; then
+ * it is treated like a call of the version in force. A client that names no version counts as having this node's.
  */
 import type { NodeId } from '@quorate/core';
 import type { ReplicatedState } from '../state/replicated-state.ts';
@@ -11,7 +12,7 @@ import type { Upgrade } from './upgrade.ts';
 
 export interface VersionGateParts {
   readonly node: NodeId;
-  readonly state: Pick<ReplicatedState, 'version' | 'newestVersion' | 'isMigrating'>;
+  readonly state: Pick<ReplicatedState, 'version' | 'servedVersions' | 'newestVersion' | 'isMigrating'>;
   readonly upgrade: Pick<Upgrade, 'failure' | 'obstacle'>;
 }
 
@@ -23,7 +24,8 @@ export class VersionGate {
   }
 
   /** Whether the call may continue. If not, its client has been told why. */
-  admits(asker: Asker, version = this.#parts.state.newestVersion): boolean {
+  admits(asker: Asker, callerVersion?: number): boolean {
+    const version = this.#neededBy(callerVersion);
     const inForce = this.#parts.state.version;
     if (version >= inForce) return !this.defers(asker, version);
     const line = `the group was upgraded to version ${inForce} of the state machine, and this app has version ${version}`;
@@ -32,7 +34,8 @@ export class VersionGate {
   }
 
   /** Whether the call needs an upgrade that is not over. If so, its client has been told. */
-  defers(asker: Asker, version = this.#parts.state.newestVersion): boolean {
+  defers(asker: Asker, callerVersion?: number): boolean {
+    const version = this.#neededBy(callerVersion);
     const { state, upgrade } = this.#parts;
     if (version < state.version || (version === state.version && !state.isMigrating)) return false;
     const { failure } = upgrade;
@@ -43,6 +46,13 @@ export class VersionGate {
       refuse(asker, 'ERR_UPGRADE_PENDING', line, undefined);
     }
     return true;
+  }
+
+  /** The version that has to be in force for a caller. */
+  #neededBy(callerVersion = this.#parts.state.newestVersion): number {
+    const { state } = this.#parts;
+    const isServed = callerVersion < state.version && state.servedVersions.includes(callerVersion);
+    return isServed ? state.version : callerVersion;
   }
 
   #obstacleTo(version: number): string {

@@ -31,7 +31,7 @@ import {
 } from '../state-machine.ts';
 import type { ThrowListener } from './app-machine.ts';
 import { LeaseTime } from './lease-time.ts';
-import { definitionOf, versionsOf } from './machine-versions.ts';
+import { chainOf, definitionOf, servedVersionsOf, versionsOf } from './machine-versions.ts';
 import { snapshotLosesState } from './migration.ts';
 import { noMachine } from './no-machine.ts';
 import { firstDefinitionOf, RunningMachine } from './running-machine.ts';
@@ -91,6 +91,12 @@ export class ReplicatedState {
   /** The versions that the module of this node holds, ascending. */
   get versions(): readonly number[] {
     return versionsOf(this.#definition);
+  }
+
+  /** The versions of the callers that `version` serves. It decides only which calls are admitted, and is not stored. */
+  get servedVersions(): readonly number[] {
+    const inForce = chainOf(this.#definition).find(({ version }) => version === this.version);
+    return inForce === undefined ? [this.version] : servedVersionsOf(inForce);
   }
 
   get newestVersion(): number {

@@ -1,6 +1,6 @@
 /** The state machines of named groups. A simulation loads no modules: it is given the definitions. */
 import type { StateMachineDefinition } from '@quorate/consensus';
-import type { GroupMachines } from '@quorate/consensus/internal';
+import { type GroupMachines, servedVersionsOf } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 
 export class SimulatedMachines implements GroupMachines {
@@ -16,7 +16,13 @@ export class SimulatedMachines implements GroupMachines {
 
   resolve(key: string): ReturnType<GroupMachines['resolve']> {
     const definition = this.#definitions.get(key);
-    return definition && { version: async () => definition.version, supply: () => undefined };
+    return (
+      definition && {
+        version: async () => definition.version,
+        servedVersions: async () => servedVersionsOf(definition),
+        supply: () => undefined,
+      }
+    );
   }
 
   /** For the option `loadMachine` of a node. */

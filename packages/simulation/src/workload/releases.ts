@@ -4,7 +4,10 @@ import { SimulatedMachines } from '../cluster/simulated-machines.ts';
 import type { ClusterSimulationOptions } from './options.ts';
 
 /** The state machines of one release of an app, for {@link WorkloadCluster.deploy}. */
-export type Release = Pick<ClusterSimulationOptions<AnyDefinition>, 'stateMachine' | 'stateMachines'>;
+export type Release = Pick<ClusterSimulationOptions<AnyDefinition>, 'stateMachine' | 'stateMachines'> & {
+  /** The version of `stateMachine` under which clients call, like the option of `Cluster.start`. Default: its own. */
+  readonly version?: number | undefined;
+};
 
 export class Releases {
   readonly #byProcess = new Map<string, Release>();
@@ -27,9 +30,17 @@ export class Releases {
     this.#ofOthers = release;
   }
 
-  of(process: string): { readonly machine: AnyDefinition | undefined; readonly machines: SimulatedMachines } {
+  of(process: string): {
+    readonly machine: AnyDefinition | undefined;
+    readonly machines: SimulatedMachines;
+    readonly version: number | undefined;
+  } {
     const release = this.#byProcess.get(process) ?? this.#ofOthers;
-    return { machine: release.stateMachine, machines: machinesOf(release) };
+    return {
+      machine: release.stateMachine,
+      machines: machinesOf(release),
+      version: release.version ?? release.stateMachine?.version,
+    };
   }
 }
 

@@ -1,7 +1,7 @@
 /** A simulated cluster as a workload sees it. */
 import type { ChangeOptions, EpochOrder, StateMachineDefinition } from '@quorate/consensus';
-import type { AnyDefinition } from '@quorate/consensus/internal';
-import type { Random } from '@quorate/core';
+import { type AnyDefinition, requireServed, servedVersionsOf } from '@quorate/consensus/internal';
+import { optionInvalid, type Random } from '@quorate/core';
 import { appName } from '../cluster/simulated-app.ts';
 import { checkAmong, checkRelease, withAlgorithmSource } from './options.ts';
 import type { Release } from './releases.ts';
@@ -45,8 +45,13 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
    * @throws CodedError `ERR_OPTION_INVALID`.
    */
   deploy(release: Release, processes?: readonly string[]): void {
-    checkAmong('release', Object.keys(release), ['stateMachine', 'stateMachines']);
+    checkAmong('release', Object.keys(release), ['stateMachine', 'stateMachines', 'version']);
     checkRelease(release);
+    const { stateMachine, version } = release;
+    if (version !== undefined) {
+      if (stateMachine === undefined) throw optionInvalid('version', version, 'none without a stateMachine');
+      requireServed(version, servedVersionsOf(stateMachine));
+    }
     this.#run.releases.deploy(release, processes);
   }
 

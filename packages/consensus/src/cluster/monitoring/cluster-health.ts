@@ -63,12 +63,12 @@ export function judgeHealth(findings: HealthFindings): ClusterHealth {
   return { status: 'unavailable', problems: [...outages, ...problems] };
 }
 
-/** A group serves no call of another version than is in force, as while an upgrade waits or after its trial has failed. */
+/** The groups that do not serve the app's version, as while an upgrade waits or after its trial has failed. */
 function otherVersions(nodes: readonly NodeRoles[], findings: HealthFindings): readonly string[] {
   const byVersions = new Map<string, { inForce: number; wanted: number; groups: Set<number> }>();
-  for (const [group, , inForce] of nodes.flatMap(({ leading }) => leading)) {
+  for (const [group, , inForce, served] of nodes.flatMap(({ leading }) => leading)) {
     const wanted = findings.versionOf(group) ?? inForce;
-    if (wanted === inForce) continue;
+    if (served.includes(wanted)) continue;
     const key = `${inForce} ${wanted}`;
     if (!byVersions.has(key)) byVersions.set(key, { inForce, wanted, groups: new Set() });
     byVersions.get(key)?.groups.add(group);
