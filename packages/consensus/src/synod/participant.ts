@@ -63,7 +63,7 @@ export function startParticipant<Value>(
  * outdated messages.
  * @example
  * ```ts
- * import type { NodeId } from 'quorate';
+ * import type { NodeId } from 'quorate/core';
  * import { type ParticipantInput, startParticipant, stepParticipant } from 'quorate/synod';
  *
  * // A single participant, which sends every message to itself.
