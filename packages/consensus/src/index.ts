@@ -4,6 +4,7 @@ export { algorithms } from './algorithm.ts';
 export type { QueryOptions } from './client/queries.ts';
 export { Session } from './client/session.ts';
 export type { CallOptions } from './client/waiting-call.ts';
+export { registerStateMachine } from './cluster/app-modules.ts';
 export type { BackupSummary } from './cluster/backup/manifest.ts';
 export { type NeededFile, registerNeededFiles } from './cluster/backup/needed-files.ts';
 export type {
@@ -14,15 +15,16 @@ export type {
 } from './cluster/backup/options.ts';
 export type { RestoreSummary } from './cluster/backup/restore.ts';
 export { Cluster } from './cluster/cluster.ts';
+export type { ConnectOptions } from './cluster/connect-options.ts';
 export { type ControlledService, registerService } from './cluster/controller.ts';
 export { inspectDirectory } from './cluster/inspection/inspect-directory.ts';
 export type { DirectoryReport } from './cluster/inspection/report.ts';
 export type { ClusterFaults, LinkFault } from './cluster/local/faults.ts';
-export { registerStateMachine } from './cluster/local/machine-modules.ts';
 export type { ClusterEvents } from './cluster/monitoring/cluster-events.ts';
 export type { ClusterHealth } from './cluster/monitoring/cluster-health.ts';
 export type { ClusterLogger } from './cluster/monitoring/cluster-log.ts';
 export type { ClusterMetrics } from './cluster/monitoring/cluster-monitor.ts';
+export type { ReadyOptions } from './cluster/monitoring/readiness.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { RestartOptions } from './cluster/restart-options.ts';
 export { clockRateRatioMax } from './format/clock-bound.ts';

@@ -2,6 +2,7 @@
 
 export { whenAborted } from './abort-signal.ts';
 export { isFromGuest } from './actor/actor-ref.ts';
+export { delayMsMax } from './clock.ts';
 export { optionUnknown } from './coded-error.ts';
 export { eachOf, failureIn, pause, Turns } from './concurrency.ts';
 export type { ByteStream, ByteStreamEvents } from './socket/byte-stream.ts';

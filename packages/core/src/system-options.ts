@@ -1,6 +1,6 @@
 /** The options of an actor system and their checks. */
 import { checkName } from './actor/address.ts';
-import type { NodeLimits } from './actor/node-runtime.ts';
+import type { NodeLimits, NodeRuntime } from './actor/node-runtime.ts';
 import { optionInvalid } from './coded-error.ts';
 import type { Log } from './log.ts';
 
@@ -10,6 +10,11 @@ export interface ActorSystemOptions {
   readonly nodes: readonly string[];
   /** The name of the app's own node, which runs in the app's thread. Default: `app`. */
   readonly localNode?: string;
+  /**
+   * An existing runtime to use as the app's own node, instead of `localNode`. Its actors outlive the system: `stop` does
+   * not stop it, and the system emits no events about it.
+   */
+  readonly local?: NodeRuntime;
   /** The seed for the actors' random numbers and for link faults. Default: random. */
   readonly seed?: number;
   /** Receives the log lines of all nodes. By default nothing is logged. */
@@ -26,7 +31,8 @@ export interface ActorSystemOptions {
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
 export function checkSystemOptions(options: ActorSystemOptions): void {
-  const { nodes, localNode = 'app', seed, heapMiB, stopTimeoutMs } = options;
+  const { nodes, seed, heapMiB, stopTimeoutMs } = options;
+  const localNode = options.local?.node ?? options.localNode ?? 'app';
   if (!Array.isArray(nodes) || nodes.length === 0) {
     throw optionInvalid('nodes', nodes, 'a list of at least one name');
   }

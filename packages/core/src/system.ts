@@ -17,7 +17,7 @@ import { type ErrorData, errorToData, optionInvalid } from './coded-error.ts';
 import { assertNever } from './invariant.ts';
 import { checkConditions, type LinkConditions } from './link/conditions.ts';
 import { Listeners } from './listeners.ts';
-import { type Log, silentLog } from './log.ts';
+import { type Log, logApart, silentLog } from './log.ts';
 import { seededRandom } from './random.ts';
 import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts';
 import type { DeadLetterReport, NodeReport } from './thread/control.ts';
@@ -65,6 +65,7 @@ const stopTimeoutMsDefault = 10_000;
 export class ActorSystem {
   /** The app's own node, for actors and references in the app's thread. */
   readonly local: NodeRuntime;
+  readonly #ownsLocal: boolean;
   readonly #log: Log;
   readonly #listeners = new Listeners<ActorSystemEvents>();
   readonly #threads: Threads;
@@ -78,18 +79,21 @@ export class ActorSystem {
     const limits = options.limits ?? {};
     const { heapMiB } = options;
     const node = (options.localNode ?? 'app') as NodeId;
-    this.local = new NodeRuntime({
-      node,
-      clock: systemClock,
-      random: seededRandom(seed).fork(node),
-      log: options.log ?? silentLog,
-      limits,
-      onDeadLetter: (letter) => this.#listeners.emit('dead-letter', { node, ...shownLetter(letter) }),
-      onActorFailed: (failure) => this.#listeners.emit('actor-failed', { node, ...failure }),
-      onFrameInvalid: (peer, error) =>
-        this.#listeners.emit('frame-invalid', { node, peer, error: errorToData(error) }),
-    });
-    this.#log = this.local.log;
+    this.#ownsLocal = options.local === undefined;
+    this.local =
+      options.local ??
+      new NodeRuntime({
+        node,
+        clock: systemClock,
+        random: seededRandom(seed).fork(node),
+        log: options.log ?? silentLog,
+        limits,
+        onDeadLetter: (letter) => this.#listeners.emit('dead-letter', { node, ...shownLetter(letter) }),
+        onActorFailed: (failure) => this.#listeners.emit('actor-failed', { node, ...failure }),
+        onFrameInvalid: (peer, error) =>
+          this.#listeners.emit('frame-invalid', { node, peer, error: errorToData(error) }),
+      });
+    this.#log = logApart(options.log ?? silentLog);
     this.#threads = new Threads({
       settings: {
         seed,
@@ -337,7 +341,7 @@ export class ActorSystem {
 
   async #stop(): Promise<void> {
     await this.#threads.stop();
-    await this.local.stop();
+    if (this.#ownsLocal) await this.local.stop();
   }
 
   /** @param together all reports of the same batch */

@@ -4,34 +4,30 @@
  * This file has the documented API and connects the parts; `local/` runs the nodes. Commands do not pass through it: the client sends them
  * over a direct port to the leader's thread.
  */
-import { randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { EventEmitter, setMaxListeners } from 'node:events';
 import {
-  ActorSystem,
   type Clock,
   CodedError,
   disposalNote,
   type NodeInspection,
+  NodeRuntime,
   optionInvalid,
+  seededRandom,
   systemClock,
 } from '@quorate/core';
 import { nodeFileSystem } from '@quorate/storage';
-import type { Client } from '../client/client.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import type { Session } from '../client/session.ts';
-import { Traffic } from '../client/traffic.ts';
 import type { CallOptions } from '../client/waiting-call.ts';
 import type { MemberStatus } from '../format/message.ts';
 import { clientNodeName } from '../format/names.ts';
 import type { ChangeOptions } from '../groups/change-options.ts';
 import type { ClusterStatus } from '../groups/cluster-status.ts';
-import { Connection } from '../groups/connection.ts';
 import type { EpochOrder } from '../groups/epoch-order.ts';
 import type { Group } from '../groups/group.ts';
-import type { GroupClients } from '../groups/group-clients.ts';
 import type { OpenGroupOptions } from '../groups/named-groups.ts';
 import type { ActorSource, ServiceActors, SpawnServiceOptions } from '../groups/service-actor.ts';
-import { nodesOf } from '../membership/cluster-directory.ts';
 import type {
   AnswerOf,
   AnyDefinition,
@@ -40,33 +36,21 @@ import type {
   ResultOf,
   StateMachineDefinition,
 } from '../state-machine.ts';
-import { appClients } from './app-clients.ts';
+import { App } from './app.ts';
 import { backUp } from './backup/back-up.ts';
 import type { BackupSummary } from './backup/manifest.ts';
 import type { BackupOptions, RestoreOptions } from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
-import { Controller } from './controller.ts';
-import type { LockedStorage } from './local/cluster-lock.ts';
-import { lockStorage } from './local/cluster-lock.ts';
-import type { ClusterFaults } from './local/faults.ts';
-import { LocalNodes } from './local/local-nodes.ts';
-import { settleMsOf } from './local/saving-control.ts';
-import {
-  type ClusterEvents,
-  statusEvents,
-  tellListeners,
-  warningsOnly,
-} from './monitoring/cluster-events.ts';
+import { type ConnectOptions, checkConnectOptions } from './connect-options.ts';
+import type { Host } from './host.ts';
+import { ClusterFaults } from './local/faults.ts';
+import { type ClusterEvents, tellListeners } from './monitoring/cluster-events.ts';
 import type { ClusterHealth } from './monitoring/cluster-health.ts';
-import { logEvent } from './monitoring/cluster-log.ts';
+import { type ClusterLogger, logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
+import type { ReadyOptions } from './monitoring/readiness.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
-
-interface Parts {
-  readonly system: ActorSystem;
-  readonly locked: LockedStorage;
-  readonly options: CheckedOptions;
-}
+import { connectToNodes, type Starting, startNodes } from './start.ts';
 
 /** A replicated state machine of type `D`, embedded in this process. */
 export class Cluster<D extends AnyDefinition = StateMachineDefinition>
@@ -77,86 +61,44 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   readonly clock: Clock = systemClock;
   /** Injects faults: for tests, benchmarks and drills. */
   readonly faults: ClusterFaults;
-  readonly #parts: Parts;
-  readonly #clients: GroupClients;
-  readonly #connection: Connection;
-  readonly #nodes: LocalNodes;
-  readonly #controller: Controller;
+  readonly #app: App;
   readonly #monitor: ClusterMonitor;
+  readonly #log: ClusterLogger | undefined;
   readonly #stopped = new AbortController();
-  /** Of the option `stateMachine`, as the nodes have loaded it at the start. */
+  /** Set before the app gets this object. */
+  #host!: Host;
+  /** The version under which this process calls the numbered groups. */
   #version: number | undefined;
   #stopping: Promise<void> | undefined;
 
-  private constructor(parts: Parts) {
+  private constructor({ stateMachines, log }: Pick<CheckedOptions, 'stateMachines' | 'log'>) {
     super();
-    this.#parts = parts;
-    const { system, locked, options } = parts;
-    const { groups } = locked.identity;
-    const { clock, stopped } = this;
+    this.#log = log;
     // Any number of libraries and calls may wait for the end.
-    setMaxListeners(0, stopped);
-    const emit = this.#emit.bind(this);
-    const nameOf = (group: number): string | undefined => named.nameOf(group);
-    const traffic = new Traffic(clock);
-    const clients = appClients({
-      runtime: system.local,
-      members: () => this.#nodes.record.identity.members,
-      groups,
-      tuning: options.tuning,
-      traffic,
-      outageOf: (node) => this.#nodes.lifecycle.outageOf(node),
-      ...statusEvents(emit, nameOf),
+    setMaxListeners(0, this.stopped);
+    const host = (): Host => this.#host;
+    const random = seededRandom(randomInt(2 ** 32));
+    const app = new App({
+      cluster: this,
+      runtime: new NodeRuntime({ node: clientNodeName, clock: this.clock, random }),
+      host,
+      modules: stateMachines,
+      nonce: randomUUID,
+      emit: this.#emit.bind(this),
     });
-    this.#clients = clients;
-    this.#connection = new Connection({
-      clock,
-      client: (group) => clients.of(group),
-      machines: {
-        keys: () => this.#nodes.modules.keys(),
-        resolve: (key, module) => this.#nodes.modules.resolve(key, module),
-      },
-      nodes: () => this.#nodes.lifecycle,
-      recorded: (group) => {
-        const { identity } = this.#nodes.record;
-        // The record follows group 0. The other groups may still be in the epoch that the directory had at the start.
-        return { ...(group === 0 ? identity : locked.identity), members: identity.members };
-      },
-      reconfigure: (group, order, given) => this.#nodes.epochs.reconfigureGroup(group, order, given),
-      onChange: () => this.#controller.update(),
-    });
-    const { named }: Connection = this.#connection;
-    this.#controller = new Controller(this, named);
-    this.#nodes = new LocalNodes({
-      ...parts,
-      clients,
-      named,
-      handOvers: async (operation) => {
-        await operation.wait(() => named.refresh(operation.untilGivenUp()));
-        return this.#controller.handOvers();
-      },
-      emit,
-      isDownHeard: () => this.listenerCount('node-down') > 0,
-      stopped,
-    });
-    this.faults = this.#nodes.faults;
-    this.#monitor = new ClusterMonitor({
-      system,
-      clock,
-      stopped,
-      clients,
-      traffic,
-      lifecycle: this.#nodes.lifecycle,
-      nameOf,
-      serviceProblems: (timeoutMs) => this.#controller.problems(timeoutMs),
-      versionOf: (group) => (group < groups ? this.#version : clients.versionOf(group)),
-      electionTimeoutMs: options.tuning.electionTimeoutMs[1],
-    });
+    this.#app = app;
+    const versionOf = (group: number): number | undefined =>
+      group < host().identity.groups ? this.#version : app.clients.versionOf(group);
+    this.#monitor = new ClusterMonitor({ app, host, versionOf });
+    this.faults = new ClusterFaults(() => host().faults);
   }
 
   /**
    * Starts the nodes, each in its own worker thread, and resolves when they have recovered their data. A leader may be
    * elected a moment later; calls wait for it.
+   *
+   * With `storage.shared`, a process that finds the directory in use joins the process that runs the nodes as a guest,
+   * and resolves when those are open. If that process ends, a guest takes over; calls, sessions and watches continue.
    *
    * A directory that holds data is resumed: its algorithm, members and groups win over the options, and a `warning`
    * event says so. Another `warning` names each node that has no vote because a reconfiguration was interrupted. A node
@@ -180,26 +122,52 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     options: ClusterOptions,
   ): Promise<Cluster<D>> {
     const checked = checkOptions(options);
-    const locked = await lockStorage(checked);
-    let nodes: LocalNodes | undefined;
+    return new Cluster<D>(checked).#start((starting) => startNodes(starting, checked));
+  }
+
+  /**
+   * Connects to a cluster that another process on this machine runs with `storage.shared`. It starts no threads and never
+   * takes over, which suits scripts. It reconnects until `stop()`, and keeps the process alive until then.
+   *
+   * @example
+   * ```ts
+   * const cluster = await Cluster.connect({ directory: './data' });
+   * console.log(await cluster.health());
+   * await cluster.stop();
+   * ```
+   * @throws CodedError
+   * - `ERR_NO_QUORUM`: no cluster runs in the directory, or its owner has not answered within `timeoutMs`.
+   * - `ERR_NOT_ALLOWED`: the cluster runs as another user. `ERR_INCOMPATIBLE`: its release of Quorate is too different.
+   * - `ERR_OPTION_INVALID`, `ERR_ABORTED`.
+   */
+  static async connect<D extends AnyDefinition = StateMachineDefinition>(
+    options: ConnectOptions,
+  ): Promise<Cluster<D>> {
+    const checked = checkConnectOptions(options);
+    const cluster = new Cluster<D>({ stateMachines: new Map(), log: checked.log });
+    return cluster.#start((starting) => connectToNodes(starting, checked));
+  }
+
+  async #start(reachNodes: (starting: Starting) => Promise<number | undefined>): Promise<this> {
     try {
-      const system = await ActorSystem.start({
-        nodes: nodesOf(locked.identity),
-        localNode: clientNodeName,
-        log: warningsOnly((node, message) => nodes?.warned(node, message)),
-        stopTimeoutMs: checked.stopTimeoutMs - settleMsOf(checked),
+      this.#version = await reachNodes({
+        app: this.#app,
+        setHost: (host) => {
+          this.#host = host;
+        },
+        isDownHeard: () => this.listenerCount('node-down') > 0,
+        stop: (error) => {
+          this.#emit('warning', { message: error.message });
+          this.#stopWith(`the cluster has stopped: ${error.message}`).catch(() => undefined);
+        },
       });
-      const cluster = new Cluster<D>({ system, locked, options: checked });
-      nodes = cluster.#nodes;
-      cluster.#version = await nodes.open();
-      cluster.#controller.watchRegistrations();
-      nodes.checkJoiners(cluster.#watchNamedGroups());
-      return cluster;
     } catch (error) {
       // The app has to see why the start failed, and not what went wrong while cleaning up.
-      await (nodes ?? locked).abandon().catch(() => undefined);
+      if (this.#host !== undefined) await this.stop().catch(() => undefined);
       throw error;
     }
+    this.#app.started();
+    return this;
   }
 
   /**
@@ -219,16 +187,37 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return this.#stopped.signal;
   }
 
+  /** The nodes that this process runs at the moment: all of them, or none if it is a guest of a shared directory. */
+  get here(): readonly string[] {
+    return this.#host.here;
+  }
+
+  /**
+   * Resolves when group 0 has a leader, and the nodes in this process have caught up and vote. It ignores the versions of
+   * state machines, so a rolling reload can wait for it before it stops the old process. It has no default deadline.
+   *
+   * @example
+   * ```ts
+   * await cluster.ready({ timeoutMs: 30_000 });
+   * process.send?.('ready');
+   * ```
+   * @throws CodedError `ERR_NO_QUORUM` at the deadline, with a sentence for each member in `details.reasons`;
+   *   `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`
+   */
+  ready(options: ReadyOptions = {}): Promise<void> {
+    return this.#monitor.ready(options);
+  }
+
   /**
    * One of the numbered groups; the calls of this object itself go to `group(0)`. They all run the state machine of the
    * `stateMachine` option. @throws CodedError `ERR_OPTION_INVALID`
    */
   group(number: number): Group<D> {
-    const { groups } = this.#nodes.record.identity;
+    const { groups } = this.#host.identity;
     if (!Number.isInteger(number) || number < 0 || number >= groups) {
       throw optionInvalid('group', number, `a whole number in 0..${groups - 1}`);
     }
-    return this.#connection.numbered(number, this.#version);
+    return this.#app.connection.numbered(number, this.#version);
   }
 
   /**
@@ -249,7 +238,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     name: string,
     options: OpenGroupOptions,
   ): Promise<Group<G>> {
-    return this.#connection.open(name, options);
+    return this.#app.connection.open(name, options);
   }
 
   /**
@@ -261,7 +250,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   removed. `ERR_OUTCOME_UNKNOWN`: the group may have been.
    */
   removeGroup(name: string, options: CallOptions = {}): Promise<boolean> {
-    return this.#connection.named.remove(name, options);
+    return this.#app.connection.named.remove(name, options);
   }
 
   /**
@@ -269,7 +258,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * @throws CodedError `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`
    */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
-    return this.#connection.named.members(options);
+    return this.#app.connection.named.members(options);
   }
 
   /**
@@ -285,7 +274,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     module: URL,
     options: SpawnServiceOptions = {},
   ): Promise<ServiceActors<M, R>> {
-    return this.#nodes.services.spawn(name, module, options);
+    return this.#app.services.spawn(name, module, options);
   }
 
   /** See {@link Group.propose}. */
@@ -315,7 +304,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    */
   async inspect(node: string): Promise<NodeInspection> {
     this.stopped.throwIfAborted();
-    return this.#parts.system.inspect(node);
+    return this.#host.inspect(node);
   }
 
   /**
@@ -375,7 +364,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   nodes that leave keep running until the call is retried. `status()` shows what became of it.
    */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
-    return this.#nodes.epochs.reconfigure(order, options);
+    return this.#host.change({ type: 'reconfigure', order }, options);
   }
 
   /**
@@ -401,7 +390,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   ended.
    */
   async replace(node: string, options: ChangeOptions = {}): Promise<number> {
-    return this.#nodes.epochs.replace(node, options);
+    return this.#host.change({ type: 'replace', node }, options);
   }
 
   /**
@@ -415,15 +404,15 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *   `ERR_STOPPED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
    */
   backup(folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
-    const { clusterId, groups } = this.#nodes.record.identity;
+    const { clusterId, groups } = this.#host.identity;
     const parts = {
-      ...this.#connection.reach(this.#parts.system.local),
+      ...this.#app.connection.reach(this.#app.runtime),
       clusterId,
       groups,
       fileSystem: nodeFileSystem(),
       stopped: this.stopped,
       nonce: randomUUID,
-      memories: () => this.#nodes.memories.sources(),
+      memories: () => this.#host.memories(),
     };
     return backUp(parts, folder, options);
   }
@@ -473,21 +462,14 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
 
   #stopWith(line: string): Promise<void> {
     const error = new CodedError('ERR_STOPPED', line, {});
-    this.#stopping ??= this.#nodes.stop(error);
+    this.#stopping ??= this.#app.stop(error);
     this.#stopped.abort(error);
     return this.#stopping;
   }
 
-  /** Starts the clients of the named groups that run, so that their events are told before the app opens them. */
-  async #watchNamedGroups(): Promise<readonly Client[]> {
-    // This fails only when the cluster stops or group 0 has failed, which has events of its own.
-    const groups = await this.#connection.named.resolvable().catch(() => []);
-    return this.stopped.aborted ? [] : groups.map((group) => this.#clients.of(group));
-  }
-
   #emit<Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]): void {
-    const { log } = this.#parts.options;
-    if (log !== undefined) logEvent(log, name, ...event);
+    if (name === 'node-up') this.#monitor.nodeStarted();
+    if (this.#log !== undefined) logEvent(this.#log, name, ...event);
     tellListeners(this, name, ...event);
   }
 }

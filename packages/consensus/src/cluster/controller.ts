@@ -28,6 +28,11 @@ export function registerService(group: string, start: StartService): void {
   for (const watcher of watchers) watcher();
 }
 
+/** The names of the groups for which this process has registered a service. */
+export function controlledGroups(): readonly string[] {
+  return [...registered.keys()];
+}
+
 interface Running {
   /** The number of the group. A group that is removed and created again has a new one. */
   readonly group: number;

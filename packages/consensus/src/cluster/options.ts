@@ -3,15 +3,20 @@ import { resolve } from 'node:path';
 import { checkName, type NodeId, optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
-import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
+import { checkAcceptQuorum, checkNodes, guestPrefix } from '../format/names.ts';
 import { defaultTuning, groupsMax, type ReplicaTuning } from '../format/tuning.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
 import { checkRestart, type RestartOptions } from './restart-options.ts';
 
 /** Where the nodes keep their data. */
 export interface ClusterStorage {
-  /** Holds a folder for each node; created if it does not exist. Only one process at a time can use it. */
+  /** Holds a folder for each node; created if it does not exist. Without `shared`, only one process can use it. */
   readonly directory: string;
+  /**
+   * Lets several processes on this machine use the directory, such as the workers of `node:cluster` or pm2. The first one
+   * runs the nodes, and the others connect to them over Unix sockets. When it ends, another takes over. Default false.
+   */
+  readonly shared?: boolean;
   /**
    * A folder where each node records its disk writes and syncs with their times. It serves audits that nothing is
    * acknowledged before it is durable, and costs throughput.
@@ -50,6 +55,11 @@ export interface ClusterOptions {
   readonly stateMachine?: URL;
   /** The modules of named groups, by key: see `Cluster.openGroup`. Groups with these keys run from the start. */
   readonly stateMachines?: Readonly<Record<string, URL>>;
+  /**
+   * The version of `stateMachine` under which this process proposes and queries. During a rolling upgrade, set it to the
+   * previous version until every process has the new module. Default: the version of the module.
+   */
+  readonly version?: number;
   /** With `memory`, a node whose thread ends has lost its data and comes back only by `replace`. */
   readonly storage: 'memory' | ClusterStorage;
   /**
@@ -101,6 +111,7 @@ export interface CheckedOptions {
   readonly members: readonly NodeId[];
   readonly groups: number;
   readonly stateMachine: URL | undefined;
+  readonly version: number | undefined;
   /** The URLs by key. */
   readonly stateMachines: ReadonlyMap<string, string>;
   readonly storage: 'memory' | ClusterStorage;
@@ -119,6 +130,7 @@ const optionNames = new Set([
   'groups',
   'stateMachine',
   'stateMachines',
+  'version',
   'storage',
   'electionTimeoutMs',
   'heartbeatMs',
@@ -146,6 +158,8 @@ export function checkOptions(
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const members = checkNodes('nodes', options.nodes ?? 3);
   const groups = checkGroups(options.groups ?? 1);
+  const storage = checkStorage(options.storage, platform);
+  if (storage !== 'memory' && storage.shared === true) requireNoGuestNames('nodes', members);
   // Further numbered groups would have nothing to run.
   const hasMachine = options.stateMachine !== undefined || groups > 1;
   return {
@@ -155,7 +169,8 @@ export function checkOptions(
     groups,
     stateMachine: hasMachine ? checkModule('stateMachine', options.stateMachine) : undefined,
     stateMachines: checkModules(options.stateMachines ?? {}),
-    storage: checkStorage(options.storage, platform),
+    version: checkVersion(options.version),
+    storage,
     tuning: checkTuning(options),
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
@@ -163,6 +178,19 @@ export function checkOptions(
     acceptReplayedState: checkFlag('acceptReplayedState', options.acceptReplayedState, false),
     log: checkLogger(options.log),
   };
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkVersion(version: number | undefined): number | undefined {
+  if (version === undefined || (Number.isSafeInteger(version) && version >= 0)) return version;
+  throw optionInvalid('version', version, 'a version of the state machine, which is a whole number');
+}
+
+/** A guest could otherwise pose as such a member. @throws CodedError ERR_OPTION_INVALID */
+export function requireNoGuestNames(option: string, members: readonly unknown[]): void {
+  const name = members.find((one) => String(one).startsWith(guestPrefix));
+  if (name !== undefined)
+    throw optionInvalid(option, name, `in a shared directory, names that do not begin with ${guestPrefix}`);
 }
 
 function checkGroups(groups: unknown): number {
@@ -194,10 +222,11 @@ function checkStorage(storage: unknown, platform: NodeJS.Platform): 'memory' | C
     // A new file could be lost in a power failure, because its directory was not synced.
     throw optionInvalid('storage', storage, "'memory': Windows cannot sync a directory");
   }
-  const { directory, traceDirectory, takeOverLock, ...others } = (storage ?? {}) as Partial<ClusterStorage>;
+  const { directory, traceDirectory, takeOverLock, shared, ...others } = (storage ??
+    {}) as Partial<ClusterStorage>;
   const [stranger] = Object.keys(others);
   if (stranger !== undefined && typeof storage === 'object')
-    throw optionUnknown(`storage.${stranger}`, 'directory, traceDirectory, takeOverLock');
+    throw optionUnknown(`storage.${stranger}`, 'directory, shared, traceDirectory, takeOverLock');
   if (traceDirectory !== undefined && !isPath(traceDirectory)) {
     throw optionInvalid('storage.traceDirectory', traceDirectory, 'a path');
   }
@@ -206,6 +235,7 @@ function checkStorage(storage: unknown, platform: NodeJS.Platform): 'memory' | C
     directory: resolve(directory),
     ...(traceDirectory === undefined ? {} : { traceDirectory: resolve(traceDirectory) }),
     takeOverLock: checkFlag('storage.takeOverLock', takeOverLock, false),
+    ...(checkFlag('storage.shared', shared, false) ? { shared: true } : {}),
   };
 }
 

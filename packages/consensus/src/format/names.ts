@@ -2,7 +2,10 @@
 import { isName, type NodeId, optionInvalid } from '@quorate/core';
 
 /** The name of the app's own thread among the nodes. */
-export const clientNodeName = 'app';
+export const clientNodeName = 'app' as NodeId;
+
+/** The nodes know the guests of a shared directory by names that begin with this. */
+export const guestPrefix = 'app~';
 
 const membersMax = 31;
 

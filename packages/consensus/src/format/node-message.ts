@@ -12,6 +12,8 @@ export interface NodeArgument {
   readonly directory: string | undefined;
   readonly traceFile: string | undefined;
   readonly diskId: string | undefined;
+  /** In a shared directory: the path at which the node listens for guests. */
+  readonly guestSocket?: string | undefined;
   readonly stateMachine: string | undefined;
   /** The modules of named groups, by key. */
   readonly stateMachines?: ReadonlyMap<string, string>;

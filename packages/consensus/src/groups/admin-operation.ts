@@ -290,6 +290,7 @@ const sharingMax = { catalog: 64, move: 16 };
 export class AdminOperations {
   readonly #clock: Clock;
   readonly #open = new Set<AdminOperation>();
+  readonly #inTurn = new Set<AdminOperation>();
   /** The end of the latest step that runs alone. */
   #last: Promise<unknown> = Promise.resolve();
   /** The ends of the steps that share a turn. */
@@ -308,7 +309,9 @@ export class AdminOperations {
   inTurn<T>(options: ChangeOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
     return this.change(options, (operation) => {
       const done = runAfter(this.#allEnded(), operation, () => task(operation));
-      this.#last = done.catch(() => undefined);
+      const ended = (): boolean => this.#inTurn.delete(operation);
+      this.#inTurn.add(operation);
+      this.#last = done.then(ended, ended);
       return done;
     });
   }
@@ -357,6 +360,12 @@ export class AdminOperations {
     this.#stopError = error;
     for (const operation of this.#open) operation.giveUp('stop', error);
     await this.#allEnded();
+  }
+
+  /** Cancels the current operations of {@link inTurn}, and resolves when they have ended. */
+  async cancelTurns(error?: CodedError): Promise<void> {
+    for (const operation of this.#inTurn) operation.giveUp('stop', error);
+    await this.#last;
   }
 
   #allEnded(): Promise<unknown> {

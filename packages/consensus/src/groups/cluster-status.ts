@@ -7,8 +7,11 @@ import type { Role } from '../protocol.ts';
 
 /** The state of one replica, as it reported last. */
 export interface NodeStatus {
-  /** `down`: the node's thread has ended. `starting`: it has not reported yet. `failed`: see `failure`. */
-  readonly role: Role | 'failed' | 'down' | 'starting';
+  /**
+   * `down`: the node's thread has ended. `starting`: it has not reported yet. `failed`: see `failure`. `unreachable`: it is
+   * in another process, and this one has no link to it.
+   */
+  readonly role: Role | 'failed' | 'down' | 'starting' | 'unreachable';
   /** Raft's term or Paxos's ballot as a number. */
   readonly term: number;
   /** The last index that the replica knows to be committed. */
@@ -40,6 +43,8 @@ export interface NodeThreads {
   readonly nodes: readonly NodeId[];
   isUp(node: NodeId): boolean;
   isBeginning(node: NodeId): boolean;
+  /** For nodes in another process: whether this one has a link to the node. */
+  isReachable?(node: NodeId): boolean;
   failureOf(node: NodeId): NodeStatus['failure'];
 }
 
@@ -101,6 +106,7 @@ function roleOf(node: NodeId, status: ReplicaStatus | undefined, lifecycle: Node
   if (lifecycle.failureOf(node) !== undefined) return 'failed';
   // The latest report is from before the restart.
   if (lifecycle.isBeginning(node)) return 'starting';
+  if (lifecycle.isReachable?.(node) === false) return 'unreachable';
   return status === undefined || status.role === 'absent' || status.role === 'removed'
     ? 'starting'
     : status.role;

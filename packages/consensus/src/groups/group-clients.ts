@@ -22,7 +22,7 @@ export interface GroupClientsParts {
   ) => unknown;
   /** Of the cluster. */
   readonly members: () => readonly NodeId[];
-  /** How many numbered groups there are. */
+  /** How many numbered groups there are. This and `tuning` are read whenever a client starts. */
   readonly groups: number;
   readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs'>;
   /** A fresh random string on each call. */

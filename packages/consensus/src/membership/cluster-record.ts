@@ -22,11 +22,13 @@ export interface ClusterStorage {
 export class ClusterRecord {
   /** Undefined when nodes keep their data in memory. */
   readonly #storage: ClusterStorage | undefined;
+  readonly #onChange: (() => void) | undefined;
   #identity: ClusterIdentity;
   #changing: Promise<void> = Promise.resolve();
   #isClosed = false;
 
-  constructor(identity: ClusterIdentity, storage: ClusterStorage | undefined) {
+  constructor(identity: ClusterIdentity, storage: ClusterStorage | undefined, onChange?: () => void) {
+    this.#onChange = onChange;
     this.#identity = withSafeDisks(identity);
     this.#storage = storage;
   }
@@ -51,6 +53,7 @@ export class ClusterRecord {
       if (this.#storage !== undefined)
         await writeIdentity(this.#storage.fileSystem, this.#storage.directory, identity);
       this.#identity = withSafeDisks(identity);
+      this.#onChange?.();
     });
     this.#changing = changed.catch(() => undefined);
     return changed;

@@ -87,6 +87,12 @@ export class EpochControl {
    */
   async stop(error?: CodedError): Promise<void> {
     await this.#operations.stop(error);
+    await this.release(error);
+  }
+
+  /** Like {@link stop}, but the app's other operations, such as `openGroup`, continue: the nodes move to another process. */
+  async release(error?: CodedError): Promise<void> {
+    await this.#operations.cancelTurns(error);
     this.#parts.lifecycle.close();
     await this.#parts.record.close();
   }

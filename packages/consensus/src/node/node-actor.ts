@@ -8,6 +8,7 @@ import {
   messageOf,
   outliveUnhandledRejections,
 } from '@quorate/core';
+import { acceptGuests } from '@quorate/core/internal';
 import {
   type DiskThread,
   type FileSystem,
@@ -41,8 +42,10 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   let isOpen = false;
   const loadOptions = (): LoadOptions => (isOpen ? {} : { withinMs: loadUntilMs - context.clock.wallMs() });
   const machines = new NodeMachines(argument.stateMachines);
+  const { guestSocket: path, clusterId } = argument;
+  const guests = path === undefined ? undefined : await acceptGuests({ path, clusterId });
   const { behavior, services } = await runNode(context, {
-    clusterId: argument.clusterId,
+    clusterId,
     diskId: argument.diskId,
     fileSystem: disk,
     directory: argument.directory ?? `/${context.node}`,
@@ -61,6 +64,9 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       return loadProtocol(algorithm, loadOptions());
     },
     tuning: argument.tuning,
+  }).catch((error: unknown) => {
+    guests?.close();
+    throw error;
   });
   isOpen = true;
   const spawn = async ({ name, module, argument: given }: SpawnMessage): Promise<void> =>
@@ -71,6 +77,10 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     );
   return {
     ...behavior,
+    stopped() {
+      guests?.close();
+      return behavior.stopped?.();
+    },
     receive(message, from) {
       if (!hasType<DiskFaultMessage | MachineMessage | SpawnMessage>(message, threadTypes))
         return behavior.receive(message, from);

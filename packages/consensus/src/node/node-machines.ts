@@ -1,4 +1,4 @@
-/** The state machines of the named groups, in the thread of a node. `machine-modules.ts` is the app's side. */
+/** The state machines of the named groups, in the thread of a node. `cluster/local/node-modules.ts` is the app's side. */
 import { type LoadOptions, loadModule } from '@quorate/core';
 import type { MachineMessage } from '../format/node-message.ts';
 import { createMachine } from '../state/app-machine.ts';

@@ -44,10 +44,10 @@ export async function lockStorage(
   };
   const directory = await placeOf(storage.directory);
   const lock = await lockDirectory(directory, { takeOverLock }).catch(async (error: unknown) => {
+    if (hasCode(error, 'ERR_DIRECTORY_IN_USE') && storage.shared !== true)
+      throw withSharingHint(error as CodedError);
     if (!hasCode(error, 'ERR_DISK_FULL')) throw error;
-    // A reserve holds no data, so it is safe to shrink one without the lock.
-    for (const name of await fileSystem.list(directory))
-      await new DiskReserve(fileSystem, `${directory}/${name}`).release();
+    await releaseReserves(directory);
     return lockDirectory(directory, { takeOverLock });
   });
   try {
@@ -75,6 +75,19 @@ export async function lockStorage(
     await lock.release();
     throw error;
   }
+}
+
+/** A reserve holds no data, so it is safe to shrink one without the lock. */
+export async function releaseReserves(directory: string): Promise<void> {
+  const fileSystem = nodeFileSystem();
+  for (const name of await fileSystem.list(directory))
+    await new DiskReserve(fileSystem, `${directory}/${name}`).release();
+}
+
+function withSharingHint(error: CodedError): CodedError {
+  if (error.details['isKnown'] !== true) return error;
+  const line = `${error.message}. To use it from several processes, start each with storage.shared: true`;
+  return new CodedError(error.code, line, { ...error.details, option: 'storage.shared' });
 }
 
 function newIdentity({ algorithm, acceptQuorum, groups, members }: CheckedOptions): ClusterIdentity {

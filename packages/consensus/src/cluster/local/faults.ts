@@ -57,7 +57,7 @@ function conditionsOf({ from, to, delayMs, ...faults }: LinkFault): LinkSettings
   return { ...conditions, from, to };
 }
 
-interface FaultsParts {
+export interface FaultsParts {
   readonly system: ActorSystem;
   readonly lifecycle: NodeLifecycle;
   readonly restarts: NodeRestarts;
@@ -68,10 +68,18 @@ interface FaultsParts {
 
 /** Injects and removes faults. Throws CodedError `ERR_OPTION_INVALID` for a node that does not exist. */
 export class ClusterFaults {
-  readonly #parts: FaultsParts;
+  readonly #current: () => FaultsParts | undefined;
 
-  constructor(parts: FaultsParts) {
-    this.#parts = parts;
+  constructor(current: () => FaultsParts | undefined) {
+    this.#current = current;
+  }
+
+  get #parts(): FaultsParts {
+    const parts = this.#current();
+    if (parts !== undefined) return parts;
+    const line =
+      'faults apply to the nodes of this process, and it runs none: call this in the owner of the directory';
+    throw new CodedError('ERR_OPTION_INVALID', line, { option: 'node' });
   }
 
   /**

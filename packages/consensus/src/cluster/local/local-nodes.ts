@@ -1,97 +1,143 @@
 /** The nodes that run in the threads of this process: their start, their restarts, changes of members, and their stop. */
-import { type ActorSystem, type CodedError, type NodeId, systemClock } from '@quorate/core';
+import { setMaxListeners } from 'node:events';
+import {
+  ActorSystem,
+  CodedError,
+  inTime,
+  type NodeId,
+  type NodeInspection,
+  systemClock,
+} from '@quorate/core';
 import { nodeFileSystem } from '@quorate/storage';
-import type { Client } from '../../client/client.ts';
 import { nodeActorName } from '../../format/names.ts';
+import type { ReplicaTuning } from '../../format/tuning.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
-import { votersOf } from '../../groups/cluster-status.ts';
-import { epochsOf, type GroupClients } from '../../groups/group-clients.ts';
-import type { NamedGroups } from '../../groups/named-groups.ts';
+import type { ChangeOptions } from '../../groups/change-options.ts';
+import { epochsOf } from '../../groups/group-clients.ts';
 import type { HandOverStep } from '../../groups/service-hand-over.ts';
+import { type ClusterIdentity, nodesOf } from '../../membership/cluster-directory.ts';
 import { ClusterRecord } from '../../membership/cluster-record.ts';
 import { EpochControl } from '../../membership/epoch-control.ts';
-import { ServiceMemories } from '../backup/service-memories.ts';
-import type { Emit } from '../monitoring/cluster-events.ts';
+import type { App } from '../app.ts';
+import { type MemorySources, ServiceMemories } from '../backup/service-memories.ts';
+import type { Change, Host, Service } from '../host.ts';
+import { type Emit, warningsOnly } from '../monitoring/cluster-events.ts';
 import type { CheckedOptions } from '../options.ts';
 import { type LockedStorage, releaseAfter } from './cluster-lock.ts';
-import { ClusterFaults } from './faults.ts';
+import type { FaultsParts } from './faults.ts';
 import { joinerWarning, openNodes } from './first-opening.ts';
-import { MachineModules } from './machine-modules.ts';
 import { nodeArgument } from './node-argument.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
+import { NodeModules } from './node-modules.ts';
 import { NodeRestarts, replacingInMemory } from './node-restarts.ts';
-import { SavingControl } from './saving-control.ts';
+import { SavingControl, settleMsOf } from './saving-control.ts';
 import { ServiceSpawner } from './service-spawner.ts';
 import { StartDoubts } from './start-doubts.ts';
 
+/** What the owner of a shared directory adds to its nodes. */
+export interface Sharing {
+  /** The path at which a node that is about to open listens for guests. */
+  newSocket(node: NodeId): string;
+  /** Called when the nodes, or the state of one, may have changed. */
+  changed(): void;
+  /** The hand-over steps that only guests have. */
+  handOvers(): ReadonlyMap<string, HandOverStep>;
+}
+
 export interface LocalNodesParts {
-  readonly system: ActorSystem;
+  readonly app: App;
   readonly locked: LockedStorage;
   readonly options: CheckedOptions;
-  readonly clients: GroupClients;
-  readonly named: NamedGroups;
-  /** The hand-over steps of the services that the controller runs. */
-  readonly handOvers: (operation: AdminOperation) => Promise<ReadonlyMap<string, HandOverStep>>;
   readonly emit: Emit;
   /** Whether the app listens to `node-down`. */
   readonly isDownHeard: () => boolean;
-  readonly stopped: AbortSignal;
+  readonly sharing?: Sharing;
 }
 
 /** The time that `stop` has at least for releasing the directory, whatever it took to end the threads. */
 const releaseMsMin = 1_000;
 
-export class LocalNodes {
-  readonly record: ClusterRecord;
-  readonly lifecycle: NodeLifecycle;
-  readonly modules: MachineModules;
-  readonly memories: ServiceMemories;
-  readonly services: ServiceSpawner;
-  readonly epochs: EpochControl;
-  readonly faults: ClusterFaults;
+export class LocalNodes implements Host {
+  readonly nodes: NodeLifecycle;
+  readonly faults: FaultsParts;
   readonly #parts: LocalNodesParts;
+  readonly #system: ActorSystem;
+  readonly #record: ClusterRecord;
+  readonly #modules: NodeModules;
+  readonly #memories: ServiceMemories;
+  readonly #services: ServiceSpawner;
+  readonly #epochs: EpochControl;
   readonly #saving: SavingControl;
   readonly #doubts: StartDoubts;
   readonly #restarts: NodeRestarts;
+  readonly #stopped = new AbortController();
+  #ending: Promise<void> | undefined;
   /** Warnings of the nodes are kept during the start, until the app has the cluster and can listen. */
   #early: { readonly node: NodeId; readonly message: string }[] | undefined = [];
 
-  constructor(parts: LocalNodesParts) {
-    const { system, locked, clients, named, emit, stopped } = parts;
+  /** Starts the threads, which have no data until {@link open}. If that fails, the directory is released. */
+  static async start(parts: LocalNodesParts): Promise<LocalNodes> {
+    const { app, locked, options } = parts;
+    let nodes: LocalNodes | undefined;
+    try {
+      const system = await ActorSystem.start({
+        nodes: nodesOf(locked.identity),
+        local: app.runtime,
+        log: warningsOnly((node, message) => {
+          if (nodes !== undefined) nodes.#warned(node as NodeId, message);
+        }),
+        stopTimeoutMs: options.stopTimeoutMs - settleMsOf(options),
+      });
+      nodes = new LocalNodes(system, { ...parts, options: { ...options, storage: locked.storage } });
+      return nodes;
+    } catch (error) {
+      await locked.abandon().catch(() => undefined);
+      throw error;
+    }
+  }
+
+  private constructor(system: ActorSystem, parts: LocalNodesParts) {
+    const { app, locked, options, emit, sharing } = parts;
+    const { clients } = app;
     const { storage, identity } = locked;
-    const options = { ...parts.options, storage };
-    this.#parts = { ...parts, options };
+    const stopped = this.#stopped.signal;
+    setMaxListeners(0, stopped);
+    this.#parts = parts;
+    this.#system = system;
     const onDisk =
       storage === 'memory' ? undefined : { fileSystem: nodeFileSystem(), directory: storage.directory };
     const warn = (message: string): void => emit('warning', { message });
     const electionTimeoutMs = options.tuning.electionTimeoutMs[1];
-    const record = new ClusterRecord(identity, onDisk);
+    const record = new ClusterRecord(identity, onDisk, () => sharing?.changed());
     const lifecycle = new NodeLifecycle({
       system,
       record,
       storage: onDisk,
-      openReplicas: (node) => this.#openReplicas(node),
-      nodeRemoved: (node) => clients.nodeRemoved(node),
+      openReplicas: (node) => this.#openReplicas(node).finally(() => sharing?.changed()),
+      nodeRemoved: (node) => {
+        clients.nodeRemoved(node);
+        sharing?.changed();
+      },
       warn,
     });
-    this.record = record;
-    this.lifecycle = lifecycle;
+    this.#record = record;
+    this.nodes = lifecycle;
     const asking = { system, nodes: () => lifecycle.nodes, retryAfterMs: 2 * electionTimeoutMs, stopped };
-    this.modules = new MachineModules({ ...asking, modules: options.stateMachines });
-    this.memories = new ServiceMemories(onDisk);
-    this.services = new ServiceSpawner({
+    this.#modules = new NodeModules(app.modules.supplied, asking);
+    this.#memories = new ServiceMemories(onDisk);
+    this.#services = new ServiceSpawner([...app.services.spawned.values()], {
       ...asking,
-      memories: this.memories,
-      voters: () => votersOf(clients.of(0), record.identity.members),
+      memories: this.#memories,
+      actorsOf: (name) => app.services.actorsOf(name),
     });
     this.#saving = new SavingControl({ ...asking, isServing: (node) => lifecycle.isServing(node), options });
     this.#doubts = new StartDoubts({ ...asking, isOpen: (node) => lifecycle.isOpen(node) });
-    this.epochs = new EpochControl({
+    this.#epochs = new EpochControl({
       handOvers: async (operation) => {
-        const controlled = await parts.handOvers(operation);
-        return new Map([...this.services.handOvers, ...controlled]);
+        const controlled = await operation.wait(() => app.controlledHandOvers(operation.untilGivenUp()));
+        return new Map([...(sharing?.handOvers() ?? []), ...this.#services.handOvers, ...controlled]);
       },
-      named,
+      named: app.connection.named,
       client: (group) => clients.of(group),
       record,
       lifecycle,
@@ -104,77 +150,141 @@ export class LocalNodes {
       options: options.restart,
       lifecycle,
       failureOf: (node) => lifecycle.failureOf(node) ?? clients.failureOf(node),
-      inMemory: onDisk ? undefined : replacingInMemory(this.epochs, lifecycle, options),
+      inMemory: onDisk ? undefined : replacingInMemory(this.#epochs, lifecycle, options),
       warn,
       givenUp: (node) => emit('node-given-up', node),
     });
     this.#restarts = restarts;
-    this.faults = new ClusterFaults({ ...options, restarts, stopped, system, lifecycle });
+    this.faults = { ...options, restarts, stopped, system, lifecycle };
     this.#watchThreads();
   }
 
-  /**
-   * Resolves when a majority of the nodes has recovered its data.
-   * @returns the version of the option `stateMachine`, as the nodes have loaded it
-   */
-  async open(): Promise<number | undefined> {
-    const { locked, options, clients, emit } = this.#parts;
-    const { lifecycle } = this;
-    clients.of(0);
+  get identity(): ClusterIdentity {
+    return this.#record.identity;
+  }
+
+  get tuning(): ReplicaTuning {
+    return this.#parts.options.tuning;
+  }
+
+  get here(): readonly NodeId[] {
+    return this.#stopped.signal.aborted ? [] : this.nodes.nodes;
+  }
+
+  get modules(): ReadonlyMap<string, string> {
+    return this.#modules.supplied;
+  }
+
+  /** Resolves when a majority of the nodes has recovered its data. If that fails, the directory is released. */
+  async open(): Promise<void> {
+    try {
+      await this.#open();
+    } catch (error) {
+      this.#ending ??= this.#abandon();
+      // The app has to see why the start failed, and not what went wrong while cleaning up.
+      await this.#ending.catch(() => undefined);
+      throw error;
+    }
+  }
+
+  versionOf(module: string, signal: AbortSignal): Promise<number> {
+    return this.#modules.versionOf(module, signal);
+  }
+
+  supply(key: string, module: string): void {
+    this.#modules.supply(key, module);
+  }
+
+  spawn(service: Service, operation: AdminOperation): Promise<void> {
+    return this.#services.spawn(service, operation);
+  }
+
+  memories(): Promise<MemorySources> {
+    return this.#memories.sources();
+  }
+
+  async change(change: Change, options: ChangeOptions): Promise<number> {
+    if (change.type === 'replace') return this.#epochs.replace(change.node, options);
+    if (change.type === 'reconfigure') return this.#epochs.reconfigure(change.order, options);
+    return this.#epochs.reconfigureGroup(change.group, change.order, options);
+  }
+
+  inspect(node: string): Promise<NodeInspection> {
+    return this.#system.inspect(node);
+  }
+
+  /** See `Cluster.stop`. */
+  stop(error: CodedError): Promise<void> {
+    this.#ending ??= this.#stop(error);
+    return this.#ending;
+  }
+
+  async #open(): Promise<void> {
+    const { app, locked, options, emit } = this.#parts;
+    const { nodes: lifecycle } = this;
+    const { stateMachine, startTimeoutMs } = options;
+    // After a takeover the clients exist already, and have taken the nodes for down.
+    for (const node of lifecycle.nodes) app.clients.nodeUp(node);
+    app.clients.of(0);
     const failures = await openNodes({
       nodes: lifecycle.nodes,
-      identity: this.record.identity,
+      identity: this.identity,
       options,
       open: (node) => lifecycle.open(node).then(() => this.#doubts.requireMatch(node)),
       warn: (message) => this.#warnUnlessStopped(message),
     });
-    const version = await this.modules.versionAtStart(options);
+    if (stateMachine !== undefined) {
+      const version = app.modules.version(stateMachine.href, this.#stopped.signal);
+      await inTime<unknown>(systemClock, startTimeoutMs, version, () => undefined);
+    }
     this.#saving.started();
-    if (options.acceptReplayedState)
-      failures.push(await this.#doubts.awaitAcceptance(options.startTimeoutMs));
+    if (options.acceptReplayedState) failures.push(await this.#doubts.awaitAcceptance(startTimeoutMs));
     // A node that could not be opened has its own warning in `failures`.
     const early = (this.#early ?? []).filter(({ node }) => lifecycle.failureOf(node) === undefined);
     this.#early = undefined;
     for (const message of [...locked.warnings, ...failures, ...early.map((one) => one.message)])
       systemClock.defer(() => emit('warning', { message }));
-    return version;
+    this.#checkJoiners();
   }
 
-  /** A node has logged a warning. */
-  warned(node: string, message: string): void {
+  #warned(node: NodeId, message: string): void {
     if (this.#early === undefined) this.#parts.emit('warning', { message });
-    else this.#early.push({ node: node as NodeId, message });
+    else this.#early.push({ node, message });
   }
 
   /** Warns of each node that an interrupted change has left without a vote in one of the groups. */
-  checkJoiners(named: Promise<readonly Client[]>): void {
-    const { locked, clients, options } = this.#parts;
+  #checkJoiners(): void {
+    const { app, locked, options } = this.#parts;
     for (const node of locked.identity.joining) {
-      const numbered = Array.from({ length: locked.identity.groups }, (_, group) => clients.of(group));
-      void joinerWarning(node, { numbered, named }, options.startTimeoutMs).then((message) => {
-        // Deferred, so that the app can listen first, even when everything was known at the end of the start.
-        if (message !== undefined) systemClock.defer(() => this.#warnUnlessStopped(message));
-      });
+      const numbered = Array.from({ length: locked.identity.groups }, (_, group) => app.clients.of(group));
+      void joinerWarning(node, { numbered, named: app.namedClients() }, options.startTimeoutMs).then(
+        (message) => {
+          // Deferred, so that the app can listen first, even when everything was known at the end of the start.
+          if (message !== undefined) systemClock.defer(() => this.#warnUnlessStopped(message));
+        },
+      );
     }
   }
 
   /** Ends the threads after a failed start, and removes what it has written if no node has data. */
-  async abandon(): Promise<void> {
-    const { system, locked, options } = this.#parts;
+  async #abandon(): Promise<void> {
+    const { locked, options } = this.#parts;
+    const system = this.#system;
     this.#restarts.stop();
+    this.#stopped.abort(new CodedError('ERR_STOPPED', 'the start has failed', {}));
     await system.stop();
     // The identity is removed only when no thread can write any more, or data would remain that belongs to no cluster.
-    await releaseAfter({ system, ownWrites: this.epochs.stop() }, locked.abandon, options.stopTimeoutMs);
+    await releaseAfter({ system, ownWrites: this.#epochs.release() }, locked.abandon, options.stopTimeoutMs);
   }
 
-  /** See `Cluster.stop`. */
-  async stop(error: CodedError): Promise<void> {
-    const { system, locked, options, clients, emit } = this.#parts;
+  async #stop(error: CodedError): Promise<void> {
+    const { locked, options, emit } = this.#parts;
+    const system = this.#system;
     const untilMs = systemClock.nowMs() + options.stopTimeoutMs;
-    // Changes in progress are cancelled first, or they would take the end of clients and threads for failures of nodes.
+    // Changes in progress are cancelled first, or they would take the end of the threads for failures of nodes.
     this.#restarts.stop();
-    const ownWrites = this.epochs.stop(error);
-    clients.stop(error);
+    const ownWrites = this.#epochs.release(error);
+    this.#stopped.abort(error);
     await this.#saving.prepareStop();
     await system.stop();
     const leftMs = Math.max(releaseMsMin, untilMs - systemClock.nowMs());
@@ -185,29 +295,31 @@ export class LocalNodes {
   }
 
   #watchThreads(): void {
-    const { system, options, clients, emit, isDownHeard } = this.#parts;
-    system.on('node-down', ({ node, reason, error }) => {
+    const { app, options, emit, isDownHeard } = this.#parts;
+    this.#system.on('node-down', ({ node, reason, error }) => {
       const cause = error === undefined ? reason : `${reason}: ${error.message}`;
-      this.lifecycle.noteEnd(node, cause);
+      this.nodes.noteEnd(node, cause);
       this.#restarts.nodeDown(node, reason, { cause, isHeard: isDownHeard() });
-      if (options.tuning.peerDownHints) clients.nodeDown(node);
+      if (options.tuning.peerDownHints) app.clients.nodeDown(node);
       emit('node-down', { node, reason, error: error?.message });
     });
-    system.on('node-up', ({ node }) => {
-      clients.nodeUp(node);
+    this.#system.on('node-up', ({ node }) => {
+      app.clients.nodeUp(node);
       this.#restarts.nodeUp(node);
       emit('node-up', { node });
     });
   }
 
   async #openReplicas(node: NodeId): Promise<void> {
-    const { system, options, clients } = this.#parts;
-    const argument = nodeArgument(node, this.record.identity, options, epochsOf(clients.started));
-    await system.spawn(`${node}/${nodeActorName}`, new URL('../../node/node-actor.js', import.meta.url), {
+    const { app, options, sharing } = this.#parts;
+    const argument = nodeArgument(node, this.identity, options, epochsOf(app.clients.started));
+    const actor = new URL('../../node/node-actor.js', import.meta.url);
+    await this.#system.spawn(`${node}/${nodeActorName}`, actor, {
       argument: {
         ...argument,
-        stateMachines: this.modules.supplied,
-        services: this.services.spawned,
+        guestSocket: sharing?.newSocket(node),
+        stateMachines: this.#modules.supplied,
+        services: this.#services.spawned,
         isStarting: this.#saving.isStarting,
         acceptReplayedState: options.acceptReplayedState,
         // Below the limit of the start, so that a module that does not load is reported as the cause.
@@ -215,11 +327,11 @@ export class LocalNodes {
       },
       mailbox: { capacity: 1_000_000 },
     });
-    await this.record.noteDisk(node);
-    clients.watch(node);
+    await this.#record.noteDisk(node);
+    app.clients.watch(node);
   }
 
   #warnUnlessStopped(message: string): void {
-    if (!this.#parts.stopped.aborted) this.#parts.emit('warning', { message });
+    if (!this.#stopped.signal.aborted) this.#parts.emit('warning', { message });
   }
 }

@@ -1,6 +1,7 @@
 /** The events of a cluster, and how the reports of its nodes become events. */
 import { callApart, type ErrorCode, type Log, type LogFields, messageOf, silentLog } from '@quorate/core';
-import type { AppClientsParts } from '../app-clients.ts';
+import type { Elected } from '../../client/leader-view.ts';
+import type { ReplicaStatus } from '../../format/message.ts';
 
 /** The group that an event is about. */
 interface OfGroup {
@@ -24,6 +25,12 @@ export interface ClusterEvents {
   'node-failed': [{ readonly node: string; readonly code: ErrorCode; readonly message: string } & OfGroup];
   /** A node that has died is not restarted any more; `faults.restart` or `replace` can still bring it back. */
   'node-given-up': [{ readonly node: string; readonly attempts: number; readonly message: string }];
+  /** A guest has lost its link to a node, as when the owner of the directory ends. Calls wait, and are retried. */
+  'node-unreachable': [{ readonly node: string; readonly reason: string }];
+  /** A node that was unreachable can be reached again. */
+  'node-reachable': [{ readonly node: string }];
+  /** This process was a guest of a shared directory, and now runs its nodes. */
+  takeover: [{ readonly nodes: readonly string[] }];
   /** Something the app should know; it need not act at once. */
   warning: [{ readonly message: string }];
 }
@@ -57,7 +64,7 @@ export function tellListeners<Name extends keyof ClusterEvents>(
 export function statusEvents(
   emit: Emit,
   nameOf: (group: number) => string | undefined,
-): Pick<AppClientsParts, 'onStatus' | 'onLeader'> {
+): { onStatus(group: number, status: ReplicaStatus): void; onLeader(group: number, leader: Elected): void } {
   const failed = new Set<string>();
   const ofGroup = (group: number): OfGroup => {
     const name = nameOf(group);

@@ -35,6 +35,9 @@ const lines: { readonly [Name in keyof ClusterEvents]: (...event: ClusterEvents[
     `node ${fields.node} has failed in group ${name ?? fields.group}: ${message}`,
   ],
   'node-given-up': ({ message, ...fields }) => ['error', fields, message],
+  'node-unreachable': (fields) => ['info', fields, `node ${fields.node} is unreachable: ${fields.reason}`],
+  'node-reachable': (fields) => ['info', fields, `node ${fields.node} is reachable again`],
+  takeover: (fields) => ['info', fields, `this process has taken over nodes ${fields.nodes.join(', ')}`],
   warning: ({ message }) => ['warn', {}, message],
 };
 

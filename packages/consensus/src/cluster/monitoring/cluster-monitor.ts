@@ -1,21 +1,13 @@
 /** Gathers the metrics and the health of a cluster when the app asks for them: one message to each node. */
-import {
-  type ActorSystem,
-  abortReasonOf,
-  type Clock,
-  CodedError,
-  inTime,
-  messageOf,
-  type NodeId,
-  onAbort,
-} from '@quorate/core';
-import type { Traffic } from '../../client/traffic.ts';
+import { abortReasonOf, CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
+import type { Client } from '../../client/client.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import { nodeActorName } from '../../format/names.ts';
 import type { NodeMetrics, NodeReports, OperationMetrics, ReportMessage } from '../../format/node-message.ts';
-import type { GroupClients } from '../../groups/group-clients.ts';
-import type { Nodes } from '../../membership/nodes.ts';
+import type { App } from '../app.ts';
+import type { HostView } from '../host.ts';
 import { type ClusterHealth, judgeHealth } from './cluster-health.ts';
+import { type ReadyOptions, reasonsNotReady } from './readiness.ts';
 
 /** The answer of `Cluster.metrics`. What is not under `nodes` is counted by this client, over all groups. */
 export interface ClusterMetrics {
@@ -38,18 +30,10 @@ export interface ClusterMetrics {
 }
 
 export interface ClusterMonitorParts {
-  readonly system: Pick<ActorSystem, 'local' | 'on'>;
-  readonly clock: Clock;
-  readonly clients: GroupClients;
-  readonly traffic: Traffic;
-  readonly lifecycle: Pick<Nodes, 'nodes' | 'isOpen' | 'outageOf'>;
-  readonly nameOf: (group: number) => string | undefined;
+  readonly app: App;
+  readonly host: () => HostView;
   /** Of the group's state machine, as the app has it. */
   readonly versionOf: (group: number) => number | undefined;
-  readonly serviceProblems: (timeoutMs: number) => Promise<readonly string[]>;
-  /** The longest one. */
-  readonly electionTimeoutMs: number;
-  readonly stopped: AbortSignal;
 }
 
 const timeoutMsDefault = 1_000;
@@ -66,14 +50,15 @@ export class ClusterMonitor {
 
   constructor(parts: ClusterMonitorParts) {
     this.#parts = parts;
-    parts.system.on('node-up', () => {
-      this.#nodeStarts += 1;
-    });
+  }
+
+  nodeStarted(): void {
+    this.#nodeStarts += 1;
   }
 
   /** See `Cluster.metrics`. */
   async metrics(options: CallOptions): Promise<ClusterMetrics> {
-    const { clients, traffic, clock } = this.#parts;
+    const { clients, traffic, clock } = this.#parts.app;
     const withinMs = withinMsOf(options);
     const answers = [...(await this.#unlessEnded(options, () => this.#askNodes('report-metrics', withinMs)))];
     const { commands, reads, commandsInFlight, elections } = traffic;
@@ -93,7 +78,7 @@ export class ClusterMonitor {
 
   /** See `Cluster.health`. It looks again while there is time, as a call would wait for an election. */
   async health(options: CallOptions): Promise<ClusterHealth> {
-    const { clock, stopped } = this.#parts;
+    const { clock, stopped } = this.#parts.app;
     const withinMs = withinMsOf(options);
     const deadlineMs = clock.nowMs() + withinMs;
     try {
@@ -111,8 +96,42 @@ export class ClusterMonitor {
     }
   }
 
+  /** See `Cluster.ready`. */
+  async ready(options: ReadyOptions): Promise<void> {
+    const { app, host } = this.#parts;
+    const { clock, clients } = app;
+    timeoutMsOf(options);
+    const deadlineMs = clock.nowMs() + (options.timeoutMs ?? Number.POSITIVE_INFINITY);
+    let targets: Map<Client, number> | undefined;
+    let reasons: Record<string, string> = {};
+    do {
+      const timeoutMs = Math.max(1, Math.min(timeoutMsDefault, deadlineMs - clock.nowMs()));
+      const [nodes, index] = await this.#unlessEnded(options, () =>
+        Promise.all([
+          this.#askNodes('report-roles', timeoutMs),
+          clients
+            .of(0)
+            .barrier({ timeoutMs })
+            .catch(() => undefined),
+        ]),
+      );
+      // The targets are fixed once, or nodes that follow a busy leader would never count as caught up.
+      if (index !== undefined) targets ??= committedIn(clients.started.values()).set(clients.of(0), index);
+      const { identity, here } = host();
+      const findings = { nodes, members: identity.members, here, isConfirmed: index !== undefined };
+      const found = reasonsNotReady({ ...findings, targets: targets ?? new Map() });
+      if (Object.keys(found).length === 0) return;
+      // A last look that had hardly any time says less than the one before.
+      if (timeoutMs >= pauseMs || Object.keys(reasons).length === 0) reasons = found;
+      await this.#unlessEnded(options, (ended) => inTime(clock, pauseMs, ended, () => undefined));
+    } while (clock.nowMs() < deadlineMs);
+    const line = `the cluster was not ready within ${options.timeoutMs} ms: ${Object.values(reasons).join('; ')}`;
+    throw new CodedError('ERR_NO_QUORUM', line, { reasons });
+  }
+
   async #look(timeoutMs: number): Promise<ClusterHealth> {
-    const { clients, nameOf, versionOf, electionTimeoutMs } = this.#parts;
+    const { app, host, versionOf } = this.#parts;
+    const { clients, connection, controller } = app;
     const first = clients.of(0);
     const [nodes, isConfirmed, members, serviceProblems] = await Promise.all([
       this.#askNodes('report-roles', timeoutMs),
@@ -121,7 +140,7 @@ export class ClusterMonitor {
         () => false,
       ),
       first.listMembers({ timeoutMs }).catch(() => []),
-      this.#parts.serviceProblems(timeoutMs),
+      controller.problems(timeoutMs),
     ]);
     return judgeHealth({
       nodes,
@@ -130,9 +149,9 @@ export class ClusterMonitor {
       serviceProblems,
       usedGroups: clients.groups(),
       failureOf: (node) => clients.failureOf(node as NodeId),
-      nameOf,
+      nameOf: (group) => connection.named.nameOf(group),
       versionOf,
-      hungAfterMs: hungTimeouts * electionTimeoutMs,
+      hungAfterMs: hungTimeouts * host().tuning.electionTimeoutMs[1],
     });
   }
 
@@ -141,10 +160,10 @@ export class ClusterMonitor {
     type: Type,
     timeoutMs: number,
   ): Promise<ReadonlyMap<NodeId, NodeReports[Type] | string>> {
-    const { system, lifecycle } = this.#parts;
+    const lifecycle = this.#parts.host().nodes;
     const ask = async (node: NodeId): Promise<NodeReports[Type] | string> => {
       if (!lifecycle.isOpen(node)) return lifecycle.outageOf(node) ?? 'is starting';
-      return system.local
+      return this.#parts.app.runtime
         .ref<ReportMessage, NodeReports[Type]>(`${node}/${nodeActorName}`)
         .ask({ type }, { timeoutMs })
         .catch(() => lifecycle.outageOf(node) ?? `has not answered within ${Math.round(timeoutMs)} ms`);
@@ -154,7 +173,7 @@ export class ClusterMonitor {
 
   /** Runs `step`, unless the caller gives up or the cluster stops. @param step gets a promise that rejects then */
   async #unlessEnded<T>({ signal }: CallOptions, step: (ended: Promise<never>) => Promise<T>): Promise<T> {
-    const { stopped } = this.#parts;
+    const { stopped } = this.#parts.app;
     const aborted = () => new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
     stopped.throwIfAborted();
     if (signal?.aborted === true) throw aborted();
@@ -175,4 +194,10 @@ export class ClusterMonitor {
 function withinMsOf(options: CallOptions): number {
   timeoutMsOf(options);
   return Math.min(options.timeoutMs ?? timeoutMsDefault, waitMsMax);
+}
+
+function committedIn(clients: Iterable<Client>): Map<Client, number> {
+  const highest = (client: Client): number =>
+    Math.max(0, ...Array.from(client.statuses.values(), (status) => status.commitIndex));
+  return new Map(Array.from(clients, (client) => [client, highest(client)]));
 }

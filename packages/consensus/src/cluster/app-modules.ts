@@ -1,0 +1,87 @@
+/**
+ * Which module a key stands for in this process. The log holds only keys, because paths differ between machines and
+ * between releases.
+ */
+import { checkName, optionInvalid } from '@quorate/core';
+import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
+import type { Host } from './host.ts';
+import { checkModule } from './options.ts';
+
+const registered = new Map<string, string>();
+
+/**
+ * For libraries: makes the state machine in `module` known under `key` to every cluster of this process. The option
+ * `stateMachines` of a cluster wins over it.
+ * @throws CodedError `ERR_OPTION_INVALID`, also when the key stands for another module already
+ */
+export function registerStateMachine(key: string, module: URL): void {
+  checkName('key', key);
+  const { href } = checkModule('module', module);
+  requireSameModule('module', key, { known: registered.get(key), href });
+  registered.set(key, href);
+}
+
+export class AppModules implements GroupMachines {
+  readonly #host: () => Pick<Host, 'modules' | 'versionOf' | 'supply'>;
+  readonly #supplied: Map<string, string>;
+  /** By the URL of the module. */
+  readonly #versions = new Map<string, number>();
+
+  /** @param modules the option `stateMachines` */
+  constructor(
+    modules: ReadonlyMap<string, string>,
+    host: () => Pick<Host, 'modules' | 'versionOf' | 'supply'>,
+  ) {
+    this.#host = host;
+    this.#supplied = new Map([...registered, ...modules]);
+  }
+
+  /** The URLs by key. A key keeps its module for as long as the `Cluster` object lives. */
+  get supplied(): ReadonlyMap<string, string> {
+    return this.#supplied;
+  }
+
+  keys(): readonly string[] {
+    return [...new Set([...this.#supplied.keys(), ...registered.keys(), ...this.#host().modules.keys()])];
+  }
+
+  resolve(key: string, module?: URL): GroupMachine | undefined {
+    const known = this.#supplied.get(key) ?? registered.get(key);
+    const href = module?.href ?? known;
+    if (href !== undefined) {
+      requireSameModule('stateMachine', key, { known, href });
+      return { version: (signal) => this.version(href, signal), supply: () => this.#supply(key, href) };
+    }
+    // Another process may have supplied it. This one does not adopt it, because it may bring its own later.
+    const other = this.#host().modules.get(key);
+    if (other === undefined) return undefined;
+    return { version: (signal) => this.version(other, signal), supply: () => undefined };
+  }
+
+  /** The first answer is kept: the file may be replaced by a later release while this process still runs its own. */
+  async version(module: string, signal: AbortSignal): Promise<number> {
+    const version = this.#versions.get(module) ?? (await this.#host().versionOf(module, signal));
+    this.#versions.set(module, version);
+    return version;
+  }
+
+  /** Undefined until {@link version} has resolved for the module. */
+  knownVersion(module: string | undefined): number | undefined {
+    return module === undefined ? undefined : this.#versions.get(module);
+  }
+
+  #supply(key: string, href: string): void {
+    requireSameModule('stateMachine', key, { known: this.#supplied.get(key), href });
+    this.#supplied.set(key, href);
+    this.#host().supply(key, href);
+  }
+}
+
+function requireSameModule(
+  option: string,
+  key: string,
+  { known, href }: { readonly known: string | undefined; readonly href: string },
+): void {
+  if (known === undefined || known === href) return;
+  throw optionInvalid(option, href, `${known}, which the key ${key} stands for already`);
+}

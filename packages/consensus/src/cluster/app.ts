@@ -1,0 +1,133 @@
+/**
+ * The side of a cluster that lives in the app's thread for as long as the `Cluster` object does: the clients with their
+ * sessions, the modules and actors that the app has asked for, and the controller. The nodes, its `Host`, may change.
+ */
+import type { Clock, CodedError, NodeRuntime } from '@quorate/core';
+import type { Client } from '../client/client.ts';
+import { Traffic } from '../client/traffic.ts';
+import type { CallOptions } from '../client/waiting-call.ts';
+import { votersOf } from '../groups/cluster-status.ts';
+import { Connection } from '../groups/connection.ts';
+import { GroupClients } from '../groups/group-clients.ts';
+import type { ActorSource } from '../groups/service-actor.ts';
+import type { HandOverStep } from '../groups/service-hand-over.ts';
+import { AppModules } from './app-modules.ts';
+import { AppServices } from './app-services.ts';
+import { Controller } from './controller.ts';
+import type { Host } from './host.ts';
+import { type Emit, statusEvents } from './monitoring/cluster-events.ts';
+
+export interface AppParts {
+  /** The object that the app holds. Services are started with it. */
+  readonly cluster: ActorSource;
+  readonly runtime: NodeRuntime;
+  readonly host: () => Host;
+  /** The option `stateMachines`. */
+  readonly modules: ReadonlyMap<string, string>;
+  /** A fresh random string on each call. */
+  readonly nonce: () => string;
+  readonly emit: Emit;
+}
+
+export class App {
+  readonly clock: Clock;
+  readonly stopped: AbortSignal;
+  readonly runtime: NodeRuntime;
+  readonly emit: Emit;
+  readonly traffic: Traffic;
+  readonly clients: GroupClients;
+  readonly connection: Connection;
+  readonly modules: AppModules;
+  readonly services: AppServices;
+  readonly controller: Controller;
+  readonly #host: () => Host;
+  #atStart: Host['identity'] | undefined;
+
+  constructor({ cluster, runtime, host, modules, nonce, emit }: AppParts) {
+    const { clock, stopped } = cluster;
+    this.clock = clock;
+    this.stopped = stopped;
+    this.runtime = runtime;
+    this.emit = emit;
+    this.#host = host;
+    this.traffic = new Traffic(clock);
+    this.clients = this.#newClients(nonce);
+    this.modules = new AppModules(modules, host);
+    const voters = () => votersOf(this.clients.of(0), host().identity.members);
+    this.services = new AppServices({ runtime, host, voters, stopped });
+    this.connection = new Connection({
+      clock,
+      client: (group) => this.clients.of(group),
+      machines: this.modules,
+      nodes: () => host().nodes,
+      recorded: (group) => {
+        const { identity } = host();
+        // The identity follows group 0. The other groups may still be in the epoch that it had at the start.
+        return { ...((group > 0 && this.#atStart) || identity), members: identity.members };
+      },
+      reconfigure: (group, order, options) =>
+        host().change({ type: 'reconfigure-group', group, order }, options),
+      onChange: () => this.controller.update(),
+    });
+    this.controller = new Controller(cluster, this.connection.named);
+  }
+
+  /** The nodes have been started or reached for the first time. */
+  started(): void {
+    this.#atStart = this.#host().identity;
+    this.controller.watchRegistrations();
+    void this.namedClients();
+  }
+
+  /** Starts the clients of the named groups that run, so that their events are emitted before the app opens them. */
+  async namedClients(): Promise<readonly Client[]> {
+    // This fails only when the cluster stops or group 0 has failed, which has events of its own.
+    const groups = await this.connection.named.resolvable().catch(() => []);
+    return this.stopped.aborted ? [] : groups.map((group) => this.clients.of(group));
+  }
+
+  /** The hand-over steps of the services that the controller runs for the groups in the catalog. */
+  async controlledHandOvers(until: CallOptions): Promise<ReadonlyMap<string, HandOverStep>> {
+    await this.connection.named.refresh(until);
+    return this.controller.handOvers();
+  }
+
+  async stop(error: CodedError): Promise<void> {
+    // Changes in progress are cancelled first, or they would take the end of the clients for failures of nodes.
+    void this.connection.named.operations.stop(error);
+    const stopping = this.#host().stop(error);
+    this.clients.stop(error);
+    await stopping.finally(() => this.runtime.stop());
+  }
+
+  #newClients(nonce: () => string): GroupClients {
+    const { runtime, traffic } = this;
+    const host = this.#host;
+    const { onStatus, onLeader } = statusEvents(this.emit, (group) => this.connection.named.nameOf(group));
+    const batches = { inFlight: 0 };
+    return new GroupClients({
+      spawn: (name, definition, options) => runtime.spawn(name, definition, options),
+      members: () => host().identity.members,
+      get groups() {
+        return host().identity.groups;
+      },
+      get tuning() {
+        return host().tuning;
+      },
+      nonce,
+      optionsOf: (group) => ({
+        batches,
+        traffic,
+        outageOf: (node) => host().nodes.outageOf(node),
+        onStatus: (status) => {
+          onStatus(group, status);
+          if (status.failure !== undefined) host().replicaFailed?.();
+        },
+        onLeader: (leader) => {
+          traffic.elections += 1;
+          onLeader(group, leader);
+        },
+      }),
+    });
+  }
+}

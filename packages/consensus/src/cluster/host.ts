@@ -1,0 +1,62 @@
+/** The nodes of a cluster as an app sees them, whether they run in its own process or in another. */
+import type { CodedError, NodeId, NodeInspection } from '@quorate/core';
+import type { SpawnMessage } from '../format/node-message.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
+import type { AdminOperation } from '../groups/admin-operation.ts';
+import type { ChangeOptions } from '../groups/change-options.ts';
+import type { NodeThreads } from '../groups/cluster-status.ts';
+import type { EpochOrder } from '../groups/epoch-order.ts';
+import type { ServiceMemory } from '../groups/service-actor.ts';
+import type { HandOverStep } from '../groups/service-hand-over.ts';
+import type { ClusterIdentity } from '../membership/cluster-directory.ts';
+import type { Nodes } from '../membership/nodes.ts';
+import type { MemorySources } from './backup/service-memories.ts';
+import type { FaultsParts } from './local/faults.ts';
+
+/** One `Cluster.spawn`: what the nodes run, and the parts that run in the caller's process. */
+export interface Service {
+  readonly message: SpawnMessage;
+  readonly handOver: HandOverStep | undefined;
+  readonly memory: ServiceMemory | undefined;
+}
+
+/** A change of epoch that only the process with the nodes can make. */
+export type Change =
+  | { readonly type: 'reconfigure'; readonly order: EpochOrder }
+  | { readonly type: 'reconfigure-group'; readonly group: number; readonly order: EpochOrder }
+  | { readonly type: 'replace'; readonly node: string };
+
+/** The calls that need the process with the nodes. */
+export interface HostCalls {
+  /** Runs the actor on every node. If the name runs already, it keeps its module and argument. */
+  spawn(service: Service, operation: AdminOperation): Promise<void>;
+  /** What a backup has to save of the memory of service actors. */
+  memories(): Promise<MemorySources>;
+  /** @returns the number of the new epoch */
+  change(change: Change, options: ChangeOptions): Promise<number>;
+  inspect(node: string): Promise<NodeInspection>;
+}
+
+/** What is known of the cluster without asking anyone. */
+export interface HostView {
+  readonly identity: Pick<ClusterIdentity, 'clusterId' | 'groups' | 'epoch' | 'algorithm' | 'members'>;
+  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs'>;
+  readonly nodes: NodeThreads & Pick<Nodes, 'isOpen' | 'outageOf'>;
+  /** The nodes that run in this process. */
+  readonly here: readonly NodeId[];
+  /** The URLs of the state machines that the nodes have, by key. */
+  readonly modules: ReadonlyMap<string, string>;
+}
+
+export interface Host extends HostView, HostCalls {
+  /** Undefined unless real threads run the nodes in this process. */
+  readonly faults?: FaultsParts | undefined;
+  /** Called when a replica has failed. */
+  replicaFailed?(): void;
+  /** Loads a state machine to learn its version. @throws CodedError ERR_MODULE_INVALID */
+  versionOf(module: string, signal: AbortSignal): Promise<number>;
+  /** Lets the nodes open the groups with this key. If they have a module for it already, they keep that one. */
+  supply(key: string, module: string): void;
+  /** Cancels the changes in progress before it returns its promise. */
+  stop(error: CodedError): Promise<void>;
+}

@@ -1,0 +1,105 @@
+/**
+ * The Unix sockets of a shared directory. They are in a folder that only the owner's user may enter, which is all the
+ * authentication there is. Each owner makes that folder again, while it holds the lock.
+ */
+import { randomBytes } from 'node:crypto';
+import { mkdir, rm } from 'node:fs/promises';
+import { CodedError, invariant, messageOf, type NodeId } from '@quorate/core';
+import { type ByteStream, connectTo, listenAt } from '@quorate/core/internal';
+import { openPlace } from '@quorate/storage/internal';
+import { type LockedStorage, lockStorage, releaseReserves } from '../local/cluster-lock.ts';
+import { LocalNodes, type LocalNodesParts } from '../local/local-nodes.ts';
+import type { Claim, OwnNodes } from './ownership.ts';
+import { ownerSocket } from './roster.ts';
+
+/** No member may have a name that begins with `lock.`, so this cannot collide with the folder of a node. */
+const folderName = 'lock.sockets';
+
+/** The path of the directory may be longer than that of a socket is allowed to be. */
+export async function connectIn(directory: string, socket: string): Promise<ByteStream> {
+  const place = await openPlace(`${directory}/${folderName}`);
+  return connectTo(`${place.socketPath}/${socket}`).finally(() => place.close());
+}
+
+type NodesParts = Pick<LocalNodesParts, 'app' | 'options' | 'isDownHeard'>;
+
+/** @throws CodedError as `lockStorage` */
+export async function claimDirectory(parts: NodesParts): Promise<Claim> {
+  return new DirectoryClaim(await lockStorage(parts.options), parts);
+}
+
+class DirectoryClaim implements Claim {
+  readonly clusterId: string;
+  readonly #locked: LockedStorage;
+  readonly #parts: NodesParts;
+  readonly #directory: string;
+  readonly #sockets = new Map<NodeId, string>();
+  #place: Awaited<ReturnType<typeof openPlace>> | undefined;
+  #listener: { close(): void } | undefined;
+
+  constructor(locked: LockedStorage, parts: NodesParts) {
+    invariant(locked.storage !== 'memory', 'a shared cluster has a directory');
+    this.clusterId = locked.identity.clusterId;
+    this.#locked = locked;
+    this.#parts = parts;
+    this.#directory = locked.storage.directory;
+  }
+
+  get #folder(): string {
+    return `${this.#directory}/${folderName}`;
+  }
+
+  async listen(onStream: (stream: ByteStream) => void): Promise<void> {
+    const folder = this.#folder;
+    const makeFolder = () => mkdir(folder, { mode: 0o700 });
+    try {
+      await rm(folder, { recursive: true, force: true });
+      await makeFolder().catch(async (error: NodeJS.ErrnoException) => {
+        if (error.code !== 'ENOSPC') throw error;
+        await releaseReserves(this.#directory);
+        await makeFolder();
+      });
+      this.#place = await openPlace(folder);
+      this.#listener = await listenAt(`${this.#place.socketPath}/${ownerSocket}`, onStream);
+    } catch (cause) {
+      const line = `cannot listen for guests in ${folder}: ${messageOf(cause)}`;
+      throw new CodedError('ERR_LISTEN_FAILED', line, { path: folder }, { cause });
+    }
+  }
+
+  socketOf(node: NodeId): string | undefined {
+    return this.#sockets.get(node);
+  }
+
+  startNodes({ emit, ...sharing }: Parameters<Claim['startNodes']>[0]): Promise<OwnNodes> {
+    const release = () => this.#closeFolder().then(this.#locked.release);
+    return LocalNodes.start({
+      ...this.#parts,
+      emit,
+      locked: { ...this.#locked, release, abandon: () => this.abandon() },
+      sharing: { ...sharing, newSocket: (node) => this.#newSocket(node) },
+    });
+  }
+
+  abandon(): Promise<void> {
+    return this.#closeFolder().then(this.#locked.abandon);
+  }
+
+  /** The name is new each time, because the thread before may have left its socket behind. */
+  #newSocket(node: NodeId): string {
+    const former = this.#sockets.get(node);
+    if (former !== undefined) rm(`${this.#folder}/${former}`, { force: true }).catch(() => undefined);
+    const socket = `${randomBytes(6).toString('hex')}.sock`;
+    this.#sockets.set(node, socket);
+    return `${this.#place?.socketPath}/${socket}`;
+  }
+
+  /** This has to happen under the lock, or it could remove the sockets of the next owner. */
+  async #closeFolder(): Promise<void> {
+    const place = this.#place;
+    this.#listener?.close();
+    this.#listener = this.#place = undefined;
+    if (place === undefined) return;
+    await Promise.allSettled([rm(this.#folder, { recursive: true, force: true }), place.close()]);
+  }
+}

@@ -1,0 +1,65 @@
+/** Gives a new `Cluster` object its nodes: threads in this process, or a place in a shared directory. */
+import { type CodedError, optionInvalid } from '@quorate/core';
+import type { App } from './app.ts';
+import type { checkConnectOptions } from './connect-options.ts';
+import type { Host } from './host.ts';
+import { lockStorage } from './local/cluster-lock.ts';
+import { LocalNodes } from './local/local-nodes.ts';
+import type { CheckedOptions } from './options.ts';
+import { sharedHostOf } from './shared-directory/shared-directory.ts';
+
+/** The `Cluster` object that is being started. */
+export interface Starting {
+  readonly app: App;
+  /** Called before any client runs. From then on the cluster can be stopped. */
+  readonly setHost: (host: Host) => void;
+  /** Whether the app listens to `node-down`. */
+  readonly isDownHeard: () => boolean;
+  readonly stop: (error: CodedError) => void;
+}
+
+/** How long `connect` waits to learn the version in force. A script has to be able to look at a cluster without a quorum. */
+const versionMsMax = 2_000;
+
+/** See `Cluster.start`. @returns the version under which the app calls */
+export async function startNodes(starting: Starting, options: CheckedOptions): Promise<number | undefined> {
+  const { app, setHost, isDownHeard, stop } = starting;
+  const { storage, stateMachine, version } = options;
+  if (storage !== 'memory' && storage.shared === true) {
+    const host = sharedHostOf({
+      app,
+      directory: storage.directory,
+      nodes: { options, isDownHeard },
+      onReplaced: stop,
+    });
+    setHost(host);
+    await host.join(options.startTimeoutMs);
+  } else {
+    const locked = await lockStorage(options);
+    const host = await LocalNodes.start({ app, locked, options, emit: app.emit, isDownHeard });
+    setHost(host);
+    await host.open();
+  }
+  const newest = app.modules.knownVersion(stateMachine?.href);
+  if (version !== undefined && newest !== undefined && version > newest)
+    throw optionInvalid('version', version, `at most ${newest}, which is the version of the state machine`);
+  return version ?? newest;
+}
+
+/** See `Cluster.connect`. @returns the version under which the app calls */
+export async function connectToNodes(
+  { app, setHost, stop }: Starting,
+  { directory, version, timeoutMs, signal }: ReturnType<typeof checkConnectOptions>,
+): Promise<number | undefined> {
+  const host = sharedHostOf({ app, directory, nodes: undefined, onReplaced: stop });
+  setHost(host);
+  await host.join(timeoutMs, signal);
+  const limits = { timeoutMs: Math.min(timeoutMs, versionMsMax), ...(signal && { signal }) };
+  return (
+    version ??
+    (await app.clients
+      .of(0)
+      .versionInForce(limits)
+      .catch(() => undefined))
+  );
+}
