@@ -13,6 +13,7 @@ import { distinctTexts } from '../load/register-command.ts';
 import type registers from '../load/register-machine.ts';
 import { killIfLeft } from '../watchdog.ts';
 import type { GroupsLoad, GroupsRow } from './result.ts';
+import { writeMsMax, writeToAll } from './write-to-all.ts';
 
 interface GroupsOptions {
   readonly algorithm: string;
@@ -27,8 +28,6 @@ interface GroupsOptions {
 /** What the child process sends, once. */
 type Report = { readonly row: GroupsRow } | { readonly error: ReturnType<typeof errorToData> };
 
-/** With thousands of groups on few cores, a first write may wait this long for the election of its group. */
-const writeMsMax = 120_000;
 /** After this time without requests every group is quiesced. */
 const calmMs = 3_000;
 
@@ -113,32 +112,6 @@ async function writeToEach(cluster: Cluster<typeof registers>, groups: number): 
     ),
   );
   return systemClock.nowMs() - sinceMs;
-}
-
-/** Each client keeps to one group, and writes again when it is answered. It is measured after a warm-up as long. */
-async function writeToAll(
-  cluster: Cluster<typeof registers>,
-  { groups, clients, durationMs }: Readonly<Record<'groups' | 'clients' | 'durationMs', number>>,
-): Promise<GroupsLoad> {
-  const write = distinctTexts(16)(0, 0);
-  const options = { timeoutMs: writeMsMax };
-  let writes = 0;
-  let isOver = false;
-  const keepWriting = async (client: number): Promise<void> => {
-    for (const group = cluster.group(client % groups); !isOver; writes++) await group.propose(write, options);
-  };
-  const measure = async (): Promise<number> => {
-    await pause(systemClock, durationMs);
-    const before = { writes, ms: systemClock.nowMs() };
-    await pause(systemClock, durationMs);
-    isOver = true;
-    return (1_000 * (writes - before.writes)) / (systemClock.nowMs() - before.ms);
-  };
-  const [writesPerSecond] = await Promise.all([
-    measure(),
-    ...Array.from({ length: clients }, (_, client) => keepWriting(client)),
-  ]);
-  return { clients, writesPerSecond };
 }
 
 async function watchIdle(

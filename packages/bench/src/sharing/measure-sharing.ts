@@ -1,0 +1,128 @@
+/** Measures a guest of a shared directory beside its owner, and a takeover beside a start. */
+import { fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { CodedError, type ErrorData, errorFromData, systemClock } from '@quorate/core';
+import { undoOnInterrupt, withTemporaryDirectory } from '../cleanup.ts';
+import { median } from '../measurement/samples.ts';
+import { killIfLeft } from '../watchdog.ts';
+import type { Requests } from './worker.ts';
+
+export interface SharingOptions {
+  readonly algorithm: string;
+  readonly clients: readonly number[];
+  readonly durationMs: number;
+  readonly repeat: number;
+  /** Called after each load and each takeover. */
+  readonly onStep: () => void;
+}
+
+/** Medians of writes per second, and of the ratios of runs that followed each other. */
+export interface GuestLoad {
+  readonly clients: number;
+  readonly owner: number;
+  readonly guest: number;
+  readonly ratio: number;
+}
+
+/** Both times are medians, and end with the first acknowledged write. */
+export interface Takeovers {
+  /** From the call of `Cluster.start` on a directory whose processes were killed. */
+  readonly startMs: number;
+  /** From the SIGKILL of the owner. */
+  readonly takeoverMs: number;
+  /** In how many takeovers the guest kept a lock with the default `ttlMs`. */
+  readonly locksKept: number;
+  readonly trials: number;
+}
+
+export function measureGuest(options: SharingOptions): Promise<GuestLoad[]> {
+  const { algorithm, durationMs, repeat, onStep } = options;
+  return withTemporaryDirectory('shared', (directory) =>
+    withTwoWorkers(async (owner, guest) => {
+      for (const worker of [owner, guest]) await worker.ask('start', directory, algorithm);
+      const loads: GuestLoad[] = [];
+      for (const clients of options.clients) {
+        const rates = new Map([owner, guest].map((worker) => [worker, [] as number[]]));
+        for (let round = 0; round < repeat; round++) {
+          // The order alternates, so that a machine that slows down favours neither.
+          for (const worker of round % 2 === 0 ? [owner, guest] : [guest, owner]) {
+            rates.get(worker)?.push(await worker.ask('writesPerSecond', clients, durationMs));
+            onStep();
+          }
+        }
+        const [ofOwner = [], ofGuest = []] = rates.values();
+        const ratio = median(ofGuest.map((rate, at) => rate / (ofOwner[at] as number)));
+        loads.push({ clients, owner: median(ofOwner), guest: median(ofGuest), ratio });
+      }
+      return loads;
+    }),
+  );
+}
+
+export function measureTakeovers({ algorithm, repeat, onStep }: SharingOptions): Promise<Takeovers> {
+  return withTemporaryDirectory('shared', async (directory) => {
+    // The first start creates the directory and the group of the locks, which no later one has to do.
+    await withTwoWorkers(async (first) => {
+      await first.ask('start', directory, algorithm);
+      await first.ask('acquire', 'first');
+    });
+    const [starts, takeovers]: [number[], number[]] = [[], []];
+    let locksKept = 0;
+    for (let trial = 0; trial < repeat; trial++) {
+      await withTwoWorkers(async (owner, guest) => {
+        starts.push(await owner.ask('start', directory, algorithm));
+        await guest.ask('start', directory, algorithm);
+        await guest.ask('acquire', `trial ${trial}`);
+        const sinceMs = systemClock.nowMs();
+        await owner.kill();
+        await guest.ask('write');
+        takeovers.push(systemClock.nowMs() - sinceMs);
+        if (await guest.ask('isHeld')) locksKept += 1;
+      });
+      onStep();
+    }
+    return { startMs: median(starts), takeoverMs: median(takeovers), locksKept, trials: repeat };
+  });
+}
+
+async function withTwoWorkers<T>(work: (one: Worker, other: Worker) => Promise<T>): Promise<T> {
+  const workers = [new Worker(), new Worker()] as const;
+  const killAll = async (): Promise<void> => void (await Promise.all(workers.map((worker) => worker.kill())));
+  const release = undoOnInterrupt(killAll);
+  try {
+    // A process that is still loading its modules would slow down the start of the other.
+    await Promise.all(workers.map((worker) => worker.ask('loaded')));
+    return await work(...workers);
+  } finally {
+    await killAll();
+    release();
+  }
+}
+
+class Worker {
+  readonly #child = fork(fileURLToPath(new URL('./worker.js', import.meta.url)));
+  readonly #exited = new Promise<void>((resolve) => this.#child.once('exit', () => resolve()));
+
+  constructor() {
+    killIfLeft(this.#child);
+  }
+
+  ask<Name extends keyof Requests>(
+    name: Name,
+    ...values: Parameters<Requests[Name]>
+  ): Promise<Awaited<ReturnType<Requests[Name]>>> {
+    return new Promise((resolve, reject) => {
+      this.#child.once('message', ({ value, error }: { value: never; error?: ErrorData }) =>
+        error === undefined ? resolve(value) : reject(errorFromData(error)),
+      );
+      const ended = (): void => reject(new CodedError('ERR_STOPPED', 'a measuring process has exited', {}));
+      void this.#exited.then(ended);
+      this.#child.send([name, ...values], (error) => error && ended());
+    });
+  }
+
+  kill(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    return this.#exited;
+  }
+}
