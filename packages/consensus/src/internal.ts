@@ -16,6 +16,7 @@ export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/mess
 export { decodeClientMessage, decodeReplicaMessage } from './format/message-codec.ts';
 export { nodeActorName, replicaActorName } from './format/names.ts';
 export { decodePayload } from './format/payload.ts';
+export { checkCallerVersion, requireServed } from './groups/caller-version.ts';
 export { statusOf, votersOf } from './groups/cluster-status.ts';
 export { Connection } from './groups/connection.ts';
 export { epochsOf, GroupClients } from './groups/group-clients.ts';
@@ -29,5 +30,5 @@ export { type OpenNodeOptions, openNode } from './node/open-node.ts';
 export { type RunningNode, runNode } from './node/run-node.ts';
 export { ServiceHost } from './node/service-host.ts';
 export type { OpenedReplica } from './replica/open-replica.ts';
-export { checkCallerVersion, requireServed, servedVersionsOf } from './state/machine-versions.ts';
+export { servedVersionsOf } from './state/machine-versions.ts';
 export type { AnyDefinition } from './state-machine.ts';

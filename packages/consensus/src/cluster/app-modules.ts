@@ -22,15 +22,15 @@ export function registerStateMachine(key: string, module: URL): void {
 }
 
 export class AppModules implements GroupMachines {
-  readonly #host: () => Pick<Host, 'modules' | 'versionOf' | 'supply'>;
+  readonly #host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>;
   readonly #supplied: Map<string, string>;
   /** By the URL of the module. */
-  readonly #versions = new Map<string, number>();
+  readonly #versions = new Map<string, readonly number[]>();
 
   /** @param modules the option `stateMachines` */
   constructor(
     modules: ReadonlyMap<string, string>,
-    host: () => Pick<Host, 'modules' | 'versionOf' | 'supply'>,
+    host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>,
   ) {
     this.#host = host;
     this.#supplied = new Map([...registered, ...modules]);
@@ -50,24 +50,32 @@ export class AppModules implements GroupMachines {
     const href = module?.href ?? known;
     if (href !== undefined) {
       requireSameModule('stateMachine', key, { known, href });
-      return { version: (signal) => this.version(href, signal), supply: () => this.#supply(key, href) };
+      return this.#machine(href, () => this.#supply(key, href));
     }
     // Another process may have supplied it. This one does not adopt it, because it may bring its own later.
     const other = this.#host().modules.get(key);
     if (other === undefined) return undefined;
-    return { version: (signal) => this.version(other, signal), supply: () => undefined };
+    return this.#machine(other, () => undefined);
   }
 
-  /** The first answer is kept: the file may be replaced by a later release while this process still runs its own. */
-  async version(module: string, signal: AbortSignal): Promise<number> {
-    const version = this.#versions.get(module) ?? (await this.#host().versionOf(module, signal));
-    this.#versions.set(module, version);
-    return version;
+  /**
+   * The versions that a module serves, its own last. The first answer is kept, because the file may be replaced by a later
+   * release while this process still runs its own.
+   */
+  async load(module: string, signal: AbortSignal): Promise<readonly number[]> {
+    const versions = this.#versions.get(module) ?? (await this.#host().versionsOf(module, signal));
+    this.#versions.set(module, versions);
+    return versions;
   }
 
-  /** Undefined until {@link version} has resolved for the module. */
-  knownVersion(module: string | undefined): number | undefined {
-    return module === undefined ? undefined : this.#versions.get(module);
+  /** Empty until {@link load} has resolved for the module. */
+  loaded(module: string | undefined): readonly number[] {
+    return this.#versions.get(module ?? '') ?? [];
+  }
+
+  #machine(module: string, supply: () => void): GroupMachine {
+    const servedVersions = (signal: AbortSignal) => this.load(module, signal);
+    return { version: async (signal) => Math.max(...(await servedVersions(signal))), servedVersions, supply };
   }
 
   #supply(key: string, href: string): void {

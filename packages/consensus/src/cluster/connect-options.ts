@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import { optionInvalid } from '@quorate/core';
 import { timeoutMsOf } from '../client/waiting-call.ts';
+import { checkCallerVersion } from '../groups/caller-version.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
-import { checkVersion } from './options.ts';
 
 /** The options of {@link Cluster.connect}. */
 export interface ConnectOptions {
@@ -25,9 +25,9 @@ const timeoutMsDefault = 10_000;
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkConnectOptions(options: ConnectOptions) {
   timeoutMsOf(options, optionNames);
-  const { directory, timeoutMs = timeoutMsDefault, signal } = options;
+  const { directory, version, timeoutMs = timeoutMsDefault, signal } = options;
   if (typeof directory !== 'string' || directory === '')
     throw optionInvalid('directory', directory, 'the path of a directory that a cluster shares');
-  const [version, log] = [checkVersion(options.version), checkLogger(options.log)];
-  return { directory: resolve(directory), version, timeoutMs, signal, log };
+  checkCallerVersion(version);
+  return { directory: resolve(directory), version, timeoutMs, signal, log: checkLogger(options.log) };
 }

@@ -53,8 +53,8 @@ export interface Host extends HostView, HostCalls {
   readonly faults?: FaultsParts | undefined;
   /** Called when a replica has failed. */
   replicaFailed?(): void;
-  /** Loads a state machine to learn its version. @throws CodedError ERR_MODULE_INVALID */
-  versionOf(module: string, signal: AbortSignal): Promise<number>;
+  /** Loads a state machine to learn the versions that it serves, its own last. @throws CodedError ERR_MODULE_INVALID */
+  versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]>;
   /** Lets the nodes open the groups with this key. If they have a module for it already, they keep that one. */
   supply(key: string, module: string): void;
   /** Cancels the changes in progress before it returns its promise. */

@@ -5,6 +5,7 @@ import { optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
 import { checkAcceptQuorum, checkNodes, guestPrefix } from '../format/names.ts';
 import { defaultTuning, groupsMax, type ReplicaTuning } from '../format/tuning.ts';
+import { checkCallerVersion } from '../groups/caller-version.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
 import { checkRestart, type RestartOptions } from './restart-options.ts';
 
@@ -158,6 +159,7 @@ export function checkOptions(
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const members = checkNodes('nodes', options.nodes ?? 3);
   const groups = checkGroups(options.groups ?? 1);
+  checkCallerVersion(options.version);
   const storage = checkStorage(options.storage, platform);
   if (storage !== 'memory' && storage.shared === true) requireNoGuestNames('nodes', members);
   // Further numbered groups would have nothing to run.
@@ -169,7 +171,7 @@ export function checkOptions(
     groups,
     stateMachine: hasMachine ? checkModule('stateMachine', options.stateMachine) : undefined,
     stateMachines: checkModules(options.stateMachines ?? {}),
-    version: checkVersion(options.version),
+    version: options.version,
     storage,
     tuning: checkTuning(options),
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
@@ -178,12 +180,6 @@ export function checkOptions(
     acceptReplayedState: checkFlag('acceptReplayedState', options.acceptReplayedState, false),
     log: checkLogger(options.log),
   };
-}
-
-/** @throws CodedError ERR_OPTION_INVALID */
-export function checkVersion(version: number | undefined): number | undefined {
-  if (version === undefined || (Number.isSafeInteger(version) && version >= 0)) return version;
-  throw optionInvalid('version', version, 'a version of the state machine, which is a whole number');
 }
 
 /** A guest could otherwise pose as such a member. @throws CodedError ERR_OPTION_INVALID */

@@ -1,5 +1,6 @@
 /** Gives a new `Cluster` object its nodes: threads in this process, or a place in a shared directory. */
-import { type CodedError, optionInvalid } from '@quorate/core';
+import type { CodedError } from '@quorate/core';
+import { requireServed } from '../groups/caller-version.ts';
 import type { App } from './app.ts';
 import type { checkConnectOptions } from './connect-options.ts';
 import type { Host } from './host.ts';
@@ -40,10 +41,9 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
     setHost(host);
     await host.open();
   }
-  const newest = app.modules.knownVersion(stateMachine?.href);
-  if (version !== undefined && newest !== undefined && version > newest)
-    throw optionInvalid('version', version, `at most ${newest}, which is the version of the state machine`);
-  return version ?? newest;
+  const served = app.modules.loaded(stateMachine?.href);
+  if (version !== undefined && served.length > 0) requireServed(version, served);
+  return version ?? served.at(-1);
 }
 
 /** See `Cluster.connect`. @returns the version under which the app calls */

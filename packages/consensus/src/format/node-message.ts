@@ -54,7 +54,7 @@ export interface OperationMetrics {
 
 /** From the app's thread to a node of its own process. */
 export type MachineMessage =
-  /** Answered with the version of the state machine, or with why it could not run. */
+  /** Answered with the versions that the state machine serves, or with why it could not run. */
   | { readonly type: 'try-machine'; readonly module: string }
   | { readonly type: 'supply-machine'; readonly key: string; readonly module: string };
 

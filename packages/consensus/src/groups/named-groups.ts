@@ -16,8 +16,8 @@ import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../
 import type { NextEpoch } from '../format/epoch.ts';
 import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { MemberStatus } from '../format/message.ts';
-import { checkCallerVersion, requireServed } from '../state/machine-versions.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
+import { checkCallerVersion, requireServed } from './caller-version.ts';
 import { checkMembers } from './epoch-order.ts';
 import { PlacedGroups } from './placed-groups.ts';
 

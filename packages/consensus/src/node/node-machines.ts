@@ -2,6 +2,7 @@
 import { type LoadOptions, loadModule } from '@quorate/core';
 import type { MachineMessage } from '../format/node-message.ts';
 import { createMachine } from '../state/app-machine.ts';
+import { servedVersionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
@@ -23,11 +24,11 @@ export class NodeMachines {
     return loadMachine(this.#modules.get(key) ?? (await this.#supplied(key)));
   }
 
-  async receive(message: MachineMessage): Promise<number | undefined> {
+  async receive(message: MachineMessage): Promise<readonly number[] | undefined> {
     if (message.type === 'try-machine') {
       const definition = await loadMachine(message.module);
       createMachine(definition);
-      return definition.version;
+      return servedVersionsOf(definition);
     }
     const { key, module } = message;
     this.#modules.set(key, module);

@@ -1,5 +1,5 @@
 /** The versions of a state machine that a module holds through `previous`, and the errors for data of any other. */
-import { CodedError, optionInvalid } from '@quorate/core';
+import { CodedError } from '@quorate/core';
 import type { EpochRecord } from '../format/epoch.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { noMachine } from './no-machine.ts';
@@ -21,22 +21,6 @@ export function servedVersionsOf({
   servesPrevious,
 }: StateMachineDefinition): readonly number[] {
   return servesPrevious === true && previous !== undefined ? [previous.version, version] : [version];
-}
-
-/** Checks a caller's option `version` before its module is known. @throws CodedError ERR_OPTION_INVALID */
-export function checkCallerVersion(version: number | undefined): void {
-  if (version !== undefined && !(Number.isSafeInteger(version) && version >= 1))
-    throw optionInvalid('version', version, 'a whole number >= 1');
-}
-
-/**
- * @param served the result of {@link servedVersionsOf} for the caller's module
- * @throws CodedError ERR_OPTION_INVALID if calls under `version` would fail once that module is in force
- */
-export function requireServed(version: number, served: readonly number[]): void {
-  if (served.includes(version)) return;
-  const hint = served.length === 1 ? '; its previous version needs servesPrevious: true' : '';
-  throw optionInvalid('version', version, `${served.join(' or ')}, which the state machine serves${hint}`);
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA when the module lacks this version */

@@ -158,6 +158,34 @@ test('a change in flight continues at the next owner', async () => {
   expect([copies, guest.here, guest.status().members]).toEqual([2, ['b'], ['b']]);
 });
 
+test('old and new processes overlap through a rolling upgrade without a failed call', async () => {
+  const directory = temporaryDirectory();
+  const stateMachine = new URL('?serves', machineUrl('ledger-upgraded'));
+  const [owner, old] = [await share(directory), await share(directory)];
+  const script = await connect(directory);
+  const next = await share(directory, { stateMachine, version: 1 });
+  await next.ready(patient);
+  const ids: string[] = [];
+  let isOver = false;
+  const keepCalling = async (cluster: Cluster<Ledger>, name: string): Promise<void> => {
+    for (let at = 0; !isOver; at++) ids.push((await cluster.propose(`${name} ${at}`, patient)).id);
+  };
+  const calling = Promise.all([
+    keepCalling(old, 'old'),
+    keepCalling(next, 'next'),
+    keepCalling(script, 'script'),
+  ]);
+  await owner.stop();
+  const last = await share(directory, { stateMachine });
+  await last.propose('under version 2', patient);
+  const upgradedAt = ids.length;
+  await eventually('calls under version 1 continue', () => ids.length > upgradedAt + 30);
+  isOver = true;
+  await calling;
+  expect(await countsOf(last)).toEqual(new Map([...ids, 'under version 2'].map((id) => [id, 10])));
+  expect([old.here, (await old.health(patient)).status]).toEqual([[], 'ok']);
+});
+
 test('a process whose module is too old releases the directory, and a newer one gets it', async () => {
   const directory = temporaryDirectory();
   const upgraded = { stateMachine: machineUrl('ledger-upgraded') };

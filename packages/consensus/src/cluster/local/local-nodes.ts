@@ -187,8 +187,8 @@ export class LocalNodes implements Host {
     }
   }
 
-  versionOf(module: string, signal: AbortSignal): Promise<number> {
-    return this.#modules.versionOf(module, signal);
+  versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]> {
+    return this.#modules.versionsOf(module, signal);
   }
 
   supply(key: string, module: string): void {
@@ -234,8 +234,8 @@ export class LocalNodes implements Host {
       warn: (message) => this.#warnUnlessStopped(message),
     });
     if (stateMachine !== undefined) {
-      const version = app.modules.version(stateMachine.href, this.#stopped.signal);
-      await inTime<unknown>(systemClock, startTimeoutMs, version, () => undefined);
+      const versions = app.modules.load(stateMachine.href, this.#stopped.signal);
+      await inTime<unknown>(systemClock, startTimeoutMs, versions, () => undefined);
     }
     this.#saving.started();
     if (options.acceptReplayedState) failures.push(await this.#doubts.awaitAcceptance(startTimeoutMs));

@@ -23,13 +23,13 @@ export class NodeModules {
   }
 
   /** All nodes are asked, and the first answer counts: any of them may be down or paused. */
-  async versionOf(module: string, signal: AbortSignal): Promise<number> {
+  async versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]> {
     let isAnswered = false;
     const isWanted = (): boolean => !isAnswered && !signal.aborted;
     const message: MachineMessage = { type: 'try-machine', module };
     const asked = this.#parts.nodes().map((node) => askNode(this.#parts, node, message, isWanted));
     try {
-      return (await Promise.race(asked)) as number;
+      return (await Promise.race(asked)) as number[];
     } finally {
       isAnswered = true;
     }

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { type CodedError, loadModule, type NodeId } from '@quorate/core';
 import { guestPrefix } from '../../format/names.ts';
+import { servedVersionsOf } from '../../state/machine-versions.ts';
 import { asStateMachineDefinition } from '../../state-machine.ts';
 import type { App } from '../app.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
@@ -26,7 +27,7 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     stateMachine: nodes?.options.stateMachine?.href,
     connect: (socket) => connectIn(directory, socket),
     claim: nodes && (() => claimDirectory({ ...nodes, app })),
-    loadVersion: async (module) =>
-      asStateMachineDefinition((await loadModule(module))['default'], module).version,
+    loadVersions: async (module) =>
+      servedVersionsOf(asStateMachineDefinition((await loadModule(module))['default'], module)),
   });
 }

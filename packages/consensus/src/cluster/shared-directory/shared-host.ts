@@ -15,7 +15,7 @@ import { Succession, type SuccessionParts } from './succession.ts';
 
 export interface SharedHostParts extends SuccessionParts {
   /** Imports a state machine in the app's thread, because a guest has no other. */
-  readonly loadVersion: (module: string) => Promise<number>;
+  readonly loadVersions: (module: string) => Promise<readonly number[]>;
 }
 
 /** For the calls that have no deadline of their own. */
@@ -34,7 +34,7 @@ export class SharedHost implements Host {
   async join(timeoutMs: number, signal?: AbortSignal): Promise<void> {
     const { app, stateMachine } = this.#parts;
     // A process whose module cannot be loaded must not join, because it could never take over.
-    if (stateMachine !== undefined) await app.modules.version(stateMachine, app.stopped);
+    if (stateMachine !== undefined) await app.modules.load(stateMachine, app.stopped);
     await this.#succession.join(timeoutMs, signal);
   }
 
@@ -73,8 +73,8 @@ export class SharedHost implements Host {
     return known;
   }
 
-  versionOf(module: string): Promise<number> {
-    return this.#parts.loadVersion(module);
+  versionsOf(module: string): Promise<readonly number[]> {
+    return this.#parts.loadVersions(module);
   }
 
   supply(key: string, module: string): void {

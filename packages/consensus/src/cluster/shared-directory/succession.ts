@@ -304,7 +304,7 @@ export class Succession {
   #versions(): Versions {
     const { app, stateMachine } = this.#parts;
     return [['', stateMachine] as const, ...app.modules.supplied].flatMap(([key, module]) => {
-      const version = app.modules.knownVersion(module);
+      const version = app.modules.loaded(module).at(-1);
       return version === undefined ? [] : [[key, version] as const];
     });
   }

@@ -1,11 +1,12 @@
 /**
  * Version 2 of the ledger, which counts in tens and saves an object. With `?fails=always` its migration throws, and with
- * `?fails=at-the-stop` it does so after its trial.
+ * `?fails=at-the-stop` it does so after its trial. With `?serves` it also serves callers of version 1.
  */
 import { defineStateMachine } from '@quorate/consensus';
 import previous from './ledger.mjs';
 
-const fails = new URL(import.meta.url).searchParams.get('fails');
+const asked = new URL(import.meta.url).searchParams;
+const [fails, servesPrevious] = [asked.get('fails'), asked.has('serves')];
 let migrations = 0;
 
 function migrate(saved) {
@@ -14,7 +15,7 @@ function migrate(saved) {
   return { counts: saved.map(([id, count]) => [id, 10 * count]) };
 }
 
-export default defineStateMachine({ version: 2, previous, migrate }, () => {
+export default defineStateMachine({ version: 2, previous, migrate, servesPrevious }, () => {
   let counts = new Map();
   return {
     apply(id, { position }) {
