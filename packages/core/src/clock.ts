@@ -21,7 +21,7 @@ export interface Clock {
    * Wall-clock time in milliseconds since 1970, which may jump. Used for display and for the `timeMs` of log entries.
    */
   wallMs(): number;
-  /** Calls `run` once, not earlier than `delayMs` (0 to {@link delayMsMax}) from now. */
+  /** Calls `run` once, not earlier than `delayMs` (0 to 2^31 - 1) from now. */
   after(delayMs: number, run: () => void): Timer;
   /**
    * Calls `run` after the messages that have already arrived are handled, and before any timer. Use it to batch work,

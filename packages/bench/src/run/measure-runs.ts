@@ -57,7 +57,7 @@ export async function measureRuns(options: RunOptions, onProgress: OnProgress = 
 /**
  * @param onRun is given all that has been measured, after each run
  * @returns the runs in the order of their steps
- * @throws CodedError see {@link measureRun} and {@link measureLimit}
+ * @throws CodedError see `measureRun` and {@link measureLimit}
  */
 export async function measureSeries(
   series: Series,

@@ -91,5 +91,5 @@ function requireSameModule(
   { known, href }: { readonly known: string | undefined; readonly href: string },
 ): void {
   if (known === undefined || known === href) return;
-  throw optionInvalid(option, href, `${known}, which the key ${key} stands for already`);
+  throw optionInvalid(option, href, `${known}, which is already registered for the key ${key}`);
 }

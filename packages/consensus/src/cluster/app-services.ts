@@ -61,7 +61,11 @@ export class AppServices {
     const message = { type: 'spawn-service', name, module: href, argument } as const;
     const known = this.#spawned.get(name);
     if (!isDeepStrictEqual(known?.message ?? message, message))
-      throw optionInvalid('name', name, 'one that was not spawned with another module or argument');
+      throw optionInvalid(
+        'name',
+        name,
+        'a name that is not already in use with a different module or argument',
+      );
     const { handOver, memory } = options;
     this.#spawned.set(name, {
       message,
@@ -94,7 +98,7 @@ export function checkSpawn(
 ): { argument: unknown; callOptions: CallOptions } {
   // The name is that of a folder too, which some file systems find in any case.
   if (typeof name !== 'string' || !/^[a-z0-9-]{1,64}$/.test(name))
-    throw optionInvalid('name', name, '1 to 64 small letters, digits and dashes');
+    throw optionInvalid('name', name, '1 to 64 lowercase letters, digits and dashes');
   timeoutMsOf(options, ['argument', 'handOver', 'memory', 'timeoutMs', 'signal']);
   const { argument = null, handOver, memory, ...callOptions } = options;
   if (handOver !== undefined && typeof handOver !== 'function')

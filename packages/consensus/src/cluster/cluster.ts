@@ -1,8 +1,8 @@
 /**
  * The cluster as an app embeds it: nodes in worker threads, their directory, and a client in the app's thread.
  *
- * This file has the documented API and connects the parts; `local/` runs the nodes. Commands do not pass through it: the client sends them
- * over a direct port to the leader's thread.
+ * This file has the documented API and connects the parts. `local/` runs the nodes, and `shared-directory/` reaches them
+ * in another process. Commands do not pass through this file: the client sends them directly to the leader's thread.
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { EventEmitter, setMaxListeners } from 'node:events';
@@ -52,14 +52,28 @@ import type { ReadyOptions } from './monitoring/readiness.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
 import { connectToNodes, type Starting, startNodes } from './start.ts';
 
-/** A replicated state machine of type `D`, embedded in this process. */
+/**
+ * A handle to a cluster that replicates a state machine of type `D`. Create one with {@link Cluster.start} or {@link
+ * Cluster.connect}, share it within the process, and call {@link Cluster.stop} at shutdown.
+ *
+ * @example
+ * ```ts
+ * const cluster = await Cluster.start<typeof counter>({
+ *   stateMachine: new URL('./counter.js', import.meta.url),
+ *   storage: { directory: './data' },
+ * });
+ * await cluster.propose({ add: 1 });
+ * console.log(await cluster.query('value'));
+ * await cluster.stop();
+ * ```
+ */
 export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   extends EventEmitter
   implements ActorSource
 {
   /** The clock of the client, for libraries that also run in the simulation. */
   readonly clock: Clock = systemClock;
-  /** Injects faults: for tests, benchmarks and drills. */
+  /** Injects faults, for tests, benchmarks and drills. It is not available in a guest of a shared directory. */
   readonly faults: ClusterFaults;
   readonly #app: App;
   readonly #monitor: ClusterMonitor;
@@ -100,23 +114,33 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * With `storage.shared`, a process that finds the directory in use joins the process that runs the nodes as a guest,
    * and resolves when those are open. If that process ends, a guest takes over; calls, sessions and watches continue.
    *
-   * A directory that holds data is resumed: its algorithm, members and groups win over the options, and a `warning`
-   * event says so. Another `warning` names each node that has no vote because a reconfiguration was interrupted. A node
-   * whose disk is broken is left out, with a `warning`, if a majority can do without it. Once a majority has recovered,
-   * the start waits 5 s for nodes whose disks do not answer; they join when they do. For the majority itself the limit
-   * is `startTimeoutMs`.
+   * If the directory already holds data, its algorithm, members and groups take precedence over the options, and a
+   * `warning` event reports any difference. Another `warning` names each node that has no vote because a
+   * reconfiguration was interrupted. A node whose disk has failed is left out, with a `warning`, if the others form a
+   * majority.
    *
+   * The start waits up to `startTimeoutMs` for a majority, and then 5 s for the remaining nodes. Slower nodes join
+   * later.
+   *
+   * @example
+   * ```ts
+   * const cluster = await Cluster.start({ nodes: 3, storage: { directory: './data', shared: true } });
+   * ```
    * @throws CodedError
-   * - `ERR_OPTION_INVALID`: names the option, its value, and what is allowed.
-   * - `ERR_MODULE_INVALID`: the state machine or the protocol cannot be loaded, or the module exports none.
-   * - `ERR_DIRECTORY_IN_USE`: another process uses the directory. `ERR_FOREIGN_DATA`: it belongs to another cluster
-   *   or node, to a version of the state machine that the module lacks, or has a state machine and the options name none.
-   * - `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: this happened to so many nodes that no majority is left.
-   *   `ERR_DISK_FAILED` also when no majority has opened its disks in time; it names the nodes that have not.
-   * - `ERR_STATE_DIVERGED`: the log gives other results than it gave before, as when `apply` was changed and `version`
-   *   was not. The data is untouched, and `details.option` names the option that accepts the new results. If a majority
-   *   of the nodes has no such mismatch, the start succeeds, and the others are repaired from them.
-   * - `ERR_STOPPED`: a node's thread ended during the start. `ERR_THREAD_REFUSED`: the process may not start threads.
+   * - `ERR_OPTION_INVALID`: the message names the option, its value, and what is allowed.
+   * - `ERR_MODULE_INVALID`: the module of the state machine or protocol cannot be loaded, or does not export one.
+   * - `ERR_DIRECTORY_IN_USE`: another process uses the directory, and one of the two does not set `storage.shared`.
+   * - `ERR_FOREIGN_DATA`: the directory belongs to another cluster or node, or to a version of the state machine that
+   *   the module lacks, or it has a state machine and the options name none.
+   * - `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: so many nodes have this error that no majority is left.
+   *   `ERR_DISK_FAILED` also means that no majority started in time; it then names the nodes that did not.
+   * - `ERR_STATE_DIVERGED`: replaying the log gave different results than before, for example because `apply` was
+   *   changed without raising `version`. The data is untouched, and `details.option` names the option that accepts the
+   *   new results. If only a minority has the mismatch, the start succeeds and those nodes are repaired.
+   * - `ERR_NO_QUORUM`, `ERR_NOT_ALLOWED`, `ERR_INCOMPATIBLE`: a guest could not join, as in {@link Cluster.connect}.
+   * - `ERR_LISTEN_FAILED`: the sockets of a shared directory could not be created.
+   * - `ERR_STOPPED`: a node's thread ended during the start.
+   * - `ERR_THREAD_REFUSED`: the process is not allowed to start threads.
    */
   static async start<D extends AnyDefinition = StateMachineDefinition>(
     options: ClusterOptions,
@@ -171,12 +195,22 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Makes the directory of a new cluster from the backup in `folder`, whole or not at all; `start` then runs it. The
-   * cluster has the members and groups of the old one, an identity of its own, and counts on from higher numbers.
+   * Atomically creates the directory of a new cluster from the backup in `folder`. Run it with {@link Cluster.start}.
+   * The new cluster has the members and groups of the old one, but its own identity. Its revisions and fencing tokens
+   * continue from higher numbers.
    *
-   * @throws CodedError `ERR_NOT_FOUND`: no backup. `ERR_LOG_CORRUPT`: it is unfinished or damaged. `ERR_FOREIGN_DATA`,
-   *   `ERR_DIRECTORY_IN_USE`: the directory is not empty. `ERR_OPTION_INVALID`, also when the clock is behind the backup.
-   *   `ERR_ABORTED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`, `ERR_MODULE_INVALID` (the protocol cannot be loaded).
+   * @example
+   * ```ts
+   * await Cluster.restore('./backups/friday', { directory: './restored' });
+   * const cluster = await Cluster.start({ storage: { directory: './restored' } });
+   * ```
+   * @throws CodedError
+   * - `ERR_NOT_FOUND`: the folder holds no backup.
+   * - `ERR_LOG_CORRUPT`: the backup is unfinished or damaged.
+   * - `ERR_FOREIGN_DATA`, `ERR_DIRECTORY_IN_USE`: the directory is not empty.
+   * - `ERR_OPTION_INVALID`: an option is invalid, or the clock is behind the time of the backup.
+   * - `ERR_MODULE_INVALID`: the protocol cannot be loaded.
+   * - `ERR_ABORTED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
    */
   static restore(folder: string, options: RestoreOptions): Promise<RestoreSummary> {
     return restore(folder, options);
@@ -209,8 +243,14 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * One of the numbered groups; the calls of this object itself go to `group(0)`. They all run the state machine of the
-   * `stateMachine` option. @throws CodedError `ERR_OPTION_INVALID`
+   * Returns one of the numbered groups, which all run the module of the `stateMachine` option. Calls on the cluster
+   * itself go to `group(0)`.
+   *
+   * @example
+   * ```ts
+   * await cluster.group(2).propose({ add: 1 });
+   * ```
+   * @throws CodedError `ERR_OPTION_INVALID` if there is no such group
    */
   group(number: number): Group<D> {
     const { groups } = this.#host.identity;
@@ -221,18 +261,27 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Opens the group of this name, which has a state machine of its own, and creates it if there is none:
-   * on all members of the cluster, or as a placed group on `members`.
-   * Resolves when it has a leader. The same name gives the same object, and the call may be repeated after any error.
+   * Opens a named group, which has its own state machine. If the group does not exist, it is created on all members of
+   * the cluster, or as a placed group on `options.members`. Resolves when the group has a leader.
    *
+   * The same name returns the same object. The call is safe to retry after any error.
+   *
+   * @example
+   * ```ts
+   * const visits = await cluster.openGroup<typeof counter>('visits', {
+   *   stateMachine: new URL('./counter.js', import.meta.url),
+   * });
+   * await visits.propose({ add: 1 });
+   * ```
    * @param name 1 to 128 letters, digits and . _ : @ ~ + -
    * @throws CodedError
-   * - `ERR_OPTION_INVALID`: a wrong name, an unknown key, a second module for one key, or a group beyond 4,096.
-   * - `ERR_MODULE_INVALID`: the module cannot be loaded, or has no state machine that could run. Nothing was created.
-   * - `ERR_FOREIGN_DATA`: the group was created with another key, or has a version that the module lacks.
-   * - `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OVERLOADED` (a change of the cluster took until the deadline):
-   *   nothing was created. `ERR_OUTCOME_UNKNOWN`: the group may have been.
-   * - The error of its replicas, such as `ERR_LOG_CORRUPT`, when so many cannot be opened that no majority is left.
+   * - `ERR_OPTION_INVALID`: an invalid name, an unknown key, a second module for one key, or more than 4,096 groups.
+   * - `ERR_MODULE_INVALID`: the module cannot be loaded, or exports no usable state machine. Nothing was created.
+   * - `ERR_FOREIGN_DATA`: the group was created with a different key, or has a version that the module lacks.
+   * - `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`: nothing was created.
+   * - `ERR_OVERLOADED`: a change of the cluster was in progress until the deadline. Nothing was created.
+   * - `ERR_OUTCOME_UNKNOWN`: the group may have been created.
+   * - The error of its replicas, such as `ERR_LOG_CORRUPT`, if no majority of them can be opened.
    */
   async openGroup<G extends AnyDefinition = StateMachineDefinition>(
     name: string,
@@ -242,19 +291,21 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Removes a named group for good. Every node frees its data when it learns of that. Calls of the group then fail with
-   * `ERR_NOT_FOUND`, and the name is free for a new one. The call may be repeated after any error.
+   * Permanently removes a named group. Each node deletes the group's data when it learns of the removal. Calls to the
+   * group then fail with `ERR_NOT_FOUND`, and the name can be reused. The call is safe to retry after any error.
    *
-   * @returns whether there was such a group
-   * @throws CodedError `ERR_OPTION_INVALID`, `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_STOPPED`: nothing was
-   *   removed. `ERR_OUTCOME_UNKNOWN`: the group may have been.
+   * @returns whether the group existed
+   * @throws CodedError
+   * - `ERR_OPTION_INVALID`, `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED`, `ERR_STOPPED`: nothing was removed.
+   * - `ERR_OUTCOME_UNKNOWN`: the group may have been removed.
    */
   removeGroup(name: string, options: CallOptions = {}): Promise<boolean> {
     return this.#app.connection.named.remove(name, options);
   }
 
   /**
-   * The members of the cluster, and for how long each has not taken part. It costs one message and wakes no idle group.
+   * Lists the members of the cluster, and how long each has been absent. It sends one message and wakes no idle group.
+   *
    * @throws CodedError `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`
    */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
@@ -262,12 +313,19 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Runs the actor that `module` exports on every node, until the cluster stops: also on nodes that restart or join
-   * later. An actor that throws is restarted, with a `warning`. It needs no quorum, and may be repeated.
+   * Runs the service actor that `module` exports on every node until the cluster stops, including nodes that restart or
+   * join later. An actor that throws is restarted, with a `warning`. The call needs no quorum and is safe to retry.
    *
-   * @param name 1 to 64 small letters, digits and dashes
-   * @throws CodedError `ERR_OPTION_INVALID`, also for a name that has another module or argument;
-   *   `ERR_MODULE_INVALID`; `ERR_ASK_TIMEOUT`, `ERR_ABORTED`: the actors may still start; `ERR_STOPPED`
+   * @example
+   * ```ts
+   * const actors = await cluster.spawn<string, string>('notes', new URL('./notes.js', import.meta.url));
+   * console.log(await actors.at('a').ask('hello', { timeoutMs: 5_000 }));
+   * ```
+   * @param name 1 to 64 lowercase letters, digits and dashes
+   * @throws CodedError
+   * - `ERR_OPTION_INVALID`: an argument is invalid, or the name is in use with a different module or argument.
+   * - `ERR_ASK_TIMEOUT`, `ERR_ABORTED`: the actors may still start.
+   * - `ERR_MODULE_INVALID`, `ERR_STOPPED`.
    */
   spawn<M = unknown, R = unknown>(
     name: string,
@@ -277,28 +335,50 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return this.#app.services.spawn(name, module, options);
   }
 
-  /** See {@link Group.propose}. */
+  /**
+   * Replicates a command in group 0, and resolves with the result of `apply`. See {@link Group.propose}.
+   *
+   * @example
+   * ```ts
+   * const result = await cluster.propose({ add: 1 }, { timeoutMs: 10_000 });
+   * ```
+   */
   propose(command: CommandOf<D>, options?: CallOptions): Promise<ResultOf<D>> {
     return this.group(0).propose(command, options);
   }
 
-  /** See {@link Group.query}. */
+  /**
+   * Reads the state of group 0, linearizably by default. See {@link Group.query}.
+   *
+   * @example
+   * ```ts
+   * const value = await cluster.query('value');
+   * ```
+   */
   query(query: QueryOf<D>, options?: QueryOptions): Promise<AnswerOf<D>> {
     return this.group(0).query(query, options);
   }
 
-  /** See {@link Group.session}. */
+  /** Opens a separate session in group 0. See {@link Group.session}. */
   session(name?: string): Session<CommandOf<D>, QueryOf<D>, ResultOf<D>, AnswerOf<D>> {
     return this.group(0).session(name);
   }
 
-  /** The status of all nodes in group 0; see {@link Group.status} for another group. */
+  /**
+   * Returns the last reported status of all nodes in group 0. For other groups, see {@link Group.status}.
+   *
+   * @example
+   * ```ts
+   * const { leader, members, epoch } = cluster.status();
+   * ```
+   */
   status(): ClusterStatus {
     return this.group(0).status();
   }
 
   /**
-   * The actors, mailboxes and links of a node at this moment.
+   * Returns the current state of a node's actors, mailboxes and links, for debugging.
+   *
    * @throws CodedError `ERR_STOPPED`; `ERR_ASK_TIMEOUT` when the node's thread has not answered within ten seconds,
    *   because it is paused or hangs in a call
    */
@@ -308,8 +388,14 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Rates, latencies, queue depths, sync times and elections, as plain numbers. It needs no quorum and wakes no group. A
-   * node that has not answered within `timeoutMs` (default 1,000) is left out.
+   * Returns rates, latencies, queue depths, sync times and elections, as plain numbers. It needs no quorum and wakes no
+   * group. A node that has not answered within `timeoutMs` (default 1,000) is omitted.
+   *
+   * @example
+   * ```ts
+   * const { commands } = await cluster.metrics();
+   * console.log(commands.perSecond, commands.latencyMs.p99);
+   * ```
    * @throws CodedError `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`
    */
   metrics(options: CallOptions = {}): Promise<ClusterMetrics> {
@@ -317,75 +403,90 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Whether every group can commit, and what is wrong. Resolves within `timeoutMs` (default 1,000), also without a quorum
-   * and after `stop`. @throws CodedError `ERR_ABORTED`, `ERR_OPTION_INVALID`
+   * Reports whether every group can commit, and lists any problems. Resolves within `timeoutMs` (default 1,000), even
+   * without a quorum or after `stop`.
+   *
+   * @example
+   * ```ts
+   * const { status, problems } = await cluster.health();
+   * if (status !== 'ok') console.warn(problems);
+   * ```
+   * @throws CodedError `ERR_ABORTED`, `ERR_OPTION_INVALID`
    */
   health(options: CallOptions = {}): Promise<ClusterHealth> {
     return this.#monitor.health(options);
   }
 
-  /** See {@link Group.transferLeadership}. */
+  /** Makes `node` the leader of group 0. See {@link Group.transferLeadership}. */
   transferLeadership(node: string, options: CallOptions = {}): Promise<void> {
     return this.group(0).transferLeadership(node, options);
   }
 
   /**
-   * Changes the algorithm, the members, or both, while the cluster serves. Resolves with the number of group 0's new
-   * epoch when all groups have a leader in theirs.
+   * Changes the algorithm, the members, or both, while the cluster keeps serving. Resolves with the number of group 0's
+   * new epoch once every group has a leader in its new epoch.
    *
-   * New nodes are started first and catch up without a vote; removed nodes are stopped when the others can do without
-   * them, and their data stays on the disk. No acknowledged command is lost or applied twice, and a crash at any point
-   * leaves either the old epoch or the new one. All groups change; if some of them could not, call this again: it
-   * leaves those that have changed as they are.
+   * New nodes start first and catch up without a vote. Removed nodes are stopped once the others no longer need them,
+   * and their data stays on disk. No acknowledged command is lost or applied twice, and a crash at any point leaves
+   * either the old epoch or the new one. If only some groups could be changed, retry the call; it skips those.
    *
-   * Placed groups take the new algorithm, and stay where they are unless one of their members leaves. They change first;
-   * if some cannot, the error has their names in `details.names`, and those that have changed stay so.
+   * Placed groups take the new algorithm, and move only if one of their members leaves. They change first. If some
+   * cannot, the error lists them in `details.names`, and the others keep their change.
    *
    * Files, the available store and service actors with a `handOver` move their data off a node before it is stopped.
-   * That can take minutes, so by default there is no deadline: the change fails after 30 s without progress. Changes run
-   * one after the other, and `timeoutMs` and `signal` count from the call, so they include the wait for earlier changes.
+   * That can take minutes, so by default there is no deadline: the change fails after 30 s without progress. Changes
+   * run one at a time, and `timeoutMs` includes the wait for earlier changes.
    *
+   * @example
+   * ```ts
+   * await cluster.reconfigure({ members: ['a', 'b', 'd'] });
+   * await cluster.reconfigure({ algorithm: 'multi-paxos' });
+   * ```
    * @throws CodedError
-   * - `ERR_OPTION_INVALID`, `ERR_MODULE_INVALID`: the change is impossible, or this process lacks the state machine
-   *   of a named group. Nothing was changed.
-   * - `ERR_OVERLOADED`: another change was under way until the deadline. Nothing was changed.
-   * - `ERR_ABORTED`, `ERR_STOPPED`: the signal was aborted, or the cluster stopped, before a leader was asked. Nothing
-   *   was changed, and what was prepared is undone.
+   * - `ERR_OPTION_INVALID`, `ERR_MODULE_INVALID`: the change is impossible, or the state machine of a named group is
+   *   missing. Nothing was changed.
+   * - `ERR_OVERLOADED`: another change was in progress until the deadline. Nothing was changed.
+   * - `ERR_ABORTED`, `ERR_STOPPED`: the signal was aborted, or the cluster stopped, before the request was sent to a
+   *   leader. Nothing was changed, and the preparations are undone.
    * - `ERR_FOREIGN_DATA`, `ERR_LOG_CORRUPT`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`: a new node could not be started.
    *   Nothing was changed.
-   * - `ERR_NO_QUORUM`: there was no leader, too few of the remaining members can vote, or new nodes did not open their
-   *   disks or catch up in time. Nothing was changed. The time for catching up is a little shorter than `timeoutMs`, so
-   *   that the leader's answer still arrives (by twice the longest election timeout, or by a quarter of the time).
-   * - `ERR_DATA_LOST`: a node that leaves has the last copy of some data and cannot hand it over. Nothing was changed.
+   * - `ERR_NO_QUORUM`: there was no leader, too few of the remaining members can vote, or new nodes did not start or
+   *   catch up in time. Nothing was changed. The time for catching up is a little shorter than `timeoutMs` (by twice
+   *   the longest election timeout, or by a quarter), so that the leader's answer still arrives.
+   * - `ERR_DATA_LOST`: a leaving node has the last copy of some data and cannot hand it over. Nothing was changed.
    *   `force: true` accepts the loss.
-   * - `ERR_EPOCH_CHANGED`: another change came first. This one was not made, or with several groups not in all of them.
-   * - `ERR_OUTCOME_UNKNOWN`: a leader was asked and did not answer in time, so the change may still take effect. With
-   *   `details.epoch` it was made, but the new epoch was not seen to work, or the hand-over has not finished. The
-   *   nodes that leave keep running until the call is retried. `status()` shows what became of it.
+   * - `ERR_EPOCH_CHANGED`: another change came first. This one was not made, or not in all groups.
+   * - `ERR_OUTCOME_UNKNOWN`: a leader did not answer the request in time, so the change may still take effect. If
+   *   `details.epoch` is set, the change was made, but the new epoch has not been confirmed to work, or the hand-over
+   *   has not finished. The leaving nodes keep running until the call is retried. Check `status()` for the outcome.
    */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
     return this.#host.change({ type: 'reconfigure', order }, options);
   }
 
   /**
-   * Readmits a member whose disk is lost: restarts it blank, lets it catch up without a vote, and gives it its vote
-   * back in a new epoch. Its old folder is kept under another name. Resolves with the number of the new epoch.
+   * Readmits a member whose data is lost or damaged. The member restarts empty, catches up without a vote, and gets its
+   * vote back in a new epoch. Its old folder is kept under another name. Resolves with the number of the new epoch.
    *
-   * A member that still has its data hands over its files and other service data first. If it is down and has the last
+   * A member that still has its data first hands over its files and other service data. If it is down and has the last
    * copy of something, it is restarted for that. The call resolves when the member has been refilled.
    *
-   * The call is refused at once when too few other members are up. Otherwise the member is stopped, and the others have
-   * ten election timeouts to show that they can serve without it. Until its folder is renamed, a replacement that fails
-   * leaves the member on its old data. After that the member has a blank disk, and no vote until it is replaced again.
+   * The call is rejected immediately if too few other members are up. Otherwise the member is stopped, and the others
+   * have ten election timeouts to show that they can serve without it. If the call fails before the folder is renamed,
+   * the member keeps its old data. After that, it has a blank disk and no vote until it is replaced again.
    *
-   * A failed replacement may be repeated, also by the next process. It continues on the new disk, which may have a vote
-   * by then, and wipes it only if it cannot be opened. The same holds for a member that has no vote in some group
-   * because a reconfiguration has not reached that group: it gets its vote there on the disk it has.
+   * A failed call is safe to retry, even after a restart of the process. The retry continues on the new disk, which may
+   * have a vote by then, and wipes it only if it cannot be opened. Likewise, a member that has no vote in some group
+   * because a reconfiguration did not reach that group gets its vote there on its existing disk.
    *
+   * @example
+   * ```ts
+   * await cluster.replace('c');
+   * ```
    * @throws CodedError as {@link reconfigure}, and
-   * - `ERR_NO_QUORUM`: what the member holds is still needed, because the others are no quorum in some group, or
-   *   because with an `acceptQuorum` of 1 only all members together elect a leader. Its data was not touched and it is
-   *   up again. In memory it stays down if it had to be stopped to find that out, because its data is gone.
+   * - `ERR_NO_QUORUM`: the member's data is still needed, because the others do not form a quorum in some group, or
+   *   because an `acceptQuorum` of 1 requires all members for an election. Its data is untouched and it is up again.
+   *   With in-memory storage, it stays down if it had to be stopped for this check, because its data is gone.
    * - `ERR_DISK_FAILED`: the member's thread did not end because its disk hangs. It is restarted once the thread has
    *   ended.
    */
@@ -394,14 +495,21 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Writes one state of all groups, and the files of the service actors, into a folder that is empty or not there yet.
-   * The cluster serves meanwhile; its leaders hold new commands for a moment, a second at most. Resolves when the backup
-   * is durable. One that fails leaves the folder empty.
+   * Writes a consistent backup of all groups, and the data of the service actors, into a folder that is empty or does
+   * not exist. The cluster keeps serving, though its leaders hold new commands for up to a second. Resolves when the
+   * backup is durable. A failed backup leaves the folder empty.
    *
-   * @throws CodedError `ERR_FOREIGN_DATA`: the folder is not empty. `ERR_NO_QUORUM`: the groups were not seen in one state.
-   *   `ERR_ASK_TIMEOUT`: the copy took too long. `ERR_DATA_LOST`: no node gave the blocks of a file. `ERR_MODULE_INVALID`,
-   *   `ERR_VALUE_INVALID`: a state machine is lacking, or cannot be saved. `ERR_OPTION_INVALID`, `ERR_ABORTED`,
-   *   `ERR_STOPPED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
+   * @example
+   * ```ts
+   * const { missingNodes } = await cluster.backup('./backups/friday');
+   * ```
+   * @throws CodedError
+   * - `ERR_FOREIGN_DATA`: the folder is not empty.
+   * - `ERR_NO_QUORUM`: no consistent state of all groups could be captured.
+   * - `ERR_ASK_TIMEOUT`: the copy took too long.
+   * - `ERR_DATA_LOST`: no node has an intact copy of a file's blocks.
+   * - `ERR_MODULE_INVALID`, `ERR_VALUE_INVALID`: a state machine is missing, or its state cannot be saved.
+   * - `ERR_OPTION_INVALID`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
    */
   backup(folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
     const { clusterId, groups } = this.#host.identity;
@@ -417,7 +525,15 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return backUp(parts, folder, options);
   }
 
-  /** Calls `listener` on each such event. What it throws reaches `uncaughtException` and does not stop the cluster. */
+  /**
+   * Adds a listener for one of the {@link ClusterEvents}. If it throws, the error goes to `uncaughtException` and does
+   * not stop the cluster.
+   *
+   * @example
+   * ```ts
+   * cluster.on('warning', ({ message }) => console.warn(message));
+   * ```
+   */
   override on<Name extends keyof ClusterEvents>(
     name: Name,
     listener: (...event: ClusterEvents[Name]) => void,
@@ -425,7 +541,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return super.on(name, listener as (...event: unknown[]) => void);
   }
 
-  /** As {@link on}, for the next such event only. */
+  /** Like {@link on}, for the next such event only. */
   override once<Name extends keyof ClusterEvents>(
     name: Name,
     listener: (...event: ClusterEvents[Name]) => void,
@@ -442,20 +558,26 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Ends every thread and releases the directory. Waiting calls are rejected with `ERR_STOPPED` if they were never sent
-   * and with `ERR_OUTCOME_UNKNOWN` if they were. A change of the cluster that is under way is given up. Nothing
-   * acknowledged is lost: it is on the disk. Groups that have changed are saved in a snapshot, as far as half of
-   * `stopTimeoutMs` allows.
+   * Ends all threads and releases the directory. No acknowledged write is lost. Pending calls are rejected with
+   * `ERR_STOPPED` if they were never sent, and with `ERR_OUTCOME_UNKNOWN` if they were. A change of the cluster that is
+   * in progress is abandoned. Up to half of `stopTimeoutMs` is spent on snapshots of the groups that have changed.
    *
-   * Takes at most `stopTimeoutMs`. A thread that waits for a disk that hangs cannot be ended, and it may write once the
-   * disk answers. Until then the directory stays locked, and a `warning` names the node. A process that exits before
-   * that ends itself by SIGKILL, because Node would wait for the thread.
+   * In a shared directory, a guest only disconnects. When the owner stops, a guest takes over.
+   *
+   * The call takes at most `stopTimeoutMs`. A thread that waits for a hung disk cannot be ended, and may still write
+   * when the disk responds. Until then the directory stays locked, and a `warning` names the node. A process that exits
+   * in that time ends itself with SIGKILL, because Node would wait for the thread.
+   *
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => void cluster.stop());
+   * ```
    */
   stop(): Promise<void> {
     return this.#stopWith('the cluster has stopped');
   }
 
-  /** As {@link stop}, for `await using`. The errors of later calls name this cause. */
+  /** Like {@link stop}, for `await using`. The errors of later calls name this as the cause. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.#stopWith(`the cluster has stopped: ${disposalNote('stop()')}`);
   }

@@ -15,7 +15,7 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
   /** Cancels the attempt to connect. It has no effect afterwards. */
   readonly signal?: AbortSignal;
-  /** Gets a line for each event, such as a pino logger. Default: nothing is logged. */
+  /** A logger, such as pino, that receives one line per event. Default: nothing is logged. */
   readonly log?: ClusterLogger;
 }
 

@@ -10,7 +10,7 @@ import type { HandOverStep } from '../groups/service-hand-over.ts';
 
 /** A service as its controller sees it. */
 export interface ControlledService {
-  /** It has to stop waiting for a silent node by itself, because even a forced change lets it finish. */
+  /** It has to stop waiting for a silent node on its own, because even a forced change lets it finish. */
   readonly handOver?: HandOverStep;
   /** What is wrong, in sentences for `health()`. It resolves within `timeoutMs`. */
   problems?(timeoutMs: number): Promise<readonly string[]>;

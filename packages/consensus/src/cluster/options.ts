@@ -19,8 +19,8 @@ export interface ClusterStorage {
    */
   readonly shared?: boolean;
   /**
-   * A folder where each node records its disk writes and syncs with their times. It serves audits that nothing is
-   * acknowledged before it is durable, and costs throughput.
+   * A folder where each node records its disk writes and syncs with their times, to audit that nothing is acknowledged
+   * before it is durable. It reduces throughput.
    */
   readonly traceDirectory?: string;
   /**
@@ -38,20 +38,20 @@ export interface ClusterOptions {
   /** `raft`, `multi-paxos`, or the URL of a module with a protocol. Default `raft`. */
   readonly algorithm?: string | URL;
   /**
-   * With `multi-paxos`: how many acceptors have to accept a value. With fewer than a majority, writes wait for fewer
-   * disks and elections need more members. Default: a majority.
+   * With `multi-paxos`: how many acceptors must accept a value. With fewer than a majority, writes wait for fewer disks
+   * and elections need more members. Default: a majority.
    */
   readonly acceptQuorum?: number;
   /** How many nodes (1 to 31, named `a`, `b`, ...), or their names. Default 3. */
   readonly nodes?: number | readonly string[];
   /**
-   * How many groups, 1 to 4096. Each is a state machine of its own, replicated by the same nodes over the same log
-   * files and links. Default 1. Fixed once the directory exists.
+   * The number of numbered groups, 1 to 4096. Each is a separate instance of the state machine, on the same nodes, log
+   * files and links. It cannot be changed once the directory exists. Default 1.
    */
   readonly groups?: number;
   /**
    * The module whose default export is the state machine; every node loads it. An app that uses only named groups needs
-   * none. It can be added at a later start, but not left out again.
+   * none. It can be added at a later start, but not removed again.
    */
   readonly stateMachine?: URL;
   /** The modules of named groups, by key: see `Cluster.openGroup`. Groups with these keys run from the start. */
@@ -61,7 +61,10 @@ export interface ClusterOptions {
    * previous version until every process has the new module. Default: the version of the module.
    */
   readonly version?: number;
-  /** With `memory`, a node whose thread ends has lost its data and comes back only by `replace`. */
+  /**
+   * Where the data is kept. With `'memory'`, nothing survives the process, and a node whose thread ends loses its data
+   * and must be replaced.
+   */
   readonly storage: 'memory' | ClusterStorage;
   /**
    * A follower that hears no leader for a random time in [min, max) starts an election; 10 <= min < max <= 600,000.
@@ -71,14 +74,13 @@ export interface ClusterOptions {
   /** The interval of a leader's heartbeats; 1 to half of the shortest election timeout. Default 50. */
   readonly heartbeatMs?: number;
   /**
-   * Whether the end of a node's thread, which this process notices at once, is told to the other nodes and to clients,
-   * so that an election need not wait for a timeout. Without it a dead leader is noticed by its silence, as between
-   * machines. Default true.
+   * Whether the other nodes and the clients are notified immediately when a node's thread ends, so that an election
+   * need not wait for a timeout. With `false`, a dead leader is detected only by its silence. Default true.
    */
   readonly peerDownHints?: boolean;
   /**
-   * Payload bytes applied between two snapshots; 4 KiB to 1 GiB. A small state is saved earlier after very many
-   * commands. Default 64 MiB.
+   * The volume of commands between two snapshots, in bytes; 4 KiB to 1 GiB. A small state is saved earlier after a very
+   * large number of commands. Default 64 MiB.
    */
   readonly snapshotEveryBytes?: number;
   /** Size of one file of the log; 4 KiB to 1 GiB. Default 64 MiB. */
@@ -90,15 +92,15 @@ export interface ClusterOptions {
   readonly startTimeoutMs?: number;
   /** How long `stop` may take; whole milliseconds, 1,000 to 600,000. Default 10,000. */
   readonly stopTimeoutMs?: number;
-  /** Whether and when a node whose thread has died is started again; in memory it is replaced. Default true. */
+  /** Whether and when a node whose thread has died is restarted, or replaced with in-memory storage. Default true. */
   readonly restart?: boolean | RestartOptions;
   /**
-   * The way out of `ERR_STATE_DIVERGED` at a start: accepts the state that the log gives now, although it gave other
-   * results before. One replica of each group keeps its state, and the others copy it. It turns off the check that
-   * notices a changed `apply`, so set it for one start only. Default false.
+   * Recovers from `ERR_STATE_DIVERGED` at a start: accepts the state that the log produces now, although its results
+   * have changed. One replica of each group keeps its state, and the others copy it. It turns off the check that
+   * detects a changed `apply`, so set it for one start only. Default false.
    */
   readonly acceptReplayedState?: boolean;
-  /** Gets a line for each event, such as a pino logger. Default: nothing is logged. */
+  /** A logger, such as pino, that receives one line per event. Default: nothing is logged. */
   readonly log?: ClusterLogger;
 }
 
@@ -209,7 +211,7 @@ function checkModules(modules: unknown): ReadonlyMap<string, string> {
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkModule(option: string, module: unknown): URL {
   if (module instanceof URL) return new URL(module);
-  throw optionInvalid(option, module, "a URL, as from new URL('./machine.js', import.meta.url)");
+  throw optionInvalid(option, module, "a URL, such as new URL('./machine.js', import.meta.url)");
 }
 
 function checkStorage(storage: unknown, platform: NodeJS.Platform): 'memory' | ClusterStorage {

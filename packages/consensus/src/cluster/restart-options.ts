@@ -2,15 +2,15 @@
 import { optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 
-/** When a node whose thread has died is started again. All values are whole numbers. */
+/** The backoff for restarting a node whose thread has died. All values are whole numbers. */
 export interface RestartOptions {
-  /** The pause before the first attempt; it doubles with each further one. 0 to 86,400,000. Default 1,000. */
+  /** The delay before the first attempt, which doubles with each further one. 0 to 86,400,000. Default 1,000. */
   readonly delayMs?: number;
-  /** The longest pause; `delayMs` to 86,400,000. Default 30,000, or `delayMs` if that is longer. */
+  /** The maximum delay; `delayMs` to 86,400,000. Default 30,000, or `delayMs` if that is longer. */
   readonly delayMsMax?: number;
-  /** How many attempts are made in a row; 1 to 1,000,000. Default 5. */
+  /** The maximum number of consecutive attempts; 1 to 1,000,000. Default 5. */
   readonly max?: number;
-  /** A node that has lived so long has all of its attempts again; 1 to 86,400,000. Default 600,000. */
+  /** How long a node must run for its attempts to be reset; 1 to 86,400,000. Default 600,000. */
   readonly resetAfterMs?: number;
 }
 

@@ -1,9 +1,9 @@
 /**
  * Admin operations: changes of the members or the algorithm that the app asks for, and how one of them ends.
  *
- * They run one after the other, so each first waits for its turn. An operation is given up at its deadline, when it
+ * They run one after the other, so each first waits for its turn. An operation is abandoned at its deadline, when it
  * has stalled, when its signal is aborted, or when the cluster stops. The error then tells the caller whether the change can still take
- * effect, which depends on how far the operation got. After it was given up, it only undoes what it had prepared.
+ * effect, which depends on how far the operation got. After it was abandoned, it only undoes what it had prepared.
  */
 import { setMaxListeners } from 'node:events';
 import {
@@ -61,7 +61,7 @@ const whatIsTrue = {
   decided: 'the change is committed and takes effect, but the cluster was not seen to follow',
 } as const satisfies Record<Progress, string>;
 
-/** What the caller is told when its operation was given up. */
+/** What the caller is told when its operation was abandoned. */
 export function givenUpError(by: GivenUpBy, progress: Progress, cause?: unknown): CodedError {
   const code = isBefore(progress) ? codesBefore[by][progress] : 'ERR_OUTCOME_UNKNOWN';
   const said = by === 'stop' && cause !== undefined ? messageOf(cause) : whyGivenUp[by];
@@ -86,11 +86,11 @@ export class AdminOperation {
   #reject: (error: unknown) => void = () => undefined;
   #tell: (error: unknown) => void = () => undefined;
   #progress: Progress = 'waiting';
-  /** Why the operation was given up. */
+  /** Why the operation was abandoned. */
   #error: CodedError | undefined;
   /** Why the operation failed, while its preparations are being undone. */
   #failure: { readonly reason: unknown } | undefined;
-  /** The steps under way. `late` makes the error for a deadline that passes during the step. */
+  /** The steps in progress. `late` makes the error for a deadline that passes during the step. */
   readonly #steps = new Set<{ readonly late: (() => CodedError) | undefined }>();
   #stopWatching: () => void = () => undefined;
 
@@ -127,7 +127,7 @@ export class AdminOperation {
     if (signal?.aborted === true) this.giveUp('signal');
   }
 
-  /** Settles as `done` does, but rejects as soon as the operation is given up before a leader was asked. */
+  /** Settles as `done` does, but rejects as soon as the operation is abandoned before a leader was asked. */
   outcome<T>(done: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#tell = reject;
@@ -136,7 +136,7 @@ export class AdminOperation {
     });
   }
 
-  /** When the operation is given up, unless it makes progress before. */
+  /** When the operation is abandoned, unless it makes progress before. */
   get deadlineMs(): number {
     return Math.min(
       this.#limitMs,
@@ -162,14 +162,14 @@ export class AdminOperation {
     if (this.#progress === 'waiting') this.#advancedAtMs = this.clock.nowMs();
   }
 
-  /** Aborted when the operation is given up. */
+  /** Aborted when the operation is abandoned. */
   get signal(): AbortSignal {
     return this.#ending.signal;
   }
 
   /**
    * Marks the start of the work, also after a preliminary change was made: no leader was asked for the rest yet.
-   * @throws CodedError when the operation was given up
+   * @throws CodedError when the operation was abandoned
    */
   begin(): void {
     this.check();
@@ -182,7 +182,7 @@ export class AdminOperation {
     this.#progress = 'wiped';
   }
 
-  /** From here on a leader may carry out the change. @throws CodedError when the operation was given up */
+  /** From here on a leader may carry out the change. @throws CodedError when the operation was abandoned */
   asking(): void {
     this.check();
     if (isBefore(this.#progress)) this.#progress = 'asked';
@@ -193,13 +193,13 @@ export class AdminOperation {
     this.#progress = 'decided';
   }
 
-  /** Has to be called before each step. @throws CodedError when the operation was given up */
+  /** Has to be called before each step. @throws CodedError when the operation was abandoned */
   check(): void {
     if (this.#error !== undefined) throw this.#error;
   }
 
   /**
-   * Runs a step and waits until it ends or the operation is given up.
+   * Runs a step and waits until it ends or the operation is abandoned.
    * @param late makes the error for a deadline that passes during this step, before a leader was asked
    */
   async wait<T>(step: () => Promise<T>, late?: () => CodedError): Promise<T> {
@@ -224,14 +224,14 @@ export class AdminOperation {
     ).finally(() => timer?.cancel());
   }
 
-  /** Waits for work that goes on by itself. Does not fail when the operation is given up first. */
+  /** Waits for work that continues in the background. Does not fail when the operation is abandoned first. */
   async waitIfTime(goingOn: Promise<void>): Promise<void> {
     await Promise.race([goingOn, this.#givenUp.catch(() => undefined)]);
   }
 
   /**
    * Undoes the preparations of an operation that failed for `reason` and changed nothing. The caller hears of the
-   * failure when that is done, or when the operation is given up. @throws `reason`
+   * failure when that is done, or when the operation is abandoned. @throws `reason`
    */
   async undo(
     reason: unknown,
@@ -246,7 +246,7 @@ export class AdminOperation {
     throw reason;
   }
 
-  /** Options for a call inside {@link wait}: it may take until the operation is given up. */
+  /** Options for a call inside {@link wait}: it may take until the operation is abandoned. */
   untilGivenUp(): CallOptions {
     return { timeoutMs: callTimeoutMsMax, signal: this.signal };
   }
@@ -354,7 +354,7 @@ export class AdminOperations {
     return done;
   }
 
-  /** Gives up all operations, also later ones. Resolves when none is running any more. */
+  /** Abandons all operations, also later ones. Resolves when none is running any more. */
   async stop(error?: CodedError): Promise<void> {
     this.#isStopped = true;
     this.#stopError = error;

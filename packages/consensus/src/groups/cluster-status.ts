@@ -5,7 +5,7 @@ import type { NextEpoch } from '../format/epoch.ts';
 import type { ReplicaStatus } from '../format/message.ts';
 import type { Role } from '../protocol.ts';
 
-/** The state of one replica, as it reported last. */
+/** The state of one replica, as it last reported. */
 export interface NodeStatus {
   /**
    * `down`: the node's thread has ended. `starting`: it has not reported yet. `failed`: see `failure`. `unreachable`: it is
@@ -18,7 +18,7 @@ export interface NodeStatus {
   readonly commitIndex: number;
   /** The last index that was applied to the state machine. */
   readonly appliedIndex: number;
-  /** Messages that wait for the replica. */
+  /** The number of messages waiting for the replica. */
   readonly mailboxDepth: number;
   /** Why the replica stopped, if it did. */
   readonly failure: { readonly code: ErrorCode; readonly message: string } | undefined;
@@ -34,7 +34,10 @@ export interface ClusterStatus {
   readonly leader: string | undefined;
   /** 1 for the first epoch; each reconfiguration adds one. */
   readonly epoch: number;
-  /** Replicas report when their role changes, and their progress a few times a second. Of a placed group: its members and learners. */
+  /**
+   * The status of each node; for a placed group, only of its members and learners. Replicas report when their role
+   * changes, and report their progress a few times a second.
+   */
   readonly nodes: Readonly<Record<string, NodeStatus>>;
 }
 

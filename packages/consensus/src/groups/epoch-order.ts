@@ -1,4 +1,4 @@
-/** What the app wants to change about an epoch, checked and turned into the epoch that follows the present one. */
+/** What the app wants to change about an epoch, checked and turned into the epoch that follows the current one. */
 import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
@@ -8,10 +8,11 @@ import type { EpochChange } from '../format/message.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
 import { majoritySize } from '../quorum/majority.ts';
 
-/** A change of the epoch. What is left out stays as it is. */
+/** The change that `reconfigure` makes. Omitted fields keep their current values. */
 export interface EpochOrder {
+  /** `raft`, `multi-paxos`, or the URL of a module with a protocol. */
   readonly algorithm?: string | URL;
-  /** See `ClusterOptions`. Another algorithm begins with a majority. */
+  /** See `ClusterOptions`. Changing the algorithm resets it to a majority. */
   readonly acceptQuorum?: number;
   /** The names of all members of the new epoch. */
   readonly members?: readonly string[];
@@ -27,7 +28,7 @@ export interface EpochForm {
   readonly members: readonly NodeId[];
 }
 
-/** A change after all checks that do not need the present epoch. */
+/** A change after all checks that do not need the current epoch. */
 export type CheckedOrder = { readonly [Name in keyof EpochForm]: EpochForm[Name] | undefined };
 
 export type PresentForm = EpochForm & { readonly epoch: number };
@@ -41,7 +42,7 @@ export function changeTo(
   return { fromEpoch: present.epoch, algorithm, acceptQuorum, members, renewed };
 }
 
-/** Refuses at once what no present epoch could allow. @throws CodedError ERR_OPTION_INVALID */
+/** Rejects a change that is invalid in any epoch. @throws CodedError ERR_OPTION_INVALID */
 export function checkOrder(order: EpochOrder, allowed: readonly string[]): CheckedOrder {
   if (typeof order !== 'object' || order === null)
     throw optionInvalid('order', order, `an object with ${allowed.join(', ')}`);

@@ -32,7 +32,17 @@ export interface GroupParts {
   readonly status: () => ClusterStatus;
 }
 
-/** One of the groups of a cluster, see `Cluster.group` and `Cluster.openGroup`. */
+/**
+ * One replicated state machine of a cluster, with its own leader and its own order of commands. Get it from
+ * `Cluster.group` or `Cluster.openGroup`.
+ *
+ * @example
+ * ```ts
+ * const visits = await cluster.openGroup<typeof counter>('visits', { stateMachine: counterUrl });
+ * await visits.propose({ add: 1 });
+ * console.log(await visits.query('value'));
+ * ```
+ */
 export class Group<D extends AnyDefinition = StateMachineDefinition> {
   readonly #parts: GroupParts;
   readonly #session: Session<CommandOf<D>, QueryOf<D>, ResultOf<D>, AnswerOf<D>>;
@@ -47,34 +57,54 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
     >;
   }
 
-  /** The name that the group was opened by; undefined for one of the option `groups`. */
+  /** The name of a named group, or undefined for a numbered group. */
   get name(): string | undefined {
     return this.#parts.name;
   }
 
-  /** The number of the group; 0 is the first. Named groups have numbers from 4,096 on. */
+  /** The number of the group. Numbered groups count from 0, and named groups from 4,096. */
   get number(): number {
     return this.#parts.number;
   }
 
   /**
-   * See {@link Session.propose}. The session lives as long as this object and is renewed when it has expired, so this
-   * never throws `ERR_SESSION_EXPIRED`.
+   * Replicates a command, and resolves with the result of `apply` once the command is durable on a quorum. The client
+   * retries until the deadline, and the command is applied at most once. See {@link Session.propose} for the errors.
+   *
+   * The call uses a session that is renewed automatically, so it never throws `ERR_SESSION_EXPIRED`.
+   *
+   * @example
+   * ```ts
+   * const result = await group.propose({ add: 1 }, { timeoutMs: 10_000 });
+   * ```
    */
   propose(command: CommandOf<D>, options?: CallOptions): Promise<ResultOf<D>> {
     return this.#session.propose(command, options);
   }
 
-  /** See {@link Session.query}. */
+  /**
+   * Reads the state without writing to the log. By default the read is linearizable. See {@link Session.query}.
+   *
+   * @example
+   * ```ts
+   * const value = await group.query('value');
+   * ```
+   */
   query(query: QueryOf<D>, options?: QueryOptions): Promise<AnswerOf<D>> {
     return this.#session.query(query, options);
   }
 
   /**
-   * Another session, with its own exactly-once identity. A name outlives the process: opening it again ends the former
-   * holder's session, and each command of that has then either taken effect or never will. `close()` a session that is
-   * no longer needed, because the cluster keeps a table of them.
+   * Opens a separate session, with its own exactly-once identity. A name outlives the process: opening it again ends
+   * the session of its former holder, whose commands have then either taken effect or never will. Call `close()` when
+   * you no longer need the session, because the group keeps a table of all sessions.
    *
+   * @example
+   * ```ts
+   * const session = group.session('importer');
+   * await session.propose({ add: 1 });
+   * await session.close();
+   * ```
    * @param name at most 256 characters
    * @throws CodedError `ERR_OPTION_INVALID`
    */
@@ -82,20 +112,25 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
     return this.#parts.client.session(name) as Session<CommandOf<D>, QueryOf<D>, ResultOf<D>, AnswerOf<D>>;
   }
 
-  /** The status of this group. */
+  /** Returns the last reported status of this group's replicas. */
   status(): ClusterStatus {
     return this.#parts.status();
   }
 
   /**
-   * Transfers the leadership of this group to `node`; resolves when it leads. Commands that arrive meanwhile wait a
-   * moment.
+   * Makes `node` the leader of this group, and resolves when it leads. Commands that arrive during the transfer are
+   * briefly delayed.
    *
+   * @example
+   * ```ts
+   * await group.transferLeadership('b');
+   * ```
    * @throws CodedError
-   * - `ERR_OPTION_INVALID`: not a node. `ERR_ABORTED`, `ERR_STOPPED`: no leader was asked.
-   * - `ERR_NO_QUORUM`: the leader stayed, or another node became leader.
-   * - `ERR_OVERLOADED`: a transfer to another node was under way until the deadline.
-   * - `ERR_OUTCOME_UNKNOWN`: no answer in time.
+   * - `ERR_OPTION_INVALID`: there is no such node.
+   * - `ERR_ABORTED`, `ERR_STOPPED`: the request was not sent to a leader.
+   * - `ERR_NO_QUORUM`: the leader did not change, or a different node became the leader.
+   * - `ERR_OVERLOADED`: a transfer to another node was in progress until the deadline.
+   * - `ERR_OUTCOME_UNKNOWN`: no answer arrived in time.
    */
   async transferLeadership(node: string, options: CallOptions = {}): Promise<void> {
     const { client, nodes } = this.#parts;
@@ -105,10 +140,16 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
   }
 
   /**
-   * Changes the algorithm of this group alone while it serves, or moves a placed group to other `members` of the cluster.
-   * Resolves with the number of the group's new epoch when that has a leader. Waits for its turn among the changes of the
-   * cluster; up to 16 placed groups change side by side. The call may be repeated after any error.
+   * Changes the algorithm of this group only, or moves a placed group to other `members` of the cluster. The group
+   * keeps serving. Resolves with the number of its new epoch once that has a leader.
    *
+   * The call waits for earlier changes of the cluster, but up to 16 placed groups can change concurrently. It is safe
+   * to retry after any error.
+   *
+   * @example
+   * ```ts
+   * await group.reconfigure({ algorithm: 'multi-paxos' });
+   * ```
    * @throws CodedError as `Cluster.reconfigure`
    */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {

@@ -1,6 +1,6 @@
 /**
  * The named groups as the app's thread knows them: opens, creates and removes them, and finds all of them for a change of the
- * cluster. The nodes open their replicas by themselves, from the catalog: see `node/named-replicas.ts`.
+ * cluster. The nodes open their replicas automatically, from the catalog: see `node/named-replicas.ts`.
  */
 import {
   type Clock,
@@ -28,7 +28,7 @@ export interface OpenGroupOptions extends CallOptions {
    * URL is the name of the group.
    */
   readonly stateMachine: string | URL;
-  /** Places a new group on these members of the cluster instead of all. A group that exists stays where it is. */
+  /** Places a new group on these members of the cluster instead of all. An existing group is not moved. */
   readonly members?: readonly string[] | undefined;
   /** With `false` the call resolves once the group exists, even if it has no quorum. Default `true`. */
   readonly waitForLeader?: boolean | undefined;
@@ -41,7 +41,7 @@ export interface OpenGroupOptions extends CallOptions {
 
 /** A state machine that this process has for a key. */
 export interface GroupMachine {
-  /** Loads it on trial. @throws CodedError ERR_MODULE_INVALID */
+  /** Loads the module to validate it. @throws CodedError ERR_MODULE_INVALID */
   version(signal: AbortSignal): Promise<number>;
   /** The versions of the callers that it serves, ascending. Default: only its own. */
   servedVersions?(signal: AbortSignal): Promise<readonly number[]>;

@@ -71,7 +71,7 @@ export class PlacedGroups {
   readonly #parts: PlacedGroupsParts;
   /** The groups over which leaders and replicas are spread. */
   readonly #known = new Set<number>();
-  /** The changes that are under way, by group. */
+  /** The changes that are in progress, by group. */
   readonly #asked = new Map<number, EpochChange>();
   /** The end of each group's latest move. */
   readonly #moved = new Map<number, Promise<unknown>>();
@@ -110,7 +110,7 @@ export class PlacedGroups {
 
   /**
    * Moves the groups off the nodes that leave the cluster, and gives them its new algorithm. The leaders of the others
-   * confirm that no earlier move is under way, which could still take them to such a node.
+   * confirm that no earlier move is in progress, which could still take them to such a node.
    * @throws CodedError with `details.names`, the groups that have not followed
    */
   async follow(groups: readonly number[], cluster: ClusterChange, operation: AdminOperation): Promise<void> {

@@ -20,26 +20,26 @@ export interface ServiceActors<M = unknown, R = unknown> {
    * stopped without a hand-over if its change fails.
    */
   readonly voters: readonly string[];
-  /** While the node is down or starting, a tell is lost and an ask fails. */
+  /** Returns the actor on `node`. While the node is down or starting, a `tell` is lost and an `ask` fails. */
   at(node: string): ActorRef<M, R>;
 }
 
-/** What a service actor is given at each start. */
+/** The context that a service actor receives each time it starts. */
 export interface ServiceContext<M = unknown, R = unknown> extends ActorContext {
   /** The disk of this node, which its log uses too. With `storage: 'memory'` it is blank after a restart. */
   readonly fileSystem: FileSystem;
-  /** The folder of this actor on that disk. The actor makes it when it needs it. */
+  /** The folder of this actor on that disk. The actor has to create it before use. */
   readonly directory: string;
-  /** The room that is kept for the log on that disk. An actor that stores much data asks it before each write. */
+  /** The disk space reserved for the log. An actor that stores much data should check it before each write. */
   readonly diskReserve: Pick<DiskReserve, 'requireRoom' | 'fill' | 'release'>;
   /**
-   * Whether a backup is under way. It copies the folder some time after the moment of its state, so meanwhile the actor
-   * must not remove or change a file that a group may have named.
+   * Whether a backup is in progress. A backup copies the folder some time after it has captured the groups' state.
+   * Until it ends, the actor must not remove or change a file that this state may refer to.
    */
   isBackingUp(): boolean;
-  /** The actors of this name, this one among them. */
+  /** The actors with the same name on all nodes, including this one. */
   readonly peers: ServiceActors<M, R>;
-  /** The named groups, through a client on this node. */
+  /** Opens named groups through a client on this node. */
   readonly cluster: GroupSource;
 }
 
@@ -52,7 +52,17 @@ export interface ServiceActorDefinition<M = unknown, R = unknown> {
   readonly options: ActorOptions<M>;
 }
 
-/** Defines an actor for `Cluster.spawn`. It shares the thread of its node, so it must not compute for long. */
+/**
+ * Defines an actor that `Cluster.spawn` runs on every node. It shares its node's thread, so it must not block for long.
+ *
+ * @example
+ * ```ts
+ * export default defineServiceActor<string, string>(({ node }) => {
+ *   const notes: string[] = [];
+ *   return { receive: (note) => `${node} has ${notes.push(note)}` };
+ * });
+ * ```
+ */
 export function defineServiceActor<M, R = void>(
   factory: ServiceActorDefinition<M, R>['factory'],
   options: ActorOptions<M> = {},

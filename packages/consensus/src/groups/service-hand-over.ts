@@ -26,7 +26,7 @@ export interface HandOver {
 export interface HandOverStep {
   (handOver: HandOver): Promise<void>;
   /**
-   * Set it if the step stops waiting for a silent node by itself. A forced change then lets it finish, so that the data of
+   * Set it if the step stops waiting for a silent node on its own. A forced change then lets it finish, so that the data of
    * the other nodes is still moved. Otherwise a forced change abandons a step that makes no progress.
    */
   readonly hasOwnTimeouts?: boolean;

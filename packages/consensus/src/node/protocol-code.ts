@@ -14,11 +14,7 @@ export class ProtocolCode {
     import.meta.resolve('@quorate/core'),
     import.meta.resolve('@quorate/storage'),
     import.meta.resolve('@quorate/consensus'),
-  ].flatMap((entry) => {
-    const built = new URL('.', entry);
-    // With --enable-source-maps, stacks name the sources.
-    return [built.href, new URL('../src/', built).href];
-  });
+  ].map((entry) => new URL('.', entry).href);
 
   /** Adds the folder of a protocol that is loaded from a URL. */
   add(algorithm: string): void {

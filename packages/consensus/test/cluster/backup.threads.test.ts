@@ -190,7 +190,7 @@ describe('a restore', () => {
   const withMember = (name: string) => (folder: string) => reseal(folder, { members: ['a', 'b', 'c', name] });
 
   test.each<[string, (folder: string) => unknown, string, RegExp]>([
-    ['a flipped bit', (folder) => flip(largest(folder)), 'ERR_LOG_CORRUPT', /checksum does not fit/],
+    ['a flipped bit', (folder) => flip(largest(folder)), 'ERR_LOG_CORRUPT', /checksum does not match/],
     ['a short file', (folder) => truncateSync(largest(folder), 9), 'ERR_LOG_CORRUPT', /has 9 bytes/],
     ['a missing file', (folder) => rmSync(largest(folder)), 'ERR_LOG_CORRUPT', /is missing/],
     [
@@ -203,7 +203,7 @@ describe('a restore', () => {
     ['no manifest', (folder) => rmSync(join(folder, 'backup.json')), 'ERR_LOG_CORRUPT', /not finished/],
     ['no folder', (folder) => rmSync(folder, { recursive: true }), 'ERR_NOT_FOUND', /holds no backup/],
     ['a later format', (folder) => reseal(folder, { format: 3 }), 'ERR_FOREIGN_DATA', /format 3/],
-    ['a path that leads outside', withPaths('../../../outside'), 'ERR_LOG_CORRUPT', /no name of a file/],
+    ['a path that leads outside', withPaths('../../../outside'), 'ERR_LOG_CORRUPT', /not a valid file name/],
     ['a path twice', withPaths('visits/0', 'visits/0'), 'ERR_LOG_CORRUPT', /visits\/0.*twice/],
     ['a file in a file', withPaths('visits/0/1', 'visits/0'), 'ERR_LOG_CORRUPT', /visits\/0.*folder/],
     [
@@ -216,7 +216,7 @@ describe('a restore', () => {
       'a memory with a path as its name',
       withLines((lines) => `${lines}{"type":"memory","name":"x/../../outside"}\n`),
       'ERR_LOG_CORRUPT',
-      /no name of a service actor/,
+      /not a valid name of a service actor/,
     ],
     ['no member', (folder) => reseal(folder, { members: [] }), 'ERR_LOG_CORRUPT', /members/],
     ['a member twice', withMember('a'), 'ERR_LOG_CORRUPT', /members/],
@@ -230,7 +230,7 @@ describe('a restore', () => {
         writeFileSync(folder, '');
       },
       'ERR_NOT_FOUND',
-      /is no folder/,
+      /is not a folder/,
     ],
     [
       'a time ahead of the clock',

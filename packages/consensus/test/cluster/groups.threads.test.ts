@@ -161,7 +161,7 @@ test('a member that was never seen to open its disk learns, in whatever epoch ea
       return isThere && nodes['c']?.appliedIndex === nodes[leader]?.appliedIndex;
     }),
   );
-  expect(warnings).toContainEqual(expect.stringContaining('node c was never seen to open its disk'));
+  expect(warnings).toContainEqual(expect.stringContaining('node c has no record of a completed start'));
   await second.replace('c', patient);
   await second.faults.kill('b');
   await write(groups, 'three');

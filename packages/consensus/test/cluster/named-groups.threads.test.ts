@@ -106,9 +106,9 @@ test('what is refused leaves no group behind', async () => {
   await fails(cluster.openGroup('one', { ...ledger, signal: AbortSignal.abort() }), 'ERR_ABORTED', 'aborted');
   expect(await open(counterUrl)).toMatchObject({ name: 'one', number: 4_096 });
 
-  await fails(open(ledgerUrl), 'ERR_OPTION_INVALID', 'stands for already');
+  await fails(open(ledgerUrl), 'ERR_OPTION_INVALID', 'is already registered for the key');
   registerStateMachine('library', ledgerUrl);
-  expect(() => registerStateMachine('library', counterUrl)).toThrow('stands for already');
+  expect(() => registerStateMachine('library', counterUrl)).toThrow('is already registered for the key');
   await fails(open('library'), 'ERR_FOREIGN_DATA', 'version 1 of the state machine one');
   await cluster.openGroup('two', { stateMachine: 'library', ...patient });
 

@@ -23,10 +23,10 @@ export interface Circumstances {
   readonly tuning: ReplicaTuning;
   readonly sessionLimits: OpenNodeOptions['sessionLimits'];
   readonly clientLimits: ClientOptions['limits'];
-  /** Whether the other nodes are told at once when a thread has ended. */
+  /** Whether the other nodes are told immediately when a thread has ended. */
   readonly tellsOfExits: boolean;
   readonly sessionsPerClient: number;
-  /** Whether sessions have names, under which a restarted client goes on. */
+  /** Whether sessions have names, under which a restarted client continues. */
   readonly isNamed: boolean;
   readonly readShares: readonly (readonly [Consistency, number])[];
 }
@@ -140,7 +140,7 @@ function drawLimits(random: Random): Pick<Circumstances, 'tuning' | 'sessionLimi
   const sessionLimits = {
     sessionsMax: pick(3, 4, 6, 10_000),
     idleMsMax: pick(300, 2_000, 3_600_000),
-    // A client with more batches under way than the window holds would wait for itself.
+    // A client with more batches in flight than the window holds would wait for itself.
     windowBatchesMax: batchesInFlightMax + pick(1, 8, 4_096),
     resultBytesMax: pick(40, 400, 1 << 20),
   };

@@ -1,6 +1,6 @@
 /**
- * The safety properties over epochs. Each epoch is a run of a protocol by itself, with its own reigns, and is checked
- * by itself. In addition all members of an epoch must have begun it with the same members, algorithm and log position.
+ * The safety properties over epochs. Each epoch is a separate run of a protocol, with its own reigns, and is checked
+ * separately. In addition, all members of an epoch must have begun it with the same members, algorithm and log position.
  * [Reconfiguring]
  */
 import { checkInvariants, InvariantMemory, type NodeView } from '@quorate/consensus/conformance';

@@ -1,4 +1,4 @@
-/** What must hold of the nodes at the end of a run, when all faults have ended and no operation is under way. */
+/** What must hold of the nodes at the end of a run, when all faults have ended and no operation is in progress. */
 import type { SimulatedNode } from './simulated-node.ts';
 
 /** Whether the replicas of a group are all in one epoch, and have applied everything that any of them knows of. */

@@ -167,7 +167,7 @@ function isBefore(a: Scheduled, b: Scheduled): boolean {
 const ready = Promise.resolve();
 
 /**
- * Runs `run` when no promise can go on any more without new events: no real I/O is under way here. A tick that
+ * Runs `run` when no promise can make progress without new events: no real I/O is in progress here. A tick that
  * a promise asks for comes when all promises that are ready are through; that costs no turn of the event loop.
  */
 function whenPromisesHaveRun(run: () => void): void {
@@ -224,7 +224,7 @@ export class NodeClock implements Clock {
     this.#rate = rate;
   }
 
-  /** Sets the wall clock; the monotonic one goes on as before. */
+  /** Sets the wall clock; the monotonic one continues as before. */
   jumpWall(byMs: number): void {
     this.#wallSkewMs += byMs;
   }
@@ -256,7 +256,7 @@ export class NodeClock implements Clock {
     this.#whenFree({ run, isTimer: false });
   }
 
-  /** Keeps the thread busy for so much virtual time: its clocks go on, and timers and messages wait. */
+  /** Keeps the thread busy for so much virtual time: its clocks continue, and timers and messages wait. */
   spend(durationMs: number): void {
     if (durationMs > 0) this.#busyUntilMs = this.#reachedMs() + durationMs;
   }

@@ -72,7 +72,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
       clock: node.clock,
       onChange: () => controller.update(),
     });
-    // Every client is a controller, so that runs also show that several controllers at once are harmless.
+    // Every client is a controller, so that runs also show that several concurrent controllers are harmless.
     const controller: Controller = new Controller(this, this.#connection.named);
     run.handOvers.set(name, {
       spawned: this.#handOvers,

@@ -91,7 +91,7 @@ export class WorkloadRun {
     this.#strikeKinds = faults === true ? workloadStrikeKinds : faults || [];
     const circumstances = drawCircumstances(this.random.fork('circumstances'), calm);
     const { tuning, clockRates, networkConditions } = circumstances;
-    // Limits that refuse commands stay as in production: the small ones of a seed suit only the smallest commands.
+    // Limits that reject commands stay as in production: the small ones of a seed suit only the smallest commands.
     this.#tuning = { ...tuning, uncommittedBytesMax: defaultTuning.uncommittedBytesMax, ...options.tuning };
     this.#leaseTime = new LeaseTimeWatch(time);
     const clockRateOf = (name: NodeId): number =>

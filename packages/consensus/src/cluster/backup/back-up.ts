@@ -50,7 +50,7 @@ export async function backUp(
   timeoutMsOf(options, optionNames);
   const backup = new Backup(parts, options);
   const { timeoutMs = callTimeoutMsMax, signal } = options;
-  // An operation that is given up rejects at once, but the caller should hear of it only when the folder is empty again.
+  // An operation that is abandoned rejects immediately, but the caller should hear of it only when the folder is empty again.
   return new Promise((resolve, reject) => {
     parts.named.operations
       .atOnce({ timeoutMs, ...(signal && { signal }) }, (operation) =>
@@ -132,7 +132,7 @@ class Backup {
     const groups = await copyGroups(copy, cut);
     this.#report({ phase: 'files' });
     const manifest = { clusterId, timeMs, members: cut.members, groups, ...(await copyFiles(copy, cut)) };
-    // Once it is given up, all nodes count as missing.
+    // Once it is abandoned, all nodes count as missing.
     operation.check();
     await requireNeededFiles(manifest, folder).catch((error: unknown) => {
       if (hasCode(error, 'ERR_DATA_LOST') && manifest.missingNodes.length > 0)
@@ -165,7 +165,7 @@ class Backup {
     if (this.#lack !== undefined) return this.#lack.error;
     if (this.#progress.phase !== 'cut')
       return new CodedError('ERR_ASK_TIMEOUT', 'no backup was made: the copy took longer than timeoutMs', {});
-    return this.#noCut('the groups were not seen in one state within timeoutMs');
+    return this.#noCut('no consistent state of all groups could be captured within timeoutMs');
   }
 
   #noCut(why: string): CodedError {

@@ -20,7 +20,7 @@ export class BackupFolder {
   readonly #stored = new Set<string>();
   #temporaries = 0;
 
-  /** Of two that claim one folder at once, one is refused. @throws CodedError ERR_FOREIGN_DATA if it holds something */
+  /** Of two that claim one folder concurrently, one is rejected. @throws CodedError ERR_FOREIGN_DATA if it holds something */
   static async claim(fileSystem: FileSystem, folder: string): Promise<BackupFolder> {
     await fileSystem.makeDirectory(folder);
     const [found] = await namesIn(fileSystem, folder);

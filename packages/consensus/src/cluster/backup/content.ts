@@ -54,7 +54,7 @@ export async function* checkedChunks(
       hash.update(chunk);
       yield chunk;
     }
-    if (hash.digest('hex') !== sha256) throw backupDamaged(path, 'the checksum does not fit');
+    if (hash.digest('hex') !== sha256) throw backupDamaged(path, 'the checksum does not match');
   } finally {
     await file.close();
   }

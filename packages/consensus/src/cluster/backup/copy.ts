@@ -29,7 +29,7 @@ export async function copyGroups(
       yield bytes;
       if (isLast) return;
     }
-    throw tryAgain('a snapshot has ended in the middle');
+    throw tryAgain('the transfer of a snapshot was interrupted');
   }
   let failure: { readonly reason: unknown } | undefined;
   const groups: BackupGroup[] = [];
@@ -71,7 +71,7 @@ export async function copyFiles(
         yield part[1];
         if (part[2]) return;
       }
-      throw tryAgain(`a file of ${node} has ended in the middle`);
+      throw tryAgain(`the transfer of a file from ${node} was interrupted`);
     }
     try {
       for (let first = await next(); first !== undefined; first = await next())

@@ -26,6 +26,6 @@ export function countFromOf({ groups, timeMs }: Manifest, nowMs: number, given: 
   const [now, then] = [nowMs, timeMs].map((ms) => new Date(ms).toISOString());
   const line =
     `the clock of this machine (${now}) gives no number above those of the backup (of ${then}, counted to ${highest}), ` +
-    'so fencing tokens could come back: set the clock, or give the option countFrom';
+    'so fencing tokens could be issued twice: set the clock, or pass the option countFrom';
   throw new CodedError('ERR_OPTION_INVALID', line, { option: 'countFrom', highest });
 }

@@ -3,7 +3,7 @@
  *
  * The leaders note their applied indexes. When all have, a linearizable read of each group shows whether it has gone on
  * since. If none has, then at the moment between the last note and the first read each group had committed all that was
- * noted, and nobody had seen more of any. So the cut is safe whoever leads and whatever the clocks do. That leaders hold
+ * noted, and no client had seen more of any. So the cut is safe with any leader and any clocks. That leaders hold
  * new commands meanwhile only lets it succeed under load.
  */
 import { CodedError, hasCode, inTime, type NodeId } from '@quorate/core';
@@ -70,7 +70,9 @@ export async function takeCut(parts: CutParts, attempt: Attempt, operation: Admi
   await Promise.all(
     noted.flat().map(async ({ group, index }) => {
       if ((await indexOf(group, holdMsMax + numbers.length)) !== index)
-        throw tryAgain(`group ${parts.named.nameOf(group) ?? group} went on after its position was noted`);
+        throw tryAgain(
+          `group ${parts.named.nameOf(group) ?? group} advanced after its position was recorded`,
+        );
     }),
   );
   const taken = await Promise.all(

@@ -101,7 +101,7 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
   const path = `${folder}/${manifestName}`;
   const seal = await readSealed(fileSystem, path).catch((error: unknown) => {
     if (errnoOf(error) !== 'ENOTDIR') throw error;
-    throw new CodedError('ERR_NOT_FOUND', `${folder} is no folder: unpack a backup that is archived`, {
+    throw new CodedError('ERR_NOT_FOUND', `${folder} is not a folder: unpack an archived backup first`, {
       path,
     });
   });
@@ -135,9 +135,10 @@ export async function readManifest(fileSystem: FileSystem, folder: string): Prom
     }
     const numbered = groups.filter(({ number }) => number < groupsMax);
     if (numbered.length === 0 || numbered.some(({ number }, at) => number !== at))
-      throw new Error('a numbered group is lacking');
+      throw new Error('a numbered group is missing');
     const misplaced = groups.find(({ number }, at) => number <= (groups[at - 1]?.number ?? -1));
-    if (misplaced !== undefined) throw new Error(`group ${misplaced.number} is there twice, or out of order`);
+    if (misplaced !== undefined)
+      throw new Error(`group ${misplaced.number} is listed twice, or out of order`);
     checkPaths(files);
     return {
       clusterId: text(64)(seal['clusterId'], 'clusterId'),
@@ -165,7 +166,7 @@ export function checkMembers(members: readonly NodeId[]): void {
 function checkPaths(files: readonly BackupFile[]): void {
   const paths = new Set<string>();
   for (const { node, path } of files) {
-    if (paths.has(`${node}/${path}`)) throw new Error(`the file ${path} of ${node} is there twice`);
+    if (paths.has(`${node}/${path}`)) throw new Error(`the file ${path} of ${node} is listed twice`);
     paths.add(`${node}/${path}`);
   }
   for (const path of paths)
@@ -186,7 +187,7 @@ async function linesOf(chunks: AsyncIterable<Uint8Array>): Promise<readonly stri
 function contentOf(row: unknown): Content {
   const { sha256, sizeBytes } = row as Row;
   if (typeof sha256 !== 'string' || !/^[0-9a-f]{64}$/.test(sha256))
-    throw new Error('a checksum is no SHA-256');
+    throw new Error('a checksum is not a SHA-256');
   return { sha256, sizeBytes: integer()(sizeBytes, 'sizeBytes') };
 }
 
@@ -206,17 +207,18 @@ function groupOf(row: Row): BackupGroup {
 function memoryOf(row: Row, earlier: readonly BackupMemory[]): BackupMemory {
   const name = text(64)(row['name'], 'name');
   // A restore makes it part of the name of a file.
-  if (!/^[a-z0-9-]+$/.test(name)) throw new Error(`${JSON.stringify(name)} is no name of a service actor`);
-  if (earlier.some((other) => other.name === name)) throw new Error(`the memory of ${name} is there twice`);
+  if (!/^[a-z0-9-]+$/.test(name))
+    throw new Error(`${JSON.stringify(name)} is not a valid name of a service actor`);
+  if (earlier.some((other) => other.name === name)) throw new Error(`the memory of ${name} is listed twice`);
   return { ...contentOf(row), name };
 }
 
 function fileOf(row: Row, members: readonly NodeId[]): BackupFile {
   const node = text<NodeId>(128)(row['node'], 'node');
-  if (!members.includes(node)) throw new Error(`${node} has a file, and is no member`);
+  if (!members.includes(node)) throw new Error(`${node} has a file, but is not a member`);
   const path = text(4_096)(row['path'], 'path');
   // The file has to stay inside of the directory of a restore.
   const odd = path.split('/').find((name) => /^\.{0,2}$|\0/.test(name));
-  if (odd !== undefined) throw new Error(`path: ${JSON.stringify(odd)} is no name of a file`);
+  if (odd !== undefined) throw new Error(`path: ${JSON.stringify(odd)} is not a valid file name`);
   return { ...contentOf(row), node, path };
 }

@@ -1,4 +1,4 @@
-/** The files of service actors that the state of a group names. A backup that lacks one of them is refused. */
+/** The files of service actors that the state of a group names. A backup that lacks one of them is rejected. */
 import { CodedError } from '@quorate/core';
 import { SnapshotChunks } from '../../state/state-bytes.ts';
 import type { BackupFolder } from './backup-folder.ts';

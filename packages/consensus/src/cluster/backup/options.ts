@@ -3,24 +3,24 @@ import { resolve } from 'node:path';
 import { callApart, optionInvalid } from '@quorate/core';
 import type { CallOptions } from '../../client/waiting-call.ts';
 
-/** How far a backup is. */
+/** The progress of a backup. */
 export interface BackupProgress {
-  /** `cut`: it looks for one state of all groups. Then it copies their states, and the data of the service actors. */
+  /** `cut` captures a consistent state; `groups` copies it; `files` copies the data of the service actors. */
   readonly phase: 'cut' | 'groups' | 'files';
-  /** 1 for the first. Each attempt begins anew. */
+  /** The number of the attempt, from 1. Each attempt starts over. */
   readonly attempt: number;
-  /** Received in this attempt. */
+  /** The bytes received in this attempt. */
   readonly bytes: number;
 }
 
 /** The options of `Cluster.backup`. */
 export interface BackupOptions extends CallOptions {
-  /** For the whole backup, > 0 and at most 2^31. By default the copy may take any time, and there are ten attempts. */
+  /** The deadline of the whole backup, > 0 and at most 2^31. By default there is none, and at most ten attempts. */
   readonly timeoutMs?: number;
   readonly onProgress?: (progress: BackupProgress) => void;
 }
 
-/** How far a restore is, in bytes that it writes. */
+/** The progress of a restore, in bytes written. */
 export interface RestoreProgress {
   readonly bytes: number;
   readonly totalBytes: number;
@@ -28,14 +28,14 @@ export interface RestoreProgress {
 
 /** The options of `Cluster.restore`. */
 export interface RestoreOptions {
-  /** Of the new cluster: empty, or not there yet. */
+  /** The directory of the new cluster. It must be empty or not exist. */
   readonly directory: string;
   /**
-   * The number above which the new cluster counts, at most 2^52. It has to be above every number that the cluster of the
-   * backup, or an earlier restore of it, has given out. Default: one that follows from the wall clock.
+   * The revisions and fencing tokens of the new cluster start above this number, at most 2^52. It must exceed every
+   * number issued by the original cluster or by an earlier restore of it. Default: derived from the wall clock.
    */
   readonly countFrom?: number;
-  /** As in the option `storage` of a cluster: for the lock that an interrupted restore on another machine has left. */
+  /** Like `storage.takeOverLock`, for a lock left by an interrupted restore on another machine. */
   readonly takeOverLock?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: RestoreProgress) => void;

@@ -54,7 +54,7 @@ export interface RestoreSummary {
 type Read = (content: Content) => AsyncIterable<Uint8Array>;
 
 const optionNames = ['directory', 'countFrom', 'takeOverLock', 'signal', 'onProgress'];
-/** The cluster goes on with segments of its own size. */
+/** The cluster continues with segments of its own size. */
 const segmentBytes = 64 * 1024;
 
 /** See `Cluster.restore`. */

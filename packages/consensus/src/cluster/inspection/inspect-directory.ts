@@ -22,7 +22,7 @@ const readingsInUse = 3;
 /**
  * What the directory of a cluster, of one node or of a backup holds. The checksums of logs, snapshots and backups are
  * verified; damage is part of the report.
- * @throws CodedError `ERR_OPTION_INVALID` if it is no directory; `ERR_DISK_FAILED` if it cannot be listed
+ * @throws CodedError `ERR_OPTION_INVALID` if it is not a directory; `ERR_DISK_FAILED` if it cannot be listed
  */
 export async function inspectDirectory(directory: string): Promise<DirectoryReport> {
   const path = checkPath('directory', directory);
@@ -45,7 +45,7 @@ async function exists(path: string): Promise<boolean> {
     if (errnoOf(error) === 'ENOENT') return false;
     throw error;
   }
-  throw new CodedError('ERR_OPTION_INVALID', `${path} is no directory`, { option: 'directory' });
+  throw new CodedError('ERR_OPTION_INVALID', `${path} is not a directory`, { option: 'directory' });
 }
 
 /** @param names in the directory; undefined if it is the folder of one node */
@@ -88,7 +88,7 @@ async function inspectCluster(
     notes.push(...found.notes);
   }
   if (isInUse && problems.length > 0)
-    notes.push('the directory may be in use, and a write that is under way can look like damage');
+    notes.push('the directory may be in use, and a write in progress can look like damage');
   return { kind: 'cluster', path, identity, lock, nodes, problems, notes };
 }
 
@@ -111,7 +111,7 @@ async function inspectBackup(fileSystem: FileSystem, path: string): Promise<Dire
     bytes: sizeBytes,
   }));
   const notes = manifest.missingNodes.map(
-    (node) => `${node} did not answer: the files of its service actors are lacking`,
+    (node) => `${node} did not answer: the files of its service actors are missing`,
   );
   return { kind: 'backup', path, summary: summaryOf(manifest), groups, problems, notes };
 }

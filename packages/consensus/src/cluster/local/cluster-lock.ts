@@ -59,7 +59,9 @@ export async function lockStorage(
       identity.groups !== wanted.groups;
     const warnings = lock.warning === undefined ? [] : [lock.warning];
     if (isDifferent)
-      warnings.push(`the directory holds a cluster of ${saidOf(identity)}: that wins over the options`);
+      warnings.push(
+        `the directory holds a cluster of ${saidOf(identity)}: the stored settings take precedence over the options`,
+      );
     const traceDirectory =
       storage.traceDirectory === undefined ? undefined : await placeOf(storage.traceDirectory);
     const release = (): Promise<void> => lock.release();
@@ -95,7 +97,7 @@ function newIdentity({ algorithm, acceptQuorum, groups, members }: CheckedOption
   return { clusterId: randomUUID(), epoch: 1, algorithm, ...quorum, groups, members, joining: [] };
 }
 
-/** Refuses to use a directory when nothing written there could be made durable. */
+/** Rejects a directory if nothing written there could be made durable. */
 function requireSync(directory: string): void {
   try {
     // The descriptor is invalid on purpose: only the error tells whether fsync is allowed.
@@ -118,7 +120,7 @@ function isOn(identity: ClusterIdentity, members: readonly NodeId[]): boolean {
 }
 
 function saidOf({ algorithm, acceptQuorum, members, joining, groups }: ClusterIdentity): string {
-  const quorum = acceptQuorum === undefined ? '' : `, ${acceptQuorum} acceptances choose`;
+  const quorum = acceptQuorum === undefined ? '' : `, acceptQuorum ${acceptQuorum}`;
   const joiners = joining.length === 0 ? '' : ` with ${joining.join(', ')} joining`;
   return `${algorithm} on ${members.join(', ')}${joiners}${quorum}${groups === 1 ? '' : `, ${groups} groups`}`;
 }

@@ -20,19 +20,19 @@ import type { DiskFaultMessage } from '../../format/node-message.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
 import type { NodeRestarts } from './node-restarts.ts';
 
-/** Faults of one direction of a link. What is left out stays as it is. */
+/** Faults of one direction of a link. Omitted fields keep their current values. */
 export interface LinkFault {
   readonly from: string;
   readonly to: string;
-  /** Share of messages that are lost, 0 to 1. */
+  /** The fraction of messages that are lost, 0 to 1. */
   readonly drop?: number;
-  /** Share of messages that arrive twice, 0 to 1. */
+  /** The fraction of messages that arrive twice, 0 to 1. */
   readonly duplicate?: number;
-  /** Share of messages that later ones may overtake, 0 to 1. */
+  /** The fraction of messages that later ones may overtake, 0 to 1. */
   readonly reorder?: number;
   /** Delay of each message in milliseconds: fixed, or drawn from a range. */
   readonly delayMs?: number | readonly [min: number, max: number];
-  /** Loses every message. */
+  /** Drops every message. */
   readonly partitioned?: boolean;
 }
 
@@ -66,7 +66,17 @@ export interface FaultsParts {
   readonly stopTimeoutMs: number;
 }
 
-/** Injects and removes faults. Throws CodedError `ERR_OPTION_INVALID` for a node that does not exist. */
+/**
+ * Injects and removes faults in a running cluster; use it as `cluster.faults`. Its methods throw `ERR_OPTION_INVALID`
+ * for a node that does not exist, and in a guest of a shared directory, which runs no nodes.
+ *
+ * @example
+ * ```ts
+ * await cluster.faults.kill('b');
+ * await cluster.propose({ add: 1 }); // the other two nodes are a majority
+ * await cluster.faults.restart('b');
+ * ```
+ */
 export class ClusterFaults {
   readonly #current: () => FaultsParts | undefined;
 
@@ -83,8 +93,9 @@ export class ClusterFaults {
   }
 
   /**
-   * Ends the node's thread at once. Its memory is lost; what it had written is kept by the operating system. It stays
-   * down until `restart` or `replace`.
+   * Terminates the node's thread immediately. Its memory is lost, but the operating system keeps what it had written.
+   * The node stays down until `restart` or `replace`.
+   *
    * @throws CodedError `ERR_DISK_FAILED` when the thread has not ended within `stopTimeoutMs` because a call hangs; it
    *   ends when that call returns
    */
@@ -97,12 +108,18 @@ export class ClusterFaults {
   }
 
   /**
-   * Restarts a node on its data, in place of the cluster's own restart; resolves when it has recovered. A node that runs
-   * is ended first, unless it works and the call answers a `node-down`: one call does for each such event that a listener
-   * got within the last hour, except for the event of this call's own ending of a working node.
-   * @throws CodedError `ERR_LOG_CORRUPT` when it kept its data in memory; `ERR_DISK_FAILED` when it takes longer than
-   *   `startTimeoutMs`, in which case the node still comes up when the call that hangs returns; and what opening its
-   *   directory throws
+   * Restarts a node on its data, in place of the automatic restart, and resolves when it has recovered. A running node
+   * is stopped first.
+   *
+   * There is one exception, so that a listener does not kill a node that has already recovered. For each `node-down`
+   * that a listener received within the last hour, one call resolves immediately if the node is working again. The
+   * `node-down` that this method causes by stopping a working node does not count.
+   *
+   * @throws CodedError
+   * - `ERR_LOG_CORRUPT`: the node kept its data in memory, and has lost it.
+   * - `ERR_DISK_FAILED`: the restart took longer than `startTimeoutMs`. The node still starts when the hung call
+   *   returns.
+   * - Any error from opening the node's folder.
    */
   async restart(node: string): Promise<void> {
     const { system, restarts, stopped, startTimeoutMs } = this.#parts;
@@ -113,7 +130,8 @@ export class ClusterFaults {
   }
 
   /**
-   * Stops the node's thread until `resume`, its timers included.
+   * Suspends the node's thread and its timers until `resume`, as SIGSTOP suspends a process.
+   *
    * @throws CodedError `ERR_ASK_TIMEOUT` when the thread hangs in a call and has not stopped within ten seconds
    */
   async pause(node: string): Promise<void> {
@@ -129,10 +147,16 @@ export class ClusterFaults {
   /**
    * Cuts the links between nodes of different sets, in both directions. A node that is in no set is cut off from all
    * others. The app's thread still reaches every node.
+   *
+   * @example
+   * ```ts
+   * await cluster.faults.partition([['a'], ['b', 'c']]);
+   * await cluster.faults.heal();
+   * ```
    */
   async partition(groups: readonly (readonly string[])[]): Promise<void> {
     if (!Array.isArray(groups) || !groups.every((group) => Array.isArray(group)))
-      throw optionInvalid('groups', groups, "lists of nodes, as [['a'], ['b', 'c']]");
+      throw optionInvalid('groups', groups, "lists of nodes, such as [['a'], ['b', 'c']]");
     for (const node of groups.flat()) this.#known(node);
     const { nodes } = this.#parts.lifecycle;
     for (const from of nodes) {
@@ -143,16 +167,30 @@ export class ClusterFaults {
     }
   }
 
-  /** Sets the faults of one direction of a link. The app's own thread is called `app`. */
+  /**
+   * Sets the faults of one direction of a link. The app's own thread is called `app`.
+   *
+   * @example
+   * ```ts
+   * await cluster.faults.link({ from: 'a', to: 'b', drop: 0.1, delayMs: [5, 20] });
+   * ```
+   */
   async link(fault: LinkFault): Promise<void> {
     if (typeof fault !== 'object' || fault === null)
-      throw optionInvalid('link', fault, "an object, as { from: 'a', to: 'b', partitioned: true }");
+      throw optionInvalid('link', fault, "an object such as { from: 'a', to: 'b', partitioned: true }");
     if (fault.from !== clientNodeName) this.#known(fault.from);
     if (fault.to !== clientNodeName) this.#known(fault.to);
     await this.#parts.system.setLink(conditionsOf(fault));
   }
 
-  /** Sets the faults of the node's disk; those that are left out are removed. */
+  /**
+   * Sets the faults of the node's disk. Faults that are omitted are removed.
+   *
+   * @example
+   * ```ts
+   * cluster.faults.disk('b', { fail: { errno: 'EIO', on: ['datasync'] } });
+   * ```
+   */
   disk(node: string, conditions: DiskConditions): void {
     checkDiskConditions(conditions);
     const message: DiskFaultMessage = { type: 'disk-conditions', conditions };
@@ -224,7 +262,7 @@ const areOperations: Field = {
 const failFields: Readonly<Record<keyof NonNullable<DiskConditions['fail']>, Field>> = {
   errno: { isAllowed: (value) => errnos.includes(value as string), allowed: errnos.join(', ') },
   on: areOperations,
-  rate: { isAllowed: (value) => isNumberIn(value, 0, 1), allowed: 'a share from 0 to 1' },
+  rate: { isAllowed: (value) => isNumberIn(value, 0, 1), allowed: 'a number from 0 to 1' },
   times: { isAllowed: (value) => isNumberIn(value, 0, Number.POSITIVE_INFINITY), allowed: 'a number >= 0' },
 };
 const fields: Readonly<Record<keyof DiskConditions, Field>> = {

@@ -37,7 +37,7 @@ export async function openNodes({ nodes, identity, options, open, warn }: Openin
   requireOpened(openings, outcomes, { needed, limitMs, isOnDisk: storage !== 'memory' });
   const warnings = nonVoting.map(
     (node) =>
-      `node ${node} was never seen to open its disk: if that is blank, it has no vote until replace()`,
+      `node ${node} has no record of a completed start: if its disk is blank, it has no vote until you call replace()`,
   );
   const unopened = openings.flatMap(({ node, opened }, at) => {
     const outcome = outcomes[at];

@@ -1,7 +1,7 @@
 /**
  * Brings back nodes whose threads have died, and reconciles that with the app's own `faults.kill` and `faults.restart`.
  *
- * It never ends a thread by itself. A replica that has failed in a living thread waits for an operator.
+ * It never ends a thread itself. A replica that has failed in a living thread waits for an operator.
  */
 import { type Clock, type ErrorCode, messageOf, type NodeId, type Timer } from '@quorate/core';
 import type { EpochControl } from '../../membership/epoch-control.ts';
@@ -53,7 +53,7 @@ interface RestartState {
 const deaths = ['exit', 'error', 'out-of-memory'];
 
 /**
- * A restart does not mend these, and may hide them: after a failed sync the page cache shows data that the disk does not
+ * A restart does not fix these, and may hide them: after a failed sync the page cache shows data that the disk does not
  * have, and a diverged replica answers again until the next comparison.
  */
 const lastingFailures: readonly ErrorCode[] = [
@@ -99,7 +99,7 @@ export class NodeRestarts {
     state.isEndOrdered = false;
     if (!deaths.includes(reason)) return;
     state.cause = cause;
-    // The attempt under way sees the death when it ends.
+    // The attempt in progress sees the death when it ends.
     if (options === undefined || state.underWay !== undefined) return;
     if (clock.nowMs() - state.upSinceMs >= options.resetAfterMs) state.attempts = 0;
     this.#plan(node, options);
@@ -136,7 +136,7 @@ export class NodeRestarts {
     const isAnswer = state.unansweredMs.shift() !== undefined;
     const lives = lifecycle.isOpen(node) && failureOf(node) === undefined;
     if (lives && isAnswer) return;
-    // In memory the call is refused, so it cannot take the place of the replacement.
+    // In memory the call is rejected, so it cannot take the place of the replacement.
     if (inMemory === undefined) {
       this.#cancelTimer(state);
       state.isEndOrdered ||= lives;
@@ -194,7 +194,7 @@ export class NodeRestarts {
     if (this.#isStopped || signal.aborted || !lifecycle.nodes.includes(node)) return;
     if (failure === undefined && lifecycle.isUp(node)) return;
     if (failure !== undefined) {
-      // Its thread runs and has refused its data or its modules, as the next one would.
+      // Its thread runs and has rejected its data or its modules, as the next one would.
       if (inMemory === undefined && lifecycle.isUp(node)) return this.#giveUp(node, failure);
       state.cause = failure;
       warn(`node ${node} did not come back: ${failure}`);

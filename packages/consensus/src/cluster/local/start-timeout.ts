@@ -1,5 +1,5 @@
 /**
- * How long a start waits for its nodes. They all open their disks at once, and a disk that hangs must neither stop the
+ * How long a start waits for its nodes. They all open their disks concurrently, and a disk that hangs must neither stop the
  * other nodes from serving nor block the app for ever.
  */
 import { atDeadline, type Clock, CodedError, type ErrorCode, hasCode, type Timer } from '@quorate/core';
@@ -21,7 +21,7 @@ export interface StartTimeouts {
   readonly limitMs: number;
 }
 
-/** How the opening of a node ended; undefined while it is under way. */
+/** How the opening of a node ended; undefined while it is in progress. */
 export type OpeningOutcome = PromiseSettledResult<void> | undefined;
 
 /** Waits until all nodes have opened, the time is over, or fewer than `needed` members can still open. */

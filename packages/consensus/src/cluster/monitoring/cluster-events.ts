@@ -6,7 +6,7 @@ import type { ReplicaStatus } from '../../format/message.ts';
 /** The group that an event is about. */
 interface OfGroup {
   readonly group: number;
-  /** Of a named group. */
+  /** The group's name, if it is a named group. */
   readonly name?: string;
 }
 
@@ -14,7 +14,7 @@ interface OfGroup {
 export interface ClusterEvents {
   /** A group has a new leader. Within one epoch of a group, a term has at most one. */
   leader: [{ readonly node: string; readonly term: number; readonly epoch: number } & OfGroup];
-  /** A node's thread has ended. One that has died is restarted: see the option `restart`. `error`: what ended it, if any. */
+  /** A node's thread has ended, with `error` if one caused it. See the `restart` option for automatic restarts. */
   'node-down': [{ readonly node: string; readonly reason: string; readonly error: string | undefined }];
   /** A node's thread was started. */
   'node-up': [{ readonly node: string }];
@@ -23,7 +23,7 @@ export interface ClusterEvents {
    * except for a mismatch at a start, which is repaired automatically.
    */
   'node-failed': [{ readonly node: string; readonly code: ErrorCode; readonly message: string } & OfGroup];
-  /** A node that has died is not restarted any more; `faults.restart` or `replace` can still bring it back. */
+  /** The cluster has stopped trying to restart a dead node; `faults.restart` or `replace` can still bring it back. */
   'node-given-up': [{ readonly node: string; readonly attempts: number; readonly message: string }];
   /** A guest has lost its link to a node, as when the owner of the directory ends. Calls wait, and are retried. */
   'node-unreachable': [{ readonly node: string; readonly reason: string }];
@@ -31,7 +31,7 @@ export interface ClusterEvents {
   'node-reachable': [{ readonly node: string }];
   /** This process was a guest of a shared directory, and now runs its nodes. */
   takeover: [{ readonly nodes: readonly string[] }];
-  /** Something the app should know; it need not act at once. */
+  /** Something happened that needs no immediate action. */
   warning: [{ readonly message: string }];
 }
 

@@ -4,9 +4,12 @@ import type { NodeRoles } from '../../format/node-message.ts';
 
 /** The answer of `Cluster.health`. */
 export interface ClusterHealth {
-  /** `unavailable`: some group cannot commit for this app. `degraded`: all can, but a node does not take its full part, or data lacks copies. */
+  /**
+   * `unavailable`: at least one group cannot commit for this app. `degraded`: all groups can commit, but a node is not
+   * fully participating, or some data is missing copies.
+   */
   readonly status: 'ok' | 'degraded' | 'unavailable';
-  /** What is wrong, in sentences for people; empty if the status is `ok`. */
+  /** Human-readable descriptions of the problems; empty if the status is `ok`. */
   readonly problems: readonly string[];
 }
 
@@ -85,11 +88,11 @@ function otherVersions(nodes: readonly NodeRoles[], findings: HealthFindings): r
 /** Why a node that has answered cannot help to commit. */
 function hindranceOf(node: string, roles: NodeRoles, findings: HealthFindings): string | undefined {
   const { syncingForMs, failed } = roles;
-  // A log that has failed keeps its last write under way, and its replicas tell the cause.
+  // A log that has failed keeps its last write in progress, and its replicas tell the cause.
   if (syncingForMs > findings.hungAfterMs && roles.voting.length + roles.learning.length > 0)
     return `has waited ${Math.round(syncingForMs)} ms for its disk, which hangs or is full`;
   const silentForMs = findings.members.find(({ name }) => name === node)?.silentForMs ?? 0;
-  // A node whose replica of group 0 has failed is called silent, although its other groups go on.
+  // A node whose replica of group 0 has failed is called silent, although its other groups continue.
   if (silentForMs > 0 && !failed.includes(0)) return `has not been heard by a majority for ${silentForMs} ms`;
   return undefined;
 }

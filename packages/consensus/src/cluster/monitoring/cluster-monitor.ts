@@ -9,7 +9,7 @@ import type { HostView } from '../host.ts';
 import { type ClusterHealth, judgeHealth } from './cluster-health.ts';
 import { type ReadyOptions, reasonsNotReady } from './readiness.ts';
 
-/** The answer of `Cluster.metrics`. What is not under `nodes` is counted by this client, over all groups. */
+/** The result of `Cluster.metrics`. Everything outside `nodes` is counted by this process, across all groups. */
 export interface ClusterMetrics {
   /** Commands that were answered. The latency is from the sending of a batch to its answer, retries included. */
   readonly commands: OperationMetrics;
@@ -19,13 +19,13 @@ export interface ClusterMetrics {
   readonly commandsQueued: number;
   /** Commands that were sent and not answered yet. */
   readonly commandsInFlight: number;
-  /** How many `leader` events there were. */
+  /** The number of `leader` events so far. */
   readonly elections: number;
   /** How often the thread of a node was started after the start of the cluster. */
   readonly nodeStarts: number;
   /** For each node 1 if it has answered, and 0 if it is down, hangs or has not opened its disk. */
   readonly up: Readonly<Record<string, number>>;
-  /** Of the nodes that have answered. */
+  /** The metrics of each node that has answered. */
   readonly nodes: Readonly<Record<string, NodeMetrics>>;
 }
 
@@ -171,7 +171,7 @@ export class ClusterMonitor {
     return new Map(await Promise.all(lifecycle.nodes.map(async (node) => [node, await ask(node)] as const)));
   }
 
-  /** Runs `step`, unless the caller gives up or the cluster stops. @param step gets a promise that rejects then */
+  /** Runs `step`, unless the caller aborts or the cluster stops. @param step gets a promise that rejects then */
   async #unlessEnded<T>({ signal }: CallOptions, step: (ended: Promise<never>) => Promise<T>): Promise<T> {
     const { stopped } = this.#parts.app;
     const aborted = () => new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
