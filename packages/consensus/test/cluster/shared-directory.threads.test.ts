@@ -214,6 +214,21 @@ test('an owner that cannot run a named group leaves the directory to a younger p
   await old.propose('as a guest', patient);
 });
 
+test('acceptReplayedState does not apply to a takeover', async () => {
+  const directory = temporaryDirectory();
+  const balance = (query: string) => ({ stateMachine: new URL(query, machineUrl('balance')) });
+  const owner = await share(directory, balance('?factor=1'));
+  const guest = await share(directory, { ...balance('?factor=10'), acceptReplayedState: true });
+  const warnings = warningsOf(guest);
+  // The mark of a command is written with the commit of a later one.
+  for (const amount of [50, 0, 0]) await owner.propose(amount as never, patient);
+  await owner.faults.kill('a');
+  await owner.stop();
+  await eventually('it fails', () =>
+    warnings.some((line) => /cannot take over.*raise the version/.test(line)),
+  );
+});
+
 test('a guest stops when the directory holds another cluster', async () => {
   const directory = temporaryDirectory();
   const first = await share(directory);

@@ -6,6 +6,7 @@ import { servedVersionsOf } from '../../state/machine-versions.ts';
 import { asStateMachineDefinition } from '../../state-machine.ts';
 import type { App } from '../app.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
+import type { CheckedOptions } from '../options.ts';
 import { SharedHost } from './shared-host.ts';
 import { claimDirectory, connectIn } from './socket-folder.ts';
 
@@ -17,7 +18,11 @@ export interface SharedDirectoryParts {
   readonly onReplaced: (error: CodedError) => void;
 }
 
+/** For a process without the option `startTimeoutMs`. */
+const loadMsDefault = 60_000;
+
 export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirectoryParts): SharedHost {
+  const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
   return new SharedHost({
     app,
     directory,
@@ -26,8 +31,17 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     self: `${guestPrefix}${process.pid}-${randomBytes(6).toString('hex')}` as NodeId,
     stateMachine: nodes?.options.stateMachine?.href,
     connect: (socket) => connectIn(directory, socket),
-    claim: nodes && (() => claimDirectory({ ...nodes, app })),
-    loadVersions: async (module) =>
-      servedVersionsOf(asStateMachineDefinition((await loadModule(module))['default'], module)),
+    claim:
+      nodes &&
+      ((isTakeover) => claimDirectory({ ...nodes, app, options: optionsFor(nodes.options, isTakeover) })),
+    async loadVersions(module) {
+      const loaded = await loadModule(module, { withinMs });
+      return servedVersionsOf(asStateMachineDefinition(loaded['default'], module));
+    },
   });
+}
+
+/** `acceptReplayedState` is meant for one start. A takeover may come days later, and has to notice a changed `apply`. */
+function optionsFor(options: CheckedOptions, isTakeover: boolean): CheckedOptions {
+  return isTakeover ? { ...options, acceptReplayedState: false } : options;
 }

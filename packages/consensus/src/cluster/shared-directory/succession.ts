@@ -27,7 +27,7 @@ export interface SuccessionParts {
   readonly stateMachine: string | undefined;
   readonly connect: (socket: string) => Promise<ByteStream>;
   /** Locks the directory; undefined for a process that never runs nodes. @throws CodedError ERR_DIRECTORY_IN_USE */
-  readonly claim: (() => Promise<Claim>) | undefined;
+  readonly claim: ((isTakeover: boolean) => Promise<Claim>) | undefined;
   /** The directory holds another cluster now, so this `Cluster` object cannot continue. */
   readonly onReplaced: (error: CodedError) => void;
 }
@@ -85,7 +85,7 @@ export class Succession {
     for (let pauseMs: number = inUseMs[0]; ; pauseMs = Math.min(2 * pauseMs, inUseMs[1])) {
       if (claim !== undefined && this.ownerLink?.isLinked !== true) {
         const holder = inUse?.details['pid'];
-        inUse = await this.#tryToOwn(claim);
+        inUse = await this.#tryToOwn(() => claim(false));
         if (inUse === undefined) break;
         if (inUse.details['pid'] !== holder) listenedAtMs = clock.nowMs();
       }
@@ -108,7 +108,7 @@ export class Succession {
     }
     // An ask of a service actor would fail without a link, and the app may send one right after the start.
     await this.changes.until(() => this.links.isComplete, linksMs, signal);
-    if (claim !== undefined) void this.#succeedOwners(claim);
+    if (claim !== undefined) void this.#succeedOwners(() => claim(true));
   }
 
   /** Releases the directory if a group cannot run on this process's modules, and a younger process might do better. */
