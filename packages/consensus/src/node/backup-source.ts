@@ -2,7 +2,7 @@
  * A node's part in backups: it holds the commands of the groups that it leads, takes their snapshots, and gives these
  * and the files of its service actors to the client. `cluster/backup/cut.ts` says why the result is one state.
  *
- * Whatever it keeps for a client ends by a timer of its own, so a client that dies leaves nothing behind.
+ * Whatever it keeps for a client ends when its link closes or a timer expires, so a client that dies leaves nothing behind.
  */
 import {
   type ActorTimers,
@@ -44,7 +44,10 @@ const lookEveryMs = 1;
 
 export class BackupSource {
   readonly #parts: BackupSourceParts;
-  readonly #attempts = new Map<string, { readonly attempt: Attempt; expiry?: Timer }>();
+  readonly #attempts = new Map<
+    string,
+    { readonly attempt: Attempt; readonly client: NodeId; expiry?: Timer }
+  >();
 
   constructor(parts: BackupSourceParts) {
     this.#parts = parts;
@@ -55,9 +58,9 @@ export class BackupSource {
   }
 
   /** Rejects only with coded errors, because any other would end the actor of the node. */
-  async receive(wire: unknown): Promise<unknown> {
+  async receive(wire: unknown, client: NodeId): Promise<unknown> {
     try {
-      return (await this.#handle(wire)) ?? null;
+      return (await this.#handle(wire, client)) ?? null;
     } catch (error) {
       throw errorFromData(errorToData(error));
     }
@@ -67,11 +70,15 @@ export class BackupSource {
     await Promise.all([...this.#attempts.keys()].map((id) => this.#end(id)));
   }
 
-  #handle(wire: unknown): unknown {
+  guestLeft(guest: NodeId): void {
+    for (const [id, { client }] of this.#attempts) if (client === guest) void this.#end(id);
+  }
+
+  #handle(wire: unknown, client: NodeId): unknown {
     const { attempt: id, request } = decodeBackupRequest(wire);
     if (request[0] === 'end') return this.#end(id);
     if (request[0] === 'begin' && !this.#attempts.has(id))
-      this.#attempts.set(id, { attempt: new Attempt(this.#parts) });
+      this.#attempts.set(id, { attempt: new Attempt(this.#parts), client });
     const open = this.#attempts.get(id);
     if (open === undefined) throw tryAgain(`${this.#parts.node} has restarted, or has abandoned the backup`);
     open.expiry?.cancel();

@@ -27,6 +27,7 @@ export interface HostedReplica extends Electing {
   publish(): void;
   peerDown(peer: NodeId): void;
   peerSilent(peer: NodeId): void;
+  guestLeft(guest: NodeId): void;
   fail(error: unknown): void;
   stop(): Promise<void>;
 }
@@ -125,6 +126,7 @@ export class GroupHost {
         if (!asksForMembers(wire)) this.#wake(replica);
         guarded(replica, () => replica.receive(wire, from, node));
       },
+      guestLeft: (guest) => guarded(replica, () => replica.guestLeft(guest)),
       stopped: () => replica.stop(),
     };
   }

@@ -12,6 +12,7 @@ import {
   invariant,
   type Log,
   messageOf,
+  nodeOf,
   parseAddress,
 } from '@quorate/core';
 import type { FileSystem, TornTail } from '@quorate/storage';
@@ -275,7 +276,7 @@ function nodeBehavior(
     isBackingUp: () => backups.isBackingUp,
     receive(wire, from) {
       // The answer goes to the client of the backup, and is nothing to those who open the node.
-      if (isBackupRequest(wire)) return backups.receive(wire) as Promise<void>;
+      if (isBackupRequest(wire)) return backups.receive(wire, nodeOf(from)) as Promise<void>;
       try {
         host.peerWatch.receive(wire, from);
       } catch (error) {
@@ -284,6 +285,7 @@ function nodeBehavior(
       }
       return undefined;
     },
+    guestLeft: (guest) => backups.guestLeft(guest),
     signal(signal) {
       if (signal.type !== 'terminated') return;
       const { node } = parseAddress(signal.address);

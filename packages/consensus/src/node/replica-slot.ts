@@ -10,6 +10,8 @@ import {
   type ErrorCode,
   errorToData,
   messageOf,
+  type NodeId,
+  nodeOf,
   type Timer,
 } from '@quorate/core';
 import { type EpochRecord, epochLogRecord, isEstablished, type NextEpoch } from '../format/epoch.ts';
@@ -98,6 +100,7 @@ export class ReplicaSlot {
   behavior(): Behavior<unknown, void> {
     return {
       receive: (wire, from) => this.#receive(wire, from),
+      guestLeft: (guest) => this.#guestLeft(guest),
       stopped: () => {
         this.#isStopped = true;
         return this.#open?.opened.replica.stop();
@@ -142,6 +145,13 @@ export class ReplicaSlot {
     else if (this.#phase === 'opening') {
       if (this.#waiting.length < waitingMax) this.#waiting.push({ wire, from });
     } else if (this.#phase === 'failed' || !this.#isPlacedHere) this.#sendOn(message, from);
+  }
+
+  #guestLeft(guest: NodeId): void {
+    this.#watchers.guestLeft(guest);
+    this.#handled.guestLeft(guest);
+    this.#waiting = this.#waiting.filter(({ from }) => nodeOf(from) !== guest);
+    this.#open?.behavior.guestLeft?.(guest);
   }
 
   /** The status goes first, so that the client knows where to ask when it gets the refusal. */

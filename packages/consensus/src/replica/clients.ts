@@ -3,7 +3,7 @@
  *
  * All of this is in memory only. A client that gets no answer asks again, and the session table makes that harmless.
  */
-import { type ActorRef, assertNever, type ErrorCode, type NodeId } from '@quorate/core';
+import { type ActorRef, assertNever, type ErrorCode, type NodeId, nodeOf } from '@quorate/core';
 import type { ClientMessage, ReplicaMessage, ReplicaStatus } from '../format/message.ts';
 import { encodeClientMessage } from '../format/message-codec.ts';
 import type { Applied } from '../format/outcomes.ts';
@@ -17,9 +17,14 @@ export interface Asker {
   readonly request: number;
 }
 
+/** Whether the client runs on `node`. */
+export function isFrom(node: NodeId, asker: Asker | undefined): boolean {
+  return asker !== undefined && nodeOf(asker.client) === node;
+}
+
 interface Waiting {
-  /** The client that asked last. */
-  asker: Asker;
+  /** The client that asked last; undefined if it has left. */
+  asker: Asker | undefined;
   /** Where this leader has appended the entry; undefined until it has. */
   index: LogIndex | undefined;
 }
@@ -57,6 +62,12 @@ export class WaitingClients {
     this.#appended.delete(key);
   }
 
+  /** The keys stay, so that a retry over a new link does not append the entry again. */
+  guestLeft(guest: NodeId): void {
+    for (const waiting of this.#appended.values())
+      if (isFrom(guest, waiting.asker)) waiting.asker = undefined;
+  }
+
   /** An entry was applied: answers the client that waits for it, if any. */
   applied(outcome: Applied, index: LogIndex): void {
     if (outcome.type === 'nothing' || this.#appended.size === 0) return;
@@ -64,12 +75,13 @@ export class WaitingClients {
     const waiting = this.#appended.get(key);
     if (waiting === undefined || isOfFormerCopy(outcome, index, waiting)) return;
     this.#appended.delete(key);
-    answerApplied(waiting.asker, outcome, index);
+    if (waiting.asker !== undefined) answerApplied(waiting.asker, outcome, index);
   }
 
   /** Tells all that wait that this replica will not know what becomes of their batches. */
   release(leader: NodeId | undefined): void {
     for (const { asker } of this.#appended.values()) {
+      if (asker === undefined) continue;
       refuse(asker, 'ERR_OUTCOME_UNKNOWN', 'the leader was deposed before the batch was applied', leader);
     }
     this.#appended.clear();
@@ -251,10 +263,21 @@ export class HandledRequests {
     return note(handled.recent, request);
   }
 
+  /** This is safe because a copy of a request can arrive only over the link that carried the original. */
+  guestLeft(guest: NodeId): void {
+    deleteAddressesOn(guest, this.#clients);
+  }
+
   #forgetOldest(): void {
     const [oldest] = this.#clients.keys();
     if (oldest !== undefined) this.#clients.delete(oldest);
   }
+}
+
+/** @param table has keys that begin with the address of a client */
+function deleteAddressesOn(node: NodeId, table: Map<string, unknown>): void {
+  const prefix = `${node}/`;
+  for (const key of table.keys()) if (key.startsWith(prefix)) table.delete(key);
 }
 
 /** The highest number seen, and a ring of bits that says which of the numbers before it were seen. */
@@ -291,7 +314,7 @@ function note(recent: Uint32Array, request: number): boolean {
   return (word & bit) === 0;
 }
 
-/** Clients do not say when they end, so only so many are kept: who has not asked for the longest is dropped first. */
+/** Only guests are known to leave, so only so many are kept: who has not asked for the longest is dropped first. */
 export const watchersMax = 1_024;
 
 /** Sends the status of this replica, whenever it has changed, to the clients that asked for it. */
@@ -318,6 +341,12 @@ export class StatusWatchers {
       this.#watchers.delete(longest);
     }
     watcher.tell(encodeClientMessage({ type: 'status', status: this.#status() }));
+  }
+
+  guestLeft(guest: NodeId): void {
+    deleteAddressesOn(guest, this.#watchers);
+    // Changes are not tracked without watchers, so the next one must not be compared with an outdated status.
+    if (this.#watchers.size === 0) this.#lastPublished = undefined;
   }
 
   /** Tells everyone, if something has changed since they were told. */

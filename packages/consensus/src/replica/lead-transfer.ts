@@ -4,7 +4,7 @@
  * There is one transfer at a time. Requests for the same target wait together; one for another target is rejected for now.
  */
 import type { NodeId } from '@quorate/core';
-import { type Asker, answer, refuse, reject } from './clients.ts';
+import { type Asker, answer, isFrom, refuse, reject } from './clients.ts';
 import type { EpochRun } from './epoch-run.ts';
 
 export class LeadTransfer {
@@ -27,6 +27,15 @@ export class LeadTransfer {
       return refuse(asker, 'ERR_OVERLOADED', `the lead is on its way to ${pending.to}`, undefined);
     this.#pending = { askers: [...(pending?.askers ?? []), asker], to };
     if (pending === undefined) run.input({ type: 'transfer', to });
+  }
+
+  /** The transfer continues, because the protocol has already begun it. */
+  guestLeft(guest: NodeId): void {
+    const pending = this.#pending;
+    this.#pending = pending && {
+      ...pending,
+      askers: pending.askers.filter((asker) => !isFrom(guest, asker)),
+    };
   }
 
   /** `leader` leads now; undefined: no leader is known, and this replica has nothing to do with it any more. */

@@ -25,6 +25,7 @@ import {
   batchKey,
   closeKey,
   groupKey,
+  isFrom,
   openKey,
   refuse,
   reject,
@@ -157,6 +158,13 @@ export class Proposals {
     this.#held = [];
     this.#heldBytes = 0;
     for (const proposal of held) this.#take(proposal);
+  }
+
+  /** Drops the guest's held commands, which it sends again if it reconnects. Those in the log take effect as usual. */
+  guestLeft(guest: NodeId): void {
+    this.#parts.clients.guestLeft(guest);
+    this.#held = this.#held.filter(({ asker }) => !isFrom(guest, asker));
+    this.#heldBytes = this.#held.reduce((sum, { payload }) => sum + payload.byteLength, 0);
   }
 
   /** This replica will not learn what becomes of the entries that it has appended: the clients are told so. */

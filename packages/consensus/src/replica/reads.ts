@@ -11,7 +11,7 @@ import type { ReplicaMessage } from '../format/message.ts';
 import type { LogIndex } from '../protocol.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
-import { type Asker, answer, refuse, reject } from './clients.ts';
+import { type Asker, answer, isFrom, refuse, reject } from './clients.ts';
 import type { Epochs } from './epochs.ts';
 import type { VersionGate } from './version-gate.ts';
 import type { WaitingReads } from './waiting-reads.ts';
@@ -124,6 +124,10 @@ export class Reads {
   /** The protocol cannot confirm a read. At the end of an epoch the read waits, and the next protocol is asked. */
   refused(read: number): void {
     if (!this.#parts.epochs.isMoving) this.#refuse(this.#reads.refuse(read));
+  }
+
+  guestLeft(guest: NodeId): void {
+    this.#reads.drop((read) => read.type !== 'peer' && isFrom(guest, read.asker));
   }
 
   refuseAll(): void {
@@ -303,6 +307,12 @@ export class PendingReads {
   /** The read asks for no more than a state that has applied `index`. */
   serveFrom(read: ClientRead, index: LogIndex, nowMs: number): void {
     this.#confirmed.push({ read, index, isLinearizable: false, askedAtMs: nowMs });
+  }
+
+  /** Removes the reads that match, confirmed or not. */
+  drop(matches: (read: PendingRead) => boolean): void {
+    for (const [number, { read }] of this.#unconfirmed) if (matches(read)) this.#unconfirmed.delete(number);
+    this.#confirmed = this.#confirmed.filter(({ read }) => !matches(read));
   }
 
   refuse(number: number): PendingRead | undefined {

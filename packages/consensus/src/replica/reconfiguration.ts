@@ -11,7 +11,7 @@ import { hasCaughtUp, isStillThere } from '../learner/catch-up-source.ts';
 import type { Ask } from '../learner/message.ts';
 import type { LogIndex } from '../protocol.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
-import { type Asker, answer, refuse, reject } from './clients.ts';
+import { type Asker, answer, isFrom, refuse, reject } from './clients.ts';
 import type { Epochs } from './epochs.ts';
 
 export interface ReconfigurationParts {
@@ -169,6 +169,14 @@ export class Reconfiguration {
   /** The protocol did not take the STOP, because of a leadership transfer or too many uncommitted bytes. */
   stopRefused(): void {
     if (this.#pending !== undefined) this.#pending.proposed = undefined;
+  }
+
+  /** Cancels the guest's change unless its STOP is already proposed, so that it does not block other changes. */
+  guestLeft(guest: NodeId): void {
+    const pending = this.#pending;
+    if (pending === undefined) return;
+    if (isFrom(guest, pending.askedAgain)) pending.askedAgain = undefined;
+    if (pending.proposed === undefined && isFrom(guest, pending.asker)) this.#pending = undefined;
   }
 
   tick(): void {

@@ -161,6 +161,13 @@ export class Replica implements PartsReplica {
     if (this.#takesPart) this.#parts.epochs.peerSilent(peer);
   }
 
+  /** Drops everything that this replica keeps in memory for the clients of `guest`. Their sessions stay. */
+  guestLeft(guest: NodeId): void {
+    const { handled, watchers, proposals, reads, waitingReads, transfer, reconfiguration } = this.#parts;
+    for (const part of [handled, watchers, proposals, reads, waitingReads, transfer, reconfiguration])
+      part.guestLeft(guest);
+  }
+
   status(): ReplicaStatus {
     const { node, state } = this.#options;
     const { role, reign, commitIndex } = this.#status();

@@ -3,13 +3,13 @@
  *
  * They are kept in memory only. The client retries when this replica ends or loses its lead, and every `waitRenewalMs`.
  */
-import type { Clock } from '@quorate/core';
+import type { Clock, NodeId } from '@quorate/core';
 import { waitRenewalMs } from '../format/message.ts';
 import { roughBytes } from '../format/outcomes.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { Topic } from '../state-machine.ts';
 import type { ApplyQueue } from './apply-queue.ts';
-import { type Asker, answer, refuse } from './clients.ts';
+import { type Asker, answer, isFrom, refuse } from './clients.ts';
 import { TopicIndex } from './topic-index.ts';
 
 export interface WaitingReadsParts {
@@ -88,6 +88,10 @@ export class WaitingReads {
   cancel(asker: Asker): void {
     const read = this.#reads.get(keyOf(asker));
     if (read !== undefined) this.#remove(read);
+  }
+
+  guestLeft(guest: NodeId): void {
+    for (const read of this.#reads.values()) if (isFrom(guest, read.asker)) this.#remove(read);
   }
 
   /** Drops the queries of clients that have ended: a living one has retried long ago. */

@@ -37,6 +37,9 @@ class Noting implements HostedReplica {
   peerSilent(peer: NodeId): void {
     this.told.push(`${peer} silent`);
   }
+  guestLeft(guest: NodeId): void {
+    this.told.push(`${guest} left`);
+  }
   fail(error: unknown): void {
     this.told.push(`failed: ${(error as Error).message}`);
   }

@@ -6,10 +6,12 @@
  * recognized by its number and ignored. The mailbox belongs to the cell and survives restarts.
  */
 
+import type { NodeId } from '../brand.ts';
 import type { Timer } from '../clock.ts';
 import { CodedError, type ErrorData, errorCodes, errorToData } from '../coded-error.ts';
 import { assertNever, invariant } from '../invariant.ts';
 import { type ActorContextHost, contextFor, type Letter, type LifeResources } from './actor-context.ts';
+import { nobody } from './address.ts';
 import type { ActorDefinition, Behavior, Signal, SpawnOptions } from './behavior.ts';
 import { Mailbox } from './mailbox.ts';
 import { judge } from './supervision.ts';
@@ -26,6 +28,9 @@ export interface CellHost extends ActorContextHost<Cell> {
   /** The cell has ended, and its name is free. */
   ended(cell: Cell, reason: 'stopped' | 'failed', error: unknown): void;
 }
+
+/** The message of a letter that marks the end of a guest's link. It keeps its place among the guest's letters. */
+const departure = Symbol('departure');
 
 export class Cell {
   readonly name: string;
@@ -114,7 +119,8 @@ export class Cell {
     if (letter === undefined) return false;
     if (this.toldOverloaded.size > 0 && this.mailbox.depth * 2 <= this.mailbox.capacity)
       this.toldOverloaded.clear();
-    this.#handle(letter);
+    if (letter.message === departure) this.#guard(() => this.#behavior?.guestLeft?.(letter.fromNode));
+    else this.#handle(letter);
     return true;
   }
 
@@ -129,6 +135,24 @@ export class Cell {
       if (signal.type === 'terminated' && !this.#resources?.watched.delete(signal.address)) return;
       this.#behavior?.signal?.(signal);
     });
+  }
+
+  /** Adds a letter to the mailbox. Returns the letter that is lost because it is full, if any. */
+  offer(letter: Letter): Letter | undefined {
+    const displaced = this.mailbox.offer(letter);
+    if (displaced?.message !== departure) return displaced;
+    // It was the oldest letter, so it is still in order as a task, which cannot be dropped.
+    this.#enqueue(() => this.#behavior?.guestLeft?.(displaced.fromNode));
+    return undefined;
+  }
+
+  /** The link to `guest` has closed. */
+  guestLeft(guest: NodeId): void {
+    for (const sender of this.toldOverloaded)
+      if (sender.startsWith(`${guest}/`)) this.toldOverloaded.delete(sender);
+    if (this.state === 'running' && this.#behavior?.guestLeft === undefined) return;
+    this.mailbox.append({ fromNode: guest, fromName: nobody, ask: 0, message: departure });
+    this.#host.ready(this);
   }
 
   /** Runs `task` once the actor is idle, and treats an error as a failure of the actor. */
@@ -170,7 +194,7 @@ export class Cell {
     this.#backOff?.cancel();
     for (let letter = this.mailbox.take(); letter !== undefined; letter = this.mailbox.take()) {
       if (letter.ask !== 0) this.#host.refuse(letter, this.name, errorToData(stopped));
-      else this.#host.lost(letter, this.name, 'stopped');
+      else if (letter.message !== departure) this.#host.lost(letter, this.name, 'stopped');
     }
     this.parent?.children.delete(this);
     this.#settleStarted?.reject(error ?? stopped);

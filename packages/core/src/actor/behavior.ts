@@ -53,6 +53,11 @@ export interface Behavior<M, R> {
   receive(message: M, from: ActorRef): R | Promise<R>;
   /** Handles signals; without it they are ignored. */
   signal?(signal: Signal): void;
+  /**
+   * Called when the link to a guest (a client in another process) has closed, to release what the actor keeps for it. It
+   * runs after all messages from that link. If the guest reconnects under the same name, it runs before its new messages.
+   */
+  guestLeft?(guest: NodeId): void;
   /** Called once when the actor stops or before it restarts, to release its resources. */
   stopped?(): void | Promise<void>;
 }

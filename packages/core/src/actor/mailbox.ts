@@ -99,6 +99,11 @@ export class Mailbox<Letter, Task> {
     return oldest;
   }
 
+  /** Adds a letter regardless of the capacity. */
+  append(letter: Letter): void {
+    this.#letters.push(letter);
+  }
+
   take(): Letter | undefined {
     return this.#letters.shift();
   }

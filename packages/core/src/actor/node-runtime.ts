@@ -155,6 +155,7 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   #detach(peer: NodeId, reason: string, fate: 'node-down' | 'unreachable'): void {
+    const isGuest = this.#router.isGuest(peer);
     const incarnation = this.#router.detach(peer);
     if (incarnation === undefined) return;
     this.log.info(`link to ${peer} detached`, { reason, fate });
@@ -162,6 +163,7 @@ export class NodeRuntime implements Courier, CellHost {
     for (const { name, watcher } of this.#deathWatch.takeWatched(peer)) {
       this.#cells.get(watcher)?.signal({ type: 'terminated', address: addressOf(peer, name), ...end });
     }
+    if (isGuest) for (const cell of this.#cells.values()) cell.guestLeft(peer);
     this.#asks.failAll(peer, (address) => {
       const line = `ask of ${address}: its node is gone (${reason})`;
       return new CodedError('ERR_STOPPED', line, { node: peer, incarnation });
@@ -444,7 +446,7 @@ export class NodeRuntime implements Courier, CellHost {
       else this.#bury({ ...letter, to, reason: 'no-actor' });
       return;
     }
-    const displaced = cell.mailbox.offer(letter);
+    const displaced = cell.offer(letter);
     if (displaced !== undefined) this.#overflow(cell, displaced);
     this.ready(cell);
   }

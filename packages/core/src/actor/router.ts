@@ -83,6 +83,10 @@ export class Router {
     return this.#peers.get(peer)?.incarnation;
   }
 
+  isGuest(peer: NodeId): boolean {
+    return this.#peers.get(peer)?.link.isGuest === true;
+  }
+
   /** The signs of life of the link to `peer`, if it has any. */
   signsOfLife(peer: NodeId): SignsOfLife | undefined {
     return this.#peers.get(peer)?.link.signsOfLife;
