@@ -137,3 +137,22 @@ test('numbered groups outlast a missing previous, a failed trial and a migration
   expect(await mended.group(1).query('all', patient)).toEqual([['other', 10]]);
   expect(await mended.health(patient)).toEqual({ status: 'ok', problems: [] });
 });
+
+test('a caller of the previous version is served after the upgrade, and its cluster is healthy', async () => {
+  const stateMachine = new URL(`${upgraded.href}?serves`);
+  const options = { nodes: 1, storage: 'memory', version: 1 } as const;
+  const cluster = await startLedger({ ...options, stateMachine });
+  const named = await cluster.openGroup('named', { stateMachine, version: 1, ...patient });
+  await eventually('the upgrade of the named group', () => named.status().epoch === 2);
+  for (const group of [cluster.group(0), named]) {
+    await group.propose('one', patient);
+    expect(await group.query('all', patient)).toEqual([['one', 10]]);
+  }
+  expect(await cluster.health(patient)).toEqual({ status: 'ok', problems: [] });
+
+  const unserved = failure('ERR_OPTION_INVALID', /option version: 1 .*allowed: 2, .*servesPrevious/);
+  await expect(
+    cluster.openGroup('other', { stateMachine: upgraded, version: 1, ...patient }),
+  ).rejects.toMatchObject(unserved);
+  await expect(startLedger({ ...options, stateMachine: upgraded })).rejects.toMatchObject(unserved);
+});
