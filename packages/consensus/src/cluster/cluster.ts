@@ -53,8 +53,8 @@ import { type CheckedOptions, type ClusterOptions, checkOptions } from './option
 import { connectToNodes, type Starting, startNodes } from './start.ts';
 
 /**
- * A handle to a cluster that replicates a state machine of type `D`. Create one with {@link Cluster.start} or {@link
- * Cluster.connect}, share it within the process, and call {@link Cluster.stop} at shutdown.
+ * A handle to a cluster that replicates a state machine of type `D`. Create one with {@link Cluster.start} or
+ * {@link Cluster.connect}, share it within the process, and call {@link Cluster.stop} at shutdown.
  *
  * @example
  * ```ts

@@ -45,7 +45,7 @@ interface NodeState {
   /** Set while its thread is being started or removed; nothing else changes the thread meanwhile. */
   changingThread: Promise<unknown> | undefined;
   removing: Promise<void> | undefined;
-  /** The start under way, which ends when the replicas are open. Later callers wait for the same one. */
+  /** The start in progress, which ends when the replicas are open. Later callers wait for the same one. */
   starting: Promise<void> | undefined;
   /** One promise for each operation that holds the node; it resolves when the operation lets go. */
   readonly holds: Set<Promise<void>>;
@@ -123,7 +123,7 @@ export class NodeLifecycle implements Nodes {
   }
 
   /**
-   * Restarts the node on its data; resolves when its replicas are open. Joins a start that is under way, and waits for
+   * Restarts the node on its data; resolves when its replicas are open. Joins a start that is in progress, and waits for
    * an operation that holds the node.
    * @throws CodedError `ERR_LOG_CORRUPT` when its data was in memory; `ERR_STOPPED` when the operation has removed the
    * node
@@ -248,7 +248,7 @@ export class NodeLifecycle implements Nodes {
   /**
    * Continues an earlier {@link startBlank} on the new disk. The node may have a vote there by now, so the disk is kept
    * as long as it can be opened.
-   * @param hasFailed whether a replica of the open node has stopped for good
+   * @param hasFailed whether a replica of the open node has stopped permanently
    * @returns whether there was a new disk to continue on
    */
   async resumeBlank(node: NodeId, operation: AdminOperation, hasFailed: () => boolean): Promise<boolean> {
@@ -276,7 +276,7 @@ export class NodeLifecycle implements Nodes {
   // --- the parts of these steps -------------------------------------------------------------------
 
   /**
-   * Ends the node's thread. If the operation is given up meanwhile, the node is restarted once the thread has ended.
+   * Ends the node's thread. If the operation is abandoned meanwhile, the node is restarted once the thread has ended.
    */
   async #end(node: NodeId, operation: AdminOperation): Promise<void> {
     const { system } = this.#parts;
@@ -373,7 +373,7 @@ export class NodeLifecycle implements Nodes {
       if (state.opening === opening) state.isOpen = true;
     } catch (error) {
       const { code, message } = errorToData(error);
-      // The end of the cluster is no failure of the node, and an earlier opening says nothing of the present one.
+      // The end of the cluster is no failure of the node, and an earlier opening says nothing of the current one.
       if (!this.#isClosed && state.opening === opening) state.failure = { code: code as ErrorCode, message };
       throw error;
     }
@@ -437,7 +437,7 @@ export class NodeLifecycle implements Nodes {
   }
 }
 
-/** `replace` mends only members, so the error says what mends a node that has left. */
+/** `replace` repairs only members, so the error says how to repair a node that has left. */
 function damagedJoinerError(node: NodeId, cause: CodedError): CodedError {
   const line = `${cause.message}; ${node} is no member and its old data is not needed: move its folder away, then add it again`;
   return new CodedError('ERR_LOG_CORRUPT', line, { ...cause.details, node }, { cause });
