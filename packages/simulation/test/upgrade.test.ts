@@ -4,7 +4,7 @@ import { algorithms, consistencies, defineStateMachine } from '@quorate/consensu
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { first, releaseOf, second, third } from './journal-versions.ts';
-import { patient } from './placed-workloads.ts';
+import { patient, playInside } from './placed-workloads.ts';
 import {
   clientWith,
   failureOf,
@@ -49,7 +49,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     }));
 
   test('a client reads the version in force, also while an upgrade is pending', () =>
-    play({ ...options, stateMachine: undefined }, async (cluster, run) => {
+    playInside(options, async (cluster, run) => {
       const inForce = () => run.app.client(0).versionInForce(patient);
       expect(await inForce()).toBeUndefined();
       await redeploy(cluster, first);
