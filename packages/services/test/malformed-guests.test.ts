@@ -22,8 +22,9 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { ReplicaMessage } from '../../consensus/src/format/message.ts';
 import { decodeClientMessage, encodeReplicaMessage } from '../../consensus/src/format/message-codec.ts';
 import { encodeCreateGroup } from '../../consensus/src/format/payload.ts';
+import { groupsMax } from '../../consensus/src/format/tuning.ts';
 import { FrameReader } from '../../core/src/socket/frame-reader.ts';
-import { encodeHello } from '../../core/src/socket/hello.ts';
+import { encodeHello, type Hello } from '../../core/src/socket/hello.ts';
 import { kinds } from '../../core/src/wire/envelope.ts';
 import { encodeControlFrame, frameBytesMax, frameTypeOf, frameTypes } from '../../core/src/wire/frame.ts';
 import { MemoryStream } from '../../core/test/socket/memory-stream.ts';
@@ -88,8 +89,13 @@ class Guests {
       return true;
     };
     near.start({ onBytes: (bytes) => reader.read(bytes, take), onSent() {}, onClosed() {} });
-    const name = `app~${++this.#count}` as NodeId;
-    const hello = encodeHello({ role: 'guest', name, peer: runtime.node, clusterId: 'one' });
+    const name = `app~${++this.#count}`;
+    const hello = encodeHello({
+      role: 'guest',
+      name,
+      peer: runtime.node as string,
+      clusterId: 'one',
+    } as Hello);
     for (const bytes of bytesAfter(hello)) near.write(bytes);
     this.#open.push(near);
   }
@@ -109,7 +115,10 @@ class Guests {
   }
 }
 
-function withGuests(algorithm: string, run: (cluster: WorkloadCluster, guests: Guests) => Promise<void>) {
+async function withGuests(
+  algorithm: string,
+  run: (cluster: WorkloadCluster, guests: Guests) => Promise<void>,
+) {
   const start = vi.spyOn(WorkloadRun.prototype, 'start');
   const options = {
     algorithm,
@@ -119,7 +128,7 @@ function withGuests(algorithm: string, run: (cluster: WorkloadCluster, guests: G
     stateMachines: { ...serviceStateMachines, counter },
     actors: { [workersName]: workers, [blockActorName]: blockActor, [availableActorName]: availableActor },
   } as const;
-  return simulateCluster(options, (cluster) =>
+  await simulateCluster(options, (cluster) =>
     run(cluster, new Guests(cluster, start.mock.contexts[0] as WorkloadRun)),
   );
 }
@@ -248,7 +257,9 @@ test.each(['raft', 'multi-paxos'])(
 
 test('a guest cannot make an epoch or a group that could never have a quorum', () =>
   withGuests('raft', async (cluster, guests) => {
-    const { number } = await cluster.openGroup('placed', { stateMachine: 'counter', members: ['a'] });
+    await cluster.openGroup('placed', { stateMachine: 'counter', members: ['a'] });
+    // The first named group follows the numbered ones.
+    const number = groupsMax;
     const rejections = (group: number, message: ReplicaMessage) =>
       guests.rejections(`replica-${group}`, encodeReplicaMessage(message));
     const reconfigure = (group: number, members: string[], acceptQuorum?: number) => {

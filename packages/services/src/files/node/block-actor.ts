@@ -10,25 +10,24 @@ import { anyBlockMessage } from './block-schema.ts';
  * The actor that stores the blocks of {@link Files} on each node. You need it only for a simulated cluster:
  * pass `actors: { [blockActorName]: blockActor }`.
  */
-export const blockActor = defineServiceActor<BlockMessage, unknown>(
-  (context) => {
-    const keeper = new BlockKeeper(context);
-    return {
-      async receive(message, from) {
-        const answer = await handle(keeper, message);
-        // On the same node bytes go by reference, and stay the sender's.
-        if (nodeOf(from) === context.node) return answer;
-        // A guest cannot be trusted to send a large block in a frame of its own, and freeing it would empty the others.
-        if (message.type === 'put' && !isFromGuest(from)) freeIfLarge(message.bytes);
-        // By then the answer is packed.
-        if (answer instanceof Uint8Array) context.clock.defer(() => freeIfLarge(answer));
-        return answer;
-      },
-      stopped: () => keeper.stop(),
-    };
-  },
-  { accepts: anyBlockMessage },
-);
+export const blockActor = defineServiceActor<BlockMessage, unknown>((context) => {
+  const keeper = new BlockKeeper(context);
+  return {
+    async receive(given, from) {
+      // Checked here and not by `accepts`, so that an actor that wraps this factory keeps the check.
+      const message = anyBlockMessage(given, 'message');
+      const answer = await handle(keeper, message);
+      // On the same node bytes go by reference, and stay the sender's.
+      if (nodeOf(from) === context.node) return answer;
+      // A guest cannot be trusted to send a large block in a frame of its own, and freeing it would empty the others.
+      if (message.type === 'put' && !isFromGuest(from)) freeIfLarge(message.bytes);
+      // By then the answer is packed.
+      if (answer instanceof Uint8Array) context.clock.defer(() => freeIfLarge(answer));
+      return answer;
+    },
+    stopped: () => keeper.stop(),
+  };
+});
 
 export default blockActor;
 
