@@ -19,12 +19,8 @@ export const helloBytesMax = 4_096;
 /** How long the handshake may take. */
 export const helloTimeoutMs = 5_000;
 
+/** The name of every guest begins with this, so that no dialler can pose as a member or as the app's thread. */
 const guestPrefix = 'app~';
-
-/** Whether `node` names a guest: a client in another process. No member can be reached under such a name. */
-export function isGuest(node: string): boolean {
-  return node.startsWith(guestPrefix);
-}
 
 /** What one end says about itself, and what it expects of the other. */
 export interface Hello {
@@ -105,7 +101,7 @@ export function checkDestination(dialler: Hello, acceptor: Pick<Hello, 'name' | 
 
 /** @throws CodedError `ERR_NOT_ALLOWED` unless the dialler has the role and the name of a guest */
 export function checkGuest({ role, name }: Hello): void {
-  if (role === 'guest' && isGuest(name)) return;
+  if (role === 'guest' && name.startsWith(guestPrefix)) return;
   const line = `${name} may not connect as ${role}; allowed: a guest whose name begins with ${guestPrefix}`;
   throw new CodedError('ERR_NOT_ALLOWED', printable(line));
 }
