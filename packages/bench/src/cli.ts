@@ -17,7 +17,7 @@ import { groupsCommand } from './commands/groups.ts';
 import { limitCommand } from './commands/limit.ts';
 import { peersCommand } from './commands/peers.ts';
 import { runCommand } from './commands/run.ts';
-import { sharedCommand } from './commands/shared.ts';
+import { sharedCommand } from './commands/sharing.ts';
 import { simCommand } from './commands/sim.ts';
 import { swapCommand } from './commands/swap.ts';
 import { packageVersion } from './machine.ts';

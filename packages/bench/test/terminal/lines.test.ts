@@ -9,7 +9,7 @@ import { groupsCommand } from '../../src/commands/groups.ts';
 import { limitCommand } from '../../src/commands/limit.ts';
 import { peersCommand } from '../../src/commands/peers.ts';
 import { runCommand } from '../../src/commands/run.ts';
-import { sharedCommand } from '../../src/commands/shared.ts';
+import { sharedCommand } from '../../src/commands/sharing.ts';
 import { simCommand } from '../../src/commands/sim.ts';
 import { swapCommand } from '../../src/commands/swap.ts';
 import { startProgress } from '../../src/progress.ts';

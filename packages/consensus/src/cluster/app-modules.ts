@@ -2,8 +2,10 @@
  * Which module a key stands for in this process. The log holds only keys, because paths differ between machines and
  * between releases.
  */
-import { checkName, optionInvalid } from '@quorate/core';
+import { checkName, loadModule, optionInvalid } from '@quorate/core';
 import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
+import { servedVersionsOf } from '../state/machine-versions.ts';
+import { asStateMachineDefinition } from '../state-machine.ts';
 import type { Host } from './host.ts';
 import { checkModule } from './options.ts';
 
@@ -83,6 +85,12 @@ export class AppModules implements GroupMachines {
     this.#supplied.set(key, href);
     this.#host().supply(key, href);
   }
+}
+
+/** Imports a state machine in the app's thread to learn the versions that it serves. @throws CodedError ERR_MODULE_INVALID */
+export async function importVersions(module: string, withinMs: number): Promise<readonly number[]> {
+  const loaded = await loadModule(module, { withinMs });
+  return servedVersionsOf(asStateMachineDefinition(loaded['default'], module));
 }
 
 function requireSameModule(

@@ -2,6 +2,7 @@
 import type { CodedError } from '@quorate/core';
 import { requireServed } from '../groups/caller-version.ts';
 import type { App } from './app.ts';
+import { importVersions } from './app-modules.ts';
 import type { checkConnectOptions } from './connect-options.ts';
 import type { Host } from './host.ts';
 import { lockStorage } from './local/cluster-lock.ts';
@@ -26,6 +27,9 @@ const versionMsMax = 2_000;
 export async function startNodes(starting: Starting, options: CheckedOptions): Promise<number | undefined> {
   const { app, setHost, isDownHeard, stop } = starting;
   const { storage, stateMachine, version } = options;
+  // This comes first, because nodes that open may upgrade the data, which cannot be undone.
+  if (version !== undefined && stateMachine !== undefined)
+    requireServed(version, await importVersions(stateMachine.href, options.startTimeoutMs));
   if (storage !== 'memory' && storage.shared === true) {
     const host = sharedHostOf({
       app,
@@ -41,9 +45,7 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
     setHost(host);
     await host.open();
   }
-  const served = app.modules.loaded(stateMachine?.href);
-  if (version !== undefined && served.length > 0) requireServed(version, served);
-  return version ?? served.at(-1);
+  return version ?? app.modules.loaded(stateMachine?.href).at(-1);
 }
 
 /** See `Cluster.connect`. @returns the version under which the app calls */

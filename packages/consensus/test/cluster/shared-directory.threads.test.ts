@@ -3,7 +3,7 @@
  * Several `Cluster` objects on one shared directory. They are in one process here, which the lock and the sockets do not
  * notice. `packages/services/test/processes/` kills and pauses real processes.
  */
-import { existsSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChangeProgress, Cluster, type ClusterOptions, type ServiceMemory } from '@quorate/consensus';
 import { expect, onTestFinished, test } from 'vitest';
@@ -253,5 +253,7 @@ test('the errors say what to do when the directory is not shared, or no cluster 
   await expect(share(directory, { startTimeoutMs: 1_000 })).rejects.toMatchObject(inUse);
   const invalid = { code: 'ERR_OPTION_INVALID' };
   await expect(share(directory, { nodes: ['app~1'] })).rejects.toMatchObject(invalid);
-  await expect(share(temporaryDirectory(), { version: 2 })).rejects.toMatchObject(invalid);
+  const untouched = temporaryDirectory();
+  await expect(share(untouched, { version: 2 })).rejects.toMatchObject(invalid);
+  expect(readdirSync(untouched)).toEqual([]);
 });

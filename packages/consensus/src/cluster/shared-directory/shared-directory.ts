@@ -1,10 +1,9 @@
 /** Connects the succession of owners to the real directory, with its lock and its sockets. */
 import { randomBytes } from 'node:crypto';
-import { type CodedError, loadModule, type NodeId } from '@quorate/core';
+import type { CodedError, NodeId } from '@quorate/core';
 import { guestPrefix } from '../../format/names.ts';
-import { servedVersionsOf } from '../../state/machine-versions.ts';
-import { asStateMachineDefinition } from '../../state-machine.ts';
 import type { App } from '../app.ts';
+import { importVersions } from '../app-modules.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
 import type { CheckedOptions } from '../options.ts';
 import { SharedHost } from './shared-host.ts';
@@ -34,10 +33,7 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     claim:
       nodes &&
       ((isTakeover) => claimDirectory({ ...nodes, app, options: optionsFor(nodes.options, isTakeover) })),
-    async loadVersions(module) {
-      const loaded = await loadModule(module, { withinMs });
-      return servedVersionsOf(asStateMachineDefinition(loaded['default'], module));
-    },
+    loadVersions: (module) => importVersions(module, withinMs),
   });
 }
 
