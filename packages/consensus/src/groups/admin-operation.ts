@@ -54,18 +54,18 @@ const codesBefore = {
 export const blankMember = 'the member has a blank disk, and no vote until it is replaced again';
 
 const whatIsTrue = {
-  waiting: 'nothing was begun',
-  preparing: 'nothing was asked of the leader, and the epoch is what it was',
-  wiped: `nothing was asked of the leader, but ${blankMember}`,
-  asked: 'the leader was asked, and the change may yet take effect',
-  decided: 'the change is committed and takes effect, but the cluster was not seen to follow',
+  waiting: 'the change was not started',
+  preparing: 'the change was not sent to the leader, and the epoch is unchanged',
+  wiped: `the change was not sent to the leader, but ${blankMember}`,
+  asked: 'the leader was asked, and the change may still take effect',
+  decided: 'the change is committed and takes effect, but the nodes have not confirmed it yet',
 } as const satisfies Record<Progress, string>;
 
 /** What the caller is told when its operation was abandoned. */
 export function givenUpError(by: GivenUpBy, progress: Progress, cause?: unknown): CodedError {
   const code = isBefore(progress) ? codesBefore[by][progress] : 'ERR_OUTCOME_UNKNOWN';
   const said = by === 'stop' && cause !== undefined ? messageOf(cause) : whyGivenUp[by];
-  const why = code === 'ERR_OVERLOADED' ? `${said} while another change was under way` : said;
+  const why = code === 'ERR_OVERLOADED' ? `${said} while another change was in progress` : said;
   return new CodedError(code, `${why}: ${whatIsTrue[progress]}`, {}, { cause });
 }
 

@@ -169,7 +169,11 @@ export class NodeLifecycle implements Nodes {
       });
     };
     const late = (): CodedError =>
-      new CodedError('ERR_NO_QUORUM', `${joiners.join(', ')} did not all open their disks in time`, {});
+      new CodedError(
+        'ERR_NO_QUORUM',
+        `the new nodes (${joiners.join(', ')}) were not all ready before the deadline: check for a slow or hung disk, or allow more time`,
+        {},
+      );
     try {
       const outcomes = await operation.wait(
         () => this.#holding(joiners, () => eachOf(joiners, joiners.length, add)),
