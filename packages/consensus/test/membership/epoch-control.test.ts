@@ -466,7 +466,7 @@ describe('replace', () => {
   });
 
   test.each([
-    ['barrier 0', 'the epoch is what it was'],
+    ['barrier 0', 'the epoch is unchanged'],
     ['restart b', 'blank disk'],
     ['open b', 'blank disk'],
   ])('that is aborted at "%s" says what has become of the member', async (step, line) => {
