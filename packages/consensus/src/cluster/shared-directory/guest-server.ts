@@ -69,17 +69,20 @@ export class GuestServer {
       this.#resolveServed = resolve;
     });
     this.#operations = new AdminOperations(app.clock);
-    this.#calls = new RemoteCalls({ node: ownerName, clock: app.clock, random }, this.#handlers());
+    // This runs twice for each link, because calls may still be in the mailbox when it closes. Such an offer would
+    // register the guest again, and the guest's next link would then get no roster.
+    const left = (guest: NodeId): void => {
+      this.#guests.delete(guest);
+      this.#borrowed.left(guest);
+      this.#calls.unlinked(guest);
+      this.changed();
+    };
+    this.#calls = new RemoteCalls({ node: ownerName, clock: app.clock, random }, this.#handlers(), left);
     this.#borrowed = new BorrowedServices(app, this.#calls, inherited);
     this.#acceptor = new LinkAcceptor({
       runtime: this.#calls.runtime,
       clusterId,
-      onUnlinked: (guest) => {
-        this.#guests.delete(guest);
-        this.#borrowed.left(guest);
-        this.#calls.unlinked(guest);
-        this.changed();
-      },
+      onUnlinked: left,
     });
   }
 

@@ -55,9 +55,11 @@ export class RemoteCalls {
   readonly #callbacks = new Map<string, OutgoingCall['onCallback']>();
   #nextId = 1;
 
+  /** @param guestLeft is called when the link of a guest has closed and all its calls have been passed to the handlers */
   constructor(
     self: { readonly node: NodeId; readonly clock: Clock; readonly random: Random },
     handlers: Handlers,
+    guestLeft: (guest: NodeId) => void = () => undefined,
   ) {
     this.runtime = new NodeRuntime(self);
     this.#handlers = handlers;
@@ -68,7 +70,7 @@ export class RemoteCalls {
       );
     this.runtime.spawn(
       actorName,
-      defineActor(() => ({ receive })),
+      defineActor(() => ({ receive, guestLeft })),
       { mailbox: { capacity: 100_000 } },
     );
   }
