@@ -123,6 +123,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       cluster: [],
       seeds: ['history', 'cluster'],
       workload: ['cluster'],
+      processes: ['cluster'],
       scenario: ['history', 'cluster'],
     },
   },

@@ -20,16 +20,18 @@ const packages = resolve(import.meta.dirname, '../..');
 const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'an app starts a cluster of threads, and puts faults on it': [
     'consensus/cluster/local/ask-node.js',
-    'consensus/cluster/monitoring/cluster-events.js',
     'consensus/cluster/monitoring/cluster-health.js',
     'consensus/cluster/local/cluster-lock.js',
     'consensus/cluster/monitoring/cluster-log.js',
     'consensus/cluster/monitoring/cluster-monitor.js',
     'consensus/cluster/cluster.js',
+    'consensus/cluster/connect-options.js',
+    'consensus/cluster/options.js',
+    'consensus/cluster/start.js',
+    'consensus/cluster/local/service-spawner.js',
+    'consensus/cluster/monitoring/readiness.js',
     'consensus/node/disk-trace.js',
     'consensus/cluster/local/faults.js',
-    'consensus/cluster/app.js',
-    'consensus/cluster/app-modules.js',
     'consensus/cluster/local/first-opening.js',
     'consensus/cluster/local/local-nodes.js',
     'consensus/cluster/local/node-modules.js',
@@ -42,9 +44,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/local/saving-control.js',
     'consensus/cluster/local/start-doubts.js',
     'consensus/cluster/local/start-timeout.js',
-    'consensus/client/traffic.js',
     'core/disposal.js',
-    'core/socket/unix-socket.js',
     'core/thread/accept-guests.js',
     'core/thread/import-in-turn.js',
     'core/link/message-port.js',
@@ -79,6 +79,14 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/disk/shared-write.js',
     'storage/disk/system-calls.js',
     'storage/disk/tracing-file-system.js',
+  ],
+  'the real lock and sockets of a shared directory: simulated ones take their place': [
+    'consensus/cluster/shared-directory/shared-directory.js',
+    'consensus/cluster/shared-directory/socket-folder.js',
+    'core/socket/unix-socket.js',
+  ],
+  'for a log that replays to other results: no state machine of this test changes': [
+    'consensus/format/mismatch.js',
   ],
   'for state machines to keep their state in: those of this test do not': [
     'consensus/replica/snapshots/snapshot-ahead.js',
@@ -124,6 +132,7 @@ interface ScriptCoverage {
 
 const seedsOf = (algorithm: string): string => `
   import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
+  import { simulateProcesses } from ${JSON.stringify(join(packages, 'simulation/dist/processes/simulate-processes.js'))};
   import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
   import { MemoryFileSystem } from ${JSON.stringify(join(packages, 'storage/dist/index.js'))};
   import ledger from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger.mjs'))};
@@ -133,6 +142,7 @@ const seedsOf = (algorithm: string): string => `
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
     if (violation !== undefined) throw new Error(violation);
   }
+  await simulateProcesses({ algorithm: '${algorithm}', seed: 190 });
   await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, stateMachines: { alarms }, actors: { visits } }, async (cluster) => {
     const group = await cluster.openGroup('alarms', { stateMachine: 'alarms', members: ['a'] });
     await group.reconfigure({ members: ['b'] });

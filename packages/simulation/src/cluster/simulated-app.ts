@@ -88,10 +88,15 @@ export class SimulatedApp {
     return Promise.race([work, this.#process.ended]);
   }
 
-  /** Ends the process as SIGKILL would, and starts another on the same directory. */
-  async startAnew(): Promise<void> {
+  /** Ends the process as SIGKILL would. */
+  end(): void {
     this.#process.end();
     this.#files.detach();
+  }
+
+  /** Ends the process if it still runs, and starts another on the same directory. */
+  async startAnew(): Promise<void> {
+    this.end();
     this.#process = await startProcess(this.#options, this.#files);
   }
 }

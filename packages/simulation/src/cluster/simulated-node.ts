@@ -155,6 +155,11 @@ export class SimulatedNode {
     return this.#opened.values();
   }
 
+  /** The thread of this life. */
+  get clock(): NodeClock {
+    return this.#clock;
+  }
+
   get isPaused(): boolean {
     return this.#clock.isPaused;
   }
