@@ -114,6 +114,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       files: [...services, 'lock'],
       compute: [...services, 'files'],
     },
+    // A backup has to check the blocks of files in every process that can load the state machine.
+    exceptions: ['machine.ts -> files/needed-blocks.ts'],
   },
   simulation: {
     basics: ['algorithms.ts'],

@@ -28,6 +28,7 @@ export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';
 export type { FileInfo } from './files/file-info.ts';
 export { Files } from './files/files.ts';
+export { filesGroupName } from './files/needed-blocks.ts';
 export { blockActor } from './files/node/block-actor.ts';
 export type {
   CheckOptions,
@@ -39,7 +40,6 @@ export type {
   RmOptions,
   WriteFileOptions,
 } from './files/options.ts';
-export { filesGroupName } from './files/repair/upkeep.ts';
 export {
   type DeleteOptions,
   Kv,

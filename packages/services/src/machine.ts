@@ -1,8 +1,12 @@
 /** The state machine of the services, as the module that each node loads. */
-import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
+import { defineStateMachine, registerNeededFiles, type StateMachineDefinition } from '@quorate/consensus';
+import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
 import type { Command, HistoryLimits, Query } from './message.ts';
 import { defaultHistoryLimits } from './state/history.ts';
 import { ServicesState } from './state/services-state.ts';
+
+// A guest of a shared directory that makes a backup loads this module, even if it has never imported the services.
+registerNeededFiles(filesGroupName, neededBlocks);
 
 export type ServicesMachine = StateMachineDefinition<Command, Query, unknown>;
 

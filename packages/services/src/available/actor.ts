@@ -63,7 +63,7 @@ export class AvailableNode {
       case 'status':
         return this.#status();
       case 'begin':
-        return this.#antiEntropy.markFilled();
+        return this.#begin(request[1]);
       case 'seal':
         if (!this.#seals.has(request[1])) this.#seals.set(request[1], true);
         return this.#status();
@@ -77,6 +77,11 @@ export class AvailableNode {
 
   stopped(): void {
     this.#antiEntropy.stop();
+  }
+
+  /** A process that opens the store after another one must not declare a node filled that has restarted in between. */
+  #begin(opener: string): void {
+    if ((this.#context.argument ?? opener) === opener) this.#antiEntropy.markFilled();
   }
 
   /**

@@ -51,16 +51,21 @@ const actorModule = new URL('./actor.js', import.meta.url);
 
 /** The clusters in which this process has opened the store, by their signal `stopped`. */
 const begun = new WeakSet<AbortSignal>();
+/** What identifies each `Cluster` object as an opener. The actors keep the one of the first `spawn`. */
+const openers = new WeakMap<AbortSignal, string>();
 
 async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<ServiceActors<Request>> {
+  const opener = openers.get(cluster.stopped) ?? nextPutId(cluster.clock);
+  openers.set(cluster.stopped, opener);
   const step = async (phase: HandOver): Promise<void> => handOver(cluster, await spawning, phase);
   const spawning: Promise<ServiceActors<Request>> = cluster.spawn<Request>(availableActorName, actorModule, {
     ...options,
+    argument: opener,
     memory: memoryOf(cluster),
     handOver: Object.assign(step, { hasOwnTimeouts: true }),
   });
   const actors = await spawning;
-  if (!begun.has(cluster.stopped)) for (const node of actors.nodes) actors.at(node).tell(['begin']);
+  if (!begun.has(cluster.stopped)) for (const node of actors.nodes) actors.at(node).tell(['begin', opener]);
   begun.add(cluster.stopped);
   return actors;
 }

@@ -80,8 +80,11 @@ const requests = {
   /** A write that a peer has taken. */
   copy: request('copy', key, keyState),
   status: request('status'),
-  /** The store has just begun, so there is nothing that this node could have missed. */
-  begin: request('begin'),
+  /**
+   * The sender has opened the store for the first time, and names the argument of its `spawn`. If the actors run with
+   * that argument, the store has just begun, and there is nothing that this node could have missed.
+   */
+  begin: request('begin', name),
   /** The node takes no writes until the seal with this id is removed. Both are answered as `status`. */
   seal: request('seal', name),
   unseal: request('unseal', name),

@@ -8,7 +8,7 @@ import { BlockClient } from '../files/block-client.ts';
 import { blockActorName } from '../files/block-message.ts';
 import { type ByteRange, Download, type DownloadParts } from '../files/download.ts';
 import { FileTree } from '../files/file-tree.ts';
-import { filesGroupName } from '../files/repair/upkeep.ts';
+import { filesGroupName } from '../files/needed-blocks.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 

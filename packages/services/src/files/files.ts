@@ -1,6 +1,6 @@
 /** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
-import { type ActorSource, type CallOptions, registerNeededFiles, registerService } from '@quorate/consensus';
+import { type ActorSource, type CallOptions, registerService } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { Turns, whenAborted } from '@quorate/core/internal';
@@ -17,7 +17,7 @@ import type { FileInfo } from './file-info.ts';
 import { FileTree, notFound } from './file-tree.ts';
 import type { IdleLimits } from './idle-timer.ts';
 import { checkBlockCount } from './manifest.ts';
-import { neededBlocks } from './needed-blocks.ts';
+import { filesGroupName } from './needed-blocks.ts';
 import {
   type CheckOptions,
   checkRange,
@@ -34,15 +34,14 @@ import {
   type WriteFileOptions,
 } from './options.ts';
 import type { Repairer } from './repair/repairer.ts';
-import { type FileStore, filesGroupName, openFileStore, startUpkeep } from './repair/upkeep.ts';
+import { type FileStore, openFileStore, startUpkeep } from './repair/upkeep.ts';
 import { noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Upload, type UploadParts } from './upload.ts';
 import { UploadLeases } from './upload-leases.ts';
 import { WriteFence } from './write-fence.ts';
 
-// At the import, so that backups and repairs also work in a process that has not opened the store.
-registerNeededFiles(filesGroupName, neededBlocks);
+// At the import, so that repairs also work in a process that has not opened the store.
 registerService(filesGroupName, startUpkeep);
 
 const readFileBytesMax = 2 ** 31 - 1;

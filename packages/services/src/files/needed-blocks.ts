@@ -8,6 +8,12 @@ import { blockActorName } from './block-message.ts';
 import { blocksOf, decodeManifest, keyPrefix } from './manifest.ts';
 import { folderOf } from './node/block-disk.ts';
 
+/**
+ * The name of the group that stores the manifests of {@link Files}. It runs the services' state machine on
+ * all members.
+ */
+export const filesGroupName = 'quorate-files';
+
 /** @param saved a snapshot of the group that has the manifests */
 export async function* neededBlocks(saved: AsyncIterable<Uint8Array>): AsyncGenerator<NeededFile> {
   const state = new ServicesState(defaultHistoryLimits);

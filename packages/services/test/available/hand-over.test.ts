@@ -80,6 +80,19 @@ test('a node that is cut off from the members hands over its writes and deletes'
     expect(await valuesAt(available, 'deleted', ['b', 'c'])).toEqual([[], []]);
   }));
 
+test('a process that opens the store later does not declare a restarted node filled', () =>
+  simulated(async ({ cluster }) => {
+    loseAntiEntropy();
+    const actors = await cluster.spawn(availableActorName, new URL('simulated:available'));
+    await cluster.faults.kill('a');
+    await cluster.faults.restart('a');
+    await cluster.sleep(1_000);
+    await actors.at('a').ask(['begin', 'another process'], patient);
+    const isFilled = async (node: string) =>
+      ((await actors.at(node).ask(['status'], patient)) as unknown[])[1];
+    expect([await isFilled('a'), await isFilled('b')]).toEqual([false, true]);
+  }));
+
 test('a joining node takes no write, since its change may fail', () =>
   simulated(async ({ cluster, available }) => {
     const actors = await cluster.spawn(availableActorName, new URL('simulated:available'));

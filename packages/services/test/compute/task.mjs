@@ -17,6 +17,10 @@ const behaviors = {
     await sleep(durationMs);
     return threadId;
   },
+  linger(durationMs, { progress }) {
+    progress('begun');
+    return sleep(durationMs, 'done');
+  },
   block(durationMs, { progress }) {
     progress(threadId);
     compute(durationMs);

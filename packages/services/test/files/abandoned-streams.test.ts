@@ -9,7 +9,7 @@ import { runInNewContext } from 'node:vm';
 import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { ServiceGroup } from '../../src/client/service-group.ts';
-import { filesGroupName } from '../../src/files/repair/upkeep.ts';
+import { filesGroupName } from '../../src/files/needed-blocks.ts';
 import { Files } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
 import { codeOf } from '../calm-cluster.ts';

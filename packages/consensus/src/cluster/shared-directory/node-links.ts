@@ -21,6 +21,7 @@ export class NodeLinks implements NodeView {
   readonly #linked = new Set<NodeId>();
   /** The nodes for which `node-unreachable` was the last event. */
   readonly #lost = new Set<NodeId>();
+  readonly #losses = new Map<string, number>();
   #nodes: readonly NodeId[] = [];
   /** Empty while there is no owner, because its last roster says nothing about the next one's threads. */
   #entries = new Map<NodeId, RosterNode>();
@@ -36,6 +37,16 @@ export class NodeLinks implements NodeView {
   /** Whether every node that listens has been reached. */
   get isComplete(): boolean {
     return this.#linked.size === this.#diallers.size;
+  }
+
+  /** The nodes that listen and have not been reached. */
+  get dialling(): readonly NodeId[] {
+    return [...this.#diallers.keys()].filter((node) => !this.#linked.has(node));
+  }
+
+  /** How often the links to these nodes have broken. */
+  lossesOf(nodes: readonly string[]): number {
+    return nodes.reduce((sum, node) => sum + (this.#losses.get(node) ?? 0), 0);
   }
 
   isUp(node: NodeId): boolean {
@@ -113,6 +124,7 @@ export class NodeLinks implements NodeView {
       onUnlinked: (reason) => {
         this.#linked.delete(node);
         this.#lost.add(node);
+        this.#losses.set(node, this.lossesOf([node]) + 1);
         app.clients.nodeDown(node);
         app.emit('node-unreachable', { node, reason });
       },

@@ -6,12 +6,14 @@ import { type ChangeOptions, type ChangeProgress, checkChangeOptions } from '../
 import type { App } from '../app.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
 import type { Change, HostCalls, Service } from '../host.ts';
+import type { NodeLinks } from './node-links.ts';
 import { type OutgoingCall, RemoteCalls } from './remote-calls.ts';
 import { lendingHandlers, receiveMemory } from './remote-services.ts';
 import { type Offer, ownerName, ownerSocket, type Roster } from './roster.ts';
 
 export interface OwnerLinkParts {
   readonly app: App;
+  readonly links: NodeLinks;
   readonly self: NodeId;
   readonly random: Random;
   readonly connect: (socket: string) => Promise<ByteStream>;
@@ -41,7 +43,7 @@ export class OwnerLink implements HostCalls {
     this.#calls = new RemoteCalls(
       { node: self, clock: app.clock, random },
       {
-        ...lendingHandlers(app),
+        ...lendingHandlers(app, parts.links),
         roster: (json) => {
           // It may have waited in the mailbox while its link was lost.
           if (this.isLinked) onRoster(JSON.parse(json as string));

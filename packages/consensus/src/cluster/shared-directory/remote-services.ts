@@ -9,6 +9,7 @@ import type { MemorySaving, ServiceMemory } from '../../groups/service-actor.ts'
 import type { HandOver, HandOverStep } from '../../groups/service-hand-over.ts';
 import type { App } from '../app.ts';
 import { controlledGroups } from '../controller.ts';
+import type { NodeLinks } from './node-links.ts';
 import type { Handlers, IncomingCall, OutgoingCall, RemoteCalls } from './remote-calls.ts';
 import type { NeededStep } from './roster.ts';
 
@@ -16,10 +17,12 @@ type Phase = Omit<HandOver, 'signal' | 'onProgress'>;
 
 /** How long a step waits for a guest that has it. After a takeover the guests need a moment to come back. */
 const lenderWaitMs = 3_000;
+/** How long a step waits for this guest's links to the nodes that leave. */
+const linkWaitMs = 10_000;
 const lookEveryMs = 50;
 
 /** What a guest answers. */
-export function lendingHandlers(app: App): Handlers {
+export function lendingHandlers(app: App, links: NodeLinks): Handlers {
   const memoryOf = (name: unknown): ServiceMemory => {
     const memory = app.services.spawned.get(name as string)?.memory;
     if (memory === undefined) throw lacking(name as string);
@@ -34,7 +37,17 @@ export function lendingHandlers(app: App): Handlers {
       if (step === undefined) throw lacking(name);
       const onProgress = (done: number, total: number): void =>
         void callBack([done, total]).catch(() => undefined);
-      await step({ ...phase, signal, onProgress });
+      const leaving = phase.leaving.filter((node) => !phase.lost.includes(node));
+      // Asks fail in the same way without a link as when a node is down, so a step could conclude that its data is gone.
+      for (;;) {
+        await requireLinks(app, links, leaving, signal);
+        const losses = links.lossesOf(leaving);
+        const attempt = new AbortController();
+        whenAborted(signal, () => attempt.abort(signal.reason));
+        await step({ ...phase, signal: attempt.signal, onProgress });
+        if (links.lossesOf(leaving) === losses) break;
+        attempt.abort(new CodedError('ERR_ABORTED', 'the link to a node broke during the hand-over'));
+      }
       await callBack('done');
       // A phase lasts until its signal aborts, and only a call in progress can be aborted.
       await new Promise<void>((resolve) => whenAborted(signal, resolve));
@@ -44,6 +57,25 @@ export function lendingHandlers(app: App): Handlers {
     'load-memory': (name, { callBack }) =>
       memoryOf(name).load(app.services.actorsOf(name as string), pulled(callBack)),
   };
+}
+
+/** @throws CodedError ERR_DATA_LOST if a node runs and this process cannot reach it */
+async function requireLinks(
+  app: App,
+  links: NodeLinks,
+  nodes: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (let waitedMs = 0; ; waitedMs += lookEveryMs) {
+    signal.throwIfAborted();
+    const missing = links.dialling.filter((node) => nodes.includes(node));
+    if (missing.length === 0) return;
+    if (waitedMs >= linkWaitMs) {
+      const line = `the process that moves the data of ${missing.join(', ')} has no connection to it`;
+      throw new CodedError('ERR_DATA_LOST', line, { nodes: missing });
+    }
+    await pause(app.clock, lookEveryMs, signal);
+  }
 }
 
 async function* pulled(callBack: IncomingCall['callBack']): AsyncGenerator<Uint8Array> {

@@ -246,6 +246,7 @@ export class Succession {
     const { app, claim } = this.#parts;
     this.ownerLink ??= new OwnerLink({
       ...this.#parts,
+      links: this.links,
       offer: () => [claim !== undefined, this.#startedAtMs, [...app.modules.supplied], controlledGroups()],
       onRoster: (roster) => this.#follow(roster),
       onLost: () => {

@@ -20,8 +20,11 @@ const pollsPerLoss = 6;
 const pollEveryMsMax = 5_000;
 /** The first look comes early, so that an app which runs only briefly also repairs and collects. */
 const firstLookMs = 1_000;
-/** A longer repair continues in the next round, which takes newly lost nodes into account. */
-const repairMsMax = 60_000;
+/**
+ * A longer repair continues in the next round, which takes newly lost nodes into account. A hand-over in another process
+ * has to wait for the end of the round, so this is shorter than the time for which a change of members may stall.
+ */
+const repairMsMax = 20_000;
 /** The pause between two rounds grows with the store, so that rounds take a small share of the time while files keep changing. */
 const restMsPerEntry = 0.25;
 const verifiedAtOnce = 8;

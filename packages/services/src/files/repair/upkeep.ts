@@ -4,17 +4,12 @@ import { Call } from '../../client/call.ts';
 import { ServiceGroup } from '../../client/service-group.ts';
 import { TunedWork } from '../../client/tuned-work.ts';
 import { type BlockActors, type BlockMessage, blockActorName } from '../block-message.ts';
+import { filesGroupName } from '../needed-blocks.ts';
 import { settingsOf } from '../options.ts';
 import { BlockHandOver } from './block-hand-over.ts';
 import { NodePoller, type RepairSettings } from './node-poll.ts';
 import { RepairLock } from './repair-lock.ts';
 import { Repairer, type RepairerParts } from './repairer.ts';
-
-/**
- * The name of the group that stores the manifests of {@link Files}. It runs the services' state machine on
- * all members.
- */
-export const filesGroupName = 'quorate-files';
 
 /** What the controller and all `Files` objects of one client share. */
 export interface FileStore extends RepairerParts {
