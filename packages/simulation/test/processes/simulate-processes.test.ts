@@ -12,7 +12,7 @@ import {
   reloadProcesses,
   simulateProcesses,
   withWorkers,
-} from '../../src/processes/simulate-processes.ts';
+} from '../../src/internal.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
