@@ -1,4 +1,4 @@
-/** Counts on, survives its leader, and remembers: `node examples/dist/counter/main.js ./data`, twice. */
+/** A counter that survives a leader crash and a restart: `node examples/dist/counter/main.js ./data`, twice. */
 import { Cluster } from 'quorate';
 import type counter from './counter.ts';
 

@@ -23,7 +23,7 @@ export function prometheusText(metrics: ClusterMetrics): string {
     ['node_mailbox_messages', 'Messages that wait for replicas.', byNode((node) => node.mailboxDepth)],
     ['node_unapplied_bytes', 'Committed and not applied.', byNode((node) => node.unappliedBytes)],
     ['node_unsynced_bytes', 'Appended and not durable.', byNode((node) => node.unsyncedBytes)],
-    ['node_syncing_seconds', 'Age of the write under way.', byNode((node) => node.syncingForMs / 1_000)],
+    ['node_syncing_seconds', 'Age of the write in progress.', byNode((node) => node.syncingForMs / 1_000)],
   ];
   return [
     family('commands_total', 'counter', 'Commands that were answered.', one(metrics.commands.total)),

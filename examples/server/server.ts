@@ -5,7 +5,7 @@ import { type Cluster, CodedError, type ErrorCode } from 'quorate';
 import type { Kv } from 'quorate/services';
 import { prometheusText } from './prometheus.ts';
 
-/** After 503 a write has had no effect. After 504 it may have: read the key, or repeat it with `ifRevision`. */
+/** After 503 a write has had no effect. After 504 it may have: read the key, or retry with `ifRevision`. */
 const statusCodes: Partial<Record<ErrorCode, number>> = {
   ERR_OPTION_INVALID: 400,
   ERR_VALUE_INVALID: 400,

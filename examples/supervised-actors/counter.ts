@@ -1,6 +1,6 @@
 /**
- * An actor that counts words. Its state lives in the factory, so a restart begins from nothing: what
- * must survive belongs into a replicated state machine.
+ * An actor that counts words. Its state is created by the factory, so a restart resets it. State that
+ * must survive belongs in a replicated state machine.
  */
 import { defineActor } from 'quorate/core';
 
@@ -12,7 +12,7 @@ export default defineActor<CounterMessage, number>((context) => {
   return {
     receive(message) {
       if (message.type === 'count') {
-        // A bug on purpose: nobody thought of empty lines. Supervision deals with it.
+        // A deliberate bug: empty lines are not handled. Supervision restarts the actor.
         const words = message.line.match(/\S+/g) as RegExpMatchArray;
         total += words.length;
       }

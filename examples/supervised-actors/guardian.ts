@@ -1,16 +1,16 @@
-/** An actor that watches others, on whatever node they live, and knows which of them have ended, and why. */
+/** An actor that watches actors on any node, and records which of them have ended and why. */
 import { defineActor, type Signal } from 'quorate/core';
 
 export type GuardianMessage =
-  /** Watch over the actor at this address from now on. */
+  /** Starts watching the actor at this address. */
   | { readonly type: 'guard'; readonly address: string }
-  /** Answered at the next end of somebody under guard. */
+  /** Answered when the next watched actor ends. */
   | { readonly type: 'await-end' };
 
 export interface End {
   readonly address: string;
   readonly reason: string;
-  /** With `node-down`: which life of the node it was. */
+  /** With `node-down`: the incarnation of the node. */
   readonly incarnation?: number;
 }
 
@@ -23,7 +23,7 @@ export default defineActor<GuardianMessage, End | undefined>((context) => {
         context.watch(context.actor(message.address));
         return undefined;
       }
-      // A promise is an answer that comes later; meanwhile the mailbox goes on.
+      // Returning a promise defers the answer, while the actor keeps handling other messages.
       return unheard.shift() ?? new Promise<End>((resolve) => waiting.push(resolve));
     },
     signal(signal: Signal) {

@@ -11,7 +11,7 @@ const timeoutMs = 5_000;
 const counterUrl = new URL('./counter.js', import.meta.url);
 const guardianUrl = new URL('./guardian.js', import.meta.url);
 
-/** Plays the story, telling each step. */
+/** Runs the example, and reports each step. */
 export async function playStory(tell: (line: string) => void): Promise<void> {
   await using system = await ActorSystem.start({ nodes: ['watchtower', 'east', 'west'] });
 
@@ -25,13 +25,13 @@ export async function playStory(tell: (line: string) => void): Promise<void> {
   await west.ask({ type: 'count', line: 'jumps over' }, { timeoutMs });
   tell(`east counted ${await east.ask({ type: 'total' }, { timeoutMs })} words`);
 
-  // An actor that throws is restarted on its node, with an empty state. It has not ended: nobody is told.
+  // An actor that throws is restarted on its node, with an empty state. Its watchers are not notified.
   await east
     .ask({ type: 'count', line: '' }, { timeoutMs })
     .catch(({ code }) => tell(`east failed: ${code}`));
   tell(`east is back, with ${await east.ask({ type: 'total' }, { timeoutMs })} words`);
 
-  // A node that is killed takes its actors with it. The other nodes hear of it at once.
+  // Killing a node ends its actors. The other nodes are notified immediately.
   const ended = guardian.ask({ type: 'await-end' }, { timeoutMs });
   await system.kill('east');
   const { address, reason, incarnation } = await ended;

@@ -1,9 +1,9 @@
 /**
- * A third protocol, small enough to be read at once: the leader of an epoch leads it for good.
+ * A minimal third protocol, in which the first leader of an epoch leads until the epoch ends.
  *
- * Whom the epoch appoints adds to the log; a majority with the leader among it commits. There are no elections:
- * while the leader is down nothing happens, and no promise is broken. That is enough for `safety` of the
- * conformance suite; `liveness` is what Raft and Multi-Paxos cost so many more lines for.
+ * The designated leader appends to the log, and a majority that includes it commits. There are no elections, so
+ * the group makes no progress while the leader is down, but stays safe. That passes the `safety` part of the
+ * conformance suite. Raft and Multi-Paxos need many more lines because they also provide `liveness`.
  *
  * The module's default export is what `Cluster.start({ algorithm: new URL(...) })` loads.
  */
@@ -25,7 +25,7 @@ import {
 function step(state: State, input: Input<Message>, nowMs: number, effects: Effect<Message>[]): void {
   const before = status(state);
   if (state.options.self === state.appointed && state.role === 'follower') {
-    // What the founding hard state grants is durable with everybody.
+    // The initial hard state is already durable on every member.
     if (state.options.isAppointed === true) lead(state, nowMs, effects);
     else beginReign(state, effects);
   }

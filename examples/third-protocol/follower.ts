@@ -1,4 +1,4 @@
-/** The follower's part: it takes what follows on its log, makes it durable, and says how far it has come. */
+/** The follower appends the entries that continue its log, makes them durable, and reports its position. */
 import type { Entry, LogIndex, Outgoing, Reign } from 'quorate';
 import type { NodeId } from 'quorate/core';
 import type { Append, Message } from './message.ts';
@@ -42,13 +42,13 @@ export function onSnapshot(
     type: 'install',
     mark: state.lastMark,
     snapshot: received.last,
-    // No follower's log ever differs from the leader's: what is above the snapshot is as good as before.
+    // A follower's log never differs from the leader's, so the entries after the snapshot remain valid.
     discardsLog: false,
     thenSend: [ackOf(state, { upTo: lastIndex(state), round: 0 })],
   });
 }
 
-/** The leader is gone, for now: nobody takes its place. */
+/** The leader is down, and no other node replaces it. */
 export function leaderSilent(state: State, peer: NodeId): void {
   if (peer === state.appointed) state.leader = undefined;
 }
@@ -59,7 +59,7 @@ function adopted(state: State, reign: Reign): { readonly hardState?: Uint8Array 
   return { hardState: encodeHardState(reign, state.appointed) };
 }
 
-/** Leaves when all that it speaks of is durable. */
+/** The message is sent only when everything that it acknowledges is durable. */
 function ackOf(
   { reign, appointed }: State,
   done: { readonly upTo: LogIndex; readonly round: number },

@@ -1,8 +1,8 @@
 /**
- * The leader's part: it adds to the log, sends what its own disk holds, and counts who has it.
+ * The leader appends to the log, sends the entries that are on its own disk, and counts acknowledgements.
  *
- * It sends nothing before it is durable here. That costs a disk's delay that Raft saves; in return no follower
- * ever holds what the leader might forget, and there is nothing to take back, ever.
+ * It sends an entry only once it is durable locally. That adds a disk sync of latency compared with Raft, but no
+ * follower ever has an entry that the leader could lose, so a log is never truncated.
  */
 import { type Entry, type LogIndex, majorityReached, type Proposal } from 'quorate';
 import { invariant, type NodeId } from 'quorate/core';
@@ -18,7 +18,7 @@ import {
   type State,
 } from './state.ts';
 
-/** A new life is a new reign, and nothing is said under it before it is durable. */
+/** Each incarnation starts a new reign, and sends nothing until that reign is durable. */
 export function beginReign(state: State, effects: Effects): void {
   state.role = 'candidate';
   state.reign = (state.reign + 1) as State['reign'];
@@ -64,7 +64,7 @@ export function propose(state: State, proposals: readonly Proposal[], effects: E
   persist(state, { entries, thenSend: [] }, effects);
 }
 
-/** The own disk has come further: so much may be sent now. */
+/** More entries are durable locally, so they can now be sent. */
 export function durable(state: State, nowMs: number, effects: Effects): void {
   advanceCommit(state, effects);
   for (const [peer, follower] of state.followers) sendNext(state, { peer, follower, nowMs }, effects);
@@ -76,7 +76,7 @@ export function onAck(state: State, from: NodeId, ack: Ack, nowMs: number, effec
   invariant(ack.upTo <= state.durableIndex, 'no follower has what the leader has not');
   follower.ackedRound = Math.max(follower.ackedRound, ack.round);
   follower.match = Math.max(follower.match, ack.upTo) as LogIndex;
-  // An answer to something else than what is under way changes nothing: else each would set off a message more.
+  // Ignore an answer that is not for the entries in flight. Otherwise each duplicate would trigger another message.
   if (follower.match + 1 >= follower.next || !follower.isWaiting) {
     follower.isWaiting = false;
     follower.next = (follower.match + 1) as LogIndex;
@@ -88,21 +88,21 @@ export function onAck(state: State, from: NodeId, ack: Ack, nowMs: number, effec
 export function tick(state: State, nowMs: number, effects: Effects): void {
   for (const [peer, follower] of state.followers) {
     if (nowMs - follower.sentMs < state.options.heartbeatMs) continue;
-    // No answer is taken for a lost message; what comes twice does no harm.
+    // Without an answer, assume that the message was lost. A duplicate is harmless.
     follower.isWaiting = false;
     follower.next = Math.min(follower.next, follower.match + 1) as LogIndex;
     send(state, { peer, follower, nowMs }, effects);
   }
 }
 
-/** Everybody is told the commit index, and asked whether it still hears this leader. */
+/** Sends the commit index to every follower, whose answer confirms that it still hears this leader. */
 export function sendRound(state: State, nowMs: number, effects: Effects): void {
   state.round += 1;
   for (const [peer, follower] of state.followers) send(state, { peer, follower, nowMs }, effects);
   serveReads(state, effects);
 }
 
-/** A read waits for a majority to answer a round that began after it, and for what an earlier life may have committed. */
+/** A read waits for a majority to answer a later round, and for entries that an earlier incarnation may have committed. */
 export function read(state: State, number: number, nowMs: number, effects: Effects): void {
   state.reads.push({ read: number, round: state.round + 1 });
   sendRound(state, nowMs, effects);
@@ -118,7 +118,7 @@ function serveReads(state: State, effects: Effects): void {
   state.reads = state.reads.filter(({ round }) => round > confirmed);
 }
 
-/** Committed is what a majority has, the leader among them: alone it can tell the others again after a crash. */
+/** An entry is committed on a majority that includes the leader, which alone can resend it after a crash. */
 function advanceCommit(state: State, effects: Effects): void {
   const reached = [state.durableIndex, ...[...state.followers.values()].map(({ match }) => match)];
   const index = Math.min(state.durableIndex, majorityReached(reached)) as LogIndex;
@@ -144,7 +144,7 @@ function sendNext(state: State, target: Target, effects: Effects): void {
 function send(state: State, { peer, follower, nowMs }: Target, effects: Effects): void {
   const { reign, commitIndex, round, options, snapshot, durableIndex } = state;
   follower.sentMs = nowMs;
-  // Before its first answer nobody knows what a follower lacks.
+  // What a follower lacks is unknown until its first answer.
   const lacksForgotten = follower.ackedRound > 0 && follower.match < snapshot.index;
   if (lacksForgotten && !follower.hasSnapshotUnderWay) {
     follower.hasSnapshotUnderWay = true;

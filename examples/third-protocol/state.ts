@@ -1,4 +1,4 @@
-/** What a node of the fixed-leader protocol knows, and the few things that leader and follower do alike. */
+/** The state of a node in the fixed-leader protocol, and the functions that leader and follower share. */
 import type {
   Effect,
   Entry,
@@ -17,13 +17,13 @@ export type Effects = Effect<Message>[];
 
 /** What the leader knows of one follower. */
 export interface Follower {
-  /** Durable there. */
+  /** The last index that is durable on the follower. */
   match: LogIndex;
-  /** What is sent next. */
+  /** The next index to send. */
   next: LogIndex;
   ackedRound: number;
   sentMs: number;
-  /** Entries up to `next` are under way: no more are sent until they are acknowledged, or taken for lost. */
+  /** Entries up to `next` are in flight. No more are sent until they are acknowledged or presumed lost. */
   isWaiting: boolean;
   hasSnapshotUnderWay: boolean;
 }
@@ -35,17 +35,17 @@ export interface PendingRead {
 
 export interface State {
   readonly options: ProtocolOptions;
-  /** Who leads this epoch, for good. */
+  /** The leader for the whole epoch. */
   readonly appointed: NodeId;
   role: Role;
   leader: NodeId | undefined;
-  /** Each life of the leader is a reign of its own. */
+  /** Each incarnation of the leader has its own reign. */
   reign: Reign;
   snapshot: { readonly index: LogIndex; readonly reign: Reign };
   /** Above the snapshot, without a gap. The leader's durable log is never shorter than a follower's. */
   log: Entry[];
   commitIndex: LogIndex;
-  /** Up to here the own log is durable. */
+  /** The local log is durable up to this index. */
   durableIndex: LogIndex;
   lastMark: number;
   /** The last index of each write that is not durable yet. */
@@ -140,7 +140,7 @@ export function commitTo(state: State, index: LogIndex, effects: Effects): void 
   effects.push({ type: 'committed', entries });
 }
 
-/** A snapshot up to `index` holds what the log held: it goes. */
+/** Discards the entries that `snapshot` covers. */
 export function forgetUpTo(state: State, snapshot: State['snapshot']): void {
   state.log = state.log.slice(Math.max(0, snapshot.index - state.snapshot.index));
   state.snapshot = snapshot;

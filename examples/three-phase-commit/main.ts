@@ -10,7 +10,7 @@ const coordinator = await system.spawn<ThreePhaseTransaction, ThreePhaseOutcome>
   new URL('./coordinator.js', import.meta.url),
 );
 
-/** Runs a transaction in which all vote yes. The fault strikes just before the last vote. */
+/** Runs a transaction in which all vote yes. The fault is injected just before the last vote. */
 function transact(id: string, strike?: () => Promise<void>): Promise<string> {
   return new Promise((resolve) => {
     const outcomes: string[] = [];
@@ -28,7 +28,7 @@ function transact(id: string, strike?: () => Promise<void>): Promise<string> {
   });
 }
 
-/** Cuts b and c off from k and a. Only the way to k stays open, for the votes that are under way. */
+/** Cuts b and c off from k and a. Only the links to k stay open, for the votes in flight. */
 async function partition(): Promise<void> {
   await system.partition([['a'], ['b', 'c']]);
   for (const to of ['b', 'c']) await system.setLink({ from: 'k', to, partitioned: true });

@@ -8,14 +8,14 @@ await using cluster = await Cluster.start({
   stateMachine: new URL(`./accounts-${version}.js`, import.meta.url),
   storage: { directory },
 });
-// The first leader begins the upgrade at once, so this strikes somewhere in the middle of it.
+// The first leader starts the upgrade immediately, so this kills the process partway through it.
 if (crash === 'in-the-upgrade') {
   cluster.once('leader', () => process.kill(process.pid, 'SIGKILL'));
   await cluster.query('ada', patient);
   process.kill(process.pid, 'SIGKILL');
 }
 
-// The calls wait until this version is in force.
+// The calls wait until this version is active.
 const before = await cluster.query('ada', patient);
 const deposits = version === '1' ? [{ euros: 0.1 }, { euros: 0.2 }] : [{ cents: 100 }];
 for (const deposit of deposits) await cluster.propose({ to: 'ada', ...deposit }, patient);

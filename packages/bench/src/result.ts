@@ -1,7 +1,7 @@
 /**
  * The results of `run` and `limit`, as `--json` writes them. Fields are added, never renamed.
  *
- * Beside the figures stands what influenced them: whether a history was recorded, which faults struck, the machine and
+ * They include what influenced the figures: whether a history was recorded, the injected faults, the machine and
  * the commit.
  */
 

@@ -8,7 +8,7 @@ type NodeReport = ClusterReport['nodes'][number];
 type GroupOnNode = NodeReport['groups'][number];
 
 const nothing = { missing: 'does not exist', empty: 'is empty', unknown: 'holds no cluster and no backup' };
-const roles = { member: ', a member', joining: ', joining', former: ', no member any more', unknown: '' };
+const roles = { member: ', a member', joining: ', joining', former: ', a former member', unknown: '' };
 
 export function reportLines(report: DirectoryReport): string[] {
   if (report.kind !== 'cluster' && report.kind !== 'backup')

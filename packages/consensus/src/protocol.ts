@@ -101,7 +101,7 @@ export type Input<Message> =
   /** Time has passed; given several times within a heartbeat. */
   | { readonly type: 'tick' }
   | { readonly type: 'receive'; readonly from: NodeId; readonly message: Message }
-  /** Appended if this node leads (`accepted`), otherwise refused as a whole (`refused`). */
+  /** Appended if this node leads (`accepted`), otherwise rejected as a whole (`refused`). */
   | { readonly type: 'propose'; readonly proposals: readonly Proposal[] }
   /** Every `persist` and `install` effect up to and including the one with this `mark` is durable. */
   | { readonly type: 'persisted'; readonly mark: number }

@@ -1,7 +1,7 @@
 /**
  * The directory of a node. Its superblock names the cluster, the node and the disk.
  *
- * The disk id is drawn once, when the superblock is made. By it a node refuses another one's data, and a node whose
+ * The disk id is generated once, with the superblock. It lets a node reject another node's data, and a node whose
  * disk was replaced by a blank one does not vote as if it remembered its promises.
  */
 import { CodedError, type Random } from '@quorate/core';

@@ -72,7 +72,7 @@ function differingIn<T>(traits: Record<string, (of: T) => string | number>, a: T
 }
 
 function sampleCaveats(a: number, b: number): string[] {
-  const advice = `take run --repeat ${runsAdvised} or more`;
+  const advice = `use run --repeat ${runsAdvised} or more`;
   if (Math.max(a, b) === 1)
     return [
       `single runs do not show their noise; "maybe" rests on the seconds of their timelines, which understate it: ${advice}`,

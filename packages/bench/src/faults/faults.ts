@@ -1,5 +1,5 @@
 /**
- * The faults that can strike a cluster under load: what each one does, and how `--faults` names them.
+ * The faults that can be injected into a cluster under load: what each one does, and how `--faults` names them.
  */
 import { type ClusterFaults, majoritySize } from '@quorate/consensus';
 import { invariant, optionInvalid, type Random } from '@quorate/core';
@@ -82,7 +82,7 @@ export const partition: Fault = {
   },
 };
 
-/** As a process stands still under SIGSTOP, or in a very long garbage collection. */
+/** Suspends the leader, as SIGSTOP or a very long garbage collection would. */
 export const leaderPause: Fault = {
   name: 'leader-pause',
   sentence: "freezes the leader's thread and its timers, and later resumes it as a stale leader",

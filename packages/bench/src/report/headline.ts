@@ -38,7 +38,7 @@ const faultWords = new Map([
 function eventsOf({ faults, migration }: RunResult): string[] {
   return [
     ...(migration === undefined ? [] : ['a server was added']),
-    ...faults.map(({ kind }) => faultWords.get(kind) ?? `the fault ${kind} struck`),
+    ...faults.map(({ kind }) => faultWords.get(kind) ?? `the fault ${kind} was injected`),
   ];
 }
 

@@ -76,7 +76,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
 
 function skippedFaultLines({ faults }: RunPlan, struck: number): string[] {
   const why = 'the load ended before the cluster had recovered; give a longer --duration';
-  return faults.slice(struck).map(({ name }) => `the fault ${name} did not strike: ${why}`);
+  return faults.slice(struck).map(({ name }) => `the fault ${name} was not injected: ${why}`);
 }
 
 async function loadWithProgress(plan: RunPlan, onProgress: OnProgress): Promise<LoadedCluster> {

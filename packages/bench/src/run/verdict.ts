@@ -15,7 +15,7 @@ export function whatDoesNotHold(
   if (run.operations.ok === 0) return 'no operation was acknowledged';
   if (run.verified === false) return `NOT ${workloadNamed(run.workload).property}`;
   const stopped = whyStoppedForGood(run);
-  if (stopped !== undefined) return `replicas stopped for good, and no quorum was left: ${stopped}`;
+  if (stopped !== undefined) return `replicas stopped permanently, and no quorum was left: ${stopped}`;
   const isExempt = workloadNamed(run.workload).hasHistory && whyNotJudged(options) !== undefined;
   if (run.verified === null && options.verify && !isExempt)
     return 'the check of its history came to no verdict';

@@ -54,7 +54,7 @@ interface Batch {
  * ```ts
  * await using session = cluster.session();
  * await session.propose({ add: 1 });
- * const total = await session.query(null, { consistency: 'session' });
+ * const total = await session.query('value', { consistency: 'session' });
  * ```
  */
 export class Session<Command = unknown, Query = unknown, Result = unknown, Answered = unknown> {

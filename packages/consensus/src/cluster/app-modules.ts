@@ -13,8 +13,8 @@ const registered = new Map<string, string>();
 
 /**
  * For libraries: makes the state machine in `module` known under `key` to every cluster of this process. The option
- * `stateMachines` of a cluster wins over it.
- * @throws CodedError `ERR_OPTION_INVALID`, also when the key stands for another module already
+ * `stateMachines` of a cluster takes precedence.
+ * @throws CodedError `ERR_OPTION_INVALID`, also if the key is already registered for a different module
  */
 export function registerStateMachine(key: string, module: URL): void {
   checkName('key', key);

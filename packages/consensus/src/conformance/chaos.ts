@@ -1,7 +1,7 @@
 /**
  * Chaos under a seed: first faults of every kind, while safety is checked; then none, and the cluster must recover.
  *
- * A failure names its seed, and the same seed repeats it step by step.
+ * A failure names its seed, and the same seed reproduces it step by step.
  */
 import { type NodeId, type Random, seededRandom } from '@quorate/core';
 import { clockRateRatioMax, leaseMsFor } from '../format/clock-bound.ts';

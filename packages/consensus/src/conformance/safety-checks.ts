@@ -2,7 +2,7 @@
  * Checks every step of a `ProtocolCluster`.
  *
  * What the states of the nodes show is checked by the properties in `invariants/`, which the simulator uses too.
- * Here stands what only effects and disks show: that answers, marks and role changes are told as `protocol.ts`
+ * This file checks what only effects and disks show: that answers, marks and role changes are reported as `protocol.ts`
  * demands, and that what was durable before a crash still binds the node after it.
  */
 import { invariant, type NodeId } from '@quorate/core';

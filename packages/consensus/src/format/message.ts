@@ -20,7 +20,7 @@ export type Consistency = (typeof consistencies)[number];
 /** A client resends a waiting query after this time, because the answer may have been lost. */
 export const waitRenewalMs = 10_000;
 
-/** The epoch that a client wants. It is described completely, so that a repeated request changes nothing more. */
+/** The epoch that a client wants. It is described completely, so that a retried request changes nothing more. */
 export interface EpochChange {
   /** The number of the epoch that is to be changed. If another change came first, this one is rejected. */
   readonly fromEpoch: number;
@@ -88,7 +88,7 @@ export type ReplicaMessage =
       readonly origin: NodeId | undefined;
     }
   | { readonly type: 'transfer'; readonly request: number; readonly to: NodeId }
-  /** Answered when the next epoch has begun; refused if joining nodes have not caught up after `withinMs`. */
+  /** Answered when the next epoch has begun; rejected if joining nodes have not caught up after `withinMs`. */
   | {
       readonly type: 'reconfigure';
       readonly request: number;

@@ -1,6 +1,6 @@
 /** The step in which a service moves its data before the members change, as the service sees it. */
 
-/** One phase of a change of members, as a service sees it. Any phase may be repeated. */
+/** One phase of a change of members, as a service sees it. Any phase may be retried. */
 export interface HandOver {
   /**
    * - `copy`: the joining nodes run, and nothing is committed yet. Copy the data to `members` and delete nothing. A

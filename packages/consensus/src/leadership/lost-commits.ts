@@ -10,7 +10,7 @@ const advice = {
     'folders. A node that was not put back has the newer history: once it leads, replace() the others',
   elsewhere:
     'Probably the other nodes were put back to an old copy of their folders, and this one has the newer history. ' +
-    'Stop the cluster and keep all folders. To go on from the old copy, replace() this node',
+    'Stop the cluster and keep all folders. To continue from the old copy, replace() this node',
 };
 
 /**

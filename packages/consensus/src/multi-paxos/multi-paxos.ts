@@ -2,7 +2,7 @@
  * Multi-Paxos behind the interface of all protocols.
  *
  * One proposer prepares once for all open slots and then leads: it proposes in one slot after the other with phase 2
- * alone, until somebody prepares a higher ballot. Safety is in `acceptor.ts`, progress in `proposer.ts` and
+ * alone, until another node prepares a higher ballot. Safety is in `acceptor.ts`, progress in `proposer.ts` and
  * `leader.ts`, and `learner.ts` knows what is chosen. [PaxosSimple], [PaxosModerately]
  */
 import type { Protocol, ProtocolInspection } from '../protocol.ts';

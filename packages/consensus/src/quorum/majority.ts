@@ -10,7 +10,7 @@ export function majoritySize(memberCount: number): number {
   return Math.floor(memberCount / 2) + 1;
 }
 
-/** Whether the members that agreed are a majority. A member counts once, a stranger not at all. */
+/** Whether the members that agreed are a majority. Duplicates and non-members are not counted. */
 export function isMajority(members: readonly NodeId[], agreed: ReadonlySet<NodeId>): boolean {
   let count = 0;
   for (const member of members) if (agreed.has(member)) count += 1;

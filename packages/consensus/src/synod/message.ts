@@ -1,6 +1,6 @@
 /**
- * The messages of the Synod: one union of plain data. A message may be lost, doubled, delayed and
- * overtaken, and is never altered. [PaxosSimple §2.1]
+ * The messages of the Synod: one union of plain data. A message may be lost, duplicated, delayed or
+ * reordered, but is never altered. [PaxosSimple §2.1]
  */
 import type { Ballot } from './ballot.ts';
 

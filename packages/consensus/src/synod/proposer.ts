@@ -1,7 +1,7 @@
 /**
  * The proposer: it asks what may have been chosen, and proposes that, or its own value if nothing may.
  *
- * The caller decides who proposes, and when to try again. Two proposers that answer each refusal with a
+ * The caller decides who proposes, and when to try again. Two proposers that answer each rejection with a
  * higher ballot can keep each other from ever being accepted: "To guarantee progress, a distinguished
  * proposer must be selected as the only one to try issuing proposals" [PaxosSimple §2.4]. Safety does not
  * depend on that choice, so it may be made by timeouts, at random, or wrongly for a while.

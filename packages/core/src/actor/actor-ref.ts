@@ -91,7 +91,7 @@ export class BoundRef implements ActorRef {
   }
 }
 
-/** The node on which the actor lives. */
+/** The node on which the actor runs. */
 export function nodeOf(ref: Pick<ActorRef, 'address'>): NodeId {
   return ref instanceof BoundRef ? ref.node : parseAddress(ref.address).node;
 }

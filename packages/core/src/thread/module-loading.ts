@@ -29,7 +29,7 @@ export interface LoadOptions {
 }
 
 /**
- * Imports the module at the URL `named`. If that file does not exist, `x.js` stands for `x.ts`, and `x.ts` for `x.js`.
+ * Imports the module at the URL `named`. If that file does not exist, it tries `x.ts` for `x.js`, and vice versa.
  * @throws CodedError
  * - `ERR_MODULE_INVALID`, with the URL and if possible file and line: the module is missing, fails to load, does not
  *   finish in time, or is TypeScript that cannot be read here

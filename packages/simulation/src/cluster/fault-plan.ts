@@ -7,7 +7,7 @@
  */
 import type { Random } from '@quorate/core';
 
-/** What may strike a simulated cluster. */
+/** The kinds of fault that can be injected into a simulated cluster. */
 export const strikeKinds = [
   /** A power failure: unsynced writes may be lost. */
   'crash',
@@ -35,7 +35,7 @@ export const strikeKinds = [
   'slow-links',
   /** Delays of about an election timeout on all links: votes arrive when their candidate has begun another election. */
   'slow-mesh',
-  /** Every new leader is struck shortly after it begins to lead. */
+  /** A fault is injected into every new leader shortly after it begins to lead. */
   'hunt-leaders',
   /** No operation on the disk returns. */
   'hang-disk',
@@ -46,7 +46,7 @@ export const strikeKinds = [
   'fill-disk',
   /** The wall clock is set forwards or backwards. */
   'jump-clock',
-  /** A client's process ends, and a new one goes on under its session names. */
+  /** A client's process ends, and a new one continues under its session names. */
   'restart-client',
 ] as const;
 
@@ -66,7 +66,7 @@ export interface Strike {
 
 export interface FaultPlan {
   readonly nodes: number;
-  /** By time. A strike is named by its place in the list, so that a part of the plan can be repeated. */
+  /** By time. A strike is named by its place in the list, so that a part of the plan can be replayed. */
   readonly strikes: readonly Strike[];
 }
 

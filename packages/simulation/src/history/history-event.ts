@@ -2,7 +2,7 @@
  * One event of a history in the words of its file, and the pairing of invocations with completions.
  *
  * A process is a client that does one thing at a time: it invokes again only after a completion. An
- * `info` is a completion too. Clients of Jepsen go on under a new process number after one. Here the number may
+ * `info` is a completion too. Clients of Jepsen continue under a new process number after one. Here the number may
  * be used again, because the `info` has closed the operation and nothing is left to confuse with the next one.
  */
 import { CodedError } from '@quorate/core';

@@ -222,7 +222,7 @@ const kindsOfModel: Readonly<Record<ModelName, readonly OperationKind[]>> = {
 };
 
 /**
- * Refuses a history with operations that the model does not have.
+ * Rejects a history with operations that the model does not have.
  * @throws ERR_HISTORY_INVALID naming the first line that does not fit
  */
 export function requireModel(model: ModelName, history: History): void {

@@ -8,7 +8,7 @@ export type HistoryValue = null | boolean | number | string;
 
 /** The id of `null`, in every table. */
 export const NULL_VALUE = -1;
-/** Stands where an operation has no such value at all. */
+/** Placeholder for an operation that has no such value. */
 export const NO_VALUE = -2;
 
 /** Maps values to IDs and back. Equal values have the same non-negative ID, and `null` has {@link NULL_VALUE}. */

@@ -30,7 +30,7 @@ export const OPEN = 0;
 export const OK = 1;
 /** It did not happen. */
 export const FAIL = 2;
-/** The client gave up: it may have taken effect, may take effect at any later time, or never. */
+/** The client stopped waiting: the operation may have taken effect, may take effect at any later time, or never. */
 export const INFO = 3;
 
 /** Later than every event. */

@@ -4,7 +4,7 @@
  *
  * Each key is checked alone: a history is linearizable if and only if that of each object is
  * (locality, [HerlihyWing §3.1]). Keys whose written values are unique are decided by zones, in
- * time n log n; everything else by a search, whose effort is bounded: it gives up rather than guess.
+ * time n log n; everything else by a search, whose effort is bounded: it stops without a verdict rather than guess.
  */
 
 import { type History, type HistoryOperation, operationAt, placesOf } from './history.ts';

@@ -32,7 +32,7 @@ export interface Command {
 }
 
 export interface Block {
-  /** Comments and empty lines before the commands, as they stand. */
+  /** Comments and empty lines before the commands, unchanged. */
   readonly before: readonly string[];
   readonly commands: readonly Command[];
   readonly output: readonly string[];

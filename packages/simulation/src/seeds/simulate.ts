@@ -505,7 +505,7 @@ class SimulationRun {
   }
 }
 
-/** @returns what differs between nodes, or was lost, doubled or applied though it was refused */
+/** @returns what differs between nodes, or was lost, duplicated, or applied although it was rejected */
 export function stateViolation(
   nodes: readonly SimulatedNode[],
   workload: SimulatedWorkload,

@@ -76,7 +76,7 @@ export class SimulatedWorkload {
   answeredSinceMark = false;
   refused = 0;
   unknown = 0;
-  /** Reads answered, and those among them that saw what somebody knew to be overwritten. */
+  /** Reads answered, and those among them that saw a value known to be overwritten. */
   readonly reads = noCounts();
   readonly staleReads = noCounts();
   /** Those that saw what their own session knew to be overwritten. */

@@ -73,7 +73,7 @@ export class ServiceMemories {
     try {
       yield* file.read();
     } catch (error) {
-      throw this.#saves.has(name) ? tryAgain(`${name} was loaded meanwhile`) : error;
+      throw this.#saves.has(name) ? tryAgain(`${name} was loaded during the backup`) : error;
     }
   }
 

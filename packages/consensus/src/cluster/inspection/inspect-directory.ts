@@ -67,7 +67,7 @@ async function inspectCluster(
     if (inside.includes(superblockName)) folders.add(name);
   }
   if (names?.includes(restoringName))
-    problems.push('a restore into this directory was not finished: repeat it');
+    problems.push('a restore into this directory was not finished: run the restore again');
   else if (names?.includes(identityName) === false) {
     if (folders.size === 0) return { kind: 'unknown', path, problems, notes };
     problems.push(`${identityName} is missing`);

@@ -175,7 +175,7 @@ export class NodeRestarts {
       return `it had failed before it died (${failure.code}: ${failure.message})`;
     if (inMemory?.hasMajority() === false)
       return `it died (${cause}) with its data in memory, and no majority is left to readmit it`;
-    return attempts < max ? undefined : `${attempts} attempts in a row have not helped (${cause})`;
+    return attempts < max ? undefined : `${attempts} consecutive restarts have failed (${cause})`;
   }
 
   async #attempt(node: NodeId, options: Required<RestartOptions>): Promise<void> {
@@ -205,7 +205,7 @@ export class NodeRestarts {
   #giveUp(node: NodeId, why: string): void {
     const state = this.#stateOf(node);
     state.isGivenUp = true;
-    const message = `node ${node} is not restarted any more: ${why}`;
+    const message = `node ${node} will not be restarted again: ${why}`;
     this.#parts.givenUp({ node, attempts: state.attempts, message });
   }
 
