@@ -1,5 +1,5 @@
 /** Gives a new `Cluster` object its nodes: threads in this process, or a place in a shared directory. */
-import type { CodedError } from '@quorate/core';
+import { abortReasonOf, CodedError } from '@quorate/core';
 import { requireServed } from '../groups/caller-version.ts';
 import type { App } from './app.ts';
 import { importVersions } from './app-modules.ts';
@@ -57,11 +57,9 @@ export async function connectToNodes(
   setHost(host);
   await host.join(timeoutMs, signal);
   const limits = { timeoutMs: Math.min(timeoutMs, versionMsMax), ...(signal && { signal }) };
-  return (
-    version ??
-    (await app.clients
-      .of(0)
-      .versionInForce(limits)
-      .catch(() => undefined))
-  );
+  const inForce = () => app.clients.of(0).versionInForce(limits);
+  const found = version ?? (await inForce().catch(() => undefined));
+  if (signal?.aborted === true)
+    throw new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
+  return found;
 }

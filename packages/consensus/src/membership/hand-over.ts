@@ -7,9 +7,15 @@ import type { AdminOperation } from '../groups/admin-operation.ts';
 import type { HandOver, HandOverStep } from '../groups/service-hand-over.ts';
 import type { Nodes } from './nodes.ts';
 
+/** A step that runs in another process, which may end before the phase does. */
+export interface LapsingStep extends HandOverStep {
+  /** Whether its latest run has resolved and then ended, so that the service may use the leaving nodes again. */
+  readonly hasLapsed?: () => boolean;
+}
+
 export interface HandOversParts {
   /** By the name of the service, in the order in which they run. */
-  readonly steps: (operation: AdminOperation) => Promise<ReadonlyMap<string, HandOverStep>>;
+  readonly steps: (operation: AdminOperation) => Promise<ReadonlyMap<string, LapsingStep>>;
   readonly lifecycle: Pick<Nodes, 'isUp' | 'hasLostData' | 'failureOf' | 'restart'>;
   readonly warn: (message: string) => void;
 }
@@ -62,6 +68,17 @@ export class HandOvers {
   async #runAll(phase: Phase, operation: AdminOperation): Promise<void> {
     const steps = await this.#parts.steps(operation);
     if (steps.size > 0 && !operation.isForced) await this.#reopenFailed(phase.leaving, operation);
+    for (let due = [...steps]; due.length > 0; ) {
+      await this.#runEach(due, phase, operation);
+      due = phase.phase === 'leave' ? [...steps].filter(([, step]) => step.hasLapsed?.()) : [];
+    }
+  }
+
+  async #runEach(
+    steps: readonly (readonly [string, HandOverStep])[],
+    phase: Phase,
+    operation: AdminOperation,
+  ): Promise<void> {
     for (const [name, step] of steps) {
       try {
         await this.#run(name, step, phase, operation);

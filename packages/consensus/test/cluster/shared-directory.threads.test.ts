@@ -3,9 +3,15 @@
  * Several `Cluster` objects on one shared directory. They are in one process here, which the lock and the sockets do not
  * notice. `packages/services/test/processes/` kills and pauses real processes.
  */
-import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ChangeProgress, Cluster, type ClusterOptions, type ServiceMemory } from '@quorate/consensus';
+import {
+  type ChangeProgress,
+  Cluster,
+  type ClusterOptions,
+  type HandOver,
+  type ServiceMemory,
+} from '@quorate/consensus';
 import { expect, onTestFinished, test } from 'vitest';
 import {
   countsOf,
@@ -144,6 +150,62 @@ test('a change and a backup use the hand-over and the memory that only another g
   expect(loaded).toEqual([1, 2, 3]);
 });
 
+test('a leave step is repeated if its guest has gone before the nodes are removed', async () => {
+  const directory = temporaryDirectory();
+  const owner = await share(directory);
+  const [first, second] = [await connect(directory), await connect(directory)];
+  const left: string[] = [];
+  const noting =
+    (name: string) =>
+    async ({ phase }: HandOver) => {
+      if (phase === 'leave') left.push(name);
+    };
+  await first.spawn('visits', visits, { ...patient, handOver: noting('first') });
+  await second.spawn('visits', visits, { ...patient, handOver: noting('second') });
+  await owner.spawn('later', visits, {
+    ...patient,
+    async handOver({ phase }) {
+      if (phase !== 'leave') return;
+      await first.stop();
+      // After a round trip the owner has seen that the other link is closed.
+      await second.inspect('b');
+    },
+  });
+  await owner.reconfigure({ members: ['b'] });
+  expect(left).toEqual(['first', 'second']);
+});
+
+test('a takeover ignores a later change of a symbolic link', async () => {
+  const base = temporaryDirectory();
+  const link = join(base, 'link');
+  for (const name of ['one', 'two']) mkdirSync(join(base, name));
+  symlinkSync('one', link);
+  const [owner, guest] = [await share(link), await share(link)];
+  await guest.propose('one', patient);
+  rmSync(link);
+  symlinkSync('two', link);
+  await owner.stop();
+  expect(await guest.query('size', patient)).toBe(1);
+  expect(readdirSync(join(base, 'two'))).toEqual([]);
+});
+
+test('a guest rejects invalid arguments as the owner does, and connect can be aborted without a quorum', async () => {
+  const directory = temporaryDirectory();
+  const owner = await share(directory);
+  const script = await connect(directory);
+  const calls = [
+    () => script.reconfigure({ acceptQuorum: Number.NaN }),
+    () => script.group(0).reconfigure({ algorithm: (() => 'raft') as never }),
+    () => script.replace(1n as never),
+    () => script.inspect(undefined as never),
+  ];
+  for (const call of calls) await expect(call()).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+  await owner.faults.kill('a');
+  await expect(Cluster.connect({ directory, signal: AbortSignal.timeout(300) })).rejects.toMatchObject({
+    code: 'ERR_ABORTED',
+  });
+});
+
 test('a change in flight continues at the next owner', async () => {
   const directory = temporaryDirectory();
   const [owner, guest] = [await share(directory), await share(directory)];
@@ -247,6 +309,9 @@ test('the errors say what to do when the directory is not shared, or no cluster 
   await expect(Cluster.connect({ directory, signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
     code: 'ERR_ABORTED',
   });
+  const file = join(temporaryDirectory(), 'file');
+  writeFileSync(file, '');
+  await expect(Cluster.connect({ directory: file, timeoutMs: 1_000 })).rejects.toThrow(/ENOTDIR/);
   await startLedger({ storage: { directory }, nodes: 1 });
   const inUse = { code: 'ERR_DIRECTORY_IN_USE', details: { option: 'storage.shared' } };
   await expect(startLedger({ storage: { directory } })).rejects.toMatchObject(inUse);

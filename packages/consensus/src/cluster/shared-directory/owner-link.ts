@@ -1,8 +1,17 @@
 /** A guest's link to whichever process owns the directory. It redials until it is closed. */
-import { CodedError, inTime, type NodeId, type NodeInspection, type Random } from '@quorate/core';
+import {
+  CodedError,
+  checkName,
+  inTime,
+  type NodeId,
+  type NodeInspection,
+  optionInvalid,
+  type Random,
+} from '@quorate/core';
 import { type ByteStream, delayMsMax, LinkDialler, pause, whenAborted } from '@quorate/core/internal';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import { type ChangeOptions, type ChangeProgress, checkChangeOptions } from '../../groups/change-options.ts';
+import { checkOrder, groupOrderNames, orderNames } from '../../groups/epoch-order.ts';
 import type { App } from '../app.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
 import type { Change, HostCalls, Service } from '../host.ts';
@@ -127,8 +136,7 @@ export class OwnerLink implements HostCalls {
     const { terms } = checkChangeOptions(options);
     const link = this.#link;
     const onCallback = (progress: unknown): void => terms.onProgress(progress as ChangeProgress);
-    // JSON turns the URL of a protocol into its text, which an order may have as well.
-    const answer = this.#call('change', JSON.stringify([change, plain]), { signal, onCallback });
+    const answer = this.#call('change', JSON.stringify([checkChange(change), plain]), { signal, onCallback });
     const unanswered = (why: string): never => {
       throw new CodedError(
         'ERR_OUTCOME_UNKNOWN',
@@ -151,6 +159,7 @@ export class OwnerLink implements HostCalls {
   }
 
   async inspect(node: string): Promise<NodeInspection> {
+    checkName('node', node);
     return (await this.#call('inspect', node)) as NodeInspection;
   }
 
@@ -167,4 +176,16 @@ export class OwnerLink implements HostCalls {
     this.#calls.unlinked(ownerName);
     this.#parts.onLost();
   }
+}
+
+/** JSON drops some invalid values and turns others into null, so the owner would take them for omitted ones. */
+function checkChange(change: Change): object {
+  if (change.type === 'replace') {
+    checkName('node', change.node);
+    return change;
+  }
+  const order = checkOrder(change.order, change.type === 'reconfigure' ? orderNames : groupOrderNames);
+  if (!Number.isInteger(order.acceptQuorum ?? 1))
+    throw optionInvalid('acceptQuorum', order.acceptQuorum, 'a whole number');
+  return { ...change, order };
 }

@@ -7,6 +7,7 @@ import { pause, whenAborted } from '@quorate/core/internal';
 import { callTimeoutMsMax } from '../../client/waiting-call.ts';
 import type { MemorySaving, ServiceMemory } from '../../groups/service-actor.ts';
 import type { HandOver, HandOverStep } from '../../groups/service-hand-over.ts';
+import type { LapsingStep } from '../../membership/hand-over.ts';
 import type { App } from '../app.ts';
 import { controlledGroups } from '../controller.ts';
 import type { NodeLinks } from './node-links.ts';
@@ -14,6 +15,11 @@ import type { Handlers, IncomingCall, OutgoingCall, RemoteCalls } from './remote
 import type { NeededStep } from './roster.ts';
 
 type Phase = Omit<HandOver, 'signal' | 'onProgress'>;
+
+/** A phase that a guest has completed. It ends early if the link to that guest is lost. */
+interface Run {
+  readonly hasEnded: boolean;
+}
 
 /** How long a step waits for a guest that has it. After a takeover the guests need a moment to come back. */
 const lenderWaitMs = 3_000;
@@ -187,25 +193,36 @@ export class BorrowedServices {
   }
 
   /** The catalog has to be up to date. The steps of the owner's own process override these. */
-  handOvers(): ReadonlyMap<string, HandOverStep> {
+  handOvers(): ReadonlyMap<string, LapsingStep> {
     const { named } = this.#app.connection;
-    const steps = new Map<string, HandOverStep>();
+    const steps = new Map<string, LapsingStep>();
     for (const needed of this.#needed.values()) {
       if (needed.isControlled && named.numberOf(needed.name) === undefined) continue;
-      const step: HandOverStep = (handOver) => this.#handOver(needed, handOver);
-      steps.set(needed.name, Object.assign(step, { hasOwnTimeouts: needed.hasOwnTimeouts }));
+      let latest: Run | undefined;
+      const step: HandOverStep = async (handOver) => {
+        latest = undefined;
+        latest = await this.#handOver(needed, handOver);
+      };
+      const hasLapsed = (): boolean => latest?.hasEnded === true;
+      steps.set(needed.name, Object.assign(step, { hasOwnTimeouts: needed.hasOwnTimeouts, hasLapsed }));
     }
     return steps;
   }
 
-  async #handOver(step: NeededStep, { signal, onProgress, ...phase }: HandOver): Promise<void> {
+  async #handOver(step: NeededStep, { signal, onProgress, ...phase }: HandOver): Promise<Run> {
     for (;;) {
       const guest = await this.#lenderOf('step', step.name, signal);
       try {
-        return await new Promise<void>((resolve, reject) => {
+        return await new Promise<Run>((resolve, reject) => {
+          const run = { hasEnded: false };
           const onCallback = (value: unknown): void =>
-            Array.isArray(value) ? onProgress(Number(value[0]), Number(value[1])) : resolve();
-          this.#calls.call(guest, 'hand-over', [step, phase], { signal, onCallback }).catch(reject);
+            Array.isArray(value) ? onProgress(Number(value[0]), Number(value[1])) : resolve(run);
+          this.#calls
+            .call(guest, 'hand-over', [step, phase], { signal, onCallback })
+            .catch((error: unknown) => {
+              run.hasEnded = true;
+              reject(error);
+            });
         });
       } catch (error) {
         // Any phase may be repeated, so another guest continues for one that has left.

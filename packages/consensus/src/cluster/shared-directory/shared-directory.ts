@@ -1,11 +1,13 @@
 /** Connects the succession of owners to the real directory, with its lock and its sockets. */
 import { randomBytes } from 'node:crypto';
+import { realpath } from 'node:fs/promises';
 import type { CodedError, NodeId } from '@quorate/core';
 import { guestPrefix } from '../../format/names.ts';
 import type { App } from '../app.ts';
 import { importVersions } from '../app-modules.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
-import type { CheckedOptions } from '../options.ts';
+import type { CheckedOptions, ClusterStorage } from '../options.ts';
+import type { Claim } from './ownership.ts';
 import { SharedHost } from './shared-host.ts';
 import { claimDirectory, connectIn } from './socket-folder.ts';
 
@@ -22,6 +24,21 @@ const loadMsDefault = 60_000;
 
 export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirectoryParts): SharedHost {
   const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
+  // A symbolic link is followed once. If it were changed to a copy, a takeover would continue from older data.
+  let realPath: string | undefined;
+  const locate = async (): Promise<string> => {
+    realPath ??= await realpath(directory);
+    return realPath;
+  };
+  const claim = async (parts: NonNullable<typeof nodes>, isTakeover: boolean): Promise<Claim> => {
+    const storage = parts.options.storage as ClusterStorage;
+    // The directory may not exist yet. The claim creates it, or reports why it cannot.
+    const path = await locate().catch(() => directory);
+    const options = optionsFor({ ...parts.options, storage: { ...storage, directory: path } }, isTakeover);
+    const claimed = await claimDirectory({ ...parts, app, options });
+    realPath ??= claimed.directory;
+    return claimed;
+  };
   return new SharedHost({
     app,
     directory,
@@ -29,10 +46,8 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     random: app.runtime.random.fork('shared directory'),
     self: `${guestPrefix}${process.pid}-${randomBytes(6).toString('hex')}` as NodeId,
     stateMachine: nodes?.options.stateMachine?.href,
-    connect: (socket) => connectIn(directory, socket),
-    claim:
-      nodes &&
-      ((isTakeover) => claimDirectory({ ...nodes, app, options: optionsFor(nodes.options, isTakeover) })),
+    connect: async (socket) => connectIn(await locate(), socket),
+    claim: nodes && ((isTakeover) => claim(nodes, isTakeover)),
     loadVersions: (module) => importVersions(module, withinMs),
   });
 }

@@ -24,15 +24,16 @@ export async function connectIn(directory: string, socket: string): Promise<Byte
 type NodesParts = Pick<LocalNodesParts, 'app' | 'options' | 'isDownHeard'>;
 
 /** @throws CodedError as `lockStorage` */
-export async function claimDirectory(parts: NodesParts): Promise<Claim> {
+export async function claimDirectory(parts: NodesParts): Promise<Claim & { readonly directory: string }> {
   return new DirectoryClaim(await lockStorage(parts.options), parts);
 }
 
 class DirectoryClaim implements Claim {
   readonly clusterId: string;
+  /** The real path. */
+  readonly directory: string;
   readonly #locked: LockedStorage;
   readonly #parts: NodesParts;
-  readonly #directory: string;
   readonly #sockets = new Map<NodeId, string>();
   #place: Awaited<ReturnType<typeof openPlace>> | undefined;
   #listener: { close(): void } | undefined;
@@ -42,11 +43,11 @@ class DirectoryClaim implements Claim {
     this.clusterId = locked.identity.clusterId;
     this.#locked = locked;
     this.#parts = parts;
-    this.#directory = locked.storage.directory;
+    this.directory = locked.storage.directory;
   }
 
   get #folder(): string {
-    return `${this.#directory}/${folderName}`;
+    return `${this.directory}/${folderName}`;
   }
 
   async listen(onStream: (stream: ByteStream) => void): Promise<void> {
@@ -56,7 +57,7 @@ class DirectoryClaim implements Claim {
       await rm(folder, { recursive: true, force: true });
       await makeFolder().catch(async (error: NodeJS.ErrnoException) => {
         if (error.code !== 'ENOSPC') throw error;
-        await releaseReserves(this.#directory);
+        await releaseReserves(this.directory);
         await makeFolder();
       });
       this.#place = await openPlace(folder);

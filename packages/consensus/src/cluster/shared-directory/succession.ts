@@ -104,7 +104,14 @@ export class Succession {
       if (isListening) listenedAtMs = clock.nowMs();
       const isNotShared = inUse !== undefined && clock.nowMs() >= listenedAtMs + notSharedMs;
       if (isNotShared || clock.nowMs() >= deadlineMs)
-        throw joinError({ directory, timeoutMs, inUse, isListening, isLinked: link.isLinked });
+        throw joinError({
+          directory,
+          timeoutMs,
+          inUse,
+          isListening,
+          isLinked: link.isLinked,
+          failure: link.failure,
+        });
     }
     // An ask of a service actor would fail without a link, and the app may send one right after the start.
     await this.changes.until(() => this.links.isComplete, linksMs, signal);
