@@ -222,7 +222,7 @@ test('a change in flight continues at the next owner', async () => {
 
 test('old and new processes overlap through a rolling upgrade without a failed call', async () => {
   const directory = temporaryDirectory();
-  const stateMachine = new URL('?serves', machineUrl('ledger-upgraded'));
+  const stateMachine = machineUrl('ledger-serving');
   const [owner, old] = [await share(directory), await share(directory)];
   const script = await connect(directory);
   const next = await share(directory, { stateMachine, version: 1 });

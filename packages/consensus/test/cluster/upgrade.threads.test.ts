@@ -139,7 +139,7 @@ test('numbered groups outlast a missing previous, a failed trial and a migration
 });
 
 test('a caller of the previous version is served after the upgrade, and its cluster is healthy', async () => {
-  const stateMachine = new URL(`${upgraded.href}?serves`);
+  const stateMachine = new URL('./ledger-serving.mjs', upgraded);
   const options = { nodes: 1, storage: 'memory', version: 1 } as const;
   const cluster = await startLedger({ ...options, stateMachine });
   const named = await cluster.openGroup('named', { stateMachine, version: 1, ...patient });

@@ -1,12 +1,11 @@
 /**
  * Version 2 of the ledger, which counts in tens and saves an object. With `?fails=always` its migration throws, and with
- * `?fails=at-the-stop` it does so after its trial. With `?serves` it also serves callers of version 1.
+ * `?fails=at-the-stop` it does so after its trial.
  */
 import { defineStateMachine } from '@quorate/consensus';
 import previous from './ledger.mjs';
 
-const asked = new URL(import.meta.url).searchParams;
-const [fails, servesPrevious] = [asked.get('fails'), asked.has('serves')];
+const fails = new URL(import.meta.url).searchParams.get('fails');
 let migrations = 0;
 
 function migrate(saved) {
@@ -15,7 +14,7 @@ function migrate(saved) {
   return { counts: saved.map(([id, count]) => [id, 10 * count]) };
 }
 
-export default defineStateMachine({ version: 2, previous, migrate, servesPrevious }, () => {
+function create() {
   let counts = new Map();
   return {
     apply(id, { position }) {
@@ -28,4 +27,10 @@ export default defineStateMachine({ version: 2, previous, migrate, servesPreviou
       counts = new Map(saved.counts);
     },
   };
-});
+}
+
+export function upgradedLedger({ servesPrevious }) {
+  return defineStateMachine({ version: 2, previous, migrate, servesPrevious }, create);
+}
+
+export default upgradedLedger({ servesPrevious: false });
