@@ -166,6 +166,18 @@ export const mayImportInProtocols = [
   'tuple',
 ];
 
+/** Replicated code that also streams snapshots, and so may await. It still has no clock and no randomness. */
+export const replicatedCode = [
+  'packages/consensus/src/state/',
+  'packages/services/src/collections/',
+  ...['machine', 'value', 'message', 'job-messages', 'command-batch'].map(
+    (name) => `packages/services/src/${name}.ts`,
+  ),
+];
+
+export const bannedInReplicatedCode =
+  /\b(Date|performance|Math\.random|randomUUID|randomBytes|randomInt|systemClock)\b|node:(fs|net|os)/;
+
 export const protocolFolders = [
   'packages/consensus/src/raft',
   'packages/consensus/src/multi-paxos',

@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import {
   bannedInProtocols,
+  bannedInReplicatedCode,
   bannedNames,
   fileLinesUsual,
   folderFilesMax,
@@ -11,6 +12,7 @@ import {
   mayImport,
   mayImportInProtocols,
   protocolFolders,
+  replicatedCode,
 } from './layers.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -180,6 +182,13 @@ describe('protocols are pure', () => {
     (_, pattern) => {
       expect(protocolSources.filter(({ code }) => pattern.test(code)).map(({ path }) => path)).toEqual([]);
     },
+  );
+});
+
+test('replicated code has no clock, randomness or I/O', () => {
+  const replicated = sources.filter(({ path }) => replicatedCode.some((start) => path.startsWith(start)));
+  expect(replicated.filter(({ code }) => bannedInReplicatedCode.test(code)).map(({ path }) => path)).toEqual(
+    [],
   );
 });
 

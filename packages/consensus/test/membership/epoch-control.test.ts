@@ -286,7 +286,10 @@ describe('an operation fails', () => {
     const nodes = await scriptedNodes();
     nodes.steps.lasts('open d');
     const error = await nodes.epochs.reconfigure(withD, { timeoutMs: 20 }).catch((reason: unknown) => reason);
-    expect(error).toMatchObject({ code: 'ERR_NO_QUORUM', message: expect.stringContaining('(d) were not all ready') });
+    expect(error).toMatchObject({
+      code: 'ERR_NO_QUORUM',
+      message: expect.stringContaining('(d) were not all ready'),
+    });
     await settled();
     expect(nodes.up).toEqual(new Set([a, b, c]));
     expect((await nodes.record()).joining).toEqual([]);

@@ -50,7 +50,7 @@ test('a task that does not fit into one take is left for the next', () => {
 
 test('the log names a module without the place of the app', () => {
   const url = new URL('./a task%25.js?v=2', import.meta.url);
-  expect(modulePathOf(url)).toBe('packages/services/test/compute/a%20task%25.js?v=2');
+  expect(modulePathOf(url)).toBe('packages/services/test/state/a%20task%25.js?v=2');
   for (const one of [url, new URL('file:///elsewhere/task.js')])
     expect(moduleUrlOf(modulePathOf(one))).toBe(one.href);
 });

@@ -114,7 +114,7 @@ export class Succession {
         });
     }
     // An ask of a service actor would fail without a link, and the app may send one right after the start.
-    await this.changes.until(() => this.links.isComplete, linksMs, signal);
+    await this.changes.until(() => this.links.isComplete || this.tenure === undefined, linksMs, signal);
     if (claim !== undefined) void this.#succeedOwners(() => claim(true));
   }
 
