@@ -50,7 +50,7 @@ const setupFiles = ['build/fixed-seed.js'];
 
 /** `--mode=ci` leaves these out to stay within its time. They test measurements, or repeat what other files check. */
 const tooLongForCi = [
-  'packages/bench/test/{actors,failover,groups,shards,sharing,swap}.threads.test.ts',
+  'packages/bench/test/{failover,groups,shards,sharing,swap}.threads.test.ts',
   'packages/bench/test/limit/limit.threads.test.ts',
   'packages/simulation/test/{duelling-odds,planted-guards-alone}.test.ts',
 ];

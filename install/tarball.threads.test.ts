@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The tarball, unpacked beside links to the dependencies that it declares: what needs no registry. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The example does what it tells, and a second run goes on where the first one ended. */
 import { expect, test } from 'vitest';
 import { runExample, temporaryDirectory } from '../run-example.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The example does what it tells. */
 import { expect, test } from 'vitest';
 import { runExample, temporaryDirectory } from '../run-example.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The cluster goes on through everything that is done to it, and what was put aside is still there. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';

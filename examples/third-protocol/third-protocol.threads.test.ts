@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The third protocol passes what it claims to pass, and runs in a cluster of real threads. */
 import { Cluster, type Protocol } from 'quorate';
 import { conformanceCases, conformanceFailures } from 'quorate/conformance';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** `actors` from the command line, with the real libraries. */
 import { expect, test } from 'vitest';
 import type { ActorsResult } from '../src/actors/result.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** `quorate-bench sim --scenario`: the list, one played, one red, and a name that there is not. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -17,7 +18,9 @@ function sim(...args: readonly string[]) {
 test('tells all of them, each with its story and its source', () => {
   const { status, stdout } = sim('list');
   expect(status).toBe(0);
-  expect(stdout).toContain('12-one-link-cut (raft, multi-paxos)\n  12. One link is cut');
+  expect(stdout).toContain(
+    '12-one-link-cut (raft, multi-paxos)\n  12. A single link is cut for a hundred election timeouts',
+  );
   expect(stdout.match(/^ {2}source: /gm)?.length).toBeGreaterThan(30);
 });
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Many short sessions leave nothing behind: not in the replicated state, and not in the client. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

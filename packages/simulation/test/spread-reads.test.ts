@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Reads that all members share are as linearizable as those of the leader. */
 import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';

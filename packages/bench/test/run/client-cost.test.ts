@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The bench must not measure itself: its client costs hardly more than a loop that does nothing but call. */
 import { assert, expect, test } from 'vitest';
 import { planRuns, type RunPlan, settingsOf } from '../../src/run/plan.ts';

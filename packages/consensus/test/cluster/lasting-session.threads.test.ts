@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A cluster keeps ten thousand sessions. Its own calls do not notice when theirs was removed. */
 import { expect, test } from 'vitest';
 import { countsOf, freshIds, startLedger, withOutstanding } from './running-cluster.ts';

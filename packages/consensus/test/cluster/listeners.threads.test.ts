@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Listeners of the app that throw or reject do not disturb the cluster. */
 import { once } from 'node:events';
 import { CodedError, hasCode } from '@quorate/consensus';

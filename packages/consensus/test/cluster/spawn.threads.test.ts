@@ -1,3 +1,4 @@
+// @module-tag slow
 /** An actor on every node. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

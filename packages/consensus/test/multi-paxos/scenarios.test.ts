@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Published hazards, played through a cluster message by message. The safety checks run after every step. */
 import { describe, expect, test } from 'vitest';
 import { type ClusterSettings, type Envelope, ProtocolCluster } from '../../src/conformance/cluster.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * A snapshot's file and the record of it in the log are two writes: the power fails, or the disk runs full, at every
  * operation of a life that takes snapshots, with the real log, store and keeper. What was acknowledged is there after

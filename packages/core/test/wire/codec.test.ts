@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The codec returns the value that it was given, or refuses it; foreign bytes only become plain data. */
 import fc from 'fast-check';
 import { Packr } from 'msgpackr';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What each call of `Kv` does. */
 import { expect, test } from 'vitest';
 import { Kv, servicesGroupName, type Transaction } from '../../src/index.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What each call of `Locks` does. */
 import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Bit rot is detected wherever it is, except in the last commits, which the simulation spares. */
 import { seededRandom } from '@quorate/core';
 import { type LogRecord, MemoryFileSystem, WriteAheadLog } from '@quorate/storage';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The disk thread of a node: a disk that hangs does not block other nodes. */
 import { execFileSync, spawn } from 'node:child_process';
 import { constants, mkdtempSync, rmSync } from 'node:fs';

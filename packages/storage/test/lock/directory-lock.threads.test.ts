@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The directory lock between real processes: it has one holder at a time, and that of a dead one can be taken. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
