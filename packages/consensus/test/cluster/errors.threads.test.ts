@@ -50,7 +50,7 @@ describe('options', () => {
     ['storage', { storage: { directory: '' } }, "'memory' or { directory"],
     ['storage', { storage: undefined }, "'memory' or { directory"],
     ['storage.traceDirectory', { storage: { directory: 'x', traceDirectory: 7 } }, 'a path'],
-    ['storage.bogus', { storage: { directory: 'x', bogus: 1 } }, 'directory, traceDirectory'],
+    ['storage.bogus', { storage: { directory: 'x', bogus: 1 } }, 'directory, shared, traceDirectory'],
     ['electionTimeoutMs', { electionTimeoutMs: 150 }, '[min, max]'],
     ['electionTimeoutMs', { electionTimeoutMs: [300, 150] }, '[min, max]'],
     ['electionTimeoutMs', { electionTimeoutMs: [1, 5] }, '[min, max]'],
