@@ -146,7 +146,7 @@ test('what holds no data says so, and a name cannot steer the terminal', () => {
   });
   expect(quorate('inspect', join(folder, 'letter'))).toEqual({
     status: 2,
-    text: expect.stringMatching(/is\sno\sdirectory/),
+    text: expect.stringMatching(/is\snot\sa\sdirectory/),
   });
 });
 

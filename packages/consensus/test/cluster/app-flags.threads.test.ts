@@ -104,7 +104,7 @@ describe('a process with --permission, whose app catches the error and ends by i
     'and without --allow-fs-read for a file of ours that only its nodes need',
     async () => {
       const core = dirname(fileURLToPath(import.meta.resolve('@quorate/core')));
-      const entry = join(core, 'router/worker-entry.js');
+      const entry = join(core, 'thread/worker-entry.js');
       const root = fileURLToPath(new URL('../../../..', import.meta.url));
       const allowed = [
         ...readdirSync(core, { recursive: true, encoding: 'utf8' })
