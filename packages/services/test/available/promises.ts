@@ -1,5 +1,5 @@
 /** What `AvailableKv` promises, written once for the simulation and for real threads. Each test has keys of its own. */
-import type { ActorSource, ClusterFaults } from '@quorate/consensus';
+import type { ActorSource, ClusterFaults, SpawnServiceOptions } from '@quorate/consensus';
 import type { ActorRef } from '@quorate/core';
 import { AvailableKv, Kv, servicesGroupName } from '@quorate/services';
 import { expect } from 'vitest';
@@ -185,8 +185,8 @@ export function openWatched(
     stopped: cluster.stopped,
     members: (options) => cluster.members(options),
     openGroup: (name, options) => cluster.openGroup(name, options),
-    async spawn<M, R>(name: string, module: URL) {
-      const actors = await cluster.spawn<M, R>(name, module);
+    async spawn<M, R>(name: string, module: URL, { argument }: SpawnServiceOptions = {}) {
+      const actors = await cluster.spawn<M, R>(name, module, { argument });
       const at = (node: string): ActorRef<M, R> => ({
         address: actors.at(node).address,
         tell: (message) => actors.at(node).tell(message),
