@@ -1,9 +1,9 @@
 /** The options of a cluster and their checks. */
 import { resolve } from 'node:path';
 import { checkName, type NodeId, optionInvalid } from '@quorate/core';
-import { optionUnknown } from '@quorate/core/internal';
+import { guestPrefix, optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
-import { checkAcceptQuorum, checkNodes, guestPrefix } from '../format/names.ts';
+import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
 import { defaultTuning, groupsMax, type ReplicaTuning } from '../format/tuning.ts';
 import { checkCallerVersion } from '../groups/caller-version.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';

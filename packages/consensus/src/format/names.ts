@@ -4,9 +4,6 @@ import { isName, type NodeId, optionInvalid } from '@quorate/core';
 /** The name of the app's own thread among the nodes. */
 export const clientNodeName = 'app' as NodeId;
 
-/** The nodes know the guests of a shared directory by names that begin with this. */
-export const guestPrefix = 'app~';
-
 const membersMax = 31;
 
 /** How many nodes, or their names; sorted. @throws CodedError ERR_OPTION_INVALID */

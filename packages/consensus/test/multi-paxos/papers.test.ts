@@ -431,7 +431,7 @@ describe('what follows from the promises', () => {
     }
   });
 
-  test('[PaxosSimple §2.3] a learner that heard of no choice finds it out when a proposal is made anew', () => {
+  test('[PaxosSimple §2.3] a learner that heard of no choice finds it out when a proposal is made again', () => {
     const member = new Member();
     const mine = member.leads({ a: [entry(1, ballot(1, 0), 'x')] });
     member.sync();

@@ -405,7 +405,7 @@ describe('a node is silent to every replica', () => {
   });
 });
 
-test('the end of a thread is told to all, and whoever is heard again is watched anew', () => {
+test('the end of a thread is told to all, and whoever is heard again is monitored again', () => {
   const { host, told, watched } = hostOf(2);
   host.peerWatch.receive(alive(1), from('b'));
   host.peerWatch.receive(alive(1), from('b'));

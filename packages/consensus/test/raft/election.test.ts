@@ -57,7 +57,7 @@ describe('standing for election', () => {
     expect(server.status).toMatchObject({ role: 'follower', leader: 'b', reign: 1 });
   });
 
-  test('[Raft §5.2] election timeouts are drawn anew from the interval, each time', () => {
+  test('[Raft §5.2] election timeouts are drawn again from the interval, each time', () => {
     const waits = Array.from({ length: 200 }, (_, seed) => {
       const server = new LoneServer({ options: { seed } });
       while (server.status.role === 'follower') server.pass(10);

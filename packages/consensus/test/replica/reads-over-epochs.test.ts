@@ -60,7 +60,7 @@ test('the protocol is told that its lease ends before it is given the command th
   expect(inputs.map(({ type }) => type).filter((type) => type !== 'read')).toEqual(['seal', 'propose']);
 });
 
-test('a read that was confirmed up to where the epoch ends is asked anew in the next, and answered there', async () => {
+test('a read that was confirmed up to where the epoch ends is retried in the next, and answered there', async () => {
   const { client, reads, confirm, pending, replica, failures } = await askedLeader();
   confirm(3);
   const [one, two] = [entry(1, encodeOpen(undefined, 'one')), entry(2, encodeOpen(undefined, 'two'))];
@@ -78,7 +78,7 @@ test('a read that was confirmed up to where the epoch ends is asked anew in the 
   expect(failures).toEqual([]);
 });
 
-test('a read that was confirmed in an epoch which a snapshot skips is asked anew', async () => {
+test('a read that was confirmed in an epoch which a snapshot skips is retried', async () => {
   const { client, reads, confirm, tell, replica, failures } = await askedLeader();
   confirm(2);
   const ahead = new ReplicatedState(machine, firstEpoch);

@@ -274,7 +274,7 @@ describe('an order that needs certainty', () => {
 describe('at the end of an epoch', () => {
   const second = { ...firstEpoch, number: 2, base: at(5) };
 
-  test('what was confirmed at its end or beyond is asked anew in the next', () => {
+  test('what was confirmed at its end or beyond is retried in the next', () => {
     const { is, reads, client, inputs, read } = setUp();
     read(1, 'linearizable');
     is.readable = false;

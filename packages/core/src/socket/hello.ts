@@ -20,7 +20,7 @@ export const helloBytesMax = 4_096;
 export const helloTimeoutMs = 5_000;
 
 /** The name of every guest begins with this, so that no dialler can pose as a member or as the app's thread. */
-const guestPrefix = 'app~';
+export const guestPrefix = 'app~';
 
 /** What one end says about itself, and what it expects of the other. */
 export interface Hello {

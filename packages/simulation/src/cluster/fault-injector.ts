@@ -30,7 +30,7 @@ export interface FaultInjectorPorts {
 }
 
 /** Ends a fault. */
-export type Mend = () => void;
+export type EndFault = () => void;
 
 /** The node that a strike affects, for how long, and its own random stream. */
 interface Target {
@@ -69,7 +69,7 @@ export class FaultInjector {
   readonly #linkConditions: Layers<string, NetworkConditions>;
   readonly #disks: Layers<NodeId, DiskConditions>;
   readonly #hunts = new Set<Random>();
-  readonly #open = new Set<Mend>();
+  readonly #open = new Set<EndFault>();
   readonly #failingDisks = new Set<NodeId>();
   /** Lives of nodes whose disk has failed: the log may notice a failed background write only later. */
   readonly #spoiltLives = new Set<string>();
@@ -179,7 +179,7 @@ export class FaultInjector {
   }
 
   /** @returns what ends the strike */
-  #hit(kind: StrikeKind, target: Target): readonly Mend[] {
+  #hit(kind: StrikeKind, target: Target): readonly EndFault[] {
     const { on, random } = target;
     const { cluster } = this.#ports;
     const { members } = cluster;
@@ -242,14 +242,14 @@ export class FaultInjector {
   }
 
   /** Keeps a node down. @param act ends its life, if it is up */
-  bringDown(name: NodeId, act: () => void): Mend {
+  bringDown(name: NodeId, act: () => void): EndFault {
     const isUp = this.#ports.cluster.node(name).runtime !== undefined;
     const mend = this.#down.add(name, true);
     if (isUp) act();
     return mend;
   }
 
-  pause(name: NodeId, timersFirst: boolean): Mend {
+  pause(name: NodeId, timersFirst: boolean): EndFault {
     const mend = this.#paused.add(name, true);
     return () => {
       this.#timersFirst = timersFirst;
@@ -257,15 +257,15 @@ export class FaultInjector {
     };
   }
 
-  cutLink(from: NodeId, to: NodeId): Mend {
+  cutLink(from: NodeId, to: NodeId): EndFault {
     return this.#cuts.add(linkOf(from, to), true);
   }
 
-  impairDisk(name: NodeId, conditions: DiskConditions): Mend {
+  impairDisk(name: NodeId, conditions: DiskConditions): EndFault {
     return this.#disks.add(name, conditions);
   }
 
-  #partition(random: Random): readonly Mend[] {
+  #partition(random: Random): readonly EndFault[] {
     const { members } = this.#ports.cluster;
     const sides: NodeId[][] = [[], [], []];
     const sidesMax = random.chance(0.8) ? 2 : 3;
@@ -276,7 +276,7 @@ export class FaultInjector {
   }
 
   /** Some links of one node, or some between any nodes; never all. */
-  #cutLinks({ on, random }: Target, others: readonly NodeId[]): readonly Mend[] {
+  #cutLinks({ on, random }: Target, others: readonly NodeId[]): readonly EndFault[] {
     const how = random.chance(0.6) ? 'both' : 'one';
     if (random.chance(0.5)) {
       const spared = random.below(Math.max(1, others.length));
@@ -292,7 +292,7 @@ export class FaultInjector {
     );
   }
 
-  #cutClient(random: Random): readonly Mend[] {
+  #cutClient(random: Random): readonly EndFault[] {
     const { clients, cluster } = this.#ports;
     const client = clients[random.below(clients.length)] as NodeId;
     const unreachable = random.chance(0.5)
@@ -305,7 +305,7 @@ export class FaultInjector {
       : this.#cut(unreachable, [client], 'one');
   }
 
-  #slowLinks({ on, random }: Target, others: readonly NodeId[]): readonly Mend[] {
+  #slowLinks({ on, random }: Target, others: readonly NodeId[]): readonly EndFault[] {
     const networkConditions = {
       ...this.#ports.networkConditions,
       reorderRate: random.next() * 0.6,
@@ -318,14 +318,14 @@ export class FaultInjector {
     ]);
   }
 
-  #hunt(random: Random): Mend {
+  #hunt(random: Random): EndFault {
     this.#hunts.add(random);
     const leader = this.#ports.leader();
     if (leader !== undefined) this.leaderSeen(leader);
     return () => this.#hunts.delete(random);
   }
 
-  #cut(from: readonly NodeId[], to: readonly NodeId[], how: 'one' | 'both'): readonly Mend[] {
+  #cut(from: readonly NodeId[], to: readonly NodeId[], how: 'one' | 'both'): readonly EndFault[] {
     return from.flatMap((one) =>
       to.flatMap((other) => [
         this.cutLink(one, other),

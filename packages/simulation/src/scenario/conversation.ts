@@ -102,7 +102,7 @@ export class Conversation {
     const counts = new Map(applied);
     for (const [id, count] of counts) {
       if (count !== 1) return `command ${id} was applied ${count} times`;
-      if (this.#refused.has(id)) return `command ${id} was refused for good and then applied`;
+      if (this.#refused.has(id)) return `command ${id} was rejected permanently and then applied`;
     }
     const lost = [...this.#acknowledged].find((id) => !counts.has(id));
     return lost === undefined ? undefined : `command ${lost} was acknowledged and is lost`;

@@ -521,7 +521,7 @@ export function stateViolation(
   const counts = new Map(first?.applied);
   for (const [id, count] of counts) {
     if (count !== 1) return `command ${id} was applied ${count} times`;
-    if (workload.refusedIds.has(id)) return `command ${id} was refused for good and then applied`;
+    if (workload.refusedIds.has(id)) return `command ${id} was rejected permanently and then applied`;
   }
   for (const id of workload.acknowledgedIds) {
     if (!counts.has(id)) return `command ${id} was acknowledged and is lost`;

@@ -1,7 +1,7 @@
 /** The faults that a workload injects itself. They add to those of the seed, and neither ends the other's. */
 import { type NodeId, optionInvalid } from '@quorate/core';
 import type { DiskConditions } from '@quorate/storage';
-import type { Mend } from '../cluster/fault-injector.ts';
+import type { EndFault } from '../cluster/fault-injector.ts';
 import { checkAmong } from './options.ts';
 import type { WorkloadRun } from './workload-run.ts';
 
@@ -12,7 +12,7 @@ import type { WorkloadRun } from './workload-run.ts';
 export class ScriptedFaults {
   readonly #run: WorkloadRun;
   /** What ends each fault, by its description. */
-  readonly #mends = new Map<string, Mend>();
+  readonly #mends = new Map<string, EndFault>();
 
   constructor(run: WorkloadRun) {
     this.#run = run;
@@ -114,7 +114,7 @@ export class ScriptedFaults {
     this.#begin(`cut ${from}>${to}`, () => this.#run.injector.cutLink(from, to));
   }
 
-  #begin(fault: string, inject: () => Mend): void {
+  #begin(fault: string, inject: () => EndFault): void {
     const { trace, time } = this.#run;
     trace.add(time.nowMs, `scripted: ${fault}`);
     // The new fault begins before the former one ends, so that a node that is killed twice does not start in between.

@@ -171,6 +171,6 @@ export const electionAndCommitGuards: readonly PlantedGuard[] = [
           original(calls, nowMs, { ...votingRole, mayHappen: false }),
       ),
     ],
-    red: /refused for good and then applied/,
+    red: /rejected permanently and then applied/,
   },
 ];

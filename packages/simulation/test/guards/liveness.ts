@@ -155,7 +155,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
           original(calls, nowMs, { ...votingRole, mayHappen: false }),
       ),
     ],
-    red: /refused for good and then applied/,
+    red: /rejected permanently and then applied/,
   },
   {
     scenario: '13-one-way-leader',

@@ -168,7 +168,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'who joins gets the table of sessions with the state; it does not',
     removals: [forgetsSessions],
-    red: /f stops: ERR_STATE_DIVERGED|applied the same and hold|refused for good and then applied/,
+    red: /f stops: ERR_STATE_DIVERGED|applied the same and hold|rejected permanently and then applied/,
   },
   {
     scenario: '25-change-under-chaos',

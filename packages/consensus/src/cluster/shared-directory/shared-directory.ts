@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import type { CodedError, NodeId } from '@quorate/core';
-import { guestPrefix } from '../../format/names.ts';
+import { guestPrefix } from '@quorate/core/internal';
 import type { App } from '../app.ts';
 import { importVersions } from '../app-modules.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
