@@ -85,6 +85,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       state: ['format'],
       replica: ['format', 'state', 'leadership', 'learner'],
       client: ['format'],
+      engine: ['format', 'state', 'replica'],
       groups: ['format', 'client', 'algorithm.ts'],
       node: ['format', 'state', 'replica', 'client', 'groups', 'algorithm.ts'],
       membership: ['format', 'client', 'groups'],
@@ -127,6 +128,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       workload: ['cluster'],
       processes: ['cluster'],
       scenario: ['history', 'cluster'],
+      etcd: ['cluster'],
     },
   },
 };

@@ -15,6 +15,19 @@ export { NodeLifecycle } from './cluster/local/node-lifecycle.ts';
 export type { Claim, OwnNodes } from './cluster/shared-directory/ownership.ts';
 export { ownerSocket } from './cluster/shared-directory/roster.ts';
 export { SharedHost } from './cluster/shared-directory/shared-host.ts';
+export {
+  endOf,
+  type Guard,
+  type Operation,
+  type Outcome,
+  operationsMax,
+  presenceMs,
+  requestBytesMax,
+  requestMsMax,
+  type ScanOptions,
+  type Store,
+  type Stored,
+} from './engine/store.ts';
 export { encodeBackupRequest } from './format/backup-message.ts';
 export type { FirstEpoch } from './format/epoch.ts';
 export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/message.ts';

@@ -1,0 +1,95 @@
+/** What the shared log needs from an external store: a small part of etcd's API. The simulation has a twin in memory. */
+import type { CodedError } from '@quorate/core';
+
+/** etcd's default limit on the operations of one transaction, and separately on its guards. */
+export const operationsMax = 128;
+/** etcd's default limit on the size of one request, including its keys and framing. */
+export const requestBytesMax = 1.5 * 2 ** 20;
+/** How long a key of {@link Store.showPresence} outlives the last call. */
+export const presenceMs = 10_000;
+/** How long a request waits for one member before it fails and the store turns to the next. */
+export const requestMsMax = 3_000;
+
+export interface Stored {
+  readonly key: string;
+  readonly value: Uint8Array;
+  /** The revision of the store at which the key was last written. */
+  readonly revision: number;
+  /** How often the key was written since it was created. */
+  readonly version: number;
+}
+
+/** Holds if the key was last written at this revision; with 0, if it does not exist. */
+export interface Guard {
+  readonly key: string;
+  readonly revision: number;
+}
+
+/** A transaction may not put a key twice, or put one that it removes. `until` is exclusive. */
+export type Operation =
+  | { readonly put: string; readonly value: Uint8Array }
+  | { readonly get: string }
+  | { readonly remove: string; readonly until?: string };
+
+export interface Outcome {
+  readonly succeeded: boolean;
+  /** The revision of the store after the transaction. It advances by one if a key was put or removed. */
+  readonly revision: number;
+  readonly clusterId: string;
+  /** What the `get`s found, by key. They see earlier operations of the transaction, and also run if a guard fails. */
+  readonly found: ReadonlyMap<string, Stored>;
+}
+
+export interface ScanOptions {
+  readonly pageKeys: number;
+  /** Leaves the values empty. */
+  readonly keysOnly?: boolean;
+  /** Skips the keys that were last written at this revision or earlier. */
+  readonly afterRevision?: number;
+}
+
+/**
+ * A write that rejects may have taken effect, or may still do so. No request is ever sent twice.
+ *
+ * Every error is a `CodedError` that names the endpoint in its message and in `details.endpoint`:
+ * - `ERR_NO_QUORUM`: the member failed or did not answer in time. The next request goes to the next member.
+ * - `ERR_DISK_FULL`: the quota is exceeded. Until an operator clears the alarm, every transaction that contains a put
+ *   fails, even if its guards do not hold. Reads and removals still work.
+ * - `ERR_NOT_ALLOWED`: a wrong password, a missing permission, or a TLS handshake that failed with every member. This
+ *   fails a start. A running instance should keep trying, because an operator can correct it.
+ * - `ERR_OPTION_INVALID`: the request exceeds a limit of the store, and had no effect.
+ * - `ERR_STOPPED`: the store was closed.
+ */
+export interface Store {
+  /** The member that gets the next request. */
+  readonly endpoint: string;
+  /** Atomic and linearizable. Two transactions in flight may take effect in either order. */
+  transact(guards: readonly Guard[], operations: readonly Operation[]): Promise<Outcome>;
+  /** The keys with this prefix in key order. Each page is a linearizable read of its own. */
+  scan(prefix: string, options: ScanOptions): AsyncIterable<Stored>;
+  /**
+   * Reports the puts from revision `from` on. It is only a hint: it may lose and repeat them, or fall silent.
+   * @param ended called at most once, when the watch breaks: for example, `from` is compacted or the member changes
+   * @returns a function that cancels the watch; neither callback is called afterwards
+   */
+  watch(
+    prefix: string,
+    from: number,
+    heard: (puts: readonly Stored[]) => void,
+    ended: (why: CodedError) => void,
+  ): () => void;
+  /**
+   * Writes a key that disappears when this store is closed, or {@link presenceMs} after the last call. Call it
+   * repeatedly with the same key, one call at a time. It writes again only if the value differs or the key has expired.
+   */
+  showPresence(key: string, value: Uint8Array): Promise<void>;
+  /** Turns to the next member because the current one seems stuck. This ends all watches. */
+  moveOn(): void;
+  /** Cancels the watches and removes the presence key. It never rejects. */
+  close(): Promise<void>;
+}
+
+/** The first key after all keys with this prefix. */
+export function endOf(prefix: string): string {
+  return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+}
