@@ -1,4 +1,7 @@
 /** `@quorate/simulation/internal`: simulations for Quorate's own tests. They may change in any version. */
+
+export { SimulatedEtcd } from './etcd/simulated-etcd.ts';
+export { noEtcdFaults, usualEtcdFaults } from './etcd/simulated-store.ts';
 export {
   interruptJoins,
   interruptTakeover,

@@ -54,7 +54,7 @@ export interface ScanOptions {
  * Every error is a `CodedError` that names the endpoint in its message and in `details.endpoint`:
  * - `ERR_NO_QUORUM`: the member failed or did not answer in time. The next request goes to the next member.
  * - `ERR_DISK_FULL`: the quota is exceeded. Until an operator clears the alarm, every transaction that contains a put
- *   fails, even if its guards do not hold. Reads and removals still work.
+ *   fails, even if its guards do not hold. Reads still work; removals may fail.
  * - `ERR_NOT_ALLOWED`: a wrong password, a missing permission, or a TLS handshake that failed with every member. This
  *   fails a start. A running instance should keep trying, because an operator can correct it.
  * - `ERR_OPTION_INVALID`: the request exceeds a limit of the store, and had no effect.
@@ -63,7 +63,7 @@ export interface ScanOptions {
 export interface Store {
   /** The member that gets the next request. */
   readonly endpoint: string;
-  /** Atomic and linearizable. Two transactions in flight may take effect in either order. */
+  /** Atomic and linearizable; it needs at least one operation. Two transactions in flight may take effect in either order. */
   transact(guards: readonly Guard[], operations: readonly Operation[]): Promise<Outcome>;
   /** The keys with this prefix in key order. Each page is a linearizable read of its own. */
   scan(prefix: string, options: ScanOptions): AsyncIterable<Stored>;
