@@ -83,6 +83,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'the real lock and sockets of a shared directory: simulated ones take their place': [
     'consensus/cluster/shared-directory/shared-directory.js',
     'consensus/cluster/shared-directory/socket-folder.js',
+    'core/socket/socket-stream.js',
     'core/socket/unix-socket.js',
   ],
   'for a log that replays to other results: no state machine of this test changes': [
