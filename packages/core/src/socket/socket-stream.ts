@@ -17,6 +17,8 @@ export class SocketStream implements ByteStream {
 
   constructor(socket: Socket) {
     this.#socket = socket;
+    // A socket with `onread` buffers nothing, so it must not read before `start`.
+    socket.pause();
     socket.on('error', (error) => {
       this.#reason = error.message;
     });
@@ -31,8 +33,14 @@ export class SocketStream implements ByteStream {
 
   start(events: ByteStreamEvents): void {
     this.#events = events;
-    this.#socket.on('data', (bytes: Buffer) => this.#events?.onBytes(bytes));
+    this.#socket.on('data', (bytes: Buffer) => this.received(bytes));
+    this.#socket.resume();
     if (this.#socket.destroyed) systemClock.defer(() => this.#closed());
+  }
+
+  /** Passes on bytes that were read. The creator of a socket with `onread` calls this, as it emits no `data`. */
+  received(bytes: Uint8Array): void {
+    this.#events?.onBytes(bytes);
   }
 
   write(bytes: Uint8Array): void {

@@ -6,6 +6,9 @@ import { SocketStream } from './socket-stream.ts';
 /** The size of `sun_path`, less its terminator. Node 20 silently cuts a longer path, and binds to what is left. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
+/** All dialled sockets of a thread read into this buffer, because bytes are valid only while `onBytes` runs. */
+const readBuffer = new Uint8Array(2 ** 16);
+
 /**
  * Listens at `path`, which must not exist. `close` stops listening and removes the path; accepted streams stay open.
  * @throws (by rejecting) Node's error, with a `code` such as `EADDRINUSE`
@@ -25,8 +28,15 @@ export function listenAt(path: string, onStream: (stream: ByteStream) => void): 
 export function connectTo(path: string): Promise<ByteStream> {
   return new Promise((resolve, reject) => {
     checkLength(path);
-    const socket = connect({ path }, () => resolve(new SocketStream(socket)));
+    // With `onread`, Node neither allocates a buffer for each read nor passes it through a `Readable`. It has no such
+    // option for the sockets that a server accepts.
+    const callback = (length: number): boolean => {
+      stream.received(readBuffer.subarray(0, length));
+      return true;
+    };
+    const socket = connect({ path, onread: { buffer: readBuffer, callback } }, () => resolve(stream));
     socket.once('error', reject);
+    const stream = new SocketStream(socket);
   });
 }
 

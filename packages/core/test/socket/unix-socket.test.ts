@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { defineActor, type NodeId, NodeRuntime, seededRandom, systemClock } from '../../src/index.ts';
-import { connectTo, LinkAcceptor, LinkDialler, listenAt } from '../../src/internal.ts';
+import { type ByteStream, connectTo, LinkAcceptor, LinkDialler, listenAt } from '../../src/internal.ts';
 import { encodeHello } from '../../src/socket/hello.ts';
 import { encodeValue } from '../../src/wire/codec.ts';
 import { encodeFrame } from '../../src/wire/frame.ts';
@@ -99,4 +99,22 @@ test('errors have the code of the system, and a path that is too long is not cut
   await expect(connectTo(`${path}b`)).rejects.toMatchObject({ code: 'ENOENT' });
   await expect(listenAt(path.padEnd(120, 'b'), () => {})).rejects.toMatchObject({ code: 'ENAMETOOLONG' });
   await expect(connectTo(path.padEnd(120, 'b'))).rejects.toMatchObject({ code: 'ENAMETOOLONG' });
+});
+
+test('a dialled stream keeps the bytes that arrive before it is started', async () => {
+  const path = freePath();
+  let accepted = 0;
+  const listener = await listenAt(path, (stream) => {
+    onTestFinished(() => stream.close());
+    stream.write(Uint8Array.of(++accepted));
+  });
+  onTestFinished(() => listener.close());
+  const firstByteOf = (stream: ByteStream) =>
+    new Promise((resolve) =>
+      stream.start({ onBytes: ([first]) => resolve(first), onSent() {}, onClosed() {} }),
+    );
+  const early = await connectTo(path);
+  // The byte for the first stream was sent before the one for the second.
+  expect(await firstByteOf(await connectTo(path))).toBe(2);
+  expect(await firstByteOf(early)).toBe(1);
 });
