@@ -87,9 +87,10 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       client: ['format'],
       engine: ['format', 'state', 'replica'],
       groups: ['format', 'client', 'algorithm.ts'],
-      node: ['format', 'state', 'replica', 'client', 'groups', 'algorithm.ts'],
-      membership: ['format', 'client', 'groups'],
-      cluster: ['format', 'state', 'client', 'groups', 'membership', 'algorithm.ts'],
+      network: ['format'],
+      node: ['format', 'network', 'state', 'replica', 'client', 'groups', 'algorithm.ts'],
+      membership: ['format', 'network', 'client', 'groups'],
+      cluster: ['format', 'network', 'state', 'client', 'groups', 'membership', 'algorithm.ts'],
     },
     exceptions: [
       // A restore writes the first snapshot of each node, before any node runs.

@@ -121,6 +121,7 @@ export class App {
         outageOf: (node) => host().nodes.outageOf(node),
         onStatus: (status) => {
           onStatus(group, status);
+          if (group === 0) host().firstGroupReported?.(status);
           if (status.failure !== undefined) host().replicaFailed?.();
         },
         onLeader: (leader) => {

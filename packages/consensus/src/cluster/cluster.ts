@@ -1,8 +1,8 @@
 /**
  * The cluster as an app embeds it: nodes in worker threads, their directory, and a client in the app's thread.
  *
- * This file has the documented API and connects the parts. `local/` runs the nodes, and `shared-directory/` reaches them
- * in another process. Commands do not pass through this file: the client sends them directly to the leader's thread.
+ * This file has the documented API and connects the parts. `local/` runs the nodes, `shared-directory/` reaches them in
+ * another process, and `machines/` on other machines. Commands do not pass through this file: the client sends them directly to the leader's thread.
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { EventEmitter, setMaxListeners } from 'node:events';
@@ -114,6 +114,10 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * With `storage.shared`, a process that finds the directory in use joins the process that runs the nodes as a guest,
    * and resolves when those are open. If that process ends, a guest takes over; calls, sessions and watches continue.
    *
+   * With addresses in `nodes`, the process runs only the members in `here`, and resolves when those are open, even without
+   * a quorum. A blank directory first waits, for at most `startTimeoutMs`, until it has founded a cluster with all other
+   * members or has joined one that exists. Call {@link ready} to wait for a leader.
+   *
    * If the directory already holds data, its algorithm, members and groups take precedence over the options, and a
    * `warning` event reports any difference. Another `warning` names each node that has no vote because a
    * reconfiguration was interrupted. A node whose disk has failed is left out, with a `warning`, if the others form a
@@ -137,8 +141,9 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * - `ERR_STATE_DIVERGED`: replaying the log gave different results than before, for example because `apply` was
    *   changed without raising `version`. The data is untouched, and `details.option` names the option that accepts the
    *   new results. If only a minority has the mismatch, the start succeeds and those nodes are repaired.
-   * - `ERR_NO_QUORUM`, `ERR_NOT_ALLOWED`, `ERR_INCOMPATIBLE`: a guest could not join, as in {@link Cluster.connect}.
-   * - `ERR_LISTEN_FAILED`: the sockets of a shared directory could not be created.
+   * - `ERR_NO_QUORUM`, `ERR_NOT_ALLOWED`, `ERR_INCOMPATIBLE`: a guest could not join, or a blank member could not
+   *   found or join a cluster. `details.reasons` has a sentence for each member.
+   * - `ERR_LISTEN_FAILED`: the address, or the sockets of a shared directory, could not be bound.
    * - `ERR_STOPPED`: a node's thread ended during the start.
    * - `ERR_THREAD_REFUSED`: the process is not allowed to start threads.
    */
@@ -150,18 +155,19 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Connects to a cluster that another process on this machine runs with `storage.shared`. It starts no threads and never
-   * takes over, which suits scripts. It reconnects until `stop()`, and keeps the process alive until then.
+   * Connects to a cluster that other processes run: by the addresses of its members, or by a directory that they share on
+   * this machine. It starts no threads and never takes over, which suits stateless instances and scripts. It reconnects until `stop()`, and keeps the process alive until then.
    *
    * @example
    * ```ts
-   * const cluster = await Cluster.connect({ directory: './data' });
+   * const cluster = await Cluster.connect({ nodes: ['one.example:7400'], secret: process.env.QUORATE_SECRET });
    * console.log(await cluster.health());
    * await cluster.stop();
    * ```
    * @throws CodedError
-   * - `ERR_NO_QUORUM`: no cluster runs in the directory, or its owner has not answered within `timeoutMs`.
-   * - `ERR_NOT_ALLOWED`: the cluster runs as another user. `ERR_INCOMPATIBLE`: its release of Quorate is too different.
+   * - `ERR_NO_QUORUM`: no member has answered within `timeoutMs`, or no cluster runs in the directory.
+   * - `ERR_NOT_ALLOWED`: the secret is wrong, or the cluster in the directory runs as another user.
+   * - `ERR_INCOMPATIBLE`: its release of Quorate is too different. `ERR_FOREIGN_DATA`: another member has the address.
    * - `ERR_OPTION_INVALID`, `ERR_ABORTED`.
    */
   static async connect<D extends AnyDefinition = StateMachineDefinition>(
@@ -221,7 +227,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return this.#stopped.signal;
   }
 
-  /** The nodes that this process runs at the moment: all of them, or none if it is a guest of a shared directory. */
+  /** The nodes that this process runs at the moment. A client, and a guest of a shared directory, runs none. */
   get here(): readonly string[] {
     return this.#host.here;
   }
@@ -562,7 +568,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * `ERR_STOPPED` if they were never sent, and with `ERR_OUTCOME_UNKNOWN` if they were. A change of the cluster that is
    * in progress is abandoned. Up to half of `stopTimeoutMs` is spent on snapshots of the groups that have changed.
    *
-   * In a shared directory, a guest only disconnects. When the owner stops, a guest takes over.
+   * In a shared directory, a guest only disconnects. When the owner stops, a guest takes over. A member with an address
+   * first passes the groups that it leads to other members.
    *
    * The call takes at most `stopTimeoutMs`. A thread that waits for a hung disk cannot be ended, and may still write
    * when the disk responds. Until then the directory stays locked, and a `warning` names the node. A process that exits

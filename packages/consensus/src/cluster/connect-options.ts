@@ -2,13 +2,20 @@
 import { resolve } from 'node:path';
 import { optionInvalid } from '@quorate/core';
 import { timeoutMsOf } from '../client/waiting-call.ts';
+import { addressesMax } from '../format/roster.ts';
 import { checkCallerVersion } from '../groups/caller-version.ts';
+import type { Seed } from './machines/discovery.ts';
+import { checkAddress, checkAddresses, checkSecrets, hasAddresses } from './machines/network-options.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
 
-/** The options of {@link Cluster.connect}. */
+/** The options of {@link Cluster.connect}. It needs either `directory`, or `nodes` and `secret`. */
 export interface ConnectOptions {
   /** The directory of a cluster that runs on this machine with `storage.shared`. */
-  readonly directory: string;
+  readonly directory?: string;
+  /** The `host:port` of members, by name or as a list. One that answers is enough: it tells the others. */
+  readonly nodes?: Readonly<Record<string, string>> | readonly string[];
+  /** The client secret, or the full secret for a process that administers the cluster. Of a list, the first is used. */
+  readonly secret?: string | readonly string[] | undefined;
   /** The version of the state machine under which this process calls. Default: the one in force when it connects. */
   readonly version?: number;
   /** How long to wait for the cluster, which may be starting. Default 10,000. */
@@ -19,15 +26,43 @@ export interface ConnectOptions {
   readonly log?: ClusterLogger;
 }
 
-const optionNames = ['directory', 'version', 'timeoutMs', 'signal', 'log'];
+const optionNames = ['directory', 'nodes', 'secret', 'version', 'timeoutMs', 'signal', 'log'];
 const timeoutMsDefault = 10_000;
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkConnectOptions(options: ConnectOptions) {
   timeoutMsOf(options, optionNames);
-  const { directory, version, timeoutMs = timeoutMsDefault, signal } = options;
-  if (typeof directory !== 'string' || directory === '')
-    throw optionInvalid('directory', directory, 'the path of a directory that a cluster shares');
+  const { version, timeoutMs = timeoutMsDefault, signal } = options;
+  const target =
+    options.nodes === undefined && options.secret === undefined
+      ? checkDirectory(options)
+      : checkMembers(options);
   checkCallerVersion(version);
-  return { directory: resolve(directory), version, timeoutMs, signal, log: checkLogger(options.log) };
+  return { target, version, timeoutMs, signal, log: checkLogger(options.log) };
+}
+
+function checkDirectory({ directory }: ConnectOptions): { readonly directory: string } {
+  if (typeof directory === 'string' && directory !== '') return { directory: resolve(directory) };
+  const allowed = 'the path of a directory that a cluster shares, or the options nodes and secret instead';
+  throw optionInvalid('directory', directory, allowed);
+}
+
+function checkMembers({ directory, nodes, secret }: ConnectOptions): {
+  readonly seeds: readonly Seed[];
+  readonly secrets: readonly string[];
+} {
+  if (directory !== undefined)
+    throw optionInvalid('directory', directory, 'no value together with nodes and secret');
+  return { seeds: checkSeeds(nodes), secrets: checkSecrets(secret) };
+}
+
+function checkSeeds(nodes: unknown): readonly Seed[] {
+  if (hasAddresses(nodes)) return checkAddresses(nodes);
+  if (!Array.isArray(nodes) || nodes.length === 0 || nodes.length > addressesMax)
+    throw optionInvalid(
+      'nodes',
+      nodes,
+      `addresses by name, such as { a: 'one.example:7400' }, or a list of 1 to ${addressesMax}`,
+    );
+  return [...new Set(nodes)].map((address) => [undefined, checkAddress('nodes', address)]);
 }

@@ -1,6 +1,8 @@
 /** The nodes of a cluster as an app sees them, whether they run in its own process or in another. */
 import type { CodedError, NodeId, NodeInspection } from '@quorate/core';
+import type { ReplicaStatus } from '../format/message.ts';
 import type { SpawnMessage } from '../format/node-message.ts';
+import type { Addresses } from '../format/roster.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import type { AdminOperation } from '../groups/admin-operation.ts';
 import type { ChangeOptions } from '../groups/change-options.ts';
@@ -12,6 +14,7 @@ import type { ClusterIdentity } from '../membership/cluster-directory.ts';
 import type { Nodes } from '../membership/nodes.ts';
 import type { MemorySources } from './backup/service-memories.ts';
 import type { FaultsParts } from './local/faults.ts';
+import type { CheckedNetwork } from './machines/network-options.ts';
 
 /** One `Cluster.spawn`: what the nodes run, and the parts that run in the caller's process. */
 export interface Service {
@@ -39,13 +42,18 @@ export interface HostCalls {
 
 /** What is known of the cluster without asking anyone. */
 export interface HostView {
-  readonly identity: Pick<ClusterIdentity, 'clusterId' | 'groups' | 'epoch' | 'algorithm' | 'members'>;
+  readonly identity: Pick<
+    ClusterIdentity,
+    'clusterId' | 'groups' | 'epoch' | 'algorithm' | 'members' | 'addresses'
+  >;
   readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs'>;
   readonly nodes: NodeThreads & Pick<Nodes, 'isOpen' | 'outageOf'>;
   /** The nodes that run in this process. */
   readonly here: readonly NodeId[];
   /** The URLs of the state machines that the nodes have, by key. */
   readonly modules: ReadonlyMap<string, string>;
+  /** Set if the nodes of this directory are members with addresses. */
+  readonly network?: Pick<CheckedNetwork, 'addresses' | 'here' | 'secrets'> | undefined;
 }
 
 export interface Host extends HostView, HostCalls {
@@ -53,6 +61,10 @@ export interface Host extends HostView, HostCalls {
   readonly faults?: FaultsParts | undefined;
   /** Called when a replica has failed. */
   replicaFailed?(): void;
+  /** Called with each status that a replica of group 0 reports. */
+  firstGroupReported?(status: ReplicaStatus): void;
+  /** Called with the addresses of all nodes, whenever a member has told them. */
+  addressesLearned?(addresses: Addresses): void;
   /** Loads a state machine to learn the versions that it serves, its own last. @throws CodedError ERR_MODULE_INVALID */
   versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]>;
   /** Lets the nodes open the groups with this key. If they have a module for it already, they keep that one. */

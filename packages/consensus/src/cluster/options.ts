@@ -4,8 +4,14 @@ import { checkName, type NodeId, optionInvalid } from '@quorate/core';
 import { guestPrefix, optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
-import { defaultTuning, groupsMax, type ReplicaTuning } from '../format/tuning.ts';
+import { defaultTuning, groupsMax, networkTuning, type ReplicaTuning } from '../format/tuning.ts';
 import { checkCallerVersion } from '../groups/caller-version.ts';
+import {
+  type CheckedNetwork,
+  checkNetwork,
+  type NetworkOptions,
+  networkOptionNames,
+} from './machines/network-options.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
 import { checkRestart, type RestartOptions } from './restart-options.ts';
 
@@ -34,7 +40,7 @@ export interface ClusterStorage {
 /**
  * The options of {@link Cluster.start}. An unknown option or a value that is not allowed throws `ERR_OPTION_INVALID`.
  */
-export interface ClusterOptions {
+export interface ClusterOptions extends NetworkOptions {
   /** `raft`, `multi-paxos`, or the URL of a module with a protocol. Default `raft`. */
   readonly algorithm?: string | URL;
   /**
@@ -42,8 +48,11 @@ export interface ClusterOptions {
    * and elections need more members. Default: a majority.
    */
   readonly acceptQuorum?: number;
-  /** How many nodes (1 to 31, named `a`, `b`, ...), or their names. Default 3. */
-  readonly nodes?: number | readonly string[];
+  /**
+   * How many nodes (1 to 31, named `a`, `b`, ...), or their names. Default 3. For members on several machines, the
+   * `host:port` of each by its name; that also needs `here`, `secret` and a directory.
+   */
+  readonly nodes?: number | readonly string[] | Readonly<Record<string, string>>;
   /**
    * The number of numbered groups, 1 to 4096. Each is a separate instance of the state machine, on the same nodes, log
    * files and links. It cannot be changed once the directory exists. Default 1.
@@ -68,10 +77,10 @@ export interface ClusterOptions {
   readonly storage: 'memory' | ClusterStorage;
   /**
    * A follower that hears no leader for a random time in [min, max) starts an election; 10 <= min < max <= 600,000.
-   * Default [150, 300].
+   * Default [150, 300], and [500, 1000] with addresses.
    */
   readonly electionTimeoutMs?: readonly [min: number, max: number];
-  /** The interval of a leader's heartbeats; 1 to half of the shortest election timeout. Default 50. */
+  /** The interval of a leader's heartbeats; 1 to half of the shortest election timeout. Default 50, and 100 with addresses. */
   readonly heartbeatMs?: number;
   /**
    * Whether the other nodes and the clients are notified immediately when a node's thread ends, so that an election
@@ -112,6 +121,8 @@ export interface CheckedOptions {
   readonly algorithm: string;
   readonly acceptQuorum: number | undefined;
   readonly members: readonly NodeId[];
+  /** Undefined without addresses. */
+  readonly network?: CheckedNetwork | undefined;
   readonly groups: number;
   readonly stateMachine: URL | undefined;
   readonly version: number | undefined;
@@ -129,6 +140,7 @@ export interface CheckedOptions {
 const optionNames = new Set([
   'algorithm',
   'nodes',
+  ...networkOptionNames,
   'acceptQuorum',
   'groups',
   'stateMachine',
@@ -159,23 +171,31 @@ export function checkOptions(
     if (!optionNames.has(name)) throw optionUnknown(name, [...optionNames].join(', '));
   }
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
-  const members = checkNodes('nodes', options.nodes ?? 3);
+  const network = checkNetwork(options);
+  const members = network?.addresses.map(([node]) => node) ?? checkNodes('nodes', options.nodes ?? 3);
   const groups = checkGroups(options.groups ?? 1);
   checkCallerVersion(options.version);
   const storage = checkStorage(options.storage, platform);
   if (storage !== 'memory' && storage.shared === true) requireNoGuestNames('nodes', members);
+  if (network !== undefined && storage === 'memory')
+    throw optionInvalid(
+      'storage',
+      storage,
+      'with addresses, a directory: a member has to remember its votes',
+    );
   // Further numbered groups would have nothing to run.
   const hasMachine = options.stateMachine !== undefined || groups > 1;
   return {
     algorithm,
     acceptQuorum: checkAcceptQuorum(options.acceptQuorum, { algorithm, members }),
     members,
+    network,
     groups,
     stateMachine: hasMachine ? checkModule('stateMachine', options.stateMachine) : undefined,
     stateMachines: checkModules(options.stateMachines ?? {}),
     version: options.version,
     storage,
-    tuning: checkTuning(options),
+    tuning: checkTuning(options, network === undefined ? defaultTuning : networkTuning),
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
     restart: checkRestart(options.restart),
@@ -241,9 +261,9 @@ function isPath(value: unknown): value is string {
   return typeof value === 'string' && value.length > 0;
 }
 
-function checkTuning(options: ClusterOptions): ReplicaTuning {
-  const electionTimeoutMs = options.electionTimeoutMs ?? defaultTuning.electionTimeoutMs;
-  const heartbeatMs = options.heartbeatMs ?? defaultTuning.heartbeatMs;
+function checkTuning(options: ClusterOptions, defaults: ReplicaTuning): ReplicaTuning {
+  const electionTimeoutMs = options.electionTimeoutMs ?? defaults.electionTimeoutMs;
+  const heartbeatMs = options.heartbeatMs ?? defaults.heartbeatMs;
   const isRange =
     Array.isArray(electionTimeoutMs) && electionTimeoutMs.length === 2 && electionTimeoutMs.every(isNumber);
   const [min, max] = isRange ? electionTimeoutMs : [Number.NaN, Number.NaN];
@@ -262,16 +282,16 @@ function checkTuning(options: ClusterOptions): ReplicaTuning {
     );
   }
   return {
-    ...defaultTuning,
+    ...defaults,
     electionTimeoutMs: [min, max],
     heartbeatMs,
-    peerDownHints: checkFlag('peerDownHints', options.peerDownHints, defaultTuning.peerDownHints),
+    peerDownHints: checkFlag('peerDownHints', options.peerDownHints, defaults.peerDownHints),
     snapshotEveryBytes: checkBytes(
       'snapshotEveryBytes',
       options.snapshotEveryBytes,
-      defaultTuning.snapshotEveryBytes,
+      defaults.snapshotEveryBytes,
     ),
-    segmentBytes: checkBytes('segmentBytes', options.segmentBytes, defaultTuning.segmentBytes),
+    segmentBytes: checkBytes('segmentBytes', options.segmentBytes, defaults.segmentBytes),
   };
 }
 

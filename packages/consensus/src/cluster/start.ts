@@ -1,4 +1,4 @@
-/** Gives a new `Cluster` object its nodes: threads in this process, or a place in a shared directory. */
+/** Gives a new `Cluster` object its nodes: threads in this process, a place in a shared directory, or links to other machines. */
 import { abortReasonOf, CodedError } from '@quorate/core';
 import { requireServed } from '../groups/caller-version.ts';
 import type { App } from './app.ts';
@@ -7,6 +7,7 @@ import type { checkConnectOptions } from './connect-options.ts';
 import type { Host } from './host.ts';
 import { lockStorage } from './local/cluster-lock.ts';
 import { LocalNodes } from './local/local-nodes.ts';
+import { reachMembers, reachOthers } from './machines/reach-members.ts';
 import type { CheckedOptions } from './options.ts';
 import { sharedHostOf } from './shared-directory/shared-directory.ts';
 
@@ -39,23 +40,31 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
     });
     setHost(host);
     await host.join(options.startTimeoutMs);
+    await reachOthers(starting, host);
   } else {
-    const locked = await lockStorage(options);
+    const locked = await lockStorage(options, app);
     const host = await LocalNodes.start({ app, locked, options, emit: app.emit, isDownHeard });
     setHost(host);
     await host.open();
+    await reachOthers(starting, host);
   }
   return version ?? app.modules.loaded(stateMachine?.href).at(-1);
 }
 
 /** See `Cluster.connect`. @returns the version under which the app calls */
 export async function connectToNodes(
-  { app, setHost, stop }: Starting,
-  { directory, version, timeoutMs, signal }: ReturnType<typeof checkConnectOptions>,
+  starting: Starting,
+  { target, version, timeoutMs, signal }: ReturnType<typeof checkConnectOptions>,
 ): Promise<number | undefined> {
-  const host = sharedHostOf({ app, directory, nodes: undefined, onReplaced: stop });
-  setHost(host);
-  await host.join(timeoutMs, signal);
+  const { app, setHost, stop } = starting;
+  if ('directory' in target) {
+    const host = sharedHostOf({ app, ...target, nodes: undefined, onReplaced: stop });
+    setHost(host);
+    await host.join(timeoutMs, signal);
+    await reachOthers(starting, host);
+  } else {
+    await reachMembers(starting, { ...target, timeoutMs, signal });
+  }
   const limits = { timeoutMs: Math.min(timeoutMs, versionMsMax), ...(signal && { signal }) };
   const inForce = () => app.clients.of(0).versionInForce(limits);
   const found = version ?? (await inForce().catch(() => undefined));

@@ -1,8 +1,9 @@
 /** What the app's thread and the actor of a node say to each other. */
 
-import type { ErrorCode, ErrorData } from '@quorate/core';
+import type { ErrorCode, ErrorData, NodeId } from '@quorate/core';
 import type { DiskConditions } from '@quorate/storage';
 import type { FirstEpoch } from './epoch.ts';
+import type { NodeNetwork } from './roster.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
 /** What the app's thread gives to a node's actor, as a structured clone. */
@@ -12,6 +13,10 @@ export interface NodeArgument {
   readonly directory: string | undefined;
   readonly traceFile: string | undefined;
   readonly diskId: string | undefined;
+  /** For a founder of a cluster with addresses: the id that it has pledged for its disk. */
+  readonly firstDiskId?: string | undefined;
+  /** Set if the cluster has addresses. */
+  readonly network?: NodeNetwork | undefined;
   /** In a shared directory: the path at which the node listens for guests. */
   readonly guestSocket?: string | undefined;
   readonly stateMachine: string | undefined;
@@ -121,6 +126,17 @@ export interface SpawnMessage {
   readonly name: string;
   readonly module: string;
   readonly argument: unknown;
+}
+
+/** From the app's thread to a node of its own process, in a cluster with addresses. */
+export type NetworkMessage =
+  /** Answered when the node listens. */
+  | { readonly type: 'start-network'; readonly withinMs: number }
+  | { readonly type: 'cut-links'; readonly peers: readonly NodeId[] };
+
+/** From any client of a cluster with addresses. The answer is a `ClusterRoster`. */
+export interface RosterMessage {
+  readonly type: 'report-roster';
 }
 
 export interface DoubtsMessage {

@@ -15,6 +15,11 @@ export interface ReplicaTuning {
   readonly segmentBytes: number;
   /** Bytes of a snapshot in one message. */
   readonly snapshotChunkBytes: number;
+  /**
+   * Whether the members have addresses. A lost link then hastens an election, although the leader may still run, so
+   * leaders hold no lease. Default false.
+   */
+  readonly isNetworked?: boolean;
 }
 
 /** The defaults of a cluster's options. */
@@ -28,6 +33,15 @@ export const defaultTuning: ReplicaTuning = {
   snapshotEveryBytes: 64 << 20,
   segmentBytes: 64 << 20,
   snapshotChunkBytes: 256 << 10,
+};
+
+/** The defaults with addresses. A link drops what exceeds 8 MiB, so no more than that is in flight. */
+export const networkTuning: ReplicaTuning = {
+  ...defaultTuning,
+  electionTimeoutMs: [500, 1_000],
+  heartbeatMs: 100,
+  appendsInFlightMax: 8,
+  isNetworked: true,
 };
 
 /** The limit of the option `groups`. */

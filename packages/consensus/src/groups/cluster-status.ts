@@ -22,6 +22,8 @@ export interface NodeStatus {
   readonly mailboxDepth: number;
   /** Why the replica stopped, if it did. */
   readonly failure: { readonly code: ErrorCode; readonly message: string } | undefined;
+  /** The node's `host:port`, in a cluster with addresses. */
+  readonly address?: string;
 }
 
 /** The status of one group; a cluster's own status is that of group 0. */
@@ -48,6 +50,7 @@ export interface NodeThreads {
   isBeginning(node: NodeId): boolean;
   /** For nodes in another process: whether this one has a link to the node. */
   isReachable?(node: NodeId): boolean;
+  addressOf?(node: NodeId): string | undefined;
   failureOf(node: NodeId): NodeStatus['failure'];
 }
 
@@ -94,6 +97,7 @@ export function votersOf(
 
 function nodeStatus(node: NodeId, status: ReplicaStatus | undefined, lifecycle: NodeThreads): NodeStatus {
   const failure = lifecycle.failureOf(node);
+  const address = lifecycle.addressOf?.(node);
   return {
     role: roleOf(node, status, lifecycle),
     term: status?.reign ?? 0,
@@ -101,6 +105,7 @@ function nodeStatus(node: NodeId, status: ReplicaStatus | undefined, lifecycle: 
     appliedIndex: status?.appliedIndex ?? 0,
     mailboxDepth: status?.mailboxDepth ?? 0,
     failure: failure ?? status?.failure,
+    ...(address !== undefined && { address }),
   };
 }
 

@@ -7,6 +7,7 @@
  */
 import { CodedError, integer, list, messageOf, type NodeId, optionInvalid, text } from '@quorate/core';
 import { type FileSystem, moveDirectory, readSealed, writeSealed } from '@quorate/storage';
+import { type Addresses, addressesSchema } from '../format/roster.ts';
 import { groupsMax } from '../format/tuning.ts';
 import type { PresentForm } from '../groups/epoch-order.ts';
 
@@ -31,6 +32,12 @@ export interface ClusterIdentity {
   readonly disks?: Readonly<Record<string, string>>;
   /** Only in a cluster that was restored from a backup: all of its groups count above this. It never changes. */
   readonly countFrom?: number;
+  /** Only with addresses: the nodes that have their folders in this directory. `joining` and `disks` list only these. */
+  readonly here?: readonly NodeId[];
+  /** Only with addresses: the disks with which the cluster was founded; empty in a directory that has joined later. */
+  readonly firstDisks?: Readonly<Record<string, string>>;
+  /** Only with addresses: where the nodes were last known to be. The options take precedence. */
+  readonly addresses?: Addresses;
 }
 
 /**
@@ -48,10 +55,17 @@ export function nodesOf({ members, joining }: ClusterIdentity): readonly NodeId[
   return [...new Set([...members, ...joining])];
 }
 
+/** The nodes that run in the process with this directory. */
+export function ownNodesOf(identity: ClusterIdentity): readonly NodeId[] {
+  return identity.here ?? nodesOf(identity);
+}
+
 export const identityName = 'cluster.json';
 /** The name of the identity until a restore is finished. */
 export const restoringName = 'cluster.json.restoring';
 const format = 4;
+/** Only a directory that needs it has this format, so that an earlier release can still open the others. */
+export const formatWithAddresses = 5;
 const nodesMax = 31;
 
 /** Reads the identity from the directory, or writes the wanted one if there is none. The directory must be locked. */
@@ -62,8 +76,19 @@ export async function openClusterDirectory(
 ): Promise<{ readonly identity: ClusterIdentity; readonly isNew: boolean }> {
   await fileSystem.makeDirectory(directory);
   const names = await fileSystem.list(directory);
-  if (names.includes(identityName))
-    return { identity: await readIdentity(fileSystem, `${directory}/${identityName}`), isNew: false };
+  if (!names.includes(identityName)) {
+    requireBlank(directory, names, wanted.members);
+    await writeIdentity(fileSystem, directory, wanted);
+    return { identity: wanted, isNew: true };
+  }
+  const identity = await readIdentity(fileSystem, `${directory}/${identityName}`);
+  if (identity.here === undefined) return { identity, isNew: false };
+  const line = `${directory} belongs to member ${identity.here.join(', ')} of a cluster with addresses: start it with the options nodes, here and secret`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
+}
+
+/** Checks a directory without `cluster.json`, which has these names in it. @throws CodedError ERR_FOREIGN_DATA */
+export function requireBlank(directory: string, names: readonly string[], members: readonly NodeId[]): void {
   if (names.includes(restoringName)) {
     const line = `${directory} holds a restore that was not finished: run the restore again`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
@@ -73,7 +98,7 @@ export async function openClusterDirectory(
     const line = `${directory} holds a backup, not a data directory: restore it with Cluster.restore first`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
   }
-  const orphan = wanted.members.find((member) => names.includes(member));
+  const orphan = members.find((member) => names.includes(member));
   if (orphan !== undefined) {
     throw new CodedError(
       'ERR_FOREIGN_DATA',
@@ -83,9 +108,7 @@ export async function openClusterDirectory(
       },
     );
   }
-  checkFolderNames('nodes', wanted.members, names);
-  await writeIdentity(fileSystem, directory, wanted);
-  return { identity: wanted, isNew: true };
+  checkFolderNames('nodes', members, names);
 }
 
 /** Removes the identity again unless a member has a folder: a first start that failed leaves nothing behind. */
@@ -99,11 +122,16 @@ export async function withdrawIdentity(
     await fileSystem.remove(`${directory}/${identityName}`);
 }
 
-/** @throws CodedError ERR_LOG_CORRUPT */
+/** @throws CodedError ERR_LOG_CORRUPT; ERR_FOREIGN_DATA if the directory has not founded or joined a cluster yet */
 export async function readIdentity(fileSystem: FileSystem, path: string): Promise<ClusterIdentity> {
   const saved = (await readSealed(fileSystem, path)) ?? {};
+  if (saved['format'] === formatWithAddresses && saved['founding'] !== undefined) {
+    const line = `${path} belongs to a member with an address that has not founded or joined its cluster yet`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { path });
+  }
   try {
-    integer(format, format)(saved['format'], 'format');
+    const hasAddresses =
+      integer(format, formatWithAddresses)(saved['format'], 'format') === formatWithAddresses;
     return withSafeDisks({
       clusterId: text(64)(saved['clusterId'], 'clusterId'),
       epoch: integer(1)(saved['epoch'], 'epoch'),
@@ -116,6 +144,11 @@ export async function readIdentity(fileSystem: FileSystem, path: string): Promis
       joining: list(text<NodeId>(128), nodesMax)(saved['joining'], 'joining'),
       ...(saved['disks'] === undefined ? {} : { disks: readDisks(saved['disks']) }),
       ...(saved['countFrom'] === undefined ? {} : { countFrom: integer(1)(saved['countFrom'], 'countFrom') }),
+      ...(hasAddresses && {
+        here: list(text<NodeId>(128), nodesMax)(saved['here'], 'here'),
+        firstDisks: readDisks(saved['firstDisks']),
+        addresses: addressesSchema(saved['addresses'], 'addresses'),
+      }),
     });
   } catch (error) {
     throw new CodedError(
@@ -158,7 +191,8 @@ export function writeIdentity(
   identity: ClusterIdentity,
   name = identityName,
 ): Promise<void> {
-  return writeSealed(fileSystem, { directory, name }, { format, ...identity });
+  const content = { format: identity.here === undefined ? format : formatWithAddresses, ...identity };
+  return writeSealed(fileSystem, { directory, name }, content);
 }
 
 /** Names that other files in the cluster's directory have, or may get. */

@@ -8,6 +8,7 @@ import {
   type ClusterIdentity,
   checkFolderNames,
   nodesOf,
+  ownNodesOf,
   withSafeDisks,
   writeIdentity,
 } from './cluster-directory.ts';
@@ -69,7 +70,7 @@ export class ClusterRecord {
     const { fileSystem, directory } = this.#storage;
     await this.change(async (identity) => {
       // The node may have been removed while it opened.
-      if (!nodesOf(identity).includes(node) || identity.disks?.[node] !== undefined) return identity;
+      if (!ownNodesOf(identity).includes(node) || identity.disks?.[node] !== undefined) return identity;
       // Read only now: an earlier change may have replaced the disk.
       const found = await readNodeDirectory({ fileSystem, directory: `${directory}/${node}` });
       if (found === undefined) return identity;

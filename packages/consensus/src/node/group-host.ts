@@ -5,6 +5,7 @@
  * `peer-watch.ts` to notice when another node goes silent or restarts.
  */
 import { type ActorRef, type Behavior, type NodeId, nodeOf } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { asksForMembers } from '../format/message-codec.ts';
 import { type Electing, ElectionTurns } from './election-turns.ts';
 import { PeerWatch, type PeerWatchParts } from './peer-watch.ts';
@@ -18,8 +19,8 @@ export interface HostedReplica extends Electing {
   readonly runs: readonly { readonly epoch: { readonly members: readonly NodeId[] } }[];
   readonly run: {
     isMember(node: NodeId): boolean;
-    status(): { readonly rests?: boolean };
-    input(input: { readonly type: 'announce' }): void;
+    status(): { readonly rests?: boolean; readonly role?: string };
+    input(input: { readonly type: 'announce' } | { readonly type: 'transfer'; readonly to: NodeId }): void;
   };
   receive(wire: unknown, from: ActorRef, fromNode: NodeId): void;
   /** @param mayElect false while it waits for its turn to elect a leader */
@@ -50,6 +51,7 @@ const reportRoundsMax = 10;
 /** While all groups are quiesced, each replica gets a tick after so many election timeouts, then after twice as many. */
 const restTimeoutsMin = 10;
 const restTimeoutsMax = 200;
+const handOverPollMs = 5;
 
 export class GroupHost {
   readonly peerWatch: PeerWatch;
@@ -135,6 +137,24 @@ export class GroupHost {
   fail(error: unknown): void {
     this.#logFailure = error;
     for (const replica of this.#replicas.values()) replica.fail(error);
+  }
+
+  /** Before a stop: passes each lead to a member that has a link, so that no group has to wait for an election. */
+  async handOverLeads(isLinked: (node: NodeId) => boolean, withinMs: number): Promise<void> {
+    const { clock } = this.#parts;
+    const untilMs = clock.nowMs() + withinMs;
+    const leads = ({ hasFailed, run }: HostedReplica): boolean =>
+      !hasFailed && run.status().role === 'leader';
+    const handing: HostedReplica[] = [];
+    for (const [group, replica] of this.#replicas) {
+      const others = replica.runs.at(-1)?.epoch.members.filter(isLinked) ?? [];
+      const to = others[group % others.length];
+      if (to === undefined || !leads(replica)) continue;
+      this.#wake(replica);
+      guarded(replica, () => replica.run.input({ type: 'transfer', to }));
+      handing.push(replica);
+    }
+    while (handing.some(leads) && clock.nowMs() < untilMs) await pause(clock, handOverPollMs);
   }
 
   /** Ticks come several times within a heartbeat while any replica is active, and otherwise not at all. */

@@ -8,7 +8,7 @@ import {
   messageOf,
   outliveUnhandledRejections,
 } from '@quorate/core';
-import { acceptGuests } from '@quorate/core/internal';
+import { acceptGuests, threadRuntime, tlsTransport } from '@quorate/core/internal';
 import {
   type DiskThread,
   type FileSystem,
@@ -42,11 +42,13 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   let isOpen = false;
   const loadOptions = (): LoadOptions => (isOpen ? {} : { withinMs: loadUntilMs - context.clock.wallMs() });
   const machines = new NodeMachines(argument.stateMachines);
-  const { guestSocket: path, clusterId } = argument;
+  const { guestSocket: path, clusterId, network } = argument;
   const guests = path === undefined ? undefined : await acceptGuests({ path, clusterId });
   const { behavior, services } = await runNode(context, {
     clusterId,
     diskId: argument.diskId,
+    firstDiskId: argument.firstDiskId,
+    network: network && { ...network, runtime: threadRuntime(), transport: tlsTransport(network.secrets) },
     fileSystem: disk,
     directory: argument.directory ?? `/${context.node}`,
     isOnDisk: argument.directory !== undefined,

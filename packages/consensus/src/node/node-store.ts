@@ -15,6 +15,8 @@ export interface NodeStoreOptions {
   readonly directory: string;
   /** The disk that this node is known by; undefined while the cluster starts for the first time. */
   readonly diskId: string | undefined;
+  /** The id for a blank disk. Default: a random one. */
+  readonly firstDiskId?: string | undefined;
   readonly segmentBytes: number;
   readonly clock: Clock;
   readonly random: Random;
@@ -42,10 +44,11 @@ export interface NodeStore {
  */
 export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStore> {
   const { clusterId, node, fileSystem, directory, diskId, segmentBytes, clock, random } = options;
-  const { onFailure, onFull = () => undefined } = options;
+  const { firstDiskId, onFailure, onFull = () => undefined } = options;
   if (diskId !== undefined) await requireData(fileSystem, directory, diskId);
-  const disk = await openNodeDirectory({ fileSystem, directory, clusterId, node, random });
-  if (diskId !== undefined) requireDisk(directory, disk.diskId, diskId);
+  const drawn = firstDiskId === undefined ? { random } : { diskId: firstDiskId };
+  const disk = await openNodeDirectory({ fileSystem, directory, clusterId, node, ...drawn });
+  requireDisk(directory, disk.diskId, diskId ?? firstDiskId ?? disk.diskId);
   const log = await WriteAheadLog.open({
     fileSystem,
     directory: `${directory}/log`,

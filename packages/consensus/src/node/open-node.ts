@@ -12,12 +12,14 @@ import {
   invariant,
   type Log,
   messageOf,
+  type NodeId,
   nodeOf,
   parseAddress,
 } from '@quorate/core';
 import type { FileSystem, TornTail } from '@quorate/storage';
+import { hasClientSecret, needsFullSecret } from '../format/access.ts';
 import { isBackupRequest } from '../format/backup-message.ts';
-import { type FirstEpoch, firstEpochRecord } from '../format/epoch.ts';
+import { type Epoch, type FirstEpoch, firstEpochRecord } from '../format/epoch.ts';
 import { nodeActorName, replicaActorName } from '../format/names.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import type { Protocol } from '../protocol.ts';
@@ -29,7 +31,7 @@ import type { StateMachineDefinition } from '../state-machine.ts';
 import { BackupSource } from './backup-source.ts';
 import { GroupHost } from './group-host.ts';
 import { NamedReplicas } from './named-replicas.ts';
-import { openNodeStore } from './node-store.ts';
+import { type NodeStore, openNodeStore } from './node-store.ts';
 
 /** What a node is opened with. For simulators and tests: an app has a `Cluster`. */
 export interface OpenNodeOptions {
@@ -38,6 +40,8 @@ export interface OpenNodeOptions {
   readonly directory: string;
   /** The disk that this node is known by; undefined while the cluster starts for the first time. */
   readonly diskId?: string | undefined;
+  /** The id for a blank disk. Default: a random one. */
+  readonly firstDiskId?: string | undefined;
   /** How many groups, 1 or more; they are numbered from 0. Default 1. */
   readonly groups?: number;
   /** Of these groups. Without one, group 0 holds only the catalog of the named groups. */
@@ -86,6 +90,13 @@ export interface OpenNodeOptions {
 export interface OpenedNode extends Behavior<unknown, void> {
   /** Whether a backup may still copy the files of the service actors. */
   isBackingUp(): boolean;
+  readonly store: Pick<NodeStore, 'diskId' | 'log'>;
+  /** The newest epoch that the replica of group 0 has entered. */
+  epoch(): Epoch;
+  /** Stops all replicas permanently. */
+  fail(error: unknown): void;
+  /** See `GroupHost.handOverLeads`. */
+  handOverLeads(isLinked: (node: NodeId) => boolean, withinMs: number): Promise<void>;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA, ERR_LOG_CORRUPT, ERR_DISK_FULL, ERR_DISK_FAILED, ERR_MODULE_INVALID */
@@ -100,6 +111,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     fileSystem,
     directory,
     diskId,
+    firstDiskId: options.firstDiskId,
     segmentBytes: tuning.segmentBytes,
     clock,
     random,
@@ -205,11 +217,19 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     replicas,
     waitMsMax: 100 * tuning.electionTimeoutMs[1],
   });
-  return nodeBehavior(context, host, backups, () => {
-    named?.stop();
-    void backups.stop();
-    return store.close();
-  });
+  const groupHost = host;
+  return {
+    ...nodeBehavior(context, { host, backups, tuning }, () => {
+      named?.stop();
+      void backups.stop();
+      return store.close();
+    }),
+    store,
+    isBackingUp: () => backups.isBackingUp,
+    epoch: () => first.replica.run.epoch,
+    fail: (error) => groupHost.fail(error),
+    handOverLeads: (isLinked, withinMs) => groupHost.handOverLeads(isLinked, withinMs),
+  };
 }
 
 /**
@@ -267,16 +287,17 @@ class Opening {
 
 function nodeBehavior(
   context: ActorContext,
-  host: GroupHost,
-  backups: BackupSource,
+  { host, backups, tuning }: { host: GroupHost; backups: BackupSource; tuning: ReplicaTuning },
   close: () => Promise<void>,
-): OpenedNode {
+): Behavior<unknown, void> {
   host.start();
   return {
-    isBackingUp: () => backups.isBackingUp,
     receive(wire, from) {
-      // The answer goes to the client of the backup, and is nothing to those who open the node.
-      if (isBackupRequest(wire)) return backups.receive(wire, nodeOf(from)) as Promise<void>;
+      if (isBackupRequest(wire)) {
+        if (hasClientSecret(from)) throw needsFullSecret('a backup');
+        // The answer goes to the client of the backup, and is nothing to those who open the node.
+        return backups.receive(wire, nodeOf(from)) as Promise<void>;
+      }
       try {
         host.peerWatch.receive(wire, from);
       } catch (error) {
@@ -290,6 +311,8 @@ function nodeBehavior(
       if (signal.type !== 'terminated') return;
       const { node } = parseAddress(signal.address);
       host.peerWatch.watchEnded(node);
+      if (tuning.isNetworked === true && signal.reason === 'unreachable')
+        return host.peerWatch.linkLost(node, { isBack: context.incarnationOf(node) !== undefined });
       // Only the end of the thread shows that the node has stopped: a cut link or an ended actor does not.
       if (signal.reason !== 'node-down') return;
       invariant(

@@ -159,6 +159,15 @@ export class PeerWatch {
     else this.#groups.peerDown(peer);
   }
 
+  /**
+   * The link to `peer` on another machine has ended, most likely with its process. The replicas may elect another leader
+   * immediately, which is safe because leaders with addresses hold no lease.
+   */
+  linkLost(peer: NodeId, { isBack }: { readonly isBack: boolean }): void {
+    if (isBack) this.#groups.peerSilent(peer);
+    else this.#groups.peerDown(peer);
+  }
+
   /** A replica on this node has stopped permanently. The other nodes are told soon, even if all groups are quiesced. */
   replicaFailed(): void {
     this.#hasNews = true;

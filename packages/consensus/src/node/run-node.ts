@@ -2,10 +2,17 @@
  * Assembles a node on a given disk with given modules: its replicas, its service actors, its reports and the saving of its
  * state. A worker thread (`node-actor.ts`) and the simulation both run their nodes through this function.
  */
-import { type ActorContext, type ActorRef, type Behavior, CodedError } from '@quorate/core';
+import { type ActorContext, type ActorRef, type Behavior, CodedError, type NodeId } from '@quorate/core';
 import { DiskReserve } from '@quorate/storage';
-import type { DoubtsMessage, ReportMessage, SavingMessage } from '../format/node-message.ts';
+import type {
+  DoubtsMessage,
+  NetworkMessage,
+  ReportMessage,
+  RosterMessage,
+  SavingMessage,
+} from '../format/node-message.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
+import { NodeConnections, type NodeNetworkOptions } from './node-network.ts';
 import { doubtsOf, NodeReporter } from './node-report.ts';
 import { NodeSaving } from './node-saving.ts';
 import { type OpenNodeOptions, openNode } from './open-node.ts';
@@ -16,6 +23,8 @@ export interface RunNodeOptions extends OpenNodeOptions {
   readonly isOnDisk?: boolean | undefined;
   /** Whether the start of the cluster may still fail, so that no state may be saved yet. Default: false. */
   readonly isStarting?: boolean | undefined;
+  /** Set if the cluster has addresses. The node listens and dials once it gets `start-network`. */
+  readonly network?: NodeNetworkOptions | undefined;
 }
 
 export interface RunningNode {
@@ -60,25 +69,47 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
     loadMachine: options.loadMachine ?? (() => new Promise(() => undefined)),
     tuning,
   });
+  const { network, clusterId, groups = 1, countFrom } = options;
+  const fixed = {
+    groups,
+    countFrom,
+    electionTimeoutMs: tuning.electionTimeoutMs,
+    heartbeatMs: tuning.heartbeatMs,
+  };
+  const connections =
+    network && new NodeConnections(network, { clusterId, fileSystem, directory, opened, fixed });
+  const save = async (message: SavingMessage): Promise<void> => {
+    if (network === undefined || message.type !== 'cluster-stops') return saving.receive(message);
+    const isLinked = (node: NodeId): boolean =>
+      !network.here.includes(node) && context.incarnationOf(node) !== undefined;
+    const settleMs = message.settleMs / 2;
+    await opened.handOverLeads(isLinked, settleMs);
+    return saving.receive({ ...message, settleMs });
+  };
   const behavior: Behavior<unknown, unknown> = {
     ...opened,
     async stopped() {
+      connections?.close();
       services.stop();
       await saving.saveAll();
       return opened.stopped?.();
     },
     receive(message, from) {
       if (hasType<ReportMessage>(message, reportTypes)) return reporter.answer(message);
-      if (!hasType<SavingMessage | DoubtsMessage>(message, appTypes)) return opened.receive(message, from);
+      if (hasType<RosterMessage>(message, ['report-roster'])) return connections?.roster;
+      if (!hasType<SavingMessage | DoubtsMessage | NetworkMessage>(message, appTypes))
+        return opened.receive(message, from);
       requireApp(from);
-      return message.type === 'report-doubts' ? doubtsOf(reporter.replicas) : saving.receive(message);
+      if (message.type === 'start-network') return connections?.start(message.withinMs);
+      if (message.type === 'cut-links') return connections?.cut(message.peers);
+      return message.type === 'report-doubts' ? doubtsOf(reporter.replicas) : save(message);
     },
   };
   return { behavior, services };
 }
 
 const reportTypes = ['report-metrics', 'report-roles'] as const;
-const appTypes = ['cluster-started', 'cluster-stops', 'report-doubts'] as const;
+const appTypes = ['cluster-started', 'cluster-stops', 'report-doubts', 'start-network', 'cut-links'] as const;
 
 export function hasType<Message extends { readonly type: string }>(
   message: unknown,

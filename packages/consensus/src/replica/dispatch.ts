@@ -5,7 +5,7 @@ import { noQueries } from '../format/message-codec.ts';
 import { noMachineMessage } from '../state/no-machine.ts';
 import { mayListen } from './apply-queue.ts';
 import { type Asker, answer, refuse, reject } from './clients.ts';
-import { admitsChange } from './guests.ts';
+import { admitsChange, mayAdminister } from './guests.ts';
 import type { PartsReplica, ReplicaOptions, ReplicaParts } from './parts.ts';
 
 type PeerOptions = Pick<ReplicaOptions, 'group' | 'tuning'>;
@@ -177,6 +177,7 @@ export class ClientDispatch {
   }
 
   #transferTo(asker: Asker, to: NodeId): void {
+    if (!mayAdminister(asker, 'a transfer of leadership')) return;
     if (this.#takesOrders(asker)) this.#parts.transfer.begin(asker, to, this.#parts.epochs.run);
   }
 

@@ -1,6 +1,7 @@
 /** What a replica accepts from a guest: the requests of a client, and none of the messages between members. */
 import { type ActorRef, CodedError, messageOf } from '@quorate/core';
 import { isFromGuest } from '@quorate/core/internal';
+import { hasClientSecret, needsFullSecret } from '../format/access.ts';
 import { type EpochChange, isClientRequest, type ReplicaMessage } from '../format/message.ts';
 import { decodeReplicaMessage } from '../format/message-codec.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
@@ -13,6 +14,13 @@ export function decodeFrom(from: ActorRef, wire: unknown): ReplicaMessage {
   throw new CodedError('ERR_NOT_ALLOWED', `only a member may send the message ${message.type}`);
 }
 
+/** Whether the client may administer the cluster. If not, it has been told so. */
+export function mayAdminister(asker: Asker, what: string): boolean {
+  if (!hasClientSecret(asker.client)) return true;
+  reject(asker, 'ERR_NOT_ALLOWED', needsFullSecret(what).message);
+  return false;
+}
+
 /**
  * Whether a change of epoch may proceed. If not, the client has been told why.
  *
@@ -21,6 +29,7 @@ export function decodeFrom(from: ActorRef, wire: unknown): ReplicaMessage {
  */
 export function admitsChange(asker: Asker, change: EpochChange, isPlaced: boolean): boolean {
   if (!isFromGuest(asker.client)) return true;
+  if (!mayAdminister(asker, 'a change of a group')) return false;
   if (!isPlaced) {
     reject(asker, 'ERR_NOT_ALLOWED', 'only the process that runs the nodes may reconfigure this group');
     return false;

@@ -314,7 +314,7 @@ function startIn(
       appendsInFlightMax,
       uncommittedBytesMax,
       seed: context.random.below(2 ** 32),
-      leaseMs: leaseMsFor(electionTimeoutMs[0]),
+      leaseMs: leaseMsOf(tuning),
       ...(epoch.acceptQuorum === undefined ? {} : { acceptQuorum: epoch.acceptQuorum }),
       isAppointed,
       quiesces: true,
@@ -323,6 +323,11 @@ function startIn(
     recovered,
     context.clock.nowMs(),
   );
+}
+
+/** With addresses, a follower that loses its link to the leader may elect another at once, which a lease would not survive. */
+export function leaseMsOf({ isNetworked, electionTimeoutMs }: ReplicaTuning): number {
+  return isNetworked === true ? 0 : leaseMsFor(electionTimeoutMs[0]);
 }
 
 /**

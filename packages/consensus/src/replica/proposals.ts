@@ -34,6 +34,7 @@ import {
   type WaitingClients,
 } from './clients.ts';
 import type { Epochs } from './epochs.ts';
+import { mayAdminister } from './guests.ts';
 import type { LeaseClock } from './lease-clock.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { Upgrade } from './upgrade.ts';
@@ -260,7 +261,8 @@ export class Proposals {
     try {
       const header = payloadIdentity(payload);
       if ('creates' in header) return this.#keyOfGroup(asker, header.creates);
-      if ('removes' in header) return removalKey(header.removes);
+      if ('removes' in header)
+        return mayAdminister(asker, 'the removal of a group') ? removalKey(header.removes) : undefined;
       if (!state.hasMachine) {
         reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
         return undefined;

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodeId } from '@quorate/core';
+import { type NodeId, NodeRuntime, seededRandom, systemClock } from '@quorate/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { lockStorage, releaseAfter } from '../../src/cluster/local/cluster-lock.ts';
 import { checkOptions } from '../../src/cluster/options.ts';
@@ -23,14 +23,18 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true }));
 
+const app = {
+  runtime: new NodeRuntime({ node: 'app' as NodeId, clock: systemClock, random: seededRandom(1) }),
+  stopped: new AbortController().signal,
+  emit: () => undefined,
+};
 const claim = (takeOverLock = false) => {
   const options = checkOptions({
     nodes: 3,
     stateMachine: new URL('file:///machine.mjs'),
     storage: { directory, takeOverLock },
   });
-  const { algorithm, groups, members } = options;
-  return lockStorage(options, { clusterId: 'one', epoch: 1, algorithm, groups, members, joining: [] });
+  return lockStorage(options, app);
 };
 const never = new Promise<void>(() => undefined);
 
@@ -48,9 +52,7 @@ test('the directory stays the same when a symbolic link to it changes', async ()
   symlinkSync('releases/1', join(directory, 'current'));
   const storage = { directory: join(directory, 'current', 'data') };
   const options = checkOptions({ nodes: 3, stateMachine: new URL('file:///machine.mjs'), storage });
-  const { algorithm, groups, members } = options;
-  const wanted = { clusterId: 'one', epoch: 1, algorithm, groups, members, joining: [] };
-  const { storage: located, release } = await lockStorage(options, wanted);
+  const { storage: located, release } = await lockStorage(options, app);
   expect(located).toMatchObject({ directory: join(realpathSync(locked), 'data') });
   await release();
 });

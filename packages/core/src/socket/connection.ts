@@ -17,7 +17,7 @@ import {
 } from '../wire/frame.ts';
 import type { ByteStream } from './byte-stream.ts';
 import { FrameReader } from './frame-reader.ts';
-import { helloBytesMax } from './hello.ts';
+import { decodeRejection, encodeRejection, helloBytesMax } from './hello.ts';
 
 /** Limits that both ends of a connection have. */
 export interface ConnectionLimits {
@@ -29,18 +29,42 @@ export interface ConnectionLimits {
 
 export const bufferedBytesMaxDefault = 2 ** 30;
 const silenceMsDefault = 10_000;
-const silentTicksMax = 5;
-/** With more unsent bytes than this, a throttling connection reads no further requests. */
+const pingsPerSilence = 5;
+/** With more unsent bytes than this, no further requests of a guest are read, and frames to a member are dropped. */
 const throttleBytes = 8 * 2 ** 20;
 /** Smaller buffers are not reported, which keeps the accounting off the path of small frames. */
 const reportedBytesMin = 2 ** 18;
+
+/** How a connection behaves once it is a link. The handshake decides that. */
+export interface LinkTerms {
+  /** Whether the peer is a guest. If it does not read its answers, this end stops reading its requests. */
+  readonly isGuest: boolean;
+  /** Overrides the limit of the same name. */
+  readonly silenceMs?: number;
+  /** The interval between pings. Default: a fifth of `silenceMs`. */
+  readonly pingMs?: number;
+  readonly member?: MemberTerms;
+  /** Called once, after the link was detached. The cause may be a rejection that the peer has sent. */
+  onClosed?(cause: CodedError): void;
+}
+
+/** Neither end of a link between members stops reading, because each could wait for the other. Frames are dropped instead. */
+export interface MemberTerms {
+  /** The content of the next ping, which is sent even on a busy link. */
+  ping(): unknown;
+  /** @throws CodedError `ERR_FRAME_INVALID` */
+  onPing(content: unknown): void;
+  /** A frame was dropped, because too many bytes are unsent. */
+  onDropped(): void;
+  /** Whether an injected fault loses everything in both directions. */
+  isCut(): boolean;
+}
 
 export interface ConnectionOptions {
   readonly runtime: NodeRuntime;
   readonly stream: ByteStream;
   readonly silenceMs: number | undefined;
-  /** Whether it stops reading while much is unsent. Only one end may, or each could wait for the other. */
-  readonly throttles: boolean;
+  readonly firstFrameBytesMax: number;
   /** The first frame has arrived. Until `link` is called, a further frame closes the connection. */
   onFirstFrame(frame: Uint8Array): void;
   /** `bufferedBytes` is large and may have grown. This may be called inside a send of the runtime. */
@@ -53,13 +77,15 @@ export class Connection {
   readonly #options: ConnectionOptions;
   readonly #runtime: NodeRuntime;
   readonly #stream: ByteStream;
-  readonly #reader = new FrameReader(helloBytesMax);
+  readonly #reader: FrameReader;
+  #terms: LinkTerms | undefined;
   /** Set while the runtime has this connection as its link to that peer. */
   #peer: NodeId | undefined;
   #cause: CodedError | undefined;
   #isReported = false;
   #wasDropped = false;
   #hasFirstFrame = false;
+  #hasRejected = false;
   #isPaused = false;
   #timer: Timer | undefined;
   #hasWritten = false;
@@ -70,6 +96,7 @@ export class Connection {
     this.#options = options;
     this.#runtime = options.runtime;
     this.#stream = options.stream;
+    this.#reader = new FrameReader(options.firstFrameBytesMax);
     options.stream.start({
       onBytes: (bytes) => this.#read(bytes),
       onSent: () => this.#sent(),
@@ -88,20 +115,30 @@ export class Connection {
   }
 
   send(frame: Uint8Array): void {
-    if (this.#cause !== undefined) return;
+    const member = this.#terms?.member;
+    if (this.#cause !== undefined || member?.isCut() === true) return;
+    if (member !== undefined && this.#stream.unsentBytes > throttleBytes) return member.onDropped();
     this.#hasWritten = true;
     this.#stream.write(frame);
     const unsent = this.#stream.unsentBytes;
     if (unsent < reportedBytesMin) return;
-    if (unsent > throttleBytes && this.#options.throttles && !this.#isPaused) {
+    if (unsent > throttleBytes && this.#terms?.isGuest === true && !this.#isPaused) {
       this.#isPaused = true;
       this.#stream.pause();
     }
     this.#options.onBuffered();
   }
 
+  /** Ends the handshake with a rejection. Closing now could drop that, so the peer closes, or else a deadline does. */
+  reject(error: CodedError): void {
+    this.#hasRejected = true;
+    this.send(encodeRejection(error));
+  }
+
   /** Completes the handshake: the connection becomes the runtime's link to `peer`. */
-  link(peer: NodeId, { isGuest }: { readonly isGuest: boolean }): void {
+  link(peer: NodeId, terms: LinkTerms): void {
+    const { isGuest } = terms;
+    this.#terms = terms;
     this.#reader.bytesMax = frameBytesMax;
     this.#runtime.attachLink(peer, {
       isGuest,
@@ -122,6 +159,7 @@ export class Connection {
     if (this.#isReported) return;
     this.#isReported = true;
     if (this.#peer !== undefined) this.#runtime.detachLink(this.#peer, first.message);
+    this.#terms?.onClosed?.(first);
     this.#options.onClosed(first);
   }
 
@@ -141,7 +179,7 @@ export class Connection {
   }
 
   #read(bytes: Uint8Array): void {
-    this.#silentTicks = 0;
+    if (this.#terms?.member?.isCut() !== true) this.#silentTicks = 0;
     try {
       this.#reader.read(bytes, this.#take);
     } catch (error) {
@@ -154,11 +192,18 @@ export class Connection {
   /** Returns whether the connection is still open. @throws CodedError `ERR_FRAME_INVALID` */
   readonly #take = (frame: Uint8Array): boolean => {
     if (this.#peer === undefined) {
+      // The peer may have linked already, and sent frames before it has read the rejection.
+      if (this.#hasRejected) return true;
       if (this.#hasFirstFrame) throw new CodedError('ERR_FRAME_INVALID', 'frame: sent without a handshake');
       this.#hasFirstFrame = true;
       this.#options.onFirstFrame(frame);
+    } else if (this.#terms?.member?.isCut() === true) {
+      return true;
     } else if (frameTypeOf(frame) === frameTypes.ping && frame.length <= helloBytesMax) {
-      decodeControlFrame(frameTypes.ping, frame);
+      const content = decodeControlFrame(frameTypes.ping, frame);
+      this.#terms?.member?.onPing(content);
+    } else if (frameTypeOf(frame) === frameTypes.rejection && frame.length <= helloBytesMax) {
+      this.close(decodeRejection(frame));
     } else if (!this.#runtime.receiveFrame(this.#peer, frame)) {
       throw new CodedError('ERR_FRAME_INVALID', 'frame: its content is invalid');
     }
@@ -173,22 +218,27 @@ export class Connection {
   }
 
   #tickLater(): void {
-    const silenceMs = this.#options.silenceMs ?? silenceMsDefault;
-    this.#timer = this.#runtime.clock.after(silenceMs / silentTicksMax, () => this.#tick(silenceMs));
+    const silenceMs = this.#terms?.silenceMs ?? this.#options.silenceMs ?? silenceMsDefault;
+    const pingMs = this.#terms?.pingMs ?? silenceMs / pingsPerSilence;
+    this.#timer = this.#runtime.clock.after(pingMs, () =>
+      this.#tick(silenceMs, Math.round(silenceMs / pingMs)),
+    );
   }
 
-  #tick(silenceMs: number): void {
+  #tick(silenceMs: number, ticksMax: number): void {
+    const { isGuest = false, member } = this.#terms ?? {};
     const hasUnsent = this.#stream.unsentBytes > 0;
-    // This end cannot hear its peer while it does not read, and a peer that throttles has a reason not to read.
+    // This end cannot hear its peer while it does not read, and the node that a guest talks to has a reason not to read.
     this.#silentTicks = this.#isPaused ? 0 : this.#silentTicks + 1;
-    this.#stalledTicks = hasUnsent && this.#options.throttles ? this.#stalledTicks + 1 : 0;
-    if (this.#silentTicks > silentTicksMax) {
+    this.#stalledTicks = hasUnsent && isGuest ? this.#stalledTicks + 1 : 0;
+    if (this.#silentTicks > ticksMax) {
       this.close(new CodedError('ERR_ASK_TIMEOUT', `the other end sent nothing for ${silenceMs} ms`));
-    } else if (this.#stalledTicks > silentTicksMax) {
+    } else if (this.#stalledTicks > ticksMax) {
       this.close(new CodedError('ERR_OVERLOADED', `the other end read nothing for ${silenceMs} ms`));
     } else {
       this.#tickLater();
-      if (!this.#hasWritten && !hasUnsent) this.send(encodeControlFrame(frameTypes.ping, null));
+      if (member !== undefined || (!this.#hasWritten && !hasUnsent))
+        this.send(encodeControlFrame(frameTypes.ping, member?.ping() ?? null));
       this.#hasWritten = false;
     }
   }

@@ -10,35 +10,50 @@ import { CodedError, type ErrorCode } from '../coded-error.ts';
 import { printable } from '../printable.ts';
 import { decodeControlFrame, encodeControlFrame, frameTypeOf, frameTypes } from '../wire/frame.ts';
 import { integer, optional, type Schema, schemaViolation, text, tuple } from '../wire/schema.ts';
+import type { Access } from './transport.ts';
 
 /** The lowest and the highest wire version that this release speaks. */
 const wireVersions = [1, 1] as const;
 
 /** The longest frame before the handshake is complete, and the longest ping. */
 export const helloBytesMax = 4_096;
+/** The longest answer to a hello. It may list the whole cluster, and comes from a peer that the dialler has chosen. */
+export const answerBytesMax = 65_536;
 /** How long the handshake may take. */
 export const helloTimeoutMs = 5_000;
+/** How many connections may be in their handshake at once. The oldest gives way to a new one. */
+export const handshakesMax = 256;
 
 /** The name of every guest begins with this, so that no dialler can pose as a member or as the app's thread. */
 export const guestPrefix = 'app~';
+/** The names of guests with the client secret, and only theirs, begin with this. */
+export const clientPrefix = `${guestPrefix}client~`;
 
 /** What one end says about itself, and what it expects of the other. */
 export interface Hello {
   readonly role: string;
   readonly name: NodeId;
-  /** The name that the other end must have. */
-  readonly peer: NodeId;
-  /** Undefined from a dialler that accepts any cluster. */
+  /** The name that the other end must have. Undefined from a dialler that accepts any node. */
+  readonly peer: NodeId | undefined;
+  /** Undefined from a dialler that accepts any cluster, and from a node whose cluster is not founded yet. */
   readonly clusterId: string | undefined;
+  /** Further facts for the layer above, which checks them. */
+  readonly about?: unknown;
 }
 
+/** `ERR_STOPPED` means "not now", and is no reason for a warning. */
 const rejectionCodes: readonly ErrorCode[] = [
+  'ERR_STOPPED',
+  'ERR_LOG_CORRUPT',
   'ERR_INCOMPATIBLE',
   'ERR_FOREIGN_DATA',
   'ERR_NOT_ALLOWED',
   'ERR_OVERLOADED',
   'ERR_FRAME_INVALID',
 ];
+
+/** With three bytes for a character, a rejection still fits into a hello's limit. */
+const rejectionLengthMax = 1_024;
 
 const versionRange = tuple(integer(1), integer(1));
 const shortText = text(nameLengthMax);
@@ -48,20 +63,20 @@ const nodeName: Schema<NodeId> = (value, path) => {
   throw schemaViolation(path, 'the name of a node', value);
 };
 
-export function encodeHello({ role, name, peer, clusterId }: Hello): Uint8Array {
-  const body = { wire: wireVersions, role, name, peer, clusterId: clusterId ?? null };
-  return encodeControlFrame(frameTypes.hello, body);
+export function encodeHello({ role, name, peer, clusterId, about }: Hello): Uint8Array {
+  const body = { wire: wireVersions, role, name, peer: peer ?? null, clusterId: clusterId ?? null };
+  return encodeControlFrame(frameTypes.hello, about === undefined ? body : { ...body, about });
 }
 
 export function encodeRejection({ code, message }: CodedError): Uint8Array {
-  return encodeControlFrame(frameTypes.rejection, [code, message]);
+  return encodeControlFrame(frameTypes.rejection, [code, message.slice(0, rejectionLengthMax)]);
 }
 
 /** @throws CodedError `ERR_FRAME_INVALID`; `ERR_INCOMPATIBLE` without a common wire version */
 export function decodeHello(frame: Uint8Array): Hello {
   const body = decodeControlFrame(frameTypes.hello, frame);
   if (typeof body !== 'object' || body === null) throw schemaViolation('hello', 'a map', body);
-  const { wire, role, name, peer, clusterId } = body as Record<keyof Hello | 'wire', unknown>;
+  const { wire, role, name, peer, clusterId, about } = body as Record<keyof Hello | 'wire', unknown>;
   // The versions come first, because the other fields may differ in a version that this release does not speak.
   const [lowest, highest] = versionRange(wire, 'hello.wire');
   if (Math.max(lowest, wireVersions[0]) > Math.min(highest, wireVersions[1])) {
@@ -72,26 +87,32 @@ export function decodeHello(frame: Uint8Array): Hello {
   return {
     role: shortText(role, 'hello.role'),
     name: nodeName(name, 'hello.name'),
-    peer: nodeName(peer, 'hello.peer'),
+    peer: optional(nodeName)(peer, 'hello.peer'),
     clusterId: optional(shortText)(clusterId, 'hello.clusterId'),
+    about,
   };
 }
 
 /** Reads the acceptor's first frame. @throws CodedError as {@link decodeHello}, or the error of a rejection */
 export function decodeAnswer(frame: Uint8Array): Hello {
-  if (frameTypeOf(frame) !== frameTypes.rejection) return decodeHello(frame);
+  if (frameTypeOf(frame) === frameTypes.rejection) throw decodeRejection(frame);
+  return decodeHello(frame);
+}
+
+/** @throws CodedError `ERR_FRAME_INVALID` */
+export function decodeRejection(frame: Uint8Array): CodedError {
   const [code, message] = rejection(decodeControlFrame(frameTypes.rejection, frame), 'rejection');
   const known = rejectionCodes.find((candidate) => candidate === code);
-  throw new CodedError(known ?? 'ERR_INCOMPATIBLE', printable(message));
+  return new CodedError(known ?? 'ERR_INCOMPATIBLE', printable(message));
 }
 
 /** @throws CodedError `ERR_FOREIGN_DATA` unless the acceptor is the node and the cluster that the dialler wants */
 export function checkDestination(dialler: Hello, acceptor: Pick<Hello, 'name' | 'clusterId'>): void {
-  if (dialler.clusterId !== undefined && dialler.clusterId !== acceptor.clusterId) {
+  if (dialler.clusterId !== undefined && dialler.clusterId !== (acceptor.clusterId ?? dialler.clusterId)) {
     const line = `expected cluster ${dialler.clusterId}, but reached cluster ${acceptor.clusterId}`;
     throw new CodedError('ERR_FOREIGN_DATA', printable(line));
   }
-  if (dialler.peer !== acceptor.name) {
+  if (dialler.peer !== undefined && dialler.peer !== acceptor.name) {
     throw new CodedError(
       'ERR_FOREIGN_DATA',
       `expected node ${dialler.peer}, but reached node ${acceptor.name}`,
@@ -99,9 +120,15 @@ export function checkDestination(dialler: Hello, acceptor: Pick<Hello, 'name' | 
   }
 }
 
-/** @throws CodedError `ERR_NOT_ALLOWED` unless the dialler has the role and the name of a guest */
-export function checkGuest({ role, name }: Hello): void {
-  if (role === 'guest' && name.startsWith(guestPrefix)) return;
+/** @throws CodedError `ERR_NOT_ALLOWED` unless the dialler has the role of a guest, and a name that shows its access */
+export function checkGuest({ role, name }: Hello, access: Access): void {
+  const isClient = access === 'client';
+  if (role === 'guest' && name.startsWith(guestPrefix) && name.startsWith(clientPrefix) === isClient) return;
+  if (isClient)
+    throw new CodedError(
+      'ERR_NOT_ALLOWED',
+      `${name} has the client secret, and may connect only as a client`,
+    );
   const line = `${name} may not connect as ${role}; allowed: a guest whose name begins with ${guestPrefix}`;
   throw new CodedError('ERR_NOT_ALLOWED', printable(line));
 }

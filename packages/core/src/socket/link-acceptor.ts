@@ -1,9 +1,9 @@
-/** The accepting end of connections: checks the hello of each guest, links it to the runtime, and limits them all. */
+/** The accepting end of connections: checks the hello of each dialler, links it to the runtime, and limits them all. */
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { callApart } from '../call-apart.ts';
 import type { Timer } from '../clock.ts';
-import { CodedError, type ErrorCode } from '../coded-error.ts';
+import { CodedError } from '../coded-error.ts';
 import { atDeadline } from '../deadline.ts';
 import type { ByteStream } from './byte-stream.ts';
 import {
@@ -12,44 +12,71 @@ import {
   Connection,
   type ConnectionLimits,
   closedBecause,
+  type LinkTerms,
 } from './connection.ts';
 import {
   checkDestination,
   checkGuest,
   decodeHello,
   encodeHello,
-  encodeRejection,
+  type Hello,
+  handshakesMax,
+  helloBytesMax,
   helloTimeoutMs,
 } from './hello.ts';
+import { RareWarnings } from './rare-warnings.ts';
+import type { Access } from './transport.ts';
 
 export interface LinkAcceptorOptions extends ConnectionLimits {
   readonly runtime: NodeRuntime;
-  readonly clusterId: string;
+  /** Undefined while the cluster is not founded. */
+  readonly clusterId: string | undefined;
+  /** Default: the name of the runtime. */
+  readonly name?: NodeId;
+  /**
+   * Decides about a dialler that has the right destination. Default: every guest is linked. Only guests get here with the
+   * client secret. @throws CodedError to reject it
+   */
+  admit?(hello: Hello): Admission;
+  /** Default: the log of the runtime. */
+  warn?(line: string): void;
+  /** These two are called for guests only. */
   onLinked?(peer: NodeId): void;
   /** Called once for each `onLinked`, also at `close()`, and before the `onLinked` of a link that replaces this one. */
   onUnlinked?(peer: NodeId, reason: string): void;
 }
 
-const handshakesMax = 256;
-const guestsMax = 1_000;
-/** A rejected dialler retries every second, so each cause is logged only this often. */
-const warningPauseMs = 60_000;
+export interface Admission {
+  /** For the answer. */
+  readonly about?: unknown;
+  /** Undefined if the dialler only gets the answer, and no link. */
+  readonly terms: LinkTerms | undefined;
+}
 
-/** Links guests to a runtime, each under the name in its hello. A new link of one name replaces the old one. */
+type Admitted = Admission & { readonly peer: NodeId };
+
+const guestsMax = 1_000;
+
+/** Links diallers to a runtime, each under the name in its hello. A new link of one name replaces the old one. */
 export class LinkAcceptor {
   readonly #options: LinkAcceptorOptions;
+  readonly #name: NodeId;
   /** Connections without a link, oldest first, with their deadlines. */
   readonly #handshakes = new Map<Connection, Timer>();
   readonly #guests = new Map<NodeId, Connection>();
-  readonly #warnedAtMs = new Map<ErrorCode, number>();
+  readonly #members = new Set<Connection>();
+  readonly #warnings: RareWarnings;
   #isClosed = false;
 
   constructor(options: LinkAcceptorOptions) {
+    const { runtime, name = runtime.node, warn = (line) => runtime.log.warn(line) } = options;
     this.#options = options;
+    this.#name = name;
+    this.#warnings = new RareWarnings(runtime.clock, warn);
   }
 
   /** Takes over a stream that a dialler has opened. */
-  accept(stream: ByteStream): void {
+  accept(stream: ByteStream, access: Access = 'full'): void {
     if (this.#isClosed) {
       stream.close();
       return;
@@ -64,10 +91,11 @@ export class LinkAcceptor {
       runtime,
       stream,
       silenceMs,
-      throttles: true,
+      firstFrameBytesMax: helloBytesMax,
       onFirstFrame: (frame) => {
-        peer = this.#admit(connection, frame);
-        if (peer !== undefined) this.#link(connection, peer);
+        const admitted = this.#admit(connection, frame, access);
+        peer = admitted?.terms && admitted.peer;
+        if (admitted !== undefined) this.#answer(connection, admitted);
       },
       onBuffered: () => this.#limitBuffers(),
       onClosed: (cause) => this.#closed(connection, peer, cause),
@@ -77,40 +105,50 @@ export class LinkAcceptor {
     this.#handshakes.set(connection, atDeadline(runtime.clock, helloTimeoutMs, late));
   }
 
+  /** Warns of a dialler that was rejected before it could send a hello. */
+  rejected(error: CodedError): void {
+    this.#warnings.warn('unauthenticated', `rejected a connection: ${error.message}`);
+  }
+
   /** Closes all connections, and those that are passed to `accept` later. */
   close(): void {
     this.#isClosed = true;
     const cause = closedBecause('the node no longer accepts guests');
-    for (const connection of [...this.#handshakes.keys(), ...this.#guests.values()]) connection.close(cause);
+    for (const connection of [...this.#handshakes.keys(), ...this.#guests.values(), ...this.#members])
+      connection.close(cause);
   }
 
-  /** Returns the name of the guest, or sends a rejection. */
-  #admit(connection: Connection, frame: Uint8Array): NodeId | undefined {
-    const { runtime, clusterId } = this.#options;
+  /** Returns undefined if it has sent a rejection. */
+  #admit(connection: Connection, frame: Uint8Array, access: Access): Admitted | undefined {
+    const { clusterId, admit } = this.#options;
     try {
       const hello = decodeHello(frame);
-      checkGuest(hello);
-      checkDestination(hello, { name: runtime.node, clusterId });
-      if (this.#guests.size < guestsMax || this.#guests.has(hello.name)) return hello.name;
-      throw new CodedError('ERR_OVERLOADED', `node ${runtime.node} already has ${guestsMax} guests`);
+      const isGuest = admit === undefined || access === 'client' || hello.role === 'guest';
+      if (isGuest) checkGuest(hello, access);
+      checkDestination(hello, { name: this.#name, clusterId });
+      if (isGuest && this.#guests.size >= guestsMax && !this.#guests.has(hello.name))
+        throw new CodedError('ERR_OVERLOADED', `node ${this.#name} already has ${guestsMax} guests`);
+      return { peer: hello.name, ...(admit?.(hello) ?? { terms: { isGuest: true } }) };
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       this.#warn(error, undefined);
-      // Closing now could drop the rejection. The dialler closes when it has read it, or else the deadline does.
-      connection.send(encodeRejection(error));
+      connection.reject(error);
       return undefined;
     }
   }
 
-  #link(connection: Connection, peer: NodeId): void {
-    const { runtime, clusterId, onLinked } = this.#options;
+  #answer(connection: Connection, { peer, about, terms }: Admitted): void {
+    const { clusterId, onLinked } = this.#options;
+    const answer = encodeHello({ role: 'member', name: this.#name, peer, clusterId, about });
+    if (terms === undefined) return connection.send(answer);
     this.#guests.get(peer)?.close(closedBecause('replaced by a new link'));
     // The listener of that closure may have closed the acceptor.
     if (!this.#endHandshake(connection)) return;
-    this.#guests.set(peer, connection);
-    connection.send(encodeHello({ role: 'member', name: runtime.node, peer, clusterId }));
-    connection.link(peer, { isGuest: true });
-    callApart(onLinked, peer);
+    if (terms.isGuest) this.#guests.set(peer, connection);
+    else this.#members.add(connection);
+    connection.send(answer);
+    connection.link(peer, terms);
+    if (terms.isGuest) callApart(onLinked, peer);
   }
 
   #endHandshake(connection: Connection): boolean {
@@ -119,7 +157,9 @@ export class LinkAcceptor {
   }
 
   #closed(connection: Connection, peer: NodeId | undefined, cause: CodedError): void {
-    if (cause.code !== 'ERR_STOPPED') this.#warn(cause, peer);
+    // The terms of a member's link report its end.
+    if (this.#members.delete(connection)) return;
+    this.#warn(cause, peer);
     if (this.#endHandshake(connection) || peer === undefined) return;
     this.#guests.delete(peer);
     callApart(this.#options.onUnlinked, peer, cause.message);
@@ -137,11 +177,7 @@ export class LinkAcceptor {
   }
 
   #warn({ code, message }: CodedError, peer: NodeId | undefined): void {
-    const { clock, log } = this.#options.runtime;
-    const nowMs = clock.nowMs();
-    if (nowMs < (this.#warnedAtMs.get(code) ?? -Infinity) + warningPauseMs) return;
-    this.#warnedAtMs.set(code, nowMs);
     const what = peer === undefined ? 'rejected a connection' : `closed the connection of ${peer}`;
-    log.warn(`${what}: ${message}`, { code });
+    if (code !== 'ERR_STOPPED') this.#warnings.warn(code, `${what}: ${message}`);
   }
 }

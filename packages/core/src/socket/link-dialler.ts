@@ -12,19 +12,40 @@ import {
   Connection,
   type ConnectionLimits,
   closedBecause,
+  type LinkTerms,
 } from './connection.ts';
-import { checkDestination, decodeAnswer, encodeHello, type Hello, helloTimeoutMs } from './hello.ts';
+import {
+  answerBytesMax,
+  checkDestination,
+  decodeAnswer,
+  encodeHello,
+  type Hello,
+  helloTimeoutMs,
+} from './hello.ts';
 
 export interface LinkDiallerOptions extends ConnectionLimits {
   readonly runtime: NodeRuntime;
   /** The name under which the peer links this end. It may differ from `runtime.node`. */
   readonly self: NodeId;
-  readonly peer: NodeId;
+  /** Undefined accepts any node. */
+  readonly peer: NodeId | undefined;
   /** Undefined accepts any cluster. */
   readonly clusterId: string | undefined;
-  connect(): Promise<ByteStream>;
-  onLinked(): void;
-  onUnlinked(reason: string): void;
+  /** Default: `guest`. */
+  readonly role?: string;
+  /** The `about` of the next hello. */
+  about?(): unknown;
+  /** Asked before each attempt. While it is false, the dialler waits for `dialNow`. */
+  isWanted?(): boolean;
+  /** @param signal aborts when the attempt has ended */
+  connect(signal: AbortSignal): Promise<ByteStream>;
+  /**
+   * Decides about an answer from the right destination. Without terms no link is made, and the dialler asks again after
+   * its back-off. @throws CodedError to reject the answer
+   */
+  admit?(answer: Hello): LinkTerms | undefined;
+  onLinked?(): void;
+  onUnlinked?(reason: string): void;
   /**
    * An attempt has failed, with the error of `connect` or with a CodedError: `ERR_INCOMPATIBLE`, `ERR_FOREIGN_DATA`,
    * `ERR_NOT_ALLOWED` or `ERR_OVERLOADED` for a rejection, `ERR_FRAME_INVALID`, `ERR_ASK_TIMEOUT`, or `ERR_STOPPED` if the
@@ -38,8 +59,11 @@ const backOffMsMax = 1_000;
 
 /** One call of `connect`, and the connection that came of it. */
 interface Attempt {
+  readonly ending: AbortController;
   connection?: Connection;
   isLinked: boolean;
+  /** Why this end has rejected the answer. */
+  rejection?: CodedError;
 }
 
 /**
@@ -48,7 +72,6 @@ interface Attempt {
  */
 export class LinkDialler {
   readonly #options: LinkDiallerOptions;
-  readonly #hello: Hello;
   #attempt: Attempt | undefined;
   /** The deadline of the handshake, or the back-off. */
   #timer: Timer | undefined;
@@ -57,7 +80,6 @@ export class LinkDialler {
 
   constructor(options: LinkDiallerOptions) {
     this.#options = options;
-    this.#hello = { role: 'guest', name: options.self, peer: options.peer, clusterId: options.clusterId };
     this.#dial();
   }
 
@@ -74,15 +96,16 @@ export class LinkDialler {
   }
 
   #dial(): void {
-    const { runtime, peer } = this.#options;
-    const attempt: Attempt = { isLinked: false };
-    this.#attempt = attempt;
+    const { runtime, peer, isWanted } = this.#options;
     this.#timer?.cancel();
+    if (isWanted?.() === false) return;
+    const attempt: Attempt = { ending: new AbortController(), isLinked: false };
+    this.#attempt = attempt;
     this.#timer = atDeadline(runtime.clock, helloTimeoutMs, () => {
-      const line = `node ${peer} did not answer within ${helloTimeoutMs} ms`;
+      const line = `${peer === undefined ? 'the node' : `node ${peer}`} did not answer within ${helloTimeoutMs} ms`;
       this.#failed(attempt, new CodedError('ERR_ASK_TIMEOUT', line, { timeoutMs: helloTimeoutMs }));
     });
-    new Promise<ByteStream>((resolve) => resolve(this.#options.connect())).then(
+    new Promise<ByteStream>((resolve) => resolve(this.#options.connect(attempt.ending.signal))).then(
       (stream) => (attempt === this.#attempt ? this.#greet(attempt, stream) : stream.close()),
       (error) => this.#failed(attempt, error),
     );
@@ -90,52 +113,71 @@ export class LinkDialler {
 
   #greet(attempt: Attempt, stream: ByteStream): void {
     const { runtime, silenceMs, bufferedBytesMax = bufferedBytesMaxDefault } = this.#options;
+    const { role = 'guest', self: name, peer, clusterId, about } = this.#options;
+    const hello: Hello = { role, name, peer, clusterId, about: about?.() };
     const connection: Connection = new Connection({
       runtime,
       stream,
       silenceMs,
-      throttles: false,
-      onFirstFrame: (frame) => this.#answered(attempt, connection, frame),
+      firstFrameBytesMax: answerBytesMax,
+      onFirstFrame: (frame) => this.#answered(attempt, { connection, hello }, frame),
       onBuffered: () => {
         if (connection.bufferedBytes > bufferedBytesMax) connection.closeSoon(buffersFull(bufferedBytesMax));
       },
       onClosed: (cause) => (attempt.isLinked ? this.#lost(attempt, cause) : this.#failed(attempt, cause)),
     });
     attempt.connection = connection;
-    connection.send(encodeHello(this.#hello));
+    connection.send(encodeHello(hello));
   }
 
-  #answered(attempt: Attempt, connection: Connection, frame: Uint8Array): void {
+  #answered(attempt: Attempt, sent: { connection: Connection; hello: Hello }, frame: Uint8Array): void {
+    const { admit = () => ({ isGuest: false }), onLinked } = this.#options;
+    let answer: Hello;
+    let terms: LinkTerms | undefined;
     try {
-      checkDestination(this.#hello, decodeAnswer(frame));
+      answer = decodeAnswer(frame);
+      checkDestination(sent.hello, answer);
     } catch (error) {
-      this.#failed(attempt, error);
-      return;
+      return this.#failed(attempt, error);
+    }
+    try {
+      terms = admit(answer);
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      attempt.rejection = error;
+      return sent.connection.reject(error);
+    }
+    // `admit` may have closed this dialler.
+    if (attempt !== this.#attempt) return;
+    if (terms === undefined) {
+      this.#endAttempt(closedBecause('only the answer was needed'));
+      return this.#dialLater();
     }
     this.#timer?.cancel();
     this.#backOffMs = backOffMsMin;
     attempt.isLinked = true;
-    connection.link(this.#options.peer, { isGuest: false });
-    callApart(() => this.#options.onLinked());
+    sent.connection.link(answer.name, terms);
+    callApart(onLinked);
   }
 
   #failed(attempt: Attempt, error: unknown): void {
     if (attempt !== this.#attempt) return;
     this.#endAttempt(closedBecause('the attempt has failed'));
     this.#dialLater();
-    callApart(() => this.#options.onFailed?.(error));
+    callApart(() => this.#options.onFailed?.(attempt.rejection ?? error));
   }
 
   #lost(attempt: Attempt, cause: CodedError): void {
     if (attempt !== this.#attempt) return;
     this.#endAttempt(cause);
     if (!attempt.connection?.wasDropped) this.#dialLater();
-    callApart(() => this.#options.onUnlinked(cause.message));
+    callApart(() => this.#options.onUnlinked?.(cause.message));
   }
 
   #endAttempt(cause: CodedError): void {
-    const connection = this.#attempt?.connection;
+    const { connection, ending } = this.#attempt ?? {};
     this.#attempt = undefined;
+    if (connection === undefined) ending?.abort(cause);
     this.#timer?.cancel();
     connection?.close(cause);
   }

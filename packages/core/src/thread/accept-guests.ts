@@ -12,6 +12,13 @@ export function setThreadRuntime(runtime: NodeRuntime): void {
   thread[runtimeKey] = runtime;
 }
 
+/** The runtime of the node in whose thread this is called. */
+export function threadRuntime(): NodeRuntime {
+  const runtime = thread[runtimeKey];
+  invariant(runtime !== undefined, 'the caller runs in the thread of a node');
+  return runtime;
+}
+
 /**
  * Listens on a Unix socket, and links the guests that connect to the runtime of this thread. `close` also closes their
  * connections.
@@ -21,9 +28,7 @@ export async function acceptGuests(options: {
   readonly path: string;
   readonly clusterId: string;
 }): Promise<{ close(): void }> {
-  const runtime = thread[runtimeKey];
-  invariant(runtime !== undefined, 'acceptGuests is called in the thread of a node');
-  const acceptor = new LinkAcceptor({ runtime, clusterId: options.clusterId });
+  const acceptor = new LinkAcceptor({ runtime: threadRuntime(), clusterId: options.clusterId });
   const listener = await listenAt(options.path, (stream) => acceptor.accept(stream));
   return {
     close() {

@@ -96,6 +96,11 @@ export class SegmentWriter {
     return this.#active === undefined ? 0 : this.#active.sequence - this.#oldestOnDisk + 1;
   }
 
+  /** See `WriteAheadLog.syncedPosition`. No segment reaches 4 GiB. */
+  get syncedPosition(): number {
+    return (this.#active?.sequence ?? 0) * 2 ** 32 + this.#saidUpTo;
+  }
+
   /** The segments in use and where each ends, ascending. Between two commits all of this is synced. */
   get segmentEnds(): RecoveryResult['segments'] {
     const ends = new Map(this.#ends);

@@ -332,6 +332,11 @@ export class WriteAheadLog {
     return this.#inFlight === undefined ? 0 : (this.#clock.nowMs?.() ?? 0) - this.#inFlightSinceMs;
   }
 
+  /** A number that grows with every commit. It never falls, even across restarts, unless the disk has lost data. */
+  get syncedPosition(): number {
+    return this.#writer.syncedPosition;
+  }
+
   get status(): WriteAheadLogStatus {
     const batches = this.#inFlight === undefined ? this.#queue : [this.#inFlight, ...this.#queue];
     return {

@@ -5,7 +5,7 @@ import { asDiskError, errnoOf, type FileSystem, inspectLock, nodeFileSystem } fr
 import {
   contentsName,
   identityName,
-  nodesOf,
+  ownNodesOf,
   readIdentity,
   restoringName,
 } from '../../membership/cluster-directory.ts';
@@ -61,7 +61,7 @@ async function inspectCluster(
         (error) => void problems.push(messageOf(error)),
       )
     : undefined;
-  const folders = new Set<string>(identity === undefined ? [] : nodesOf(identity));
+  const folders = new Set<string>(identity === undefined ? [] : ownNodesOf(identity));
   for (const name of names ?? []) {
     const inside = await fileSystem.list(`${path}/${name}`).catch((): readonly string[] => []);
     if (inside.includes(superblockName)) folders.add(name);

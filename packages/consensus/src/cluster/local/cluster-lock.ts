@@ -1,10 +1,11 @@
 /**
  * Locks the storage of a cluster for this process: before anything is read, and until nothing can write there any more.
  */
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { fsyncSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
+import { tlsTransport } from '@quorate/core/internal';
 import { DiskReserve, lockDirectory, nodeFileSystem } from '@quorate/storage';
 import {
   type ClusterIdentity,
@@ -12,7 +13,12 @@ import {
   openClusterDirectory,
   withdrawIdentity,
 } from '../../membership/cluster-directory.ts';
+import type { App } from '../app.ts';
+import { foundOrJoin } from '../machines/founder.ts';
+import type { CheckedNetwork } from '../machines/network-options.ts';
 import type { CheckedOptions } from '../options.ts';
+
+type LockingApp = Pick<App, 'runtime' | 'stopped' | 'emit'>;
 
 export interface LockedStorage {
   /** The storage with its real path, which no later change of a symbolic link can redirect. */
@@ -26,12 +32,13 @@ export interface LockedStorage {
   readonly warnings: readonly string[];
 }
 
-/** @throws CodedError ERR_DIRECTORY_IN_USE, ERR_LOG_CORRUPT, ERR_FOREIGN_DATA, ERR_DISK_FAILED */
-export async function lockStorage(
-  options: CheckedOptions,
-  wanted: ClusterIdentity = newIdentity(options),
-): Promise<LockedStorage> {
-  const { storage } = options;
+/**
+ * With addresses, a blank directory waits here until it has founded or joined a cluster.
+ * @throws CodedError ERR_DIRECTORY_IN_USE, ERR_LOG_CORRUPT, ERR_FOREIGN_DATA, ERR_DISK_FAILED, and as `foundOrJoin`
+ */
+export async function lockStorage(options: CheckedOptions, app: LockingApp): Promise<LockedStorage> {
+  const { storage, network } = options;
+  const wanted = newIdentity(options);
   const nothing = async (): Promise<void> => undefined;
   if (storage === 'memory')
     return { storage, identity: wanted, release: nothing, abandon: nothing, warnings: [] };
@@ -51,7 +58,13 @@ export async function lockStorage(
     return lockDirectory(directory, { takeOverLock });
   });
   try {
-    const { identity, isNew } = await openClusterDirectory(fileSystem, directory, wanted);
+    const { identity, isNew } =
+      network === undefined
+        ? await openClusterDirectory(fileSystem, directory, wanted)
+        : {
+            identity: await foundOrJoin({ ...founderOf(options, network, app), fileSystem, directory }),
+            isNew: false,
+          };
     const isDifferent =
       identity.algorithm !== wanted.algorithm ||
       identity.acceptQuorum !== wanted.acceptQuorum ||
@@ -77,6 +90,17 @@ export async function lockStorage(
     await lock.release();
     throw error;
   }
+}
+
+function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, stopped, emit }: LockingApp) {
+  const { members, algorithm, acceptQuorum, groups } = options;
+  return {
+    ...{ runtime, stopped, network, timeoutMs: options.startTimeoutMs },
+    transport: tlsTransport(network.secrets),
+    terms: { members, algorithm, acceptQuorum, groups },
+    newDiskId: () => randomBytes(16).toString('hex'),
+    warn: (message: string) => emit('warning', { message }),
+  };
 }
 
 /** A reserve holds no data, so it is safe to shrink one without the lock. */

@@ -19,6 +19,7 @@ import { clientNodeName, nodeActorName } from '../../format/names.ts';
 import type { DiskFaultMessage } from '../../format/node-message.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
 import type { NodeRestarts } from './node-restarts.ts';
+import type { OwnMembers } from './own-members.ts';
 
 /** Faults of one direction of a link. Omitted fields keep their current values. */
 export interface LinkFault {
@@ -64,6 +65,10 @@ export interface FaultsParts {
   readonly stopped: AbortSignal;
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
+  /** With addresses: the links from the own nodes to the members in other processes. */
+  readonly remoteLinks?: Pick<OwnMembers, 'cut' | 'heal'> | undefined;
+  /** With addresses: the own nodes and the remote ones. */
+  readonly allNodes?: () => readonly NodeId[];
 }
 
 /**
@@ -88,7 +93,7 @@ export class ClusterFaults {
     const parts = this.#current();
     if (parts !== undefined) return parts;
     const line =
-      'faults apply to the nodes of this process, and it runs none: call this in the owner of the directory';
+      'faults apply to the nodes of this process, and it runs none: call this in the process that runs them';
     throw new CodedError('ERR_OPTION_INVALID', line, { option: 'node' });
   }
 
@@ -157,13 +162,19 @@ export class ClusterFaults {
   async partition(groups: readonly (readonly string[])[]): Promise<void> {
     if (!Array.isArray(groups) || !groups.every((group) => Array.isArray(group)))
       throw optionInvalid('groups', groups, "lists of nodes, such as [['a'], ['b', 'c']]");
-    for (const node of groups.flat()) this.#known(node);
-    const { nodes } = this.#parts.lifecycle;
-    for (const from of nodes) {
-      for (const to of nodes) {
-        const together = groups.some((group) => group.includes(from) && group.includes(to));
-        if (from !== to && !together) await this.#parts.system.setLink({ from, to, partitioned: true });
-      }
+    const { system, lifecycle, remoteLinks, allNodes } = this.#parts;
+    const own = lifecycle.nodes;
+    const all = allNodes?.() ?? own;
+    for (const node of groups.flat()) this.#known(node, all);
+    for (const from of own) {
+      const apart = all.filter(
+        (to) => to !== from && !groups.some((group) => group.includes(from) && group.includes(to)),
+      );
+      for (const to of apart) if (own.includes(to)) await system.setLink({ from, to, partitioned: true });
+      await remoteLinks?.cut(
+        from,
+        apart.filter((to) => !own.includes(to)),
+      );
     }
   }
 
@@ -206,11 +217,11 @@ export class ClusterFaults {
     const { system, lifecycle } = this.#parts;
     for (const node of lifecycle.nodes) if (system.isPaused(node)) await system.resume(node);
     await system.heal();
+    await this.#parts.remoteLinks?.heal();
     for (const node of lifecycle.nodes) if (system.isUp(node)) this.disk(node, {});
   }
 
-  #known(node: string): NodeId {
-    const { nodes } = this.#parts.lifecycle;
+  #known(node: string, nodes = this.#parts.lifecycle.nodes): NodeId {
     const known = nodes.find((name) => name === node);
     if (known !== undefined) return known;
     throw optionInvalid('node', node, nodes.join(', '));

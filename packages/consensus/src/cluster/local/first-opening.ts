@@ -24,14 +24,16 @@ const slowDiskMs = 5_000;
 /** @returns warnings about the nodes that do not serve, or not yet, although a majority does */
 export async function openNodes({ nodes, identity, options, open, warn }: OpeningParts): Promise<string[]> {
   const { startTimeoutMs: limitMs, storage } = options;
-  const needed = majoritySize(identity.members.length);
+  // With addresses the other members may start later, so the start needs the own nodes, and only those.
+  const { here } = identity;
+  const needed = here?.length ?? majoritySize(identity.members.length);
   const nonVoting = identity.members.filter(
-    (node) => beginsWithoutVote(identity, node) && !identity.joining.includes(node),
+    (node) => nodes.includes(node) && beginsWithoutVote(identity, node) && !identity.joining.includes(node),
   );
   const openings = nodes.map((node) => ({
     node,
     opened: open(node),
-    isMember: identity.members.includes(node),
+    isMember: (here ?? identity.members).includes(node),
   }));
   const outcomes = await openedInTime(openings, needed, { slowMs: slowDiskMs, limitMs }, systemClock);
   requireOpened(openings, outcomes, { needed, limitMs, isOnDisk: storage !== 'memory' });

@@ -9,18 +9,20 @@ import {
   systemClock,
 } from '@quorate/core';
 import { nodeFileSystem } from '@quorate/storage';
+import type { ReplicaStatus } from '../../format/message.ts';
 import { nodeActorName } from '../../format/names.ts';
+import type { Addresses } from '../../format/roster.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { ChangeOptions } from '../../groups/change-options.ts';
 import { epochsOf } from '../../groups/group-clients.ts';
 import type { HandOverStep } from '../../groups/service-hand-over.ts';
-import { type ClusterIdentity, nodesOf } from '../../membership/cluster-directory.ts';
+import { type ClusterIdentity, ownNodesOf } from '../../membership/cluster-directory.ts';
 import { ClusterRecord } from '../../membership/cluster-record.ts';
 import { EpochControl } from '../../membership/epoch-control.ts';
 import type { App } from '../app.ts';
 import { type MemorySources, ServiceMemories } from '../backup/service-memories.ts';
-import type { Change, Host, Service } from '../host.ts';
+import type { Change, Host, HostView, Service } from '../host.ts';
 import { type Emit, warningsOnly } from '../monitoring/cluster-events.ts';
 import type { CheckedOptions } from '../options.ts';
 import { type LockedStorage, releaseAfter } from './cluster-lock.ts';
@@ -30,6 +32,7 @@ import { nodeArgument } from './node-argument.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
 import { NodeModules } from './node-modules.ts';
 import { NodeRestarts, replacingInMemory } from './node-restarts.ts';
+import { OwnMembers } from './own-members.ts';
 import { SavingControl, settleMsOf } from './saving-control.ts';
 import { ServiceSpawner } from './service-spawner.ts';
 import { StartDoubts } from './start-doubts.ts';
@@ -70,6 +73,8 @@ export class LocalNodes implements Host {
   readonly #saving: SavingControl;
   readonly #doubts: StartDoubts;
   readonly #restarts: NodeRestarts;
+  /** Undefined without addresses. */
+  readonly #members: OwnMembers | undefined;
   readonly #stopped = new AbortController();
   #ending: Promise<void> | undefined;
   /** Warnings of the nodes are kept during the start, until the app has the cluster and can listen. */
@@ -81,7 +86,7 @@ export class LocalNodes implements Host {
     let nodes: LocalNodes | undefined;
     try {
       const system = await ActorSystem.start({
-        nodes: nodesOf(locked.identity),
+        nodes: ownNodesOf(locked.identity),
         local: app.runtime,
         log: warningsOnly((node, message) => {
           if (nodes !== undefined) nodes.#warned(node as NodeId, message);
@@ -155,7 +160,13 @@ export class LocalNodes implements Host {
       givenUp: (node) => emit('node-given-up', node),
     });
     this.#restarts = restarts;
-    this.faults = { ...options, restarts, stopped, system, lifecycle };
+    const { network, startTimeoutMs } = options;
+    const isOpen = (node: NodeId): boolean => lifecycle.isOpen(node);
+    const warnUnlessStopped = (message: string): void => this.#warnUnlessStopped(message);
+    const members =
+      network && new OwnMembers({ system, record, network, startTimeoutMs, isOpen, warn: warnUnlessStopped });
+    this.#members = members;
+    this.faults = { ...options, restarts, stopped, system, lifecycle, remoteLinks: members };
     this.#watchThreads();
   }
 
@@ -169,6 +180,10 @@ export class LocalNodes implements Host {
 
   get here(): readonly NodeId[] {
     return this.#stopped.signal.aborted ? [] : this.nodes.nodes;
+  }
+
+  get network(): HostView['network'] {
+    return this.#parts.options.network;
   }
 
   get modules(): ReadonlyMap<string, string> {
@@ -213,6 +228,14 @@ export class LocalNodes implements Host {
     return this.#system.inspect(node);
   }
 
+  firstGroupReported(status: ReplicaStatus): void {
+    this.#members?.follow(status);
+  }
+
+  addressesLearned(addresses: Addresses): void {
+    this.#members?.noteAddresses(addresses);
+  }
+
   /** See `Cluster.stop`. */
   stop(error: CodedError): Promise<void> {
     this.#ending ??= this.#stop(error);
@@ -230,7 +253,11 @@ export class LocalNodes implements Host {
       nodes: lifecycle.nodes,
       identity: this.identity,
       options,
-      open: (node) => lifecycle.open(node).then(() => this.#doubts.requireMatch(node)),
+      open: async (node) => {
+        await lifecycle.open(node);
+        // With addresses, a node whose state does not match has to run, so that a leader elsewhere can repair it.
+        if (this.#members === undefined) await this.#doubts.requireMatch(node);
+      },
       warn: (message) => this.#warnUnlessStopped(message),
     });
     if (stateMachine !== undefined) {
@@ -317,6 +344,7 @@ export class LocalNodes implements Host {
     await this.#system.spawn(`${node}/${nodeActorName}`, actor, {
       argument: {
         ...argument,
+        network: this.#members?.networkOf(node),
         guestSocket: sharing?.newSocket(node),
         stateMachines: this.#modules.supplied,
         services: this.#services.spawned,
@@ -328,6 +356,7 @@ export class LocalNodes implements Host {
       mailbox: { capacity: 1_000_000 },
     });
     await this.#record.noteDisk(node);
+    await this.#members?.connect(node);
     app.clients.watch(node);
   }
 

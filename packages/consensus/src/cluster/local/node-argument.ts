@@ -38,6 +38,7 @@ export function nodeArgument(
     traceFile: traceDirectory === undefined ? undefined : join(traceDirectory, `${node}.trace.jsonl`),
     stateMachine: stateMachine?.href,
     diskId: disks?.[node],
+    firstDiskId: new Map(Object.entries(identity.firstDisks ?? {})).get(node),
     groups,
     countFrom: identity.countFrom,
     // Always the first epoch, because groups may be in different ones: a group brings a node up from an earlier epoch,

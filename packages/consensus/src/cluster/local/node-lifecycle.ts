@@ -16,7 +16,7 @@ import {
 } from '@quorate/core';
 import { eachOf, failureIn } from '@quorate/core/internal';
 import { type AdminOperation, blankMember } from '../../groups/admin-operation.ts';
-import { nodesOf, setFolderAside } from '../../membership/cluster-directory.ts';
+import { ownNodesOf, setFolderAside } from '../../membership/cluster-directory.ts';
 import type { ClusterRecord, ClusterStorage } from '../../membership/cluster-record.ts';
 import { withoutKeys } from '../../membership/cluster-record.ts';
 import type { Failure, Nodes } from '../../membership/nodes.ts';
@@ -64,7 +64,7 @@ export class NodeLifecycle implements Nodes {
   // --- state --------------------------------------------------------------------------------------
 
   get nodes(): readonly NodeId[] {
-    return nodesOf(this.#parts.record.identity);
+    return ownNodesOf(this.#parts.record.identity);
   }
 
   isUp(node: NodeId): boolean {

@@ -25,7 +25,7 @@ export interface ClusterEvents {
   'node-failed': [{ readonly node: string; readonly code: ErrorCode; readonly message: string } & OfGroup];
   /** The cluster has stopped trying to restart a dead node; `faults.restart` or `replace` can still bring it back. */
   'node-given-up': [{ readonly node: string; readonly attempts: number; readonly message: string }];
-  /** A guest has lost its link to a node, as when the owner of the directory ends. Calls wait, and are retried. */
+  /** This process has lost its link to a node in another process. Calls wait, and are retried. */
   'node-unreachable': [{ readonly node: string; readonly reason: string }];
   /** A node that was unreachable can be reached again. */
   'node-reachable': [{ readonly node: string }];

@@ -216,10 +216,11 @@ export class GuestServer {
     }
   }
 
-  #roster({ identity, tuning, nodes, modules }: Host): Omit<Roster, 'rank'> {
-    const { clusterId, groups, epoch, algorithm, members } = identity;
+  #roster({ identity, tuning, nodes, modules, network }: Host): Omit<Roster, 'rank'> {
+    const { clusterId, groups, epoch, algorithm, members, addresses } = identity;
     return {
-      identity: { clusterId, groups, epoch, algorithm, members },
+      identity: { clusterId, groups, epoch, algorithm, members, ...(addresses && { addresses }) },
+      ...(network && { network }),
       tuning: { electionTimeoutMs: tuning.electionTimeoutMs, heartbeatMs: tuning.heartbeatMs },
       nodes: nodes.nodes.map((name) => ({
         name,

@@ -27,8 +27,11 @@ export interface NeededStep {
 /** The versions of state machines by key. The option `stateMachine` has the empty key. */
 export type Versions = readonly (readonly [key: string, version: number])[];
 
-/** From the owner, as JSON, whenever something in it changes. */
-export interface Roster extends Pick<HostView, 'identity' | 'tuning'> {
+/**
+ * From the owner, as JSON, whenever something in it changes. With addresses it includes the secret, because a guest has
+ * the rights of the app and has to reach the other machines itself.
+ */
+export interface Roster extends Pick<HostView, 'identity' | 'tuning' | 'network'> {
   readonly nodes: readonly RosterNode[];
   readonly modules: readonly (readonly [key: string, url: string])[];
   /** Those of the owner's process. */

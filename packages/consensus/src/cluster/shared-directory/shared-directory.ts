@@ -43,6 +43,7 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     app,
     directory,
     onReplaced,
+    mayFound: nodes?.options.network !== undefined,
     random: app.runtime.random.fork('shared directory'),
     self: `${guestPrefix}${process.pid}-${randomBytes(6).toString('hex')}` as NodeId,
     stateMachine: nodes?.options.stateMachine?.href,

@@ -4,6 +4,8 @@
  */
 import { CodedError, hasCode, inTime, invariant, messageOf, type NodeInspection } from '@quorate/core';
 import type { CallOptions } from '../../client/waiting-call.ts';
+import type { ReplicaStatus } from '../../format/message.ts';
+import type { Addresses } from '../../format/roster.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import { type ChangeOptions, checkChangeOptions } from '../../groups/change-options.ts';
 import { checkMembers } from '../../groups/epoch-order.ts';
@@ -63,11 +65,15 @@ export class SharedHost implements Host {
     return this.#own?.modules ?? new Map(this.#succession.roster?.modules);
   }
 
+  get network(): HostView['network'] {
+    return this.#known.network;
+  }
+
   get faults(): Host['faults'] {
     return this.#own?.faults;
   }
 
-  get #known(): Pick<HostView, 'identity' | 'tuning'> {
+  get #known(): Pick<HostView, 'identity' | 'tuning' | 'network'> {
     const known = this.#own ?? this.#succession.roster;
     invariant(known !== undefined, 'the process has joined the directory');
     return known;
@@ -125,6 +131,14 @@ export class SharedHost implements Host {
       const line = `an owner of the directory ended during the change, and the retry failed: ${messageOf(error)}`;
       throw new CodedError('ERR_OUTCOME_UNKNOWN', line, {}, { cause: error });
     }
+  }
+
+  firstGroupReported(status: ReplicaStatus): void {
+    this.#own?.firstGroupReported?.(status);
+  }
+
+  addressesLearned(addresses: Addresses): void {
+    this.#own?.addressesLearned?.(addresses);
   }
 
   replicaFailed(): void {

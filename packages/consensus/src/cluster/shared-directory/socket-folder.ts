@@ -25,7 +25,7 @@ type NodesParts = Pick<LocalNodesParts, 'app' | 'options' | 'isDownHeard'>;
 
 /** @throws CodedError as `lockStorage` */
 export async function claimDirectory(parts: NodesParts): Promise<Claim & { readonly directory: string }> {
-  return new DirectoryClaim(await lockStorage(parts.options), parts);
+  return new DirectoryClaim(await lockStorage(parts.options, parts.app), parts);
 }
 
 class DirectoryClaim implements Claim {

@@ -7,9 +7,9 @@
 import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId, type Random } from '@quorate/core';
 import type { ByteStream } from '@quorate/core/internal';
 import type { App } from '../app.ts';
+import { Changes } from '../changes.ts';
 import { controlledGroups } from '../controller.ts';
 import type { HostCalls } from '../host.ts';
-import { Changes } from './changes.ts';
 import { joinError, refusalOf } from './join-errors.ts';
 import { NodeLinks } from './node-links.ts';
 import { OwnerLink } from './owner-link.ts';
@@ -28,6 +28,8 @@ export interface SuccessionParts {
   readonly connect: (socket: string) => Promise<ByteStream>;
   /** Locks the directory; undefined for a process that never runs nodes. @throws CodedError ERR_DIRECTORY_IN_USE */
   readonly claim: ((isTakeover: boolean) => Promise<Claim>) | undefined;
+  /** Whether an owner may hold the lock for long before it listens, because it waits to found a cluster. */
+  readonly mayFound?: boolean;
   /** The directory holds another cluster now, so this `Cluster` object cannot continue. */
   readonly onReplaced: (error: CodedError) => void;
 }
@@ -101,7 +103,7 @@ export class Succession {
       const isListening = !['ENOENT', 'ECONNREFUSED'].includes(
         (link.failure as NodeJS.ErrnoException)?.code ?? '',
       );
-      if (isListening) listenedAtMs = clock.nowMs();
+      if (isListening || this.#parts.mayFound === true) listenedAtMs = clock.nowMs();
       const isNotShared = inUse !== undefined && clock.nowMs() >= listenedAtMs + notSharedMs;
       if (isNotShared || clock.nowMs() >= deadlineMs)
         throw joinError({

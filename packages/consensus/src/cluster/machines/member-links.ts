@@ -1,0 +1,131 @@
+/** The links from the app's thread to the members in other processes. Followers forward nothing, so it needs them all. */
+import { messageOf, type NodeId } from '@quorate/core';
+import { LinkDialler, RareWarnings, type Transport } from '@quorate/core/internal';
+import { type Addresses, addressesMax, type ClusterRoster } from '../../format/roster.ts';
+import { isRejection, memberAnswerSchema, silenceMsOf } from '../../network/greeting.ts';
+import type { App } from '../app.ts';
+
+export interface MemberLinksParts {
+  readonly app: Pick<App, 'runtime' | 'clients' | 'emit'>;
+  readonly transport: Transport;
+  /** The name of this process as a client. */
+  readonly self: NodeId;
+  readonly clusterId: string;
+  /** From the options. They take precedence over the addresses that members tell. */
+  readonly addresses: Addresses;
+  /** The members that are reached without the network. */
+  readonly nearby: readonly NodeId[];
+  /** A member has answered, or a link has ended, or an attempt has failed. */
+  readonly onChange: (roster?: ClusterRoster) => void;
+}
+
+interface Remote {
+  readonly dialler: LinkDialler;
+  isLinked: boolean;
+  /** Whether `node-unreachable` was its last event. */
+  isLost: boolean;
+  /** Why there is no link; undefined until the first attempt has ended. */
+  reason: string | undefined;
+}
+
+export class MemberLinks {
+  readonly #parts: MemberLinksParts;
+  readonly #configured: ReadonlyMap<NodeId, string>;
+  readonly #addresses: Map<NodeId, string>;
+  readonly #remotes = new Map<NodeId, Remote>();
+  readonly #warnings: RareWarnings;
+  #isClosed = false;
+
+  constructor(parts: MemberLinksParts) {
+    const { runtime, emit } = parts.app;
+    this.#parts = parts;
+    this.#configured = new Map(parts.addresses);
+    this.#addresses = new Map(parts.addresses);
+    this.#warnings = new RareWarnings(runtime.clock, (message) => emit('warning', { message }));
+  }
+
+  get addresses(): ReadonlyMap<NodeId, string> {
+    return this.#addresses;
+  }
+
+  get linked(): readonly NodeId[] {
+    return [...this.#remotes].filter(([, { isLinked }]) => isLinked).map(([node]) => node);
+  }
+
+  /** Whether the first attempt to reach each member has ended. */
+  get hasTriedAll(): boolean {
+    return [...this.#remotes.values()].every(({ isLinked, reason }) => isLinked || reason !== undefined);
+  }
+
+  isLinked(node: NodeId): boolean {
+    return this.#remotes.get(node)?.isLinked === true;
+  }
+
+  outageOf(node: NodeId): string | undefined {
+    const remote = this.#remotes.get(node);
+    if (remote === undefined) return 'is unreachable (its address is not known)';
+    if (remote.isLinked) return undefined;
+    return `is unreachable at ${this.#addresses.get(node)} (${remote.reason ?? 'no answer yet'})`;
+  }
+
+  /** Dials the members at these addresses, and those of the options. */
+  learn(addresses: Addresses): void {
+    for (const [node, address] of addresses) {
+      const hasRoom = this.#addresses.has(node) || this.#addresses.size < addressesMax;
+      if (hasRoom && !this.#configured.has(node)) this.#addresses.set(node, address);
+    }
+    for (const node of this.#addresses.keys())
+      if (!this.#isClosed && !this.#remotes.has(node) && !this.#parts.nearby.includes(node)) this.#dial(node);
+  }
+
+  /** Stops dialling the nodes that have left the cluster and have ended, unless the options name them. */
+  keepOnly(members: readonly NodeId[]): void {
+    for (const [node, { dialler, isLinked }] of this.#remotes) {
+      if (isLinked || members.includes(node) || this.#configured.has(node)) continue;
+      dialler.close();
+      this.#remotes.delete(node);
+      this.#addresses.delete(node);
+      this.#parts.app.clients.nodeRemoved(node);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { dialler } of this.#remotes.values()) dialler.close();
+    this.#remotes.clear();
+  }
+
+  #dial(node: NodeId): void {
+    const { app, transport, self, clusterId, onChange } = this.#parts;
+    let roster: ClusterRoster | undefined;
+    const dialler = new LinkDialler({
+      ...{ runtime: app.runtime, self, peer: node, clusterId },
+      connect: (signal) => transport.connect(this.#addresses.get(node) ?? '', signal),
+      admit: ({ about }) => {
+        roster = memberAnswerSchema(about, 'hello').roster;
+        return { isGuest: false, silenceMs: silenceMsOf(roster) };
+      },
+      onLinked: () => {
+        remote.isLinked = true;
+        app.clients.nodeUp(node);
+        onChange(roster);
+        if (remote.isLost) app.emit('node-reachable', { node });
+        remote.isLost = false;
+      },
+      onUnlinked: (reason) => {
+        Object.assign(remote, { isLinked: false, isLost: true, reason });
+        app.clients.nodeDown(node);
+        onChange();
+        app.emit('node-unreachable', { node, reason });
+      },
+      onFailed: (error) => {
+        remote.reason = messageOf(error);
+        if (isRejection(error)) this.#warnings.warn(node, `node ${node} ${this.outageOf(node)}`);
+        onChange();
+      },
+    });
+    const remote: Remote = { dialler, isLinked: false, isLost: false, reason: undefined };
+    this.#remotes.set(node, remote);
+    app.clients.nodeDown(node);
+  }
+}

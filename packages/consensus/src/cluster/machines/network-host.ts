@@ -1,0 +1,145 @@
+/**
+ * The nodes of a cluster with addresses, as one process sees them. Some may be nearby: in its own threads, or in the owner
+ * of its shared directory. It is a client of all others, and never starts or stops them.
+ */
+import { type CodedError, type NodeId, type NodeInspection, optionInvalid } from '@quorate/core';
+import { type Transport } from '@quorate/core/internal';
+import type { ReplicaStatus } from '../../format/message.ts';
+import { nodeActorName } from '../../format/names.ts';
+import type { RosterMessage } from '../../format/node-message.ts';
+import { type Addresses, type ClusterRoster, rosterSchema } from '../../format/roster.ts';
+import type { AdminOperation } from '../../groups/admin-operation.ts';
+import type { ChangeOptions } from '../../groups/change-options.ts';
+import type { App } from '../app.ts';
+import type { MemorySources } from '../backup/service-memories.ts';
+import { Changes } from '../changes.ts';
+import type { Change, Host, HostView, Service } from '../host.ts';
+import { MemberLinks } from './member-links.ts';
+import { MemberView } from './member-view.ts';
+
+export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> {
+  readonly app: App;
+  readonly transport: Transport;
+  /** The name of this process as a client. */
+  readonly self: NodeId;
+  /** From the options. */
+  readonly addresses: Addresses;
+  /** Undefined for a process that is only a client. */
+  readonly nearby: { readonly host: Host; readonly nodes: readonly NodeId[] } | undefined;
+  /** Imports a state machine in the app's thread, for a process without nodes. */
+  readonly loadVersions: (module: string) => Promise<readonly number[]>;
+}
+
+/** How long a start waits for its first attempts to reach the other members. */
+const linksMs = 2_000;
+const rosterMs = 5_000;
+
+export class NetworkHost implements Host {
+  readonly tuning: HostView['tuning'];
+  readonly nodes: HostView['nodes'];
+  readonly #parts: NetworkHostParts;
+  readonly #own: Host | undefined;
+  readonly #links: MemberLinks;
+  readonly #changes: Changes;
+  #identity: HostView['identity'];
+
+  constructor(parts: NetworkHostParts) {
+    const { app, identity, nearby } = parts;
+    this.#parts = parts;
+    this.#own = nearby?.host;
+    this.#identity = identity;
+    this.tuning = parts.tuning;
+    this.#changes = new Changes(app.clock, app.stopped);
+    this.#links = new MemberLinks({
+      ...parts,
+      clusterId: identity.clusterId,
+      nearby: nearby?.nodes ?? [],
+      onChange: (roster) => {
+        if (roster !== undefined) this.#follow(roster);
+        this.#changes.happened();
+      },
+    });
+    this.nodes = new MemberView({ links: this.#links, nearby, members: () => this.#identity.members });
+  }
+
+  get identity(): HostView['identity'] {
+    return this.#identity;
+  }
+
+  get here(): HostView['here'] {
+    return this.#own?.here ?? [];
+  }
+
+  get modules(): HostView['modules'] {
+    return this.#own?.modules ?? new Map();
+  }
+
+  get faults(): Host['faults'] {
+    const faults = this.#own?.faults;
+    return faults && { ...faults, allNodes: () => this.nodes.nodes };
+  }
+
+  /** Dials the members. An ask of a service actor fails without a link, so this waits briefly for the first attempts. */
+  async connect(learned: Addresses, signal?: AbortSignal): Promise<void> {
+    this.#parts.app.clients.of(0);
+    this.#links.learn(learned);
+    await this.#changes.until(() => this.#links.hasTriedAll, linksMs, signal);
+  }
+
+  firstGroupReported(status: ReplicaStatus): void {
+    this.#own?.firstGroupReported?.(status);
+    const { node, epoch, algorithm, members } = status;
+    if (epoch <= this.#identity.epoch) return;
+    this.#identity = { ...this.#identity, epoch, algorithm, members };
+    // The new epoch may have members whose addresses are not known here yet.
+    this.#parts.app.runtime
+      .ref<RosterMessage>(`${node}/${nodeActorName}`)
+      .ask({ type: 'report-roster' }, { timeoutMs: rosterMs })
+      .then((roster) => this.#follow(rosterSchema(roster, 'roster')))
+      .catch(() => undefined);
+  }
+
+  replicaFailed(): void {
+    this.#own?.replicaFailed?.();
+  }
+
+  versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]> {
+    return this.#own?.versionsOf(module, signal) ?? this.#parts.loadVersions(module);
+  }
+
+  /** No module crosses the network: each process supplies its own nodes. */
+  supply(key: string, module: string): void {
+    this.#own?.supply(key, module);
+  }
+
+  async spawn(service: Service, operation: AdminOperation): Promise<void> {
+    await this.#own?.spawn(service, operation);
+  }
+
+  async memories(): Promise<MemorySources> {
+    return (await this.#own?.memories()) ?? new Map();
+  }
+
+  async change(change: Change, _options: ChangeOptions): Promise<number> {
+    throw optionInvalid('change', change.type, 'with addresses, only changes of placed groups');
+  }
+
+  async inspect(node: string): Promise<NodeInspection> {
+    const { host, nodes = [] } = this.#parts.nearby ?? {};
+    if (host !== undefined && nodes.includes(node as NodeId)) return host.inspect(node);
+    throw optionInvalid('node', node, `a node of this process: ${nodes.join(', ') || 'there is none'}`);
+  }
+
+  async stop(error: CodedError): Promise<void> {
+    this.#links.close();
+    await this.#own?.stop(error);
+  }
+
+  #follow({ epoch, algorithm, members, addresses }: ClusterRoster): void {
+    if (epoch < this.#identity.epoch) return;
+    if (epoch > this.#identity.epoch) this.#identity = { ...this.#identity, epoch, algorithm, members };
+    this.#links.learn(addresses);
+    this.#links.keepOnly([...members, ...addresses.map(([node]) => node)]);
+    this.#own?.addressesLearned?.([...this.#links.addresses]);
+  }
+}

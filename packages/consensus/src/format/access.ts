@@ -1,0 +1,15 @@
+/** What the client secret does not allow. The node that receives a request checks this, never its sender. */
+import { type ActorRef, CodedError, nodeOf } from '@quorate/core';
+import { clientPrefix, isFromGuest } from '@quorate/core/internal';
+
+/** Whether the message came from a process that has only the client secret. The handshake ties its name to that. */
+export function hasClientSecret(from: ActorRef): boolean {
+  return isFromGuest(from) && nodeOf(from).startsWith(clientPrefix);
+}
+
+export function needsFullSecret(what: string): CodedError {
+  return new CodedError(
+    'ERR_NOT_ALLOWED',
+    `${what} needs the full secret, and this process has the client secret`,
+  );
+}

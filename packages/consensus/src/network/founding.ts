@@ -1,0 +1,138 @@
+/**
+ * The rules by which blank members found a cluster, or join one that exists. They have no I/O: `Founder` applies them.
+ *
+ * A member that has heard all others pledges the record of all names and disks, durably and only once. The cluster is
+ * founded when every disk of the record has pledged it. So two clusters never share a disk, and a disk that is not in the
+ * record, such as a wiped one, can only join without a vote. Silence decides nothing.
+ * See docs/decisions/0036-members-on-several-machines.md.
+ */
+import { createHash } from 'node:crypto';
+import { CodedError, type NodeId } from '@quorate/core';
+import type { ClusterRoster } from '../format/roster.ts';
+import { type FounderGreeting, termsTextLengthMax } from './greeting.ts';
+
+/** What all founders have to agree on. */
+export interface FoundingTerms {
+  /** Sorted. */
+  readonly members: readonly NodeId[];
+  readonly algorithm: string;
+  readonly acceptQuorum: number | undefined;
+  readonly groups: number;
+}
+
+export interface FoundingRecord extends FoundingTerms {
+  /** In the order of the members. */
+  readonly disks: readonly string[];
+}
+
+/** What a process knows while it founds. */
+export interface FoundingView {
+  readonly terms: FoundingTerms;
+  /** The disks of the members in this process. They are durable. */
+  readonly own: ReadonlyMap<NodeId, string>;
+  /** It is durable. */
+  readonly pledge: FoundingRecord | undefined;
+  /** The latest greeting under each name. */
+  readonly founders: ReadonlyMap<NodeId, FounderGreeting>;
+  /** The cluster of a member that has answered. */
+  readonly cluster: { readonly clusterId: string; readonly roster: ClusterRoster } | undefined;
+}
+
+export type FoundingStep =
+  /** `conflicts` has a sentence for each member that has answered, but stands in the way. */
+  | { readonly type: 'wait'; readonly unheard: readonly NodeId[]; readonly conflicts: Conflicts }
+  | { readonly type: 'pledge'; readonly record: FoundingRecord }
+  | { readonly type: 'found'; readonly record: FoundingRecord }
+  | { readonly type: 'join'; readonly clusterId: string; readonly roster: ClusterRoster }
+  | { readonly type: 'fail'; readonly error: CodedError };
+
+type Conflicts = ReadonlyMap<NodeId, string>;
+
+export const startAgainAdvice =
+  'If none of the members has started successfully, stop them all, empty their directories and start them again';
+
+export function nextFoundingStep(view: FoundingView): FoundingStep {
+  const { pledge, cluster } = view;
+  if (cluster === undefined) return pledge === undefined ? beforePledge(view) : afterPledge(view, pledge);
+  const isOwn = pledge !== undefined && clusterIdOf(pledge) === cluster.clusterId;
+  return isOwn ? { type: 'found', record: pledge } : { type: 'join', ...cluster };
+}
+
+function beforePledge({ terms, own, founders }: FoundingView): FoundingStep {
+  const others = terms.members.filter((node) => !own.has(node));
+  const unheard = others.filter((node) => !founders.has(node));
+  const conflicts = new Map<NodeId, string>();
+  for (const [node, heard] of founders) {
+    if (heard.terms !== termsHashOf(terms))
+      conflicts.set(node, `${node} wants ${heard.termsText}, and this process ${termsTextOf(terms)}`);
+  }
+  // A member that has not answered may belong to a cluster already, and then the options of the others do not matter.
+  if (unheard.length > 0) return { type: 'wait', unheard, conflicts };
+  if (conflicts.size > 0) return failure(conflicts, 'Give all of them the same nodes, algorithm and groups');
+  const disks = terms.members.map((node) => own.get(node) ?? founders.get(node)?.disk ?? '');
+  return { type: 'pledge', record: { ...terms, disks } };
+}
+
+function afterPledge({ own, founders }: FoundingView, record: FoundingRecord): FoundingStep {
+  const clusterId = clusterIdOf(record);
+  const unheard: NodeId[] = [];
+  const conflicts = new Map<NodeId, string>();
+  for (const [at, node] of record.members.entries()) {
+    if (own.has(node)) continue;
+    const heard = founders.get(node);
+    if (heard !== undefined && heard.disk !== record.disks[at]) {
+      // This may be a second process of that name, and the first may still pledge.
+      conflicts.set(node, `${node} has another disk than when the founding began`);
+    } else if (heard?.pledge === undefined) {
+      unheard.push(node);
+    } else if (heard.pledge !== clusterId) {
+      const line = `${node} has pledged to found a cluster with other disks`;
+      return failure(new Map([[node, line]]), startAgainAdvice);
+    }
+  }
+  const { length } = record.members;
+  return isFounded(length - unheard.length - conflicts.size, length)
+    ? { type: 'found', record }
+    : { type: 'wait', unheard, conflicts };
+}
+
+/** A majority is not enough: with two processes of one name, two majorities need not share a disk. */
+export function isFounded(pledges: number, members: number): boolean {
+  return pledges === members;
+}
+
+function failure(conflicts: Conflicts, advice: string): FoundingStep {
+  const line = `the members cannot found a cluster: ${[...conflicts.values()].join('; ')}. ${advice}`;
+  const reasons = Object.fromEntries(conflicts);
+  return { type: 'fail', error: new CodedError('ERR_FOREIGN_DATA', line, { reasons }) };
+}
+
+/** What the founder of this disk tells the others. */
+export function greetingOf(
+  { terms, pledge }: Pick<FoundingView, 'terms' | 'pledge'>,
+  disk: string,
+): FounderGreeting {
+  return {
+    disk,
+    terms: termsHashOf(terms),
+    termsText: termsTextOf(terms).slice(0, termsTextLengthMax),
+    pledge: pledge && clusterIdOf(pledge),
+  };
+}
+
+export function clusterIdOf(record: FoundingRecord): string {
+  return hashOf([termsHashOf(record), record.disks]);
+}
+
+function termsHashOf({ members, algorithm, acceptQuorum, groups }: FoundingTerms): string {
+  return hashOf([members, algorithm, acceptQuorum ?? null, groups]);
+}
+
+function hashOf(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
+}
+
+function termsTextOf({ members, algorithm, acceptQuorum, groups }: FoundingTerms): string {
+  const quorum = acceptQuorum === undefined ? '' : ` with acceptQuorum ${acceptQuorum}`;
+  return `${groups === 1 ? '' : `${groups} groups of `}${algorithm}${quorum} on ${members.join(', ')}`;
+}

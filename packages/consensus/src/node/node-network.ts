@@ -1,0 +1,126 @@
+/** Connects an open node to the other members, unless its disk is known to have lost data. */
+import { CodedError, type NodeId, type NodeRuntime } from '@quorate/core';
+import type { Transport } from '@quorate/core/internal';
+import { type FileSystem, readSealed, writeSealed } from '@quorate/storage';
+import type { ClusterRoster, NodeNetwork } from '../format/roster.ts';
+import { MemberMesh } from '../network/member-mesh.ts';
+import type { OpenedNode } from './open-node.ts';
+
+/** The option `network` of `runNode`. */
+export interface NodeNetworkOptions extends Omit<NodeNetwork, 'secrets'> {
+  readonly runtime: NodeRuntime;
+  readonly transport: Transport;
+}
+
+export interface NetworkedNode {
+  readonly clusterId: string;
+  readonly fileSystem: FileSystem;
+  readonly directory: string;
+  readonly opened: OpenedNode;
+  readonly fixed: Pick<ClusterRoster, 'groups' | 'countFrom' | 'electionTimeoutMs' | 'heartbeatMs'>;
+}
+
+/** The member that has noticed the loss forgets it when it restarts, so the node itself keeps the verdict. */
+const rolledBackName = 'rolled-back.json';
+
+export class NodeConnections {
+  readonly #options: NodeNetworkOptions;
+  readonly #node: NetworkedNode;
+  readonly #closing = new AbortController();
+  #mesh: MemberMesh | undefined;
+  #listening: Promise<void> | undefined;
+  #listener: { close(): void } | undefined;
+
+  constructor(options: NodeNetworkOptions, node: NetworkedNode) {
+    this.#options = options;
+    this.#node = node;
+  }
+
+  get roster(): ClusterRoster | undefined {
+    return this.#mesh?.roster;
+  }
+
+  /**
+   * Listens and dials. It is safe to call this more than once.
+   * @param withinMs for the name of the own address to resolve
+   * @throws CodedError ERR_LISTEN_FAILED; ERR_LOG_CORRUPT if the disk has lost data
+   */
+  start(withinMs: number): Promise<void> {
+    this.#listening ??= this.#start(withinMs);
+    return this.#listening;
+  }
+
+  /** See `MemberMesh.cut`. */
+  cut(peers: readonly NodeId[]): void {
+    this.#mesh?.cut(peers);
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#listener?.close();
+    this.#mesh?.close();
+  }
+
+  async #start(withinMs: number): Promise<void> {
+    const { runtime, transport, listen } = this.#options;
+    const { fileSystem, directory, opened } = this.#node;
+    const verdict = await readSealed(fileSystem, `${directory}/${rolledBackName}`);
+    if (verdict !== undefined) {
+      const error = this.#rolledBackError(String(verdict['reason']));
+      opened.fail(error);
+      throw error;
+    }
+    const timer = runtime.clock.after(withinMs, () => this.#closing.abort());
+    this.#listener = await transport
+      .listen(listen, {
+        onStream: (stream, access) => (this.#mesh ? this.#mesh.accept(stream, access) : stream.close()),
+        onRejected: (error) => this.#mesh?.rejected(error),
+        signal: this.#closing.signal,
+      })
+      .finally(() => timer.cancel());
+    if (!this.#closing.signal.aborted) this.#mesh = this.#newMesh();
+    else {
+      this.close();
+      throw new CodedError('ERR_LISTEN_FAILED', `could not listen on ${listen} in time`, { address: listen });
+    }
+  }
+
+  #newMesh(): MemberMesh {
+    const { runtime, transport, firstDisks } = this.#options;
+    const { clusterId, opened, fixed } = this.#node;
+    const disks = new Map(Object.entries(firstDisks));
+    return new MemberMesh({
+      runtime,
+      connect: (address, signal) => transport.connect(address, signal),
+      network: this.#options,
+      clusterId,
+      disk: opened.store.diskId,
+      life: `${runtime.random.next()}`,
+      synced: () => opened.store.log.syncedPosition,
+      cluster: () => {
+        const { number: epoch, algorithm, acceptQuorum, members } = opened.epoch();
+        return { ...fixed, epoch, algorithm, acceptQuorum, members };
+      },
+      namedDisk: (node) => opened.epoch().disks.get(node) ?? disks.get(node),
+      onRolledBack: (error) => this.#rolledBack(error.message),
+    });
+  }
+
+  #rolledBack(reason: string): void {
+    const { fileSystem, directory, opened } = this.#node;
+    const { log } = this.#options.runtime;
+    const error = this.#rolledBackError(reason);
+    this.close();
+    opened.fail(error);
+    log.error(error.message);
+    writeSealed(fileSystem, { directory, name: rolledBackName }, { reason }).catch((cause: unknown) =>
+      log.error(`${rolledBackName} was not written`, { error: cause }),
+    );
+  }
+
+  #rolledBackError(reason: string): CodedError {
+    const { node } = this.#options.runtime;
+    const line = `${reason}. It must not vote: empty the directory of its process, start it again, and call replace('${node}')`;
+    return new CodedError('ERR_LOG_CORRUPT', line, { node });
+  }
+}

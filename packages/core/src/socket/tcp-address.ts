@@ -1,0 +1,20 @@
+/** The address of a TCP socket, written as `host:port` or `[ipv6]:port`. */
+import { isIPv6 } from 'node:net';
+
+export interface TcpAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The longest name that DNS allows, with brackets and a port. */
+export const tcpAddressLengthMax = 261;
+
+const pattern = /^(?:\[([^\]]+)\]|([A-Za-z0-9_][A-Za-z0-9._-]*)):([1-9]\d{0,4})$/;
+
+/** Returns undefined unless `address` is valid. The host is not resolved. */
+export function parseTcpAddress(address: unknown): TcpAddress | undefined {
+  if (typeof address !== 'string' || address.length > tcpAddressLengthMax) return undefined;
+  const [, ipv6, name, port] = pattern.exec(address) ?? [];
+  const host = ipv6 !== undefined && isIPv6(ipv6) ? ipv6 : name;
+  return host === undefined || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
+}

@@ -1,0 +1,28 @@
+/** How a thread reaches other machines. TLS provides it, and so does the simulated network. */
+import type { CodedError } from '../coded-error.ts';
+import type { ByteStream } from './byte-stream.ts';
+
+/** What the dialler of a stream has proved to hold: the full secret, or the client secret. */
+export type Access = 'full' | 'client';
+
+export interface ListenOptions {
+  /** An authenticated dialler has connected. */
+  onStream(stream: ByteStream, access: Access): void;
+  /** A dialler has failed to authenticate. */
+  onRejected(error: CodedError): void;
+  /** Ends the retries while the name of the host does not resolve. */
+  readonly signal: AbortSignal;
+}
+
+export interface Transport {
+  /**
+   * Resolves when both ends are authenticated. The name of the host is resolved on each call.
+   * @throws (by rejecting) CodedError `ERR_NOT_ALLOWED`, or Node's error with a `code` such as `ECONNREFUSED`
+   */
+  connect(address: string, signal: AbortSignal): Promise<ByteStream>;
+  /**
+   * `close` stops listening; the streams that were passed on stay open.
+   * @throws (by rejecting) CodedError `ERR_LISTEN_FAILED`
+   */
+  listen(address: string, options: ListenOptions): Promise<{ close(): void }>;
+}
