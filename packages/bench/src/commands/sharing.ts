@@ -74,7 +74,7 @@ async function run(flags: SharedFlags): Promise<void> {
   const context = describeContext(process.argv.slice(2));
   const loads: Named<GuestLoad>[] = [];
   const takeovers: Named<Takeovers>[] = [];
-  const steps = flags.algorithm.length * repeat * (2 * clients.length + 1);
+  const steps = flags.algorithm.length * repeat * (clients.length + 1);
   let done = 0;
   await withProgress(
     async ({ update }) => {
@@ -86,7 +86,7 @@ async function run(flags: SharedFlags): Promise<void> {
         takeovers.push({ algorithm, ...(await measureTakeovers(options)) });
       }
     },
-    { expectedMs: steps * 2 * duration },
+    { expectedMs: steps * 4 * duration },
   );
   const result = { ...context, loads, takeovers };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);

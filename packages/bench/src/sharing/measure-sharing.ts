@@ -12,15 +12,19 @@ export interface SharingOptions {
   readonly clients: readonly number[];
   readonly durationMs: number;
   readonly repeat: number;
-  /** Called after each load and each takeover. */
+  /** Called after each run of a load and each takeover. */
   readonly onStep: () => void;
 }
 
-/** Medians of writes per second, and of the ratios of runs that followed each other. */
-export interface GuestLoad {
-  readonly clients: number;
+/** Writes per second. */
+interface Rates {
   readonly owner: number;
   readonly guest: number;
+}
+
+/** Medians over the runs, of each rate and of their ratio. */
+export interface GuestLoad extends Rates {
+  readonly clients: number;
   readonly ratio: number;
 }
 
@@ -42,21 +46,41 @@ export function measureGuest(options: SharingOptions): Promise<GuestLoad[]> {
       for (const worker of [owner, guest]) await worker.ask('start', directory, algorithm);
       const loads: GuestLoad[] = [];
       for (const clients of options.clients) {
-        const rates = new Map([owner, guest].map((worker) => [worker, [] as number[]]));
-        for (let round = 0; round < repeat; round++) {
-          // The order alternates, so that a machine that slows down favours neither.
-          for (const worker of round % 2 === 0 ? [owner, guest] : [guest, owner]) {
-            rates.get(worker)?.push(await worker.ask('writesPerSecond', clients, durationMs));
-            onStep();
-          }
+        const runs: Rates[] = [];
+        for (let run = 0; run < repeat; run++) {
+          runs.push(await takeTurns({ owner, guest }, { clients, durationMs, run }));
+          onStep();
         }
-        const [ofOwner = [], ofGuest = []] = rates.values();
-        const ratio = median(ofGuest.map((rate, at) => rate / (ofOwner[at] as number)));
-        loads.push({ clients, owner: median(ofOwner), guest: median(ofGuest), ratio });
+        loads.push({
+          clients,
+          owner: median(runs.map((rates) => rates.owner)),
+          guest: median(runs.map((rates) => rates.guest)),
+          ratio: median(runs.map((rates) => rates.guest / rates.owner)),
+        });
       }
       return loads;
     }),
   );
+}
+
+/**
+ * One run, in which each process is measured for `durationMs` in all. The turns are short, because the speed of a machine
+ * and the state of the nodes' JIT change more from one second to the next than a guest differs from its owner.
+ */
+async function takeTurns(
+  workers: Readonly<Record<keyof Rates, Worker>>,
+  { clients, durationMs, run }: Readonly<Record<'clients' | 'durationMs' | 'run', number>>,
+): Promise<Rates> {
+  // More clients wait longer for their answers, and a turn has to span many of those waits.
+  const turns = Math.ceil(durationMs / (100 + clients / 10));
+  const rates = { owner: 0, guest: 0 };
+  const roles = ['owner', 'guest'] as const;
+  for (let turn = 0; turn < turns; turn++) {
+    // The order alternates, also across runs, so that a machine that slows down favours neither.
+    for (const role of (run * turns + turn) % 2 === 0 ? roles : roles.toReversed())
+      rates[role] += (await workers[role].ask('writesPerSecond', clients, durationMs / turns)) / turns;
+  }
+  return rates;
 }
 
 export function measureTakeovers({ algorithm, repeat, onStep }: SharingOptions): Promise<Takeovers> {
