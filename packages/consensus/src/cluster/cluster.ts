@@ -436,6 +436,9 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * and their data stays on disk. No acknowledged command is lost or applied twice, and a crash at any point leaves
    * either the old epoch or the new one. If only some groups could be changed, retry the call; it skips those.
    *
+   * With addresses, start each new member first, with the current members and itself in `nodes`. Members cannot be
+   * removed there yet. The calling process needs the full secret, and the state machines of all named groups.
+   *
    * Placed groups take the new algorithm, and move only if one of their members leaves. They change first. If some
    * cannot, the error lists them in `details.names`, and the others keep their change.
    *
@@ -473,6 +476,9 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   /**
    * Readmits a member whose data is lost or damaged. The member restarts empty, catches up without a vote, and gets its
    * vote back in a new epoch. Its old folder is kept under another name. Resolves with the number of the new epoch.
+   *
+   * With addresses, nothing is wiped remotely: start the member's process on an empty directory first. The call then gives
+   * the vote to that disk, and changes nothing for a member that has its vote. The rest of this applies without addresses.
    *
    * A member that still has its data first hands over its files and other service data. If it is down and has the last
    * copy of something, it is restarted for that. The call resolves when the member has been refilled.

@@ -7,10 +7,10 @@ import type { ReplicaTuning } from '../format/tuning.ts';
 import type { AdminOperation } from '../groups/admin-operation.ts';
 import type { ChangeOptions } from '../groups/change-options.ts';
 import type { NodeThreads } from '../groups/cluster-status.ts';
-import type { EpochOrder } from '../groups/epoch-order.ts';
 import type { ServiceMemory } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
 import type { ClusterIdentity } from '../membership/cluster-directory.ts';
+import type { Change } from '../membership/epoch-control.ts';
 import type { Nodes } from '../membership/nodes.ts';
 import type { MemorySources } from './backup/service-memories.ts';
 import type { FaultsParts } from './local/faults.ts';
@@ -23,11 +23,7 @@ export interface Service {
   readonly memory: ServiceMemory | undefined;
 }
 
-/** A change of epoch that only the process with the nodes can make. */
-export type Change =
-  | { readonly type: 'reconfigure'; readonly order: EpochOrder }
-  | { readonly type: 'reconfigure-group'; readonly group: number; readonly order: EpochOrder }
-  | { readonly type: 'replace'; readonly node: string };
+export type { Change };
 
 /** The calls that need the process with the nodes. */
 export interface HostCalls {

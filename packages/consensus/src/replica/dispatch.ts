@@ -86,7 +86,7 @@ export class PeerDispatch {
   }
 }
 
-type ClientOptions = Pick<ReplicaOptions, 'node' | 'state' | 'memberStatuses' | 'isPlaced'>;
+type ClientOptions = Pick<ReplicaOptions, 'node' | 'state' | 'memberStatuses' | 'isPlaced' | 'tuning'>;
 type ClientHandlers = Pick<
   ReplicaParts,
   'epochs' | 'proposals' | 'reads' | 'reconfiguration' | 'transfer' | 'upgrade' | 'waitingReads' | 'watchers'
@@ -172,7 +172,8 @@ export class ClientDispatch {
 
   #reconfigure(asker: Asker, { change, withinMs }: ClientRequest & { type: 'reconfigure' }): void {
     const { reconfiguration, upgrade } = this.#parts;
-    if (!admitsChange(asker, change, this.#options.isPlaced === true)) return;
+    const { isPlaced, tuning } = this.#options;
+    if (!admitsChange(asker, change, isPlaced === true || tuning.isNetworked === true)) return;
     if (this.#takesOrders(asker)) reconfiguration.begin(asker, upgrade.carriedOver(change), withinMs);
   }
 

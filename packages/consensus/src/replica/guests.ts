@@ -24,13 +24,14 @@ export function mayAdminister(asker: Asker, what: string): boolean {
 /**
  * Whether a change of epoch may proceed. If not, the client has been told why.
  *
- * Any client may move a placed group. The other groups change together with the nodes, which only their process controls.
+ * Any client with the full secret may move a placed group. In a shared directory the other groups change together with the
+ * nodes, which only their process controls.
  * The checks that a client makes are repeated for a guest, because an epoch without a possible quorum is permanent.
  */
-export function admitsChange(asker: Asker, change: EpochChange, isPlaced: boolean): boolean {
+export function admitsChange(asker: Asker, change: EpochChange, mayGuestsChange: boolean): boolean {
   if (!isFromGuest(asker.client)) return true;
   if (!mayAdminister(asker, 'a change of a group')) return false;
-  if (!isPlaced) {
+  if (!mayGuestsChange) {
     reject(asker, 'ERR_NOT_ALLOWED', 'only the process that runs the nodes may reconfigure this group');
     return false;
   }

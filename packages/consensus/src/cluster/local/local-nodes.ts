@@ -218,10 +218,8 @@ export class LocalNodes implements Host {
     return this.#memories.sources();
   }
 
-  async change(change: Change, options: ChangeOptions): Promise<number> {
-    if (change.type === 'replace') return this.#epochs.replace(change.node, options);
-    if (change.type === 'reconfigure') return this.#epochs.reconfigure(change.order, options);
-    return this.#epochs.reconfigureGroup(change.group, change.order, options);
+  change(change: Change, options: ChangeOptions): Promise<number> {
+    return this.#epochs.change(change, options);
   }
 
   inspect(node: string): Promise<NodeInspection> {

@@ -78,6 +78,15 @@ export class MemberLinks {
       if (!this.#isClosed && !this.#remotes.has(node) && !this.#parts.nearby.includes(node)) this.#dial(node);
   }
 
+  /** Dials the members without a link now, instead of after their back-off. */
+  retry(): void {
+    for (const remote of this.#remotes.values()) {
+      if (remote.isLinked) continue;
+      remote.reason = undefined;
+      remote.dialler.dialNow();
+    }
+  }
+
   /** Stops dialling the nodes that have left the cluster and have ended, unless the options name them. */
   keepOnly(members: readonly NodeId[]): void {
     for (const [node, { dialler, isLinked }] of this.#remotes) {

@@ -16,6 +16,7 @@ import { Changes } from '../changes.ts';
 import type { Change, Host, HostView, Service } from '../host.ts';
 import { MemberLinks } from './member-links.ts';
 import { MemberView } from './member-view.ts';
+import { changeRemotely } from './remote-change.ts';
 
 export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> {
   readonly app: App;
@@ -32,7 +33,6 @@ export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> 
 
 /** How long a start waits for its first attempts to reach the other members. */
 const linksMs = 2_000;
-const rosterMs = 5_000;
 
 export class NetworkHost implements Host {
   readonly tuning: HostView['tuning'];
@@ -42,6 +42,7 @@ export class NetworkHost implements Host {
   readonly #links: MemberLinks;
   readonly #changes: Changes;
   #identity: HostView['identity'];
+  #prunedInEpoch = 0;
 
   constructor(parts: NetworkHostParts) {
     const { app, identity, nearby } = parts;
@@ -92,11 +93,7 @@ export class NetworkHost implements Host {
     if (epoch <= this.#identity.epoch) return;
     this.#identity = { ...this.#identity, epoch, algorithm, members };
     // The new epoch may have members whose addresses are not known here yet.
-    this.#parts.app.runtime
-      .ref<RosterMessage>(`${node}/${nodeActorName}`)
-      .ask({ type: 'report-roster' }, { timeoutMs: rosterMs })
-      .then((roster) => this.#follow(rosterSchema(roster, 'roster')))
-      .catch(() => undefined);
+    void this.#askForRoster(node);
   }
 
   replicaFailed(): void {
@@ -120,8 +117,12 @@ export class NetworkHost implements Host {
     return (await this.#own?.memories()) ?? new Map();
   }
 
-  async change(change: Change, _options: ChangeOptions): Promise<number> {
-    throw optionInvalid('change', change.type, 'with addresses, only changes of placed groups');
+  change(change: Change, options: ChangeOptions): Promise<number> {
+    return changeRemotely(change, options, {
+      ...this.#parts,
+      host: this,
+      findNodes: () => this.#findNodes(),
+    });
   }
 
   async inspect(node: string): Promise<NodeInspection> {
@@ -135,11 +136,30 @@ export class NetworkHost implements Host {
     await this.#own?.stop(error);
   }
 
+  /** A node that joins is known at first only to the members that it has dialled. */
+  async #findNodes(): Promise<void> {
+    const open = this.nodes.nodes.filter((node) => this.nodes.isOpen(node));
+    await Promise.all(open.map((node) => this.#askForRoster(node)));
+    this.#links.retry();
+    await this.#changes.until(() => this.#links.hasTriedAll, linksMs);
+  }
+
+  /** Never rejects: another member tells the same at its next link. */
+  async #askForRoster(node: NodeId): Promise<void> {
+    await this.#parts.app.runtime
+      .ref<RosterMessage>(`${node}/${nodeActorName}`)
+      .ask({ type: 'report-roster' }, { timeoutMs: linksMs })
+      .then((roster) => this.#follow(rosterSchema(roster, 'roster')))
+      .catch(() => undefined);
+  }
+
   #follow({ epoch, algorithm, members, addresses }: ClusterRoster): void {
     if (epoch < this.#identity.epoch) return;
     if (epoch > this.#identity.epoch) this.#identity = { ...this.#identity, epoch, algorithm, members };
+    const isNewEpoch = epoch > this.#prunedInEpoch;
+    this.#prunedInEpoch = epoch;
     this.#links.learn(addresses);
-    this.#links.keepOnly([...members, ...addresses.map(([node]) => node)]);
+    if (isNewEpoch) this.#links.keepOnly([...members, ...addresses.map(([node]) => node)]);
     this.#own?.addressesLearned?.([...this.#links.addresses]);
   }
 }
