@@ -99,7 +99,7 @@ interface Measurement extends Variant {
   readonly durationSeconds: number;
   readonly operations: OperationCounts;
   readonly throughputPerSecond: number;
-  /** Of all threads of the process, user and system; null where no operation went well. */
+  /** Of all threads of the process, user and system; null where no operation went well, and with several processes. */
   readonly cpuMicrosecondsPerOperation: number | null;
   readonly latencyMs: LatencySummary;
 }
@@ -150,6 +150,8 @@ export interface RunResult extends Measurement, Layout {
   readonly algorithm: string;
   /** The name of the workload. If absent, it is `register`. */
   readonly workload?: string;
+  /** The number of member processes, beside the client's; absent if everything ran in one process. */
+  readonly processes?: number | undefined;
   readonly timeline: readonly TimelineSecond[];
   readonly faults: readonly FaultRecord[];
   /** Whether the history was recorded. If so, every figure includes the cost of recording. */

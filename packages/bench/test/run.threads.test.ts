@@ -220,7 +220,14 @@ test('--faults list prints each with a sentence, and runs nothing', () => {
     .trim()
     .split('\n')
     .map((line) => line.split(' ')[0]);
-  expect(names).toEqual(['none', 'leader-kill', 'follower-kill', 'partition', 'leader-pause']);
+  expect(names).toEqual([
+    'none',
+    'leader-kill',
+    'follower-kill',
+    'partition',
+    'leader-pause',
+    'process-kill',
+  ]);
 });
 
 function never(): never {

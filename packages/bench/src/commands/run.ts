@@ -47,6 +47,7 @@ interface RunFlags extends OperationFlags {
   readonly workload: string[];
   readonly algorithm: string[];
   readonly nodes?: number;
+  readonly processes?: number;
   readonly shards?: number[];
   readonly replicas?: number;
   readonly span?: number[];
@@ -113,6 +114,7 @@ Exit code:
 Examples:
   quorate-bench run --workload kv --clients 1,64 --duration 5s
   quorate-bench run --faults leader-kill,partition --report report.html
+  quorate-bench run --processes 3 --faults process-kill,partition
   quorate-bench run --sweep payload=16,1KiB --repeat 5 --json before.json`;
 
 export function runCommand(): Command {
@@ -123,6 +125,13 @@ export function runCommand(): Command {
     .addOption(algorithmsOption())
     .addOption(workloadsOption(workloadNames, workloadDefault))
     .addOption(option('--nodes <count>', 'number of nodes (default: 3; 4 for migration)', count(1, 31)))
+    .addOption(
+      option(
+        '--processes <count>',
+        'run each node in a process of its own, over TLS on loopback (default: 1)',
+        count(1, 26),
+      ),
+    )
     .addOption(
       option('--shards <list>', 'number of shards; one run per value (default: see below)', (name, text) =>
         listOf(name, text, shardCount),
@@ -260,10 +269,14 @@ function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptio
     throw optionInvalid('--workload', flags.workload.join(','), `with --history: ${allowed.join(', ')}`);
   }
   const fallback = flags.rate === undefined ? clientsDefault.closedLoop : clientsDefault.openLoop;
+  const { processes = 1 } = flags;
   const options: RunOptions = {
     algorithms: flags.algorithm,
     workloads: flags.workload,
-    nodes: flags.nodes ?? nodesDefault(flags.workload.map((name) => workloadNamed(name))),
+    nodes:
+      flags.nodes ??
+      (processes > 1 ? processes : nodesDefault(flags.workload.map((name) => workloadNamed(name)))),
+    ...(processes > 1 && { processes }),
     shards: flags.shards,
     replicas: flags.replicas,
     spans: flags.span,

@@ -95,6 +95,7 @@ function conditionsOf(run: StoredRun, cas: number): Conditions {
     algorithm: run.algorithm,
     workload: run.workload ?? workloadDefault,
     nodes: run.nodes,
+    processes: run.processes ?? 1,
     shards: run.shards ?? null,
     replicas: run.replicas ?? null,
     span: run.span ?? null,

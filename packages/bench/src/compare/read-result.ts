@@ -96,6 +96,7 @@ const runShape = {
   algorithm: text,
   workload: optional(text),
   nodes: amount,
+  processes: figure,
   shards: figure,
   replicas: figure,
   span: figure,

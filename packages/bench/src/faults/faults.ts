@@ -11,6 +11,10 @@ import { filled, terminalWidth } from '../terminal/lines.ts';
 /** The state of the cluster at the moment when a fault is injected. */
 export interface Scene {
   readonly faults: Pick<ClusterFaults, 'kill' | 'restart' | 'pause' | 'resume' | 'partition' | 'heal'>;
+  /** Set if each member is a process of its own. */
+  readonly processes?:
+    | { kill(node: string): Promise<void>; restart(node: string): Promise<void> }
+    | undefined;
   readonly leader: string;
   /** The other running nodes of the leader's group, in membership order. */
   readonly followers: readonly string[];
@@ -94,8 +98,20 @@ export const leaderPause: Fault = {
   },
 };
 
+export const processKill: Fault = {
+  name: 'process-kill',
+  sentence: "kills the leader's process with SIGKILL, and later restarts it; needs --processes",
+  nodesMin: 2,
+  isKill: true,
+  async strike({ processes, leader }) {
+    invariant(processes !== undefined, 'process-kill is planned only with several processes');
+    await processes.kill(leader);
+    return { target: leader, mend: () => processes.restart(leader) };
+  },
+};
+
 const option = '--faults';
-const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPause];
+const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPause, processKill];
 
 /** What `--faults` takes for a run without any. */
 const none = { name: 'none', sentence: 'injects no fault into the cluster' };

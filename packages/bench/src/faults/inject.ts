@@ -4,7 +4,7 @@
 import type { Cluster } from '@quorate/consensus';
 import type { Clock, Random } from '@quorate/core';
 import type { FaultRecord } from '../result.ts';
-import type { Fault } from './faults.ts';
+import type { Fault, Scene } from './faults.ts';
 
 interface ScheduledFault {
   readonly fault: Fault;
@@ -37,7 +37,7 @@ export type StruckFault = Omit<FaultRecord, 'firstAckAfterMs'>;
 const leaderPollMs = 5;
 
 export interface Injection {
-  readonly cluster: Pick<Cluster, 'faults' | 'status'>;
+  readonly cluster: Pick<Cluster, 'status'> & Pick<Scene, 'faults' | 'processes'>;
   /** All members of the cluster, if `status` is that of a group on some of them. */
   readonly members?: () => readonly string[];
   readonly schedule: readonly ScheduledFault[];
@@ -63,6 +63,7 @@ export async function injectFaults(injection: Injection): Promise<StruckFault[]>
     const atMs = elapsedMs();
     const { target, mend } = await fault.strike({
       faults: cluster.faults,
+      processes: cluster.processes,
       isDurable,
       random,
       members,
@@ -84,7 +85,9 @@ async function nodesUnderLeader(
 ): Promise<{ readonly leader: string; readonly followers: readonly string[] } | undefined> {
   while (!signal.aborted) {
     const { leader, nodes } = cluster.status();
-    const up = Object.keys(nodes).filter((node) => !['down', 'failed'].includes(nodes[node]?.role ?? 'down'));
+    const up = Object.keys(nodes).filter(
+      (node) => !['down', 'failed', 'unreachable'].includes(nodes[node]?.role ?? 'down'),
+    );
     if (leader !== undefined && up.includes(leader)) {
       return { leader, followers: up.filter((node) => node !== leader) };
     }

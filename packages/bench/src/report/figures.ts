@@ -126,6 +126,7 @@ export function showConditions(run: RunResult, load = showLoad(run)): string {
   return [
     ...(workload === workloadDefault ? [] : [workload]),
     `${run.nodes} ${run.nodes === 1 ? 'node' : 'nodes'}`,
+    ...(run.processes === undefined ? [] : [`${run.processes} processes`]),
     ...showLayout({ replicas, preload }),
     run.storage,
     load,

@@ -1,6 +1,7 @@
 /** Refuses a run that cannot be carried out, before the first one begins. */
+import { algorithms } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
-import { requireSurvivable } from '../faults/faults.ts';
+import { processKill, requireSurvivable } from '../faults/faults.ts';
 import { migrationKind } from '../workloads/migration.ts';
 import { registerKind } from '../workloads/register.ts';
 import type { RunPlan } from './plan.ts';
@@ -13,6 +14,7 @@ export function requireFeasible(plan: RunPlan): void {
   const { faults, storage, preload = 0, payloadBytes } = plan;
   if (plan.spread && plan.workload !== registerKind.name)
     throw optionInvalid('--workload', plan.workload, `with --spread: ${registerKind.name}`);
+  requireProcesses(plan);
   requireSurvivable(faults, { nodes: plan.replicas ?? plan.nodes, storage });
   if (plan.workload === migrationKind.name && storage === 'memory' && faults.some(({ isKill }) => isKill))
     throw optionInvalid(
@@ -30,4 +32,19 @@ export function requireFeasible(plan: RunPlan): void {
   const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
   if (preload > preloadMax)
     throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);
+}
+
+function requireProcesses({ processes = 1, nodes, faults, storage, algorithm, workload }: RunPlan): void {
+  if (processes === 1) {
+    if (faults.includes(processKill))
+      throw optionInvalid('--faults', processKill.name, 'only with --processes 2 or more');
+    return;
+  }
+  if (processes !== nodes)
+    throw optionInvalid('--processes', processes, `1, or as many as --nodes, which is ${nodes}`);
+  if (storage === 'memory') throw optionInvalid('--storage', storage, 'disk, with --processes');
+  if (!algorithms.some((name) => name === algorithm))
+    throw optionInvalid('--algorithm', algorithm, `with --processes: ${algorithms.join(', ')}`);
+  if (workload === migrationKind.name)
+    throw optionInvalid('--workload', workload, 'with --processes, a workload that adds no node');
 }

@@ -3,6 +3,7 @@
  */
 import type { Cluster, ClusterStorage } from '@quorate/consensus';
 import { seededRandom, systemClock } from '@quorate/core';
+import { withStarted } from '../cleanup.ts';
 import { injectFaults, type StruckFault, scheduleFaults } from '../faults/inject.ts';
 import { closedLoop, openLoop } from '../load/loops.ts';
 import type { Meter } from '../load/workload.ts';
@@ -10,6 +11,7 @@ import { type MeasuredLoad, measureLoad } from '../measurement/measure-load.ts';
 import type { OpenWorkload } from '../workloads/kind.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 import { type EndedLoad, withWorkload } from '../workloads/with-workload.ts';
+import { MemberProcesses } from './member-processes.ts';
 import { type RunPlan, settingsOf } from './plan.ts';
 
 export interface LoadedCluster extends EndedLoad {
@@ -26,16 +28,20 @@ export async function loadCluster(
   storage: 'memory' | ClusterStorage,
   onBegin: () => void,
 ): Promise<LoadedCluster> {
-  const { algorithm, nodes } = plan;
-  return withWorkload(
-    workloadNamed(plan.workload),
-    settingsOf(plan),
-    { algorithm, nodes, storage },
-    (cluster, workload) => {
-      onBegin();
-      return loadWithFaults(plan, cluster, workload);
-    },
-  );
+  const { algorithm, nodes, processes = 1 } = plan;
+  const load = (members?: MemberProcesses): Promise<LoadedCluster> =>
+    withWorkload(
+      workloadNamed(plan.workload),
+      settingsOf(plan),
+      { algorithm, nodes, storage },
+      (cluster, workload) => {
+        onBegin();
+        return loadWithFaults(plan, { cluster, members }, workload);
+      },
+      members && ((options) => members.start(options)),
+    );
+  if (processes === 1) return load();
+  return withStarted(Promise.resolve(new MemberProcesses()), (members) => members.stop(), load);
 }
 
 /** At this part of a run a migration begins: shortly before a single fault strikes. */
@@ -43,7 +49,7 @@ const migratesAt = 0.3;
 
 async function loadWithFaults(
   plan: RunPlan,
-  cluster: Cluster,
+  { cluster, members }: { readonly cluster: Cluster; readonly members: MemberProcesses | undefined },
   { group, load: { operations }, migration }: OpenWorkload,
 ): Promise<Pick<LoadedCluster, 'load' | 'struck'>> {
   const { ratePerSecond, clients, warmUpMs, durationMs } = plan;
@@ -54,7 +60,7 @@ async function loadWithFaults(
   const onBegin = (beganMs: number): void => {
     moving = migration?.run(migratesAt * durationMs);
     injection = injectFaults({
-      cluster: { faults: cluster.faults, status: () => group.status() },
+      cluster: { faults: (members ?? cluster).faults, processes: members, status: () => group.status() },
       members: () => cluster.status().members,
       schedule: scheduleFaults(plan.faults, durationMs),
       isDurable: plan.storage === 'disk',

@@ -35,12 +35,14 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
   const verdict = await judge(plan, evidence);
   const { algorithm, workload, nodes, storage, payloadBytes, clients, keys, reads, consistency } = plan;
   const { shards, replicas, span, preload } = plan;
+  const isSpreadOut = (plan.processes ?? 1) > 1;
   return {
     algorithm: algorithmName(algorithm),
     workload,
     swept: plan.swept,
     repeat: plan.repeat,
     nodes,
+    ...(isSpreadOut && { processes: plan.processes }),
     shards,
     replicas,
     span,
@@ -50,6 +52,8 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     clients,
     warmUpSeconds: plan.warmUpMs / 1_000,
     ...figuresOf(load),
+    // The time of the bench's process alone would look like a gain.
+    ...(isSpreadOut && { cpuMicrosecondsPerOperation: null }),
     timeline: load.timeline,
     faults: struck.map((fault) => ({
       ...fault,

@@ -16,6 +16,8 @@ export interface RunConditions
   extends Omit<WorkloadSettings, 'isRecorded' | 'measuresOutages' | keyof Layout>,
     Variant {
   readonly nodes: number;
+  /** 1, or as many as `nodes`: then each member is a process of its own, and the bench is a client. Default: 1. */
+  readonly processes?: number | undefined;
   readonly storage: StorageKind;
   /** Operations to start per second, whether or not earlier ones have completed; `undefined` for a closed loop. */
   readonly ratePerSecond: number | undefined;

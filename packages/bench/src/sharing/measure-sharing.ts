@@ -1,11 +1,11 @@
 /** Measures a guest of a shared directory beside its owner, and a takeover beside a start. */
-import { fork } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { CodedError, type ErrorData, errorFromData, systemClock } from '@quorate/core';
+import { systemClock } from '@quorate/core';
+import { CalledProcess } from '../called-process.ts';
 import { undoOnInterrupt, withTemporaryDirectory } from '../cleanup.ts';
 import { median } from '../measurement/samples.ts';
-import { killIfLeft } from '../watchdog.ts';
 import type { Requests } from './worker.ts';
+
+type Worker = CalledProcess<Requests>;
 
 export interface SharingOptions {
   readonly algorithm: string;
@@ -110,7 +110,8 @@ export function measureTakeovers({ algorithm, repeat, onStep }: SharingOptions):
 }
 
 async function withTwoWorkers<T>(work: (one: Worker, other: Worker) => Promise<T>): Promise<T> {
-  const workers = [new Worker(), new Worker()] as const;
+  const module = new URL('./worker.js', import.meta.url);
+  const workers = [new CalledProcess<Requests>(module), new CalledProcess<Requests>(module)] as const;
   const killAll = async (): Promise<void> => void (await Promise.all(workers.map((worker) => worker.kill())));
   const release = undoOnInterrupt(killAll);
   try {
@@ -120,33 +121,5 @@ async function withTwoWorkers<T>(work: (one: Worker, other: Worker) => Promise<T
   } finally {
     await killAll();
     release();
-  }
-}
-
-class Worker {
-  readonly #child = fork(fileURLToPath(new URL('./worker.js', import.meta.url)));
-  readonly #exited = new Promise<void>((resolve) => this.#child.once('exit', () => resolve()));
-
-  constructor() {
-    killIfLeft(this.#child);
-  }
-
-  ask<Name extends keyof Requests>(
-    name: Name,
-    ...values: Parameters<Requests[Name]>
-  ): Promise<Awaited<ReturnType<Requests[Name]>>> {
-    return new Promise((resolve, reject) => {
-      this.#child.once('message', ({ value, error }: { value: never; error?: ErrorData }) =>
-        error === undefined ? resolve(value) : reject(errorFromData(error)),
-      );
-      const ended = (): void => reject(new CodedError('ERR_STOPPED', 'a measuring process has exited', {}));
-      void this.#exited.then(ended);
-      this.#child.send([name, ...values], (error) => error && ended());
-    });
-  }
-
-  kill(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    return this.#exited;
   }
 }

@@ -1,7 +1,8 @@
 /** One process of an app on a shared directory. It does what its parent asks, one request at a time. */
 import { Cluster } from '@quorate/consensus';
-import { errorToData, systemClock } from '@quorate/core';
+import { systemClock } from '@quorate/core';
 import { type Lock, Locks } from '@quorate/services';
+import { answerRequests } from '../called-process.ts';
 import { writeToAll } from '../groups/write-to-all.ts';
 import { distinctTexts } from '../load/register-command.ts';
 import type registers from '../load/register-machine.ts';
@@ -39,9 +40,4 @@ const requests = {
 
 export type Requests = typeof requests;
 
-process.on('message', ([name, ...values]: [keyof Requests, ...never[]]) => {
-  (requests[name] as (...values: never[]) => Promise<unknown>)(...values).then(
-    (value) => process.send?.({ value }),
-    (error: unknown) => process.send?.({ error: errorToData(error) }),
-  );
-});
+answerRequests(requests);

@@ -23,9 +23,10 @@ export function withWorkload<T extends object>(
   settings: WorkloadSettings,
   options: Omit<ClusterOptions, 'stateMachine'>,
   drive: (cluster: Cluster, workload: OpenWorkload) => Promise<T>,
+  start = (all: ClusterOptions): Promise<Cluster> => Cluster.start(all),
 ): Promise<T & EndedLoad> {
   return withStarted(
-    Cluster.start({ ...options, ...kind.clusterOptions?.(settings) }),
+    start({ ...options, ...kind.clusterOptions?.(settings) }),
     (cluster) => cluster.stop(),
     async (cluster) => {
       const warnings = warningsOf(cluster);

@@ -126,6 +126,7 @@ describe('faults by name', () => {
       'follower-kill',
       'partition',
       'leader-pause',
+      'process-kill',
     ]);
     for (const line of lines) expect(line).toMatch(/^[a-z-]+ +\w.{20,}$/);
   });
