@@ -105,10 +105,10 @@ describe('Jest', () => {
   test('CommonJS runs with the setup file, and `-u` leaves the data directory alone', async () => {
     app.write('counter.ts', counter);
     app.write('tsconfig.json', { compilerOptions: { module: 'commonjs', target: 'es2022', strict: true } });
-    app.write('data/a/snapshots/0-1-3-1.snap', '');
+    app.write('data/a/snapshots/0-1-3-1.qsnap', '');
     copyFromManual(app, 'jest.setup.cjs', 'jest.config.cjs', 'counter.spec.ts');
     expect(await jest('-u', 'counter')).toContain('Tests:       1 passed');
-    expect(existsSync(join(app.folder, 'data/a/snapshots/0-1-3-1.snap'))).toBe(true);
+    expect(existsSync(join(app.folder, 'data/a/snapshots/0-1-3-1.qsnap'))).toBe(true);
   });
 });
 

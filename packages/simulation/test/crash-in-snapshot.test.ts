@@ -75,7 +75,7 @@ async function strike(
 /** The index of the newest snapshot that is a file. */
 function newestFile(runner: ScenarioRunner, node: NodeId): number {
   const paths = runner.cluster.node(node).disk.content.paths();
-  const indexes = paths.filter((path) => path.endsWith('.snap')).map((path) => Number(path.split('-')[2]));
+  const indexes = paths.filter((path) => path.endsWith('.qsnap')).map((path) => Number(path.split('-')[2]));
   return Math.max(0, ...indexes);
 }
 

@@ -117,7 +117,7 @@ export function restartableCluster(algorithm: string, setup: Setup = {}) {
       cluster
         .node(node)
         .disk.content.paths()
-        .filter((path) => path.includes('.snap')),
+        .filter((path) => path.includes('.qsnap')),
     async copyOf(node: NodeId): Promise<SimulatedDisk> {
       const [from, copy] = [cluster.node(node).disk.content, new SimulatedDisk()];
       for (const path of from.paths()) {

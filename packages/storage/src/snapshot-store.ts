@@ -60,6 +60,9 @@ interface Held {
 /** How much a writer leaves unsynced. With more, the syncs of the log would have to wait. */
 const unsyncedBytesMax = 4 * 1024 * 1024;
 const blocksPerVerification = 16;
+const extension = '.qsnap';
+/** Of earlier releases. Jest takes such files for obsolete test snapshots, and `jest -u` deletes them. */
+const formerExtension = '.snap';
 
 /**
  * Stores the snapshots of a node. Each is written atomically, and the previous one is kept until the newest is known
@@ -85,8 +88,8 @@ export class SnapshotStore {
   #temporaries = 0;
 
   /**
-   * Opens the store and removes unfinished files. It verifies the newest snapshot of each group, and falls back to
-   * older ones if that is damaged. File system errors are passed through.
+   * Opens the store, removes unfinished files, and renames the `.snap` files of earlier releases. It verifies the
+   * newest snapshot of each group, and falls back to older ones if that is damaged. File system errors are passed through.
    */
   static async open(options: {
     readonly fileSystem: FileSystem;
@@ -228,10 +231,23 @@ export class SnapshotStore {
     for (const name of await this.#fileSystem.list(this.#directory)) {
       const path = `${this.#directory}/${name}`;
       const position = parseName(name);
-      if (position !== undefined) this.#hold({ position, path, meta: undefined });
-      else if (/\.snap\.\d+\.tmp$/.test(name)) await this.#fileSystem.remove(path);
+      if (position !== undefined)
+        this.#hold({
+          position,
+          path: name.endsWith(extension) ? path : await this.#rename(path),
+          meta: undefined,
+        });
+      else if (/\.q?snap\.\d+\.tmp$/.test(name)) await this.#fileSystem.remove(path);
     }
     for (const held of this.#held.values()) await this.#verifyNewest(held);
+  }
+
+  /** A crash leaves the file under one of its two names, and the next start finds either. @returns the new path */
+  async #rename(former: string): Promise<string> {
+    const path = former.slice(0, -formerExtension.length) + extension;
+    await this.#fileSystem.rename(former, path);
+    await this.#fileSystem.syncDirectory(this.#directory);
+    return path;
   }
 
   /** Checks snapshots, from the newest on, until one is intact. A newer one may be written meanwhile. */
@@ -283,12 +299,12 @@ export class SnapshotStore {
   }
 
   #path({ group, epoch, index, reign }: SnapshotPosition): string {
-    return `${this.#directory}/${group}-${epoch}-${index}-${reign}.snap`;
+    return `${this.#directory}/${group}-${epoch}-${index}-${reign}${extension}`;
   }
 }
 
 export function parseName(name: string): SnapshotPosition | undefined {
-  const match = /^(\d+)-(\d+)-(\d+)-(\d+)\.snap$/.exec(name);
+  const match = /^(\d+)-(\d+)-(\d+)-(\d+)\.q?snap$/.exec(name);
   if (match === null) return undefined;
   const [group = -1, epoch = -1, index = -1, reign = -1] = match.slice(1).map(Number);
   const isOurs = group >>> 0 === group && [epoch, index, reign].every(Number.isSafeInteger);

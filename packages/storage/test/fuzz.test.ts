@@ -275,8 +275,8 @@ test('files with names of ours and impossible numbers in them are no reason to f
   const disk = new MemoryFileSystem();
   for (const directory of ['/log', '/s']) await disk.makeDirectory(directory);
   await disk.open('/log/9999999999999999.log', 'create');
-  await disk.open('/s/0-1-99999999999999999999-1.snap', 'create');
-  await disk.open('/s/99999999999-1-1-1.snap', 'create');
+  await disk.open('/s/0-1-99999999999999999999-1.qsnap', 'create');
+  await disk.open('/s/99999999999-1-1-1.qsnap', 'create');
   expect((await openLog(disk)).recovered).toEqual([]);
   const store = await SnapshotStore.open({ fileSystem: disk, directory: '/s' });
   expect(store.latest(0)).toBeUndefined();

@@ -95,7 +95,7 @@ describe('which one is the latest', () => {
     const store = await open(memory);
     const older = await write(store, at(5), content(1_000));
     await write(store, at(6), content(2 * blockBytes));
-    const path = '/snapshots/1-1-6-4.snap';
+    const path = '/snapshots/1-1-6-4.qsnap';
     const whole = memory.image(path);
     for (let byte = 0; byte < whole.byteLength; byte += byte < 200 ? 3 : 9_973) {
       memory.overwrite(path, byte, Uint8Array.of((whole[byte] ?? 0) ^ 32));
@@ -112,7 +112,7 @@ describe('which one is the latest', () => {
     const store = await open(memory);
     const older = await write(store, at(5), content(1_000));
     await write(store, at(6), content(2_000));
-    const path = '/snapshots/1-1-6-4.snap';
+    const path = '/snapshots/1-1-6-4.qsnap';
     const whole = memory.image(path);
     const end = whole.byteLength;
     for (let byte = end - 32; byte < end; byte++) {
@@ -144,23 +144,23 @@ describe('which one is the latest', () => {
     const store = await open(memory);
     for (const index of [1, 2, 3, 4, 5]) await write(store, at(index), content(index));
     await write(store, at(1, 2), content(1));
-    memory.overwrite('/snapshots/1-1-5-4.snap', 70, Uint8Array.of(255));
+    memory.overwrite('/snapshots/1-1-5-4.qsnap', 70, Uint8Array.of(255));
     const again = await open(memory);
-    expect(again.damaged).toEqual(['/snapshots/1-1-5-4.snap']);
+    expect(again.damaged).toEqual(['/snapshots/1-1-5-4.qsnap']);
     await again.prune({ group: 1, epoch: 1, index: 2 });
     memory.crash(seededRandom(1));
     expect(memory.paths()).toEqual([
-      '/snapshots/1-1-2-4.snap',
-      '/snapshots/1-1-3-4.snap',
-      '/snapshots/1-1-4-4.snap',
-      '/snapshots/1-1-5-4.snap',
-      '/snapshots/2-1-1-4.snap',
+      '/snapshots/1-1-2-4.qsnap',
+      '/snapshots/1-1-3-4.qsnap',
+      '/snapshots/1-1-4-4.qsnap',
+      '/snapshots/1-1-5-4.qsnap',
+      '/snapshots/2-1-1-4.qsnap',
     ]);
     const last = await open(memory);
     expect(last.latest(1)?.index).toBe(4);
     await write(last, at(6), content(6));
     await last.prune({ group: 1, epoch: 1, index: 6 });
-    expect(memory.paths()).toEqual(['/snapshots/1-1-6-4.snap', '/snapshots/2-1-1-4.snap']);
+    expect(memory.paths()).toEqual(['/snapshots/1-1-6-4.qsnap', '/snapshots/2-1-1-4.qsnap']);
   });
 });
 
@@ -169,7 +169,7 @@ describe('a reader', () => {
     const memory = new MemoryFileSystem();
     const store = await open(memory);
     const meta = await write(store, at(5), content(3 * blockBytes));
-    memory.overwrite('/snapshots/1-1-5-4.snap', 100_000, Uint8Array.of(1, 2, 3));
+    memory.overwrite('/snapshots/1-1-5-4.qsnap', 100_000, Uint8Array.of(1, 2, 3));
     const reader = await store.reader(meta);
     expect((await reader.read(0, 100)).byteLength).toBe(100);
     await expect(reader.read(blockBytes, 100)).rejects.toMatchObject({ code: 'ERR_LOG_CORRUPT' });
@@ -179,7 +179,7 @@ describe('a reader', () => {
     const memory = new MemoryFileSystem();
     const store = await open(memory);
     const meta = await write(store, at(5), content(3 * blockBytes));
-    const path = '/snapshots/1-1-5-4.snap';
+    const path = '/snapshots/1-1-5-4.qsnap';
     memory.overwrite(path, 64, memory.image(path).subarray(64 + blockBytes + 8, 64 + 2 * (blockBytes + 8)));
     const reader = await store.reader(meta);
     await expect(reader.read(0, 100)).rejects.toMatchObject({
@@ -190,6 +190,36 @@ describe('a reader', () => {
 });
 
 describe('a crash', () => {
+  test('at any operation of renaming the files of an earlier release loses no snapshot', async () => {
+    const positions = [at(5), at(6), at(3, 2)];
+    const renamed = ['1-1-5-4', '1-1-6-4', '2-1-3-4'].map((name) => `/snapshots/${name}.qsnap`);
+    for (let crashAt = 0; crashAt < 12; crashAt++) {
+      for (let seed = 0; seed < 4; seed++) {
+        let operations = Number.NEGATIVE_INFINITY;
+        const memory = new MemoryFileSystem({
+          settle: () => (++operations > crashAt ? new Promise(() => undefined) : Promise.resolve()),
+        });
+        const earlier = await open(memory);
+        for (const position of positions) await write(earlier, position, content(position.index));
+        for (const path of renamed) await memory.rename(path, path.replace('.qsnap', '.snap'));
+        await (await memory.open('/snapshots/1-1-7-4.snap.1.tmp', 'create')).close();
+        await memory.syncDirectory('/snapshots');
+        operations = 0;
+        void open(memory);
+        await new Promise((resolve) => setImmediate(resolve));
+        memory.crash(seededRandom(seed));
+        operations = Number.NEGATIVE_INFINITY;
+        const store = await open(memory);
+        expect(memory.paths()).toEqual(renamed);
+        expect([store.latest(1)?.index, store.latest(2)?.index, store.damaged]).toEqual([6, 3, []]);
+        for (const position of positions) {
+          const found = await readAll(store, { ...position, sizeBytes: position.index });
+          expect(Buffer.compare(found, content(position.index))).toBe(0);
+        }
+      }
+    }
+  });
+
   test('at any operation leaves the new snapshot whole, or the old one', async () => {
     const bytes = content(2 * blockBytes + 5);
     for (let crashAt = 1; crashAt < 20; crashAt++) {
@@ -225,7 +255,7 @@ describe('a crash', () => {
     const store = await open(memory);
     const older = await write(store, at(5), content(1_000));
     await write(store, at(6), content(blockBytes + 100));
-    const path = '/snapshots/1-1-6-4.snap';
+    const path = '/snapshots/1-1-6-4.qsnap';
     const whole = memory.image(path);
     const file = await memory.open(path, 'update');
     for (let length = 0; length < whole.byteLength; length += length < 70 ? 1 : 1_013) {

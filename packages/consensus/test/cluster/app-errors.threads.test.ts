@@ -69,7 +69,7 @@ describe('a state machine is refused at the start, by what is wrong', () => {
     await eventually('a snapshot is there', async () => {
       await Promise.all(Array.from({ length: 500 }, () => cluster.propose(1, { timeoutMs })));
       // The log is counted from the first entry on when the second is written.
-      return readdirSync(snapshots).filter((name) => name.endsWith('.snap')).length > 1;
+      return readdirSync(snapshots).filter((name) => name.endsWith('.qsnap')).length > 1;
     });
     await cluster.stop();
     await expect(start({ ...settings, stateMachine: flawed('restore throws') })).rejects.toMatchObject({

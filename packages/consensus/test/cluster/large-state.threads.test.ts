@@ -22,7 +22,7 @@ test.each(algorithms)(
     const step = 5_000;
     const cluster = await Cluster.start(options);
     const snapshots = (): number =>
-      new Set(readdirSync(join(directory, 'a/snapshots')).filter((name) => name.endsWith('.snap'))).size;
+      new Set(readdirSync(join(directory, 'a/snapshots')).filter((name) => name.endsWith('.qsnap'))).size;
     const seen = new Set<string>();
     let writes = 0;
     try {
@@ -36,7 +36,7 @@ test.each(algorithms)(
           writes += 1;
           await cluster.propose({ first: writes % count, count: 1 }, patient);
           for (const name of readdirSync(join(directory, 'a/snapshots')))
-            if (name.endsWith('.snap')) seen.add(name);
+            if (name.endsWith('.qsnap')) seen.add(name);
           return seen.size >= 5;
         },
         40_000,

@@ -173,7 +173,7 @@ test('the state machine of the cluster can be added later, and not left out agai
     Array.from({ length: 20 }, (_, at) => first.openGroup(`${at}`.padEnd(128, '-'), counter)),
   );
   await eventually('a snapshot', () =>
-    readdirSync(join(directory, 'a', 'snapshots')).some((name) => name.endsWith('.snap')),
+    readdirSync(join(directory, 'a', 'snapshots')).some((name) => name.endsWith('.qsnap')),
   );
   await first.stop();
 

@@ -147,7 +147,7 @@ describe.each(algorithms)('%s', (algorithm) => {
       await write(cluster, ids.slice(written, written + 100));
       written += 100;
       for (const name of readdirSync(join(directory, leader, 'snapshots'))) {
-        if (name.endsWith('.snap')) snapshotsSince.add(name);
+        if (name.endsWith('.qsnap')) snapshotsSince.add(name);
       }
     }
     await cluster.faults.restart(follower);

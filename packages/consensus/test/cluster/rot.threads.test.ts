@@ -39,7 +39,7 @@ function rotRecord(folder: string, id: string): void {
 /** Truncates snapshots, the newest first: all of them, or so many. */
 function rotSnapshots(folder: string, count = Number.POSITIVE_INFINITY): void {
   const indexIn = (path: string): number => Number(path.split('-').at(-2));
-  const paths = filesOf(folder, '.snap').sort((one, other) => indexIn(other) - indexIn(one));
+  const paths = filesOf(folder, '.qsnap').sort((one, other) => indexIn(other) - indexIn(one));
   expect(paths.length).toBeGreaterThan(1);
   for (const path of paths.slice(0, count)) truncateSync(path, Math.floor(readFileSync(path).byteLength / 2));
 }

@@ -30,6 +30,8 @@ test.each(stored)(
     for (const round of ['first', 'second']) {
       const cluster = await startLedger({ algorithm, storage: { directory }, snapshotEveryBytes: 4_096 });
       expect(cluster.status()).toMatchObject({ algorithm, epoch: 2, members: nodes });
+      for (const node of nodes)
+        expect(readdirSync(join(directory, node, 'snapshots')).join(' ')).not.toContain('.snap');
       const everyCommandOnce = ids.map((id) => [id, 1]);
       expect([...(await countsOf(cluster))]).toEqual(everyCommandOnce);
       for (const node of nodes)

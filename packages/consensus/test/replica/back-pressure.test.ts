@@ -27,7 +27,7 @@ async function stuckReplica() {
   const writer = await snapshots.create({ group: 0, epoch: 1, index: 1, reign: 1 });
   for await (const chunk of source.snapshot()) await writer.append(chunk);
   await writer.commit();
-  blocked.paths = [{ kind: 'read', pattern: /\.snap$/ }];
+  blocked.paths = [{ kind: 'read', pattern: /\.qsnap$/ }];
   const snapshot = { index: 1 as LogIndex, reign: 1 as Reign };
   pending.push({ type: 'install', mark: 1, snapshot, discardsLog: true, thenSend: [] });
   replica.tick(true);

@@ -74,7 +74,7 @@ test('a snapshot that the durable log counts from is not pruned before the log c
 
 test('installs that wait for a slow restore do not fail for files that a later one made superfluous', async () => {
   const { blocked, release, install, state, failures } = await setUp();
-  blocked.paths = [{ kind: 'read', pattern: /0-1-10-1\.snap$/ }];
+  blocked.paths = [{ kind: 'read', pattern: /0-1-10-1\.qsnap$/ }];
   for (const index of [10, 20, 30, 40]) {
     install(index);
     await settled();

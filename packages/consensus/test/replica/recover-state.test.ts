@@ -262,7 +262,7 @@ describe('scenario 36: a replica whose newest snapshot is damaged', () => {
     });
     await expect(recover({ epoch: epoch(1, 0), previousEpochs: [] }, [log])).rejects.toMatchObject({
       code: 'ERR_LOG_CORRUPT',
-      details: { path: '/snapshots/0-1-3-1.snap' },
+      details: { path: '/snapshots/0-1-3-1.qsnap' },
     });
   });
 });

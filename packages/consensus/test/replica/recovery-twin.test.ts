@@ -295,7 +295,7 @@ class Run {
 
   /** A byte of the newest snapshot is another one. */
   #damage({ group, newest: { epoch, index, reign } }: Driver): void {
-    const path = `/snapshots/${group}-${epoch}-${index}-${reign}.snap`;
+    const path = `/snapshots/${group}-${epoch}-${index}-${reign}.qsnap`;
     const at = this.batches % this.disk.image(path).byteLength;
     this.disk.overwrite(path, at, Uint8Array.of((this.disk.image(path)[at] ?? 0) ^ 1));
   }

@@ -158,7 +158,7 @@ describe('a file that another one replaces while it is being opened', () => {
 
   test('is not told as damaged, if it cannot be read', async () => {
     const { warnings, memory, reopen } = await replacedWhileOpening();
-    const path = '/snapshots/0-1-100-4.snap';
+    const path = '/snapshots/0-1-100-4.qsnap';
     await reopen(() => memory.overwrite(path, memory.image(path).byteLength - 32, new Uint8Array(32)));
     expect(warnings).toEqual([]);
   });
@@ -181,7 +181,7 @@ describe('gives way to the one before', () => {
       directory: '/snapshots',
     });
     for (const index of [100, 200]) await write(store, index, 1);
-    fileSystem = spoil(memory, '/snapshots/0-1-200-4.snap') ?? fileSystem;
+    fileSystem = spoil(memory, '/snapshots/0-1-200-4.qsnap') ?? fileSystem;
     const { sender, there, warnings, passOn } = await exchange(store);
     for (let attempt = 0; attempt < 2; attempt++) {
       sender.start(b);

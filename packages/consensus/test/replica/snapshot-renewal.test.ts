@@ -14,7 +14,7 @@ import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { machine, scriptedReplica, settled, time } from './scripted-replica.ts';
 
-const path = '/snapshots/0-1-10-1.snap';
+const path = '/snapshots/0-1-10-1.qsnap';
 
 /** The snapshot at 10 was received and is in the state; the log is still writing that it counts from it. */
 async function installedReplica() {

@@ -2,10 +2,12 @@
  * What `apply` throws comes with its code and details, also when it is asked for again and after a snapshot, while
  * replicas compare the message alone, as they always have.
  */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CodedError, decodeValue } from '@quorate/core';
 import { nodeFileSystem, SnapshotStore } from '@quorate/storage';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { settleFirst, waitFor } from '../../src/client/waiting-call.ts';
 import type { Applied, CarriedByPlace } from '../../src/format/outcomes.ts';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
@@ -93,7 +95,12 @@ describe('code and details', () => {
   });
 
   test('come out of a snapshot that the first build wrote which had them', async () => {
-    const directory = join(import.meta.dirname, '../cluster/stored-data/state-5/raft/a/snapshots');
+    // Opening the store renames its files.
+    const directory = mkdtempSync(join(tmpdir(), 'quorate-thrown-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    cpSync(join(import.meta.dirname, '../cluster/stored-data/state-5/raft/a/snapshots'), directory, {
+      recursive: true,
+    });
     const snapshots = await SnapshotStore.open({ fileSystem: nodeFileSystem(), directory });
     const newest = snapshots.latest(0);
     if (newest === undefined) throw new Error('there is no snapshot');

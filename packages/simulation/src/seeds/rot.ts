@@ -17,7 +17,7 @@ interface Region {
 export function rot(disk: MemoryFileSystem, random: Random): string | undefined {
   const snapshots = disk
     .paths()
-    .filter((path) => path.endsWith('.snap'))
+    .filter((path) => path.endsWith('.qsnap'))
     .map((path) => ({ path, end: disk.image(path).byteLength }));
   const regions = snapshots.length > 0 && random.chance(0.5) ? snapshots : syncedRegions(disk);
   const region = regions[random.below(Math.max(regions.length, 1))];

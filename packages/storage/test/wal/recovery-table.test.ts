@@ -536,7 +536,7 @@ test('scenario 30 and 40: the last acknowledged record survives the loss of all 
 
 describe('scenario 36: the newest snapshot is damaged', () => {
   const position = (index: number) => ({ group: 0, epoch: 1, index, reign: 1 });
-  const path = '/snapshots/0-1-8-1.snap';
+  const path = '/snapshots/0-1-8-1.qsnap';
 
   async function writeBoth(named: number, replaces: 'earlier-snapshot' | 'prefix'): Promise<void> {
     const log = await open();

@@ -6,7 +6,7 @@ import type { ScenarioRunner } from '../scenario-runner.ts';
 import { ScenarioFailure } from '../scenario-runner.ts';
 import { durationMs, type Verb, verb, wholeNumber } from '../verb.ts';
 
-const snapshotExtension = '.snap';
+const snapshotExtension = '.qsnap';
 
 /** Changes bytes on the disk of a node, below all caches. */
 function damage(
@@ -50,7 +50,7 @@ function newestSnapshot(runner: ScenarioRunner, node: string): SnapshotImage {
 
 /** The log index up to which a snapshot holds everything, by its name: group-epoch-index-reign. */
 function indexIn(path: string): number {
-  return Number(/(\d+)-\d+\.snap$/.exec(path)?.[1] ?? 0);
+  return Number(/(\d+)-\d+\.qsnap$/.exec(path)?.[1] ?? 0);
 }
 
 function flipped(byte: number | undefined): Uint8Array {
