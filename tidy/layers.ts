@@ -100,7 +100,15 @@ export const layersIn: Readonly<Record<string, Layers>> = {
     ],
   },
   services: {
-    basics: ['limits.ts', 'value.ts', 'message.ts', 'job-messages.ts', 'command-batch.ts', 'collections'],
+    basics: [
+      'limits.ts',
+      'value.ts',
+      'message.ts',
+      'job-messages.ts',
+      'command-batch.ts',
+      'versions.ts',
+      'collections',
+    ],
     mayImport: {
       state: [],
       'machine.ts': ['state'],

@@ -160,10 +160,10 @@ export interface StateMachineOptions {
   migrate?(saved: unknown): unknown;
   /**
    * Whether callers of `previous` are still served after the upgrade. Default: `false`. Their commands and queries reach
-   * `apply` and `query` of this version unchanged, so these must accept them and respond as those callers expect. It
-   * covers only `previous` itself, not the versions before it.
+   * `apply` and `query` of this version unchanged, so these must accept them and respond as those callers expect. With
+   * `true` that covers only `previous` itself, and with `'all'` also the versions before it.
    */
-  readonly servesPrevious?: boolean | undefined;
+  readonly servesPrevious?: boolean | 'all' | undefined;
 }
 
 const definitionMark = 'quorate.state-machine';
@@ -180,7 +180,7 @@ export interface StateMachineDefinition<
   /** See {@link StateMachineOptions} for `previous`, `migrate` and `servesPrevious`. */
   readonly previous?: StateMachineDefinition;
   readonly migrate?: (saved: unknown) => unknown;
-  readonly servesPrevious?: true;
+  readonly servesPrevious?: true | 'all';
   create(): StateMachine<Command, Query, Result, Answer>;
 }
 
@@ -231,8 +231,8 @@ function upgradeOf(
   options: StateMachineOptions,
 ): Pick<StateMachineDefinition, 'previous' | 'migrate' | 'servesPrevious'> {
   const { version, previous, migrate, servesPrevious = false } = options;
-  if (typeof servesPrevious !== 'boolean')
-    throw optionInvalid('servesPrevious', servesPrevious, 'true, false');
+  if (typeof servesPrevious !== 'boolean' && servesPrevious !== 'all')
+    throw optionInvalid('servesPrevious', servesPrevious, "true, false, 'all'");
   if (migrate !== undefined && typeof migrate !== 'function')
     throw optionInvalid('migrate', migrate, 'a function');
   if (previous === undefined && migrate === undefined && !servesPrevious) return {};

@@ -17,3 +17,4 @@ export { tlsTransport } from './socket/tls-transport.ts';
 export type { Access, ListenOptions, Transport } from './socket/transport.ts';
 export { connectTo, listenAt } from './socket/unix-socket.ts';
 export { acceptGuests, threadRuntime } from './thread/accept-guests.ts';
+export { checkEncoded } from './wire/codec.ts';

@@ -1,21 +1,37 @@
 /** The state machine of the services, as the module that each node loads. */
 import { defineStateMachine, registerNeededFiles, type StateMachineDefinition } from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
 import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
 import type { Command, HistoryLimits, Query } from './message.ts';
 import { defaultHistoryLimits } from './state/history.ts';
 import { ServicesState } from './state/services-state.ts';
+import { type CallVersions, callVersions, firstVersion, newestVersionIn } from './versions.ts';
 
 // A guest of a shared directory that makes a backup loads this module, even if it has never imported the services.
 registerNeededFiles(filesGroupName, neededBlocks);
 
 export type ServicesMachine = StateMachineDefinition<Command, Query, unknown>;
 
-/** The version stays 1 while the services grow: by new commands and new tables, which leave the old ones as they are. */
-export function defineServices(limits: HistoryLimits): ServicesMachine {
-  return defineStateMachine<Command, Query, unknown>({ version: 1 }, () => {
+/** The state machine at `version`, with all earlier ones. They share their code, and differ in the commands that they know. */
+export function defineServices(
+  limits: HistoryLimits,
+  versions: CallVersions = callVersions,
+  version = newestVersionIn(versions),
+): ServicesMachine {
+  const earlier =
+    version === firstVersion
+      ? {}
+      : { previous: defineServices(limits, versions, version - 1), servesPrevious: 'all' as const };
+  return defineStateMachine<Command, Query, unknown>({ version, ...earlier }, () => {
     let state = new ServicesState(limits);
     return {
-      apply: (command, context) => state.apply(command, context),
+      apply(command, context) {
+        const kind = command[0];
+        // The same error as in a release that lacks the command, so that both keep the same state and hash.
+        if (typeof kind === 'number' && versions[kind] > version)
+          throw optionInvalid('command', kind, 'a command of the services');
+        return state.apply(command, context);
+      },
       query: (query) => state.query(query),
       wakeAtMs: () => state.wakeAtMs(),
       wake: (context) => state.wake(context),

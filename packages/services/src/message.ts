@@ -2,7 +2,8 @@
  * The commands and queries of the services, and what comes back.
  *
  * Commands are stored in logs, and replicas compare hashes of their results. So a command keeps its number, its fields and its
- * results, including the text of a rejection, in every later version.
+ * results, including the text of a rejection, in every later version. A new command or query needs a new version of the
+ * state machine: see `versions.ts`.
  */
 import type { ErrorCode, ErrorDetails } from '@quorate/core';
 import type { JobTerms, Report } from './job-messages.ts';

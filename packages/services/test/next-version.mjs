@@ -16,11 +16,14 @@ async function* withoutPrefix(saved) {
   }
 }
 
-export default defineStateMachine({ version: 2, previous, migrate: withPrefix }, () => {
-  const machine = previous.create();
-  return {
-    ...machine,
-    snapshot: () => withPrefix(machine.snapshot()),
-    restore: (saved) => machine.restore(withoutPrefix(saved)),
-  };
-});
+export default defineStateMachine(
+  { version: 2, previous, migrate: withPrefix, servesPrevious: 'all' },
+  () => {
+    const machine = previous.create();
+    return {
+      ...machine,
+      snapshot: () => withPrefix(machine.snapshot()),
+      restore: (saved) => machine.restore(withoutPrefix(saved)),
+    };
+  },
+);

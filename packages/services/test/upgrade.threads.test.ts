@@ -30,6 +30,8 @@ test('stored keys, locks, history and leases outlast the upgrade, and the versio
       if (changes.push(`${type} ${key}`) === 5) break;
     // The lease was taken under version 1.
     expect(changes.slice(-2)).toEqual(['put late/leased', 'delete late/leased']);
+    const group = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName, version: 1 });
+    await expect.poll(() => group.followVersion(2, patient), { timeout: 30_000 }).toBe(2);
   }
   await using before = await Cluster.start({ storage: { directory } });
   await expect(Kv.open(before, patient)).rejects.toMatchObject({

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Members of different releases: a group is raised to a level only when all of them have it. */
 import { describe, expect, test } from 'vitest';
 import { a, b, c, names, restartableCluster } from './restartable-cluster.ts';
@@ -13,6 +14,32 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await run.add(1, 1);
     await run.pass(500);
     expect(levelsOf(run)).toEqual([2, 2, undefined]);
+  });
+
+  test('members of different releases found a group at a level that all of them have', async () => {
+    const run = restartableCluster(algorithm);
+    await run.start({ levelMax: 3 }, [a, b]);
+    await run.add(1, 1);
+    await run.start({}, [c]);
+    await run.pass(2_000);
+    expect([run.failures.size, levelsOf(run), run.sums()]).toEqual([0, [2, 2, 2], [1, 1, 1]]);
+  });
+
+  test('replicas stop at an entry of an unknown kind, also after a restart, and apply nothing behind it', async () => {
+    const run = restartableCluster(algorithm);
+    await run.start({});
+    await run.add(1, 1);
+    const leader = run.cluster.node(run.cluster.leader(0) ?? expect.unreachable());
+    leader.opened?.replica.proposals.proposeOwn(Uint8Array.of(99));
+    for (const _ of ['first', 'second']) {
+      await expect(run.add(1, 1)).rejects.toThrow();
+      expect(run.failures.size).toBeGreaterThan(0);
+      for (const failure of run.failures.values())
+        expect(failure).toMatchObject({ code: 'ERR_FOREIGN_DATA', details: { kind: 99 } });
+      expect(run.sums()).not.toContain(2);
+      run.kill();
+      await run.start({});
+    }
   });
 
   test('the last member to be updated raises the level, in the same epoch and permanently', async () => {

@@ -23,7 +23,7 @@ import {
 } from '@quorate/core';
 import type { LogRecord, RecoveredLog } from '@quorate/storage';
 import type { LogIndex, Protocol, ProtocolStatus, RecoveredState, Reign } from '../protocol.ts';
-import { firstLevel, newestLevel } from './level.ts';
+import { firstLevel, foundingLevel } from './level.ts';
 
 export interface Epoch {
   /** 1 for the first; each STOP adds one. */
@@ -309,13 +309,13 @@ export type FirstEpoch = Pick<NextEpoch, 'number' | 'algorithm' | 'acceptQuorum'
 
 /**
  * The record with which a replica begins on a blank log.
- * @param level of a voter, unless `epoch` has one. A learner finds the level of its group in the log
+ * @param levelMax limits the level of a voter, unless `epoch` has one. A learner finds the level of its group in the log
  */
 export function firstEpochRecord(
   epoch: FirstEpoch | Epoch,
   votingRole: VotingRole,
   machineVersion: number,
-  level = newestLevel,
+  levelMax = foundingLevel,
 ): EpochRecord {
   return {
     epoch: {
@@ -324,7 +324,7 @@ export function firstEpochRecord(
       designatedLeader: undefined,
       machineVersion: undefined,
       hashNamesOpener: true,
-      level: votingRole === 'voter' ? level : firstLevel,
+      level: votingRole === 'voter' ? Math.min(levelMax, foundingLevel) : firstLevel,
       ...epoch,
     },
     votingRole,

@@ -11,8 +11,13 @@
 import { CodedError } from '@quorate/core';
 
 export const firstLevel = 1;
-/** The highest level that this release knows. New groups begin at it. */
+/** The highest level that this release knows. */
 export const newestLevel = 2;
+/**
+ * The level at which a cluster begins. Members of different releases may found it together, so this stays the level that
+ * all releases with addresses know, and the leader raises it from there.
+ */
+export const foundingLevel = 2;
 
 /** The wording of an error can change with the version of Node, which must not change the state hash. */
 export function hashesErrorMessages(level: number): boolean {

@@ -146,7 +146,7 @@ export type Applied =
   | { readonly type: 'closed'; readonly session: number }
   /** The epoch ends here; `next` continues after this entry, and no later entry of this epoch is ever applied. */
   | { readonly type: 'sealed'; readonly nonce: string; readonly next: Epoch }
-  /** A no-op, or bytes that are no valid payload: nothing changed, on any replica. */
+  /** A no-op, or a malformed payload that `decodeCommitted` ignores: nothing changed, on any replica. */
   | { readonly type: 'nothing' };
 
 /** The codes and details of errors, for results that hold only the messages. */

@@ -20,6 +20,9 @@
  * drop:  | kind=9 u8 | MessagePack [name, number] |
  * level: | kind=10 u8 | level u8 | a client's payload, or nothing |
  * ```
+ *
+ * A replica stops at a payload that it cannot decode. So a new kind or field needs a new level (`level.ts`), and a leader
+ * may append it, or accept it from a client, only while that level is in force.
  */
 import {
   anything,
@@ -32,11 +35,13 @@ import {
   integer,
   invariant,
   limitsAround,
+  messageOf,
   type NodeId,
   optional,
   text,
   tuple,
 } from '@quorate/core';
+import { checkEncoded } from '@quorate/core/internal';
 import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from './epoch.ts';
 import {
   decodePlaced,
@@ -48,6 +53,7 @@ import {
   type WantedGroup,
   withThirdField,
 } from './group-catalog.ts';
+import { firstLevel } from './level.ts';
 
 const kindBatch = 1;
 const kindOpen = 2;
@@ -154,11 +160,13 @@ export function encodeRemoveGroup({ name, number }: GroupId): Uint8Array {
 }
 
 /**
- * A client's valid payload as the leader of `epoch` proposes it. The creation of a group has to name the epoch, because a
+ * A client's payload, whose identity is valid, as the leader of `epoch` proposes it. The creation of a group has to name the epoch, because a
  * replica that has joined later does not know the members of the first one. For the same reason the opening of a session
  * says itself whether the state hash names it.
+ * @throws CodedError if replicas could not decode it
  */
 export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
+  if (payload[0] === kindBatch) checkCommands(payload.subarray(batchHeaderBytes));
   if (payload[0] === kindOpen) {
     const { name, nonce } = readOpen(payload);
     return encodeOpen(name, nonce, epoch.hashNamesOpener);
@@ -166,6 +174,13 @@ export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
   if (payload[0] !== kindCreateGroup) return payload;
   const { wanted, members } = readCreateGroup(payload);
   return encodeCreateGroup(wanted, epoch, members);
+}
+
+function checkCommands(commands: Uint8Array): void {
+  checkEncoded(commands);
+  const head = commands[0] ?? 0;
+  const isArray = (head & 0xf0) === 0x90 || head === 0xdc || head === 0xdd;
+  if (!isArray) throw malformed('a batch carries an array of commands');
 }
 
 function readOpen(payload: Uint8Array): Payload & { readonly type: 'open' } {
@@ -259,8 +274,8 @@ function readBatchHeader(payload: Uint8Array): BatchHeader {
 }
 
 /**
- * What identifies a client's payload when it is applied, read without decoding the commands. Clients send no payloads that
- * end or begin an epoch.
+ * What identifies a client's payload when it is applied, read without decoding the commands. It rejects the kinds that only
+ * a leader may write: those that end or begin an epoch, place a group, carry a stamp or raise the level.
  * @throws CodedError ERR_FRAME_INVALID
  */
 export function payloadIdentity(
@@ -280,10 +295,40 @@ export function payloadIdentity(
 
 /** Decodes a whole payload, but for its stamp and its level. @throws CodedError ERR_FRAME_INVALID */
 export function decodePayload(payload: Uint8Array): Payload {
-  const stampEnd = stampOf(payload) === undefined ? 0 : stampBytes;
-  const begin = payload[stampEnd] === kindLevel ? stampEnd + levelBytes : stampEnd;
+  const begin = prefixBytesOf(payload);
   if (begin === 0) return decodeBare(payload);
   return payload.byteLength === begin ? { type: 'wake' } : decodeBare(payload.subarray(begin));
+}
+
+/**
+ * The payload of a committed entry that is applied at `level`; undefined if the entry has no effect.
+ *
+ * Earlier releases ignored what they could not decode, and their logs have to replay as they did. Their leaders appended
+ * only known kinds, but did not check the commands of a batch.
+ * @throws CodedError ERR_FOREIGN_DATA if it cannot be decoded, since the other replicas may be applying it
+ */
+export function decodeCommitted(
+  { index, payload }: { readonly index: number; readonly payload: Uint8Array },
+  level: number,
+): Payload | undefined {
+  if (payload.byteLength === 0) return undefined;
+  try {
+    return decodePayload(payload);
+  } catch (cause) {
+    const kind = payload[prefixBytesOf(payload)] ?? 0;
+    const isOfFirstLevel = kind >= kindBatch && kind <= kindRemoveGroup;
+    if (kind === kindBatch || (level === firstLevel && isOfFirstLevel)) return undefined;
+    const line =
+      `entry ${index} of the log cannot be decoded by this release of Quorate (${messageOf(cause)}). The replica has ` +
+      'stopped, because skipping the entry could lose a write: start this member with the release that wrote it';
+    throw new CodedError('ERR_FOREIGN_DATA', line, { index, kind, level }, { cause });
+  }
+}
+
+/** The bytes of the stamp and the level in front of a payload. */
+function prefixBytesOf(payload: Uint8Array): number {
+  const stampEnd = stampOf(payload) === undefined ? 0 : stampBytes;
+  return payload[stampEnd] === kindLevel ? stampEnd + levelBytes : stampEnd;
 }
 
 function decodeBare(payload: Uint8Array): Payload {

@@ -18,5 +18,5 @@ export interface GroupSource {
   openGroup<D extends AnyDefinition = StateMachineDefinition>(
     name: string,
     options: OpenGroupOptions,
-  ): Promise<Pick<Group<D>, 'propose' | 'query' | 'session' | 'status' | 'reconfigure'>>;
+  ): Promise<Pick<Group<D>, 'propose' | 'query' | 'session' | 'status' | 'reconfigure' | 'followVersion'>>;
 }

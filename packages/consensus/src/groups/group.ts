@@ -112,6 +112,30 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
     return this.#parts.client.session(name) as Session<CommandOf<D>, QueryOf<D>, ResultOf<D>, AnswerOf<D>>;
   }
 
+  /**
+   * Asks the leader which version of the state machine is in force, and calls under that version from now on, but under
+   * none above `newest` and never under a lower one than before. Resolves with the version that is now used.
+   *
+   * With it, a process that has opened the group under an earlier `version` can use new commands once all members have
+   * been upgraded, without a second release.
+   *
+   * @example
+   * ```ts
+   * if ((await group.followVersion(2)) === 2) await group.propose({ cents: 50 });
+   * ```
+   * @param newest the highest version whose commands and results the caller knows
+   * @throws CodedError `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`
+   */
+  async followVersion(newest: number, options: CallOptions = {}): Promise<number> {
+    const { client } = this.#parts;
+    if (!Number.isSafeInteger(newest) || newest < 1)
+      throw optionInvalid('newest', newest, 'a whole number >= 1');
+    const inForce = await client.versionInForce(options);
+    const version = Math.max(client.version ?? 1, Math.min(inForce ?? 1, newest));
+    client.callUnder(version);
+    return version;
+  }
+
   /** Returns the last reported status of this group's replicas. */
   status(): ClusterStatus {
     return this.#parts.status();

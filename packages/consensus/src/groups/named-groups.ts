@@ -33,8 +33,8 @@ export interface OpenGroupOptions extends CallOptions {
   /** With `false` the call resolves once the group exists, even if it has no quorum. Default `true`. */
   readonly waitForLeader?: boolean | undefined;
   /**
-   * The version of the state machine under which this process calls the group: the module's own (the default), or its
-   * `previous` if it has `servesPrevious`. Every `openGroup` of a group in one process must use the same version.
+   * The version of the state machine under which this process calls the group: the module's own (the default), or an
+   * earlier one that `servesPrevious` covers. Every `openGroup` of a group in one process must use the same version.
    */
   readonly version?: number | undefined;
 }
@@ -76,6 +76,8 @@ export class NamedGroups {
   readonly #byNumber = new Map<number, NamedGroup>();
   /** The groups for which `open` has succeeded. */
   readonly #opened = new Set<number>();
+  /** The version under which each group was opened. `Group.followVersion` may have raised that of its client since. */
+  readonly #versions = new Map<number, number>();
 
   constructor(parts: NamedGroupsParts) {
     this.#parts = parts;
@@ -167,14 +169,12 @@ export class NamedGroups {
 
   /** All handles of a group share one client, so a second version would also apply to the calls of the first. */
   #callUnder({ name, number }: NamedGroup, version: number): void {
-    const client = this.#parts.client(number);
-    if (client.version !== undefined && client.version !== version)
-      throw optionInvalid(
-        'version',
-        version,
-        `${client.version}, under which this process has opened ${name}`,
-      );
-    client.callUnder(version);
+    const opened = this.#versions.get(number);
+    if (opened === version) return;
+    if (opened !== undefined)
+      throw optionInvalid('version', version, `${opened}, under which this process has opened ${name}`);
+    this.#versions.set(number, version);
+    this.#parts.client(number).callUnder(version);
   }
 
   #known(name: string): NamedGroup | undefined {

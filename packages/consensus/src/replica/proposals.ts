@@ -198,7 +198,14 @@ export class Proposals {
       clients.forget(key);
       return refuse(asker, 'ERR_OVERLOADED', 'too many bytes wait to be applied', undefined);
     }
-    this.#propose(this.#parts.leaseClock.stamped(this.#completed(payload)), { key, held, isStop: false });
+    let completed: Uint8Array;
+    try {
+      completed = this.#completed(payload);
+    } catch (error) {
+      clients.forget(key);
+      return reject(asker, 'ERR_FRAME_INVALID', messageOf(error));
+    }
+    this.#propose(this.#parts.leaseClock.stamped(completed), { key, held, isStop: false });
   }
 
   /** The first entries of a new group name its level, so that it needs no entry of its own for that. */

@@ -15,11 +15,9 @@ export function versionsOf(definition: StateMachineDefinition): readonly number[
 }
 
 /** The versions of the callers that `definition` serves while it is in force, ascending. */
-export function servedVersionsOf({
-  version,
-  previous,
-  servesPrevious,
-}: StateMachineDefinition): readonly number[] {
+export function servedVersionsOf(definition: StateMachineDefinition): readonly number[] {
+  const { version, previous, servesPrevious } = definition;
+  if (servesPrevious === 'all') return versionsOf(definition);
   return servesPrevious === true && previous !== undefined ? [previous.version, version] : [version];
 }
 

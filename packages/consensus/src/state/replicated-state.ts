@@ -19,7 +19,7 @@ import { firstLevel, requireKnownLevel } from '../format/level.ts';
 import type { HashValue } from '../format/message.ts';
 import { type Applied, answerSome, applyAll } from '../format/outcomes.ts';
 import type { LeaseStamp } from '../format/payload.ts';
-import { type BatchHeader, decodePayload, levelOf, type Payload, stampOf } from '../format/payload.ts';
+import { type BatchHeader, decodeCommitted, levelOf, type Payload, stampOf } from '../format/payload.ts';
 import type { Entry, LogIndex } from '../protocol.ts';
 import {
   type Digest,
@@ -300,7 +300,7 @@ export class ReplicatedState {
 
   /**
    * Applies the next entry. Entries come in order, each once, without a gap.
-   * @throws CodedError ERR_FOREIGN_DATA when it raises the state to a level that this release does not know
+   * @throws CodedError ERR_FOREIGN_DATA when this release does not know its level or its payload. The state is unchanged
    */
   apply(entry: Entry): Applied {
     invariant(
@@ -308,21 +308,20 @@ export class ReplicatedState {
       `entry ${entry.index} applied after ${this.#appliedIndex}`,
     );
     invariant(this.#machine.migratesTo === undefined, 'the state is migrated before the next entry');
+    const level = Math.max(levelOf(entry.payload) ?? firstLevel, this.#epoch.level);
+    requireKnownLevel(level);
+    const payload = decodeCommitted(entry, level);
+    if (payload?.type === 'stop' && endsEpoch(this.#epoch, payload.next))
+      requireKnownLevel(payload.next.level);
     this.#appliedIndex = entry.index;
     this.#machine.noteChange();
-    const level = levelOf(entry.payload) ?? firstLevel;
-    if (level > this.#epoch.level) this.#enter({ ...this.#epoch, level });
+    if (level > this.#epoch.level) this.#epoch = { ...this.#epoch, level };
     const stamp = stampOf(entry.payload);
     if (stamp !== undefined) this.#applyStamp(stamp);
-    const applied = this.#applyPayload(entry);
+    const applied: Applied = payload === undefined ? { type: 'nothing' } : this.#applyPayload(payload, entry);
     this.#hash.applied(applied, this.#epoch.level);
     this.#trials.applied(entry, applied);
     return applied;
-  }
-
-  #enter(epoch: Epoch): void {
-    requireKnownLevel(epoch.level);
-    this.#epoch = epoch;
   }
 
   /**
@@ -446,15 +445,7 @@ export class ReplicatedState {
     if (this.#machine.wakeAtMs() <= this.#leaseTime.timeMs) this.#machine.wake(this.#context);
   }
 
-  #applyPayload(entry: Entry): Applied {
-    if (entry.payload.byteLength === 0) return { type: 'nothing' };
-    let payload: Payload;
-    try {
-      payload = decodePayload(entry.payload);
-    } catch {
-      // Every replica has the same bytes, and ignores them alike.
-      return { type: 'nothing' };
-    }
+  #applyPayload(payload: Payload, entry: Entry): Applied {
     switch (payload.type) {
       case 'open': {
         const nowMs = Math.max(entry.timeMs, this.#context.timeMs);
@@ -469,7 +460,7 @@ export class ReplicatedState {
       case 'stop':
         // A second STOP, or one for an epoch that has ended already, has no effect.
         if (!endsEpoch(this.#epoch, payload.next)) return { type: 'nothing' };
-        this.#enter(epochAfter(this.#epoch, payload.next, entry.index));
+        this.#epoch = epochAfter(this.#epoch, payload.next, entry.index);
         this.#leaseTime.epochEnded();
         this.#machine.requireVersion(this.#epoch.machineVersion);
         return { type: 'sealed', nonce: payload.nonce, next: this.#epoch };

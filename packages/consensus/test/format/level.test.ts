@@ -1,7 +1,13 @@
 /** What the state hash covers of an error at each level, and how a state comes to its level. */
 import { describe, expect, test } from 'vitest';
 import { newestLevel } from '../../src/format/level.ts';
-import { encodeAtLevel, encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
+import {
+  encodeAtLevel,
+  encodeBatch,
+  encodeOpen,
+  encodeStamped,
+  encodeStop,
+} from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 import { ReplicatedState } from '../../src/state/replicated-state.ts';
 import { defaultSessionLimits } from '../../src/state/session-table.ts';
@@ -84,4 +90,31 @@ test.each([
 test('the hash of level 2 is fixed, because logs hold it', () => {
   const log = [encodeAtLevel(2, open), batch(1), batch(1)];
   expect(hashOf(throwing('one', 'A'), log)).toBe('a6c02c81027352a7');
+});
+
+describe('a payload that cannot be decoded', () => {
+  const cutOff = (payload: Uint8Array): Uint8Array => payload.subarray(0, -1);
+
+  test.each([
+    ['an unknown kind at level 1', 1, Uint8Array.of(11, 1)],
+    ['an unknown kind at level 2', 2, Uint8Array.of(11, 1)],
+    ['an unknown kind behind a level', 1, encodeAtLevel(2, Uint8Array.of(11))],
+    ['an unknown kind behind a stamp', 2, encodeStamped({ reign: 1, timeMs: 9 }, Uint8Array.of(11))],
+    ['a malformed STOP at level 2', 2, cutOff(stop(2))],
+    ['a STOP of a later level', 2, stop(newestLevel + 1)],
+  ])('is an error that leaves the state as it was: %s', (_, level, payload) => {
+    const state = stateOf(() => null, [encodeAtLevel(level, open)]);
+    const entry = { index: 2 as LogIndex, reign: 1 as Reign, timeMs: 1, payload };
+    expect(() => state.apply(entry)).toThrow(expect.objectContaining({ code: 'ERR_FOREIGN_DATA' }));
+    expect([state.appliedIndex, state.epoch.level, state.leaseTimeMs]).toEqual([1, level, 0]);
+  });
+
+  test.each([
+    ['a batch at level 1', 1, cutOff(batch(1))],
+    ['a batch at level 2', 2, cutOff(batch(1))],
+    ['a STOP at level 1', 1, cutOff(stop(1))],
+  ])('has no effect where an earlier release may have written it: %s', (_, level, payload) => {
+    const first = encodeAtLevel(level, open);
+    expect(hashOf(() => 1, [first, payload, batch(1)])).toBe(hashOf(() => 1, [first, batch(1)]));
+  });
 });

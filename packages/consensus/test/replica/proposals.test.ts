@@ -2,9 +2,22 @@
  * Proposals: each request is answered once, no leader appends a batch twice, and during a change of leader or epoch
  * batches are held.
  */
-import type { NodeId } from '@quorate/core';
+import { type NodeId, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { encodeBatch, encodeBegun, encodeClose, encodeOpen, encodeStop } from '../../src/format/payload.ts';
+import { mutated } from '../../../core/test/wire/fuzzing.ts';
+import {
+  decodePayload,
+  encodeAtLevel,
+  encodeBatch,
+  encodeBegun,
+  encodeClose,
+  encodeCreateGroup,
+  encodeOpen,
+  encodePlaceGroup,
+  encodeRemoveGroup,
+  encodeStamped,
+  encodeStop,
+} from '../../src/format/payload.ts';
 import type { LogIndex, Proposal, Reign } from '../../src/protocol.ts';
 import { WaitingClients } from '../../src/replica/clients.ts';
 import type { EpochRun } from '../../src/replica/epoch-run.ts';
@@ -180,11 +193,42 @@ describe('a leader', () => {
     ['what is no payload', Uint8Array.of(9, 9)],
     ['what ends an epoch', stop],
     ['what begins one', encodeBegun()],
+    ['an unknown kind', Uint8Array.of(99)],
+    ['a level', encodeAtLevel(3)],
+    ['a batch at a level', encodeAtLevel(2, batch(1))],
+    ['a stamp', encodeStamped({ reign: 1, timeMs: 1 }, batch(1))],
+    ['a placement', encodePlaceGroup({ name: 'one', number: 4_096, epoch: firstEpoch })],
+    ['a batch whose commands are cut off', batch(1).subarray(0, -1)],
+    ['a batch without an array', Uint8Array.of(...batch(1).subarray(0, -2), 1)],
+    // Decoding drops one byte order mark, and a long string that still begins with one cannot be encoded again.
+    [
+      'a name that cannot be written',
+      Uint8Array.of(2, 0x92, 0xd9, 206, ...Buffer.from(`\uFEFF\uFEFF${'n'.repeat(200)}`), 0xa0),
+    ],
   ])('takes from clients batches and openings, and not %s', (_, payload) => {
     const { log, client, receive } = setUp();
     receive(1, payload);
     expect(client.told()).toEqual(['1: rejected ERR_FRAME_INVALID']);
     expect(log).toEqual([]);
+  });
+
+  test('appends only what every replica can decode, whatever bytes a client proposes', () => {
+    const random = seededRandom(1);
+    const corpus = [
+      encodeBatch({ session: 1, batch: 1, acknowledgedBelow: 1 }, [1, { text: 'grün' }, [Uint8Array.of(1)]]),
+      encodeOpen('é'.repeat(256), 'é'.repeat(64)),
+      encodeClose(1),
+      encodeCreateGroup({ name: 'é'.repeat(128), key: 'key', version: 1 }, undefined, firstEpoch.members),
+      encodeRemoveGroup({ name: 'one', number: 4_096 }),
+    ];
+    let appended = 0;
+    for (let at = 0; at < 600; at++) {
+      const { log, client, receive } = setUp();
+      receive(1, mutated(corpus[at % corpus.length] as Uint8Array, corpus, random));
+      expect(log.length + client.told().length).toBe(1);
+      appended += log.map(decodePayload).length;
+    }
+    expect(appended).toBeGreaterThan(20);
   });
 
   test('that is deposed does not know what becomes of what it has appended', () => {

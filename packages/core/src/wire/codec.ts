@@ -112,6 +112,11 @@ export function decodeValue(bytes: Uint8Array, limits: ValueLimits = carriedLimi
   return unpack(viewOf(bytes));
 }
 
+/** Checks `bytes` as {@link decodeValue} does, without allocating anything. @throws CodedError `ERR_FRAME_INVALID` */
+export function checkEncoded(bytes: Uint8Array): void {
+  scan(bytes, carriedLimits);
+}
+
 /** Like {@link decodeValue}, but the result shares no memory with `bytes`. */
 export function decodeCopy(bytes: Uint8Array): unknown {
   const holdsBytes = scan(bytes, carriedLimits);

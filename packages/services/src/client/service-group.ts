@@ -21,9 +21,11 @@ import {
   type Query,
   type Refusal,
 } from '../message.ts';
+import { type CallVersions, callVersions, firstVersion } from '../versions.ts';
 import { Alarms } from './alarms.ts';
 import { Batcher, type BatchOptions } from './batcher.ts';
 import { Call } from './call.ts';
+import { CallerVersion } from './caller-version.ts';
 import { accepted, Outcome, type Receiver } from './outcome.ts';
 
 /**
@@ -43,7 +45,10 @@ export const serviceStateMachines: Readonly<Record<string, StateMachineDefinitio
   [servicesGroupName]: machine,
 };
 
-type OpenedGroup = Pick<Group<ServicesMachine>, 'propose' | 'query' | 'session' | 'status' | 'reconfigure'>;
+type OpenedGroup = Pick<
+  Group<ServicesMachine>,
+  'propose' | 'query' | 'session' | 'status' | 'reconfigure' | 'followVersion'
+>;
 
 const defaultTimeoutMs = timeoutMsOf({});
 
@@ -58,6 +63,7 @@ export class ServiceGroup {
   readonly #reads: Batcher<string, string>;
   readonly #group: OpenedGroup;
   readonly #leaseSession: Pick<OpenedGroup, 'propose'>;
+  readonly #version: CallerVersion;
   /** See `queryFirst`. */
   #held: Promise<unknown> | undefined;
   /** Every answer that the app may see passes through here. @throws CodedError with the code of a rejected call */
@@ -69,18 +75,25 @@ export class ServiceGroup {
   static async open(
     cluster: GroupSource,
     name: string,
-    options: Omit<OpenGroupOptions, 'stateMachine'>,
+    options: Omit<OpenGroupOptions, 'stateMachine' | 'version'>,
+    versions = callVersions,
   ): Promise<ServiceGroup> {
     const group = await cluster.openGroup<ServicesMachine>(name, {
       ...options,
       stateMachine: servicesGroupName,
+      version: firstVersion,
     });
-    const services = opened.get(group) ?? new ServiceGroup(cluster, name, group);
+    const services = opened.get(group) ?? new ServiceGroup(cluster, name, group, versions);
     opened.set(group, services);
     return services;
   }
 
-  private constructor({ clock, stopped }: GroupSource, name: string, group: OpenedGroup) {
+  private constructor(
+    { clock, stopped }: GroupSource,
+    name: string,
+    group: OpenedGroup,
+    versions: CallVersions,
+  ) {
     this.name = name;
     this.clock = clock;
     this.alarms = Alarms.of(clock);
@@ -105,6 +118,7 @@ export class ServiceGroup {
         rowsOf(keys, await this.query(['getAll', keys], { ...options, consistency: 'lease' })),
     });
     this.#group = group;
+    this.#version = new CallerVersion(clock, group, versions);
     this.#leaseSession = group.session();
   }
 
@@ -164,7 +178,8 @@ export class ServiceGroup {
   }
 
   /** For grants and renewals of leases: in a session of their own, so that they do not queue behind the app's writes. */
-  async proposeAhead<Result>(command: Command, options: CallOptions): Promise<Result> {
+  async proposeAhead<Result>(command: Command, given: CallOptions): Promise<Result> {
+    const options = this.#version.allows(command) ? given : await this.#afterUpgrade(command, given);
     for (;;) {
       try {
         return accepted(await this.#leaseSession.propose(command, options));
@@ -178,9 +193,9 @@ export class ServiceGroup {
   /** Rejects with the code of a rejected call. */
   query<Answer>(query: Query, options: QueryOptions): Promise<Answer> {
     const isWeak = options.consistency === 'session' || options.consistency === 'eventual';
-    if (this.#held === undefined || isWeak)
+    if ((this.#held === undefined || isWeak) && this.#version.allows(query))
       return this.#group.query(query, options).then(this.#deliver<Answer>);
-    return this.#afterHold(this.#held, options)
+    return (isWeak ? this.#afterUpgrade(query, options) : this.#inTurn(query, options))
       .then((rest) => this.#group.query(query, rest))
       .then(this.#deliver<Answer>);
   }
@@ -201,12 +216,18 @@ export class ServiceGroup {
    * it is not awaited. A watch therefore sees a write on the next line.
    */
   queryFirst<Answer>(query: Query, call: Call): Promise<Answer> {
-    const answer = call.step((options) => this.#group.query(query, options)).then(this.#deliver<Answer>);
-    const held = Promise.allSettled([this.#held, answer]).then(() => {
+    const ask = () => call.step((options) => this.#group.query(query, options));
+    const asked = this.#version.allows(query) ? ask() : this.#version.waitUntilAllowed(query, call).then(ask);
+    const answer = asked.then(this.#deliver<Answer>);
+    this.#holdUntil(answer);
+    return answer;
+  }
+
+  #holdUntil(settled: Promise<unknown>): void {
+    const held = Promise.allSettled([this.#held, settled]).then(() => {
       if (this.#held === held) this.#held = undefined;
     });
     this.#held = held;
-    return answer;
   }
 
   async #sendBatch(fields: readonly unknown[], options: BatchOptions): Promise<readonly unknown[]> {
@@ -221,17 +242,34 @@ export class ServiceGroup {
   }
 
   #send<Result>(command: Command, options: CallOptions): Promise<Result> {
-    if (this.#held === undefined) return this.#group.propose(command, options) as Promise<Result>;
-    return this.#afterHold(this.#held, options).then(
+    if (this.#held === undefined && this.#version.allows(command))
+      return this.#group.propose(command, options) as Promise<Result>;
+    return this.#inTurn(command, options).then(
       (rest) => this.#group.propose(command, rest) as Promise<Result>,
     );
   }
 
-  /** @returns the options with the time that is left */
-  async #afterHold(held: Promise<unknown>, options: QueryOptions): Promise<QueryOptions> {
+  /**
+   * Waits for what holds this client's calls. A call of a later version holds those behind it only until the leader has
+   * named the version in force: they keep their order if that suffices, and do not wait for an upgrade if it does not.
+   * @returns the options with the time that is left
+   */
+  async #inTurn(message: Command | Query, options: QueryOptions): Promise<QueryOptions> {
     using call = new Call(this.clock, { ...options, timeoutMs: timeoutMsOf(callOptionsOf(options)) });
-    await call.unlessAborted(() => held);
+    if (!this.#version.allows(message)) this.#holdUntil(call.step((until) => this.#version.refresh(until)));
+    const held = this.#held;
+    if (held !== undefined) await call.unlessAborted(() => held);
+    if (!this.#version.allows(message)) await this.#version.waitUntilAllowed(message, call);
     return { ...options, ...call.remaining() };
+  }
+
+  /** For a call that has no place in the order. @returns the options with the time that is left */
+  async #afterUpgrade(message: Command | Query, options: QueryOptions): Promise<QueryOptions> {
+    const isEndless = options.wait === true && options.timeoutMs === undefined;
+    const timeoutMs = isEndless ? undefined : timeoutMsOf(callOptionsOf(options));
+    using call = new Call(this.clock, { ...options, timeoutMs });
+    await this.#version.waitUntilAllowed(message, call);
+    return isEndless ? options : { ...options, ...call.remaining() };
   }
 }
 

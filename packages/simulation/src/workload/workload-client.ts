@@ -34,7 +34,7 @@ import type { WorkloadRun } from './workload-run.ts';
 
 type GroupCalls<D extends AnyDefinition> = Pick<
   Group<D>,
-  'propose' | 'query' | 'session' | 'status' | 'reconfigure'
+  'propose' | 'query' | 'session' | 'status' | 'reconfigure' | 'followVersion'
 >;
 
 /** A simulated client process. Pass its `name` to {@link ScriptedFaults} to kill, pause or isolate it. */

@@ -1,0 +1,51 @@
+/** The version under which a client calls a group of the services. It follows the version in force when a call needs that. */
+import type { CallOptions, Group } from '@quorate/consensus';
+import { type Clock, CodedError } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import type { Command, Query } from '../message.ts';
+import { type CallVersions, firstVersion, newestVersionIn } from '../versions.ts';
+import type { Call } from './call.ts';
+
+const askEveryMs = 100;
+
+export class CallerVersion {
+  readonly #clock: Clock;
+  readonly #group: Pick<Group, 'followVersion'>;
+  readonly #versions: CallVersions;
+  readonly #newest: number;
+  #version = firstVersion;
+
+  constructor(clock: Clock, group: Pick<Group, 'followVersion'>, versions: CallVersions) {
+    this.#clock = clock;
+    this.#group = group;
+    this.#versions = versions;
+    this.#newest = newestVersionIn(versions);
+  }
+
+  /** Whether every replica is known to have this command or query. */
+  allows(message: Command | Query): boolean {
+    return this.#version === this.#newest || this.#versions[message[0]] <= this.#version;
+  }
+
+  /** Asks the leader for the version in force. */
+  async refresh(options: CallOptions): Promise<void> {
+    this.#version = await this.#group.followVersion(this.#newest, options);
+  }
+
+  /** @throws CodedError ERR_UPGRADE_PENDING at the deadline of the call; ERR_NO_QUORUM if no leader has answered */
+  async waitUntilAllowed(message: Command | Query, call: Call): Promise<void> {
+    while (!this.allows(message)) {
+      await call.step((options) => this.refresh(options));
+      if (this.allows(message)) return;
+      call.lateError = () => upgradePending(this.#versions[message[0]], this.#version);
+      await call.step(() => pause(this.#clock, askEveryMs, call.signal));
+    }
+  }
+}
+
+function upgradePending(needed: number, inForce: number): CodedError {
+  const line =
+    `this call needs version ${needed} of the services, and version ${inForce} is in force. ` +
+    'Start every member with this release of Quorate';
+  return new CodedError('ERR_UPGRADE_PENDING', line, { needed, inForce });
+}

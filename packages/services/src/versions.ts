@@ -1,0 +1,65 @@
+/**
+ * The version of the services' state machine in which each command and query was introduced.
+ *
+ * Members of different releases apply one log, so a released version never changes. Anything that an earlier release would
+ * reject or apply differently is a new command or query, also a new field of an existing one. List it here under the version
+ * after the newest released one. The state machine and its clients follow this table; `docs/internals/services.md` has
+ * the rules for snapshots and batches.
+ */
+import { type Command, commandKind, type Query } from './message.ts';
+
+export type CallVersions = Readonly<Record<(Command | Query)[0], number>>;
+
+export const callVersions: CallVersions = {
+  [commandKind.put]: 1,
+  [commandKind.delete]: 1,
+  [commandKind.commit]: 1,
+  [commandKind.grant]: 1,
+  [commandKind.renew]: 1,
+  [commandKind.revoke]: 1,
+  [commandKind.acquire]: 1,
+  [commandKind.release]: 1,
+  [commandKind.writeNode]: 1,
+  [commandKind.deleteNode]: 1,
+  [commandKind.putAll]: 1,
+  [commandKind.layOut]: 1,
+  [commandKind.limitHistory]: 1,
+  [commandKind.prepare]: 1,
+  [commandKind.decide]: 1,
+  [commandKind.finish]: 1,
+  [commandKind.forget]: 1,
+  [commandKind.reserve]: 1,
+  [commandKind.openJob]: 1,
+  [commandKind.submit]: 1,
+  [commandKind.endJob]: 1,
+  [commandKind.work]: 1,
+  [commandKind.batch]: 1,
+  [commandKind.suspendJobs]: 1,
+  [commandKind.resumeJob]: 1,
+  get: 1,
+  getAll: 1,
+  list: 1,
+  size: 1,
+  transaction: 1,
+  unfinished: 1,
+  oldest: 1,
+  validate: 1,
+  position: 1,
+  changes: 1,
+  grants: 1,
+  hasRequest: 1,
+  holders: 1,
+  sequencer: 1,
+  node: 1,
+  children: 1,
+  jobEvents: 1,
+  queuedTasks: 1,
+  endedJobs: 1,
+};
+
+/** Every group of the services begins at this version, because every member has it. */
+export const firstVersion = 1;
+
+export function newestVersionIn(versions: CallVersions): number {
+  return Math.max(...Object.values(versions));
+}
