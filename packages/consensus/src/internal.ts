@@ -15,6 +15,10 @@ export { NodeLifecycle } from './cluster/local/node-lifecycle.ts';
 export type { Claim, OwnNodes } from './cluster/shared-directory/ownership.ts';
 export { ownerSocket } from './cluster/shared-directory/roster.ts';
 export { SharedHost } from './cluster/shared-directory/shared-host.ts';
+export { etcdEnums, type KeyValue } from './engine/etcd/etcd-api.ts';
+export { EtcdClient } from './engine/etcd/etcd-client.ts';
+export { checkEtcdOptions } from './engine/etcd/etcd-options.ts';
+export { openEtcdStore } from './engine/etcd/etcd-store.ts';
 export {
   endOf,
   type Guard,

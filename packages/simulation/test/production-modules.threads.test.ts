@@ -109,6 +109,13 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'for service actors that keep their data in memory: those of this test do not': [
     'consensus/cluster/backup/service-memories.js',
   ],
+  'the client of a real etcd: a twin takes its place': [
+    'consensus/engine/etcd/etcd-channel.js',
+    'consensus/engine/etcd/etcd-client.js',
+    'consensus/engine/etcd/etcd-failure.js',
+    'consensus/engine/etcd/etcd-options.js',
+    'consensus/engine/etcd/etcd-store.js',
+  ],
   'for the output of commands': ['core/printable.js'],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [

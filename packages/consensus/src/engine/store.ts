@@ -25,10 +25,10 @@ export interface Guard {
   readonly revision: number;
 }
 
-/** A transaction may not put a key twice, or put one that it removes. `until` is exclusive. */
+/** A transaction may not put a key twice, or put one that it removes. `until` is exclusive. `atRevision` reads the past. */
 export type Operation =
   | { readonly put: string; readonly value: Uint8Array }
-  | { readonly get: string }
+  | { readonly get: string; readonly atRevision?: number }
   | { readonly remove: string; readonly until?: string };
 
 export interface Outcome {
@@ -46,6 +46,8 @@ export interface ScanOptions {
   readonly keysOnly?: boolean;
   /** Skips the keys that were last written at this revision or earlier. */
   readonly afterRevision?: number;
+  /** Reads all pages as of this revision. */
+  readonly atRevision?: number;
 }
 
 /**
@@ -58,6 +60,7 @@ export interface ScanOptions {
  * - `ERR_NOT_ALLOWED`: a wrong password, a missing permission, or a TLS handshake that failed with every member. This
  *   fails a start. A running instance should keep trying, because an operator can correct it.
  * - `ERR_OPTION_INVALID`: the request exceeds a limit of the store, and had no effect.
+ * - `ERR_COMPACTED`: the store no longer has the revision `atRevision`.
  * - `ERR_STOPPED`: the store was closed.
  */
 export interface Store {

@@ -39,6 +39,8 @@ export class EtcdData {
   #revision = 1;
   #compactedRevision = 0;
   #history: Change[] = [];
+  /** What each put and removal since the last compaction has replaced, oldest first. */
+  #replaced: { readonly key: string; readonly revision: number; readonly before: Stored | undefined }[] = [];
   #usedBytes = 0;
   readonly #changed: (change: Change) => void;
 
@@ -58,9 +60,9 @@ export class EtcdData {
     return this.#keys.get(key);
   }
 
-  /** In key order. */
-  under(prefix: string): Stored[] {
-    return this.#between(prefix, endOf(prefix));
+  /** In key order. @throws CodedError ERR_COMPACTED */
+  under(prefix: string, atRevision?: number): Stored[] {
+    return this.#between(prefix, endOf(prefix), atRevision);
   }
 
   /** @throws CodedError ERR_OPTION_INVALID, ERR_DISK_FULL */
@@ -74,11 +76,11 @@ export class EtcdData {
     const puts: Stored[] = [];
     for (const operation of operations) {
       if ('get' in operation) {
-        const stored = this.#keys.get(operation.get);
+        const stored = this.#keysAt(operation.atRevision).get(operation.get);
         if (stored !== undefined) found.set(stored.key, stored);
       } else if (succeeded && 'put' in operation) {
         puts.push(this.#put(operation.put, operation.value, revision));
-      } else if (succeeded && 'remove' in operation && this.#remove(operation.remove, operation.until)) {
+      } else if (succeeded && 'remove' in operation && this.#remove(operation, revision)) {
         this.#revision = revision;
       }
     }
@@ -102,6 +104,7 @@ export class EtcdData {
   compact(): void {
     this.#compactedRevision = this.#revision;
     this.#history = this.#history.filter(([first]) => first.revision >= this.#revision);
+    this.#replaced = [];
     this.#usedBytes = 0;
     for (const { key, value } of this.#keys.values()) this.#usedBytes += key.length + value.byteLength;
   }
@@ -120,16 +123,20 @@ export class EtcdData {
 
   #put(key: string, value: Uint8Array, revision: number): Stored {
     const stored = { key, value, revision, version: (this.#keys.get(key)?.version ?? 0) + 1 };
+    this.#replaced.push({ key, revision, before: this.#keys.get(key) });
     this.#keys.set(key, stored);
     this.#usedBytes += key.length + value.byteLength;
     return stored;
   }
 
   /** @returns whether a key was removed */
-  #remove(from: string, until: string | undefined): boolean {
-    if (until === undefined) return this.#keys.delete(from);
-    const removed = this.#between(from, until);
-    for (const { key } of removed) this.#keys.delete(key);
+  #remove({ remove, until }: Extract<Operation, { remove: string }>, revision: number): boolean {
+    const removed =
+      until === undefined ? [this.#keys.get(remove) ?? []].flat() : this.#between(remove, until);
+    for (const before of removed) {
+      this.#replaced.push({ key: before.key, revision, before });
+      this.#keys.delete(before.key);
+    }
     return removed.length > 0;
   }
 
@@ -139,8 +146,20 @@ export class EtcdData {
     this.#changed(change);
   }
 
-  #between(from: string, until: string): Stored[] {
-    return [...this.#keys.values()]
+  #keysAt(atRevision: number | undefined): ReadonlyMap<string, Stored> {
+    if (atRevision === undefined) return this.#keys;
+    if (atRevision < this.#compactedRevision)
+      throw etcdError('ERR_COMPACTED', 'required revision has been compacted');
+    const keys = new Map(this.#keys);
+    for (const { key, before } of this.#replaced.filter(({ revision }) => revision > atRevision).reverse()) {
+      if (before === undefined) keys.delete(key);
+      else keys.set(key, before);
+    }
+    return keys;
+  }
+
+  #between(from: string, until: string, atRevision?: number): Stored[] {
+    return [...this.#keysAt(atRevision).values()]
       .filter(({ key }) => key >= from && key < until)
       .sort((one, other) => (one.key < other.key ? -1 : 1));
   }

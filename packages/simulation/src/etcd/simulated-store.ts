@@ -84,10 +84,13 @@ export class SimulatedStore implements Store {
     return this.#request(() => this.#etcd.data.transact(guards, sent));
   }
 
-  async *scan(prefix: string, { pageKeys, keysOnly, afterRevision = 0 }: ScanOptions): AsyncIterable<Stored> {
+  async *scan(prefix: string, options: ScanOptions): AsyncIterable<Stored> {
+    const { pageKeys, keysOnly, afterRevision = 0, atRevision } = options;
     for (let last = ''; ; ) {
       const rest = await this.#request(() =>
-        this.#etcd.data.under(prefix).filter(({ key, revision }) => key > last && revision > afterRevision),
+        this.#etcd.data
+          .under(prefix, atRevision)
+          .filter(({ key, revision }) => key > last && revision > afterRevision),
       );
       for (const stored of rest.slice(0, pageKeys)) {
         last = stored.key;

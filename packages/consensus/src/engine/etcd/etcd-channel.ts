@@ -1,0 +1,181 @@
+/**
+ * The gRPC channel to one member of etcd. This is the only module that uses the optional peer dependencies, and it
+ * exports none of their types, so apps compile without them.
+ */
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
+import type * as Grpc from '@grpc/grpc-js';
+import { atDeadline, CodedError, messageOf, systemClock } from '@quorate/core';
+import type Protobuf from 'protobufjs';
+import {
+  type EtcdMethod,
+  etcdMessages,
+  etcdSchema,
+  type RequestOf,
+  type ResponseOf,
+  type WatchCreateRequest,
+  type WatchResponse,
+} from './etcd-api.ts';
+import type { EtcdTls } from './etcd-options.ts';
+
+/** Its errors are plain, with the message of etcd or gRPC. */
+export interface EtcdChannel {
+  call<Method extends EtcdMethod>(
+    method: Method,
+    request: RequestOf<Method>,
+    token: string | undefined,
+    timeoutMs: number,
+  ): Promise<ResponseOf<Method>>;
+  /** @returns a function that cancels the watch. The callbacks may still be called afterwards. */
+  watch(
+    create: WatchCreateRequest,
+    token: string | undefined,
+    heard: (response: WatchResponse) => void,
+    ended: (why: string) => void,
+  ): () => void;
+  /** Calls in flight continue until they are answered or time out. */
+  close(): void;
+}
+
+export interface EtcdChannels {
+  /** Reads the TLS files, and connects at the first call. @throws Error if the files cannot be used */
+  open(endpoint: string, tls: EtcdTls | undefined): EtcdChannel;
+  /** Fails the calls in flight on all channels, so that nothing keeps the thread alive. */
+  cancelCalls(): void;
+}
+
+const channelOptions = {
+  // A write must reach etcd at most once, and never through a proxy that the environment names.
+  'grpc.enable_retries': 0,
+  'grpc.enable_http_proxy': 0,
+  'grpc.service_config_disable_resolution': 1,
+  'grpc.enable_channelz': 0,
+  // A new channel must not inherit the connection that has just failed.
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.max_receive_message_length': -1,
+};
+
+/** @throws CodedError ERR_MODULE_INVALID if a peer dependency is missing */
+export async function loadEtcdChannels(): Promise<EtcdChannels> {
+  let grpc: typeof Grpc;
+  let protobuf: typeof Protobuf;
+  try {
+    grpc = await import('@grpc/grpc-js');
+    protobuf = (await import('protobufjs')).default;
+  } catch (cause) {
+    const line = `storage on etcd needs two more packages: npm install @grpc/grpc-js protobufjs (${messageOf(cause)})`;
+    throw new CodedError('ERR_MODULE_INVALID', line, {}, { cause });
+  }
+  const { root } = protobuf.parse(etcdSchema);
+  const calls = new Set<Grpc.ClientUnaryCall>();
+  return {
+    open: (endpoint, tls) => new GrpcChannel(grpc, root, calls, openClient(grpc, new URL(endpoint), tls)),
+    cancelCalls() {
+      for (const call of calls) call.cancel();
+    },
+  };
+}
+
+function openClient(grpc: typeof Grpc, url: URL, tls: EtcdTls = {}): Grpc.Client {
+  const isSecure = url.protocol === 'https:';
+  const target = `dns:${url.hostname}:${url.port || (isSecure ? 443 : 80)}`;
+  if (!isSecure) return new grpc.Client(target, grpc.credentials.createInsecure(), channelOptions);
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  try {
+    const [ca, key, cert] = [tls.ca, tls.key, tls.cert].map((path) => (path ? readFileSync(path) : null));
+    const credentials = grpc.credentials.createSsl(ca, key, cert, {
+      checkServerIdentity: (_name, certificate) => checkServerIdentity(host, certificate),
+    });
+    // gRPC would send an IP address as the server name, which TLS forbids and Node warns about or rejects.
+    const serverName = isIP(host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'etcd.invalid' };
+    return new grpc.Client(target, credentials, { ...channelOptions, ...serverName });
+  } catch (cause) {
+    throw new Error(`cannot use the TLS files: ${messageOf(cause)}`, { cause });
+  }
+}
+
+class GrpcChannel implements EtcdChannel {
+  readonly #grpc: typeof Grpc;
+  readonly #root: Protobuf.Root;
+  readonly #calls: Set<Grpc.ClientUnaryCall>;
+  readonly #client: Grpc.Client;
+
+  constructor(grpc: typeof Grpc, root: Protobuf.Root, calls: Set<Grpc.ClientUnaryCall>, client: Grpc.Client) {
+    this.#grpc = grpc;
+    this.#root = root;
+    this.#calls = calls;
+    this.#client = client;
+  }
+
+  call<Method extends EtcdMethod>(
+    method: Method,
+    request: RequestOf<Method>,
+    token: string | undefined,
+    timeoutMs: number,
+  ): Promise<ResponseOf<Method>> {
+    return new Promise((resolve, reject) => {
+      const call = this.#client.makeUnaryRequest(
+        ...this.#describe(method),
+        request,
+        this.#metadata(token),
+        (error, response) => {
+          deadline.cancel();
+          this.#calls.delete(call);
+          if (error === null && response !== undefined) resolve(response);
+          else reject(new Error(error === null ? 'no answer' : reasonOf(error)));
+        },
+      );
+      this.#calls.add(call);
+      // gRPC's own deadline follows the wall clock, and would blame etcd when this thread was busy.
+      const deadline = atDeadline(systemClock, timeoutMs, () => {
+        reject(new Error(`no answer within ${timeoutMs} ms`));
+        call.cancel();
+      });
+    });
+  }
+
+  watch(
+    create: WatchCreateRequest,
+    token: string | undefined,
+    heard: (response: WatchResponse) => void,
+    ended: (why: string) => void,
+  ): () => void {
+    const stream = this.#client.makeBidiStreamRequest(
+      ...this.#describe('Watch/Watch'),
+      this.#metadata(token),
+    );
+    stream.on('data', heard);
+    stream.on('error', (error: Grpc.ServiceError) => ended(reasonOf(error)));
+    stream.on('end', () => ended('the watch has ended'));
+    stream.write({ create });
+    return () => stream.cancel();
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  #describe<Method extends EtcdMethod>(
+    method: Method,
+  ): [string, (request: RequestOf<Method>) => Buffer, (bytes: Buffer) => ResponseOf<Method>] {
+    const [request, response] = etcdMessages[method];
+    return [
+      `/etcdserverpb.${method}`,
+      (value) => this.#root.lookupType(request).encode(value).finish() as Buffer,
+      (bytes) => this.#root.lookupType(response).decode(bytes) as unknown as ResponseOf<Method>,
+    ];
+  }
+
+  #metadata(token: string | undefined): Grpc.Metadata {
+    const metadata = new this.#grpc.Metadata();
+    // With this, a member that has lost its leader rejects requests immediately and ends its watches.
+    metadata.set('hasleader', 'true');
+    if (token !== undefined) metadata.set('token', token);
+    return metadata;
+  }
+}
+
+function reasonOf({ details, message }: Grpc.ServiceError): string {
+  return (details || message).replace(/\s+/g, ' ').replace(/\.? Resolution note: ?$/, '');
+}

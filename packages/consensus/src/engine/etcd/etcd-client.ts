@@ -1,0 +1,191 @@
+/** A client of etcd. It talks to one member at a time, logs in there, and turns to the next when that one fails. */
+import { readFileSync } from 'node:fs';
+import { CodedError, invariant, messageOf } from '@quorate/core';
+import { requestMsMax } from '../store.ts';
+import type { EtcdMethod, KeyValue, RequestOf, ResponseOf, WatchCreateRequest } from './etcd-api.ts';
+import { type EtcdChannel, type EtcdChannels, loadEtcdChannels } from './etcd-channel.ts';
+import { type EtcdFailure, etcdError, failureOf } from './etcd-failure.ts';
+import type { EtcdOptions } from './etcd-options.ts';
+
+type ClientOptions = Omit<EtcdOptions, 'prefix'>;
+
+/** One use of a member, from the first request until it fails. */
+interface Visit {
+  readonly endpoint: string;
+  channel?: EtcdChannel;
+  /** Resolves to undefined if no login is needed. */
+  token?: Promise<string | undefined> | undefined;
+}
+
+/** Its errors are those that the port `Store` describes. */
+export class EtcdClient {
+  readonly #channels: EtcdChannels;
+  readonly #options: ClientOptions;
+  #visit: Visit;
+  /** The functions that end each watch: with an error, or silently if there is none. */
+  readonly #watches = new Set<(why?: CodedError) => void>();
+  /** The endpoints with which TLS has failed since the last answer. */
+  readonly #failedHandshakes = new Set<string>();
+  #isClosed = false;
+
+  private constructor(channels: EtcdChannels, options: ClientOptions) {
+    this.#channels = channels;
+    this.#options = options;
+    this.#visit = this.#visitAt(0);
+  }
+
+  /**
+   * Sends nothing yet.
+   * @throws CodedError ERR_MODULE_INVALID without the peer dependencies; ERR_OPTION_INVALID if a file cannot be used
+   */
+  static async open(options: ClientOptions): Promise<EtcdClient> {
+    const client = new EtcdClient(await loadEtcdChannels(), options);
+    try {
+      passwordOf(options);
+      client.#channelOf(client.#visit);
+    } catch (cause) {
+      const line = `option storage.etcd: ${messageOf(cause)}`;
+      throw new CodedError('ERR_OPTION_INVALID', line, { option: 'storage.etcd' }, { cause });
+    }
+    return client;
+  }
+
+  get endpoint(): string {
+    return this.#visit.endpoint;
+  }
+
+  async call<Method extends EtcdMethod>(
+    method: Method,
+    request: RequestOf<Method>,
+    timeoutMs = requestMsMax,
+  ): Promise<ResponseOf<Method>> {
+    const visit = this.#visit;
+    for (let isRepeated = false; ; isRepeated = true) {
+      const login = this.#tokenOf(visit);
+      try {
+        const token = await login;
+        const response = await this.#channelOf(visit).call(method, request, token, timeoutMs);
+        this.#failedHandshakes.clear();
+        return response;
+      } catch (error) {
+        const message = messageOf(error);
+        const failure = failureOf(message);
+        if ((failure === 'token' || failure === 'denied') && visit.token === login) visit.token = undefined;
+        // A request with an expired token was not executed, so sending it again cannot apply it twice.
+        if (failure !== 'token' || isRepeated) throw this.#fail(visit, failure, message);
+      }
+    }
+  }
+
+  /**
+   * @param heard is first called without events, when etcd has created the watch
+   * @returns a function that cancels the watch; neither callback is called afterwards
+   */
+  watch(
+    create: WatchCreateRequest,
+    heard: (events: readonly KeyValue[]) => void,
+    ended: (why: CodedError) => void,
+  ): () => void {
+    const visit = this.#visit;
+    let cancel: (() => void) | undefined;
+    const end = (why?: CodedError): void => {
+      if (!this.#watches.delete(end)) return;
+      cancel?.();
+      if (why !== undefined) ended(why);
+    };
+    // The next request finds out whether the member or the login is at fault.
+    const broke = (why: string): void => end(etcdError(visit.endpoint, 'member', why));
+    const start = (token: string | undefined): void => {
+      if (!this.#watches.has(end)) return;
+      cancel = this.#channelOf(visit).watch(
+        create,
+        token,
+        ({ canceled, compactRevision, cancelReason, events }) => {
+          if (Number(compactRevision) > 0) broke(`revision ${create.startRevision} has been compacted`);
+          else if (canceled) broke(`the watch was cancelled: ${cancelReason}`);
+          else if (this.#watches.has(end)) heard(events.map(({ kv }) => kv));
+        },
+        broke,
+      );
+    };
+    if (this.#isClosed) return () => undefined;
+    this.#watches.add(end);
+    this.#tokenOf(visit)
+      .then(start)
+      .catch((error: unknown) => broke(messageOf(error)));
+    return () => end();
+  }
+
+  /** Turns to the next member, and ends all watches. */
+  moveOn(why = 'the member seems to be stuck'): void {
+    const { endpoint, channel } = this.#visit;
+    this.#visit = this.#visitAt(this.#options.endpoints.indexOf(endpoint) + 1);
+    for (const end of [...this.#watches]) end(etcdError(endpoint, 'member', why));
+    channel?.close();
+  }
+
+  cancelWatches(): void {
+    for (const end of [...this.#watches]) end();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.cancelWatches();
+    this.#channels.cancelCalls();
+    this.#visit.channel?.close();
+  }
+
+  #visitAt(at: number): Visit {
+    const { endpoints } = this.#options;
+    const endpoint = endpoints[at % endpoints.length];
+    invariant(endpoint !== undefined, 'etcd has an endpoint');
+    return { endpoint };
+  }
+
+  #channelOf(visit: Visit): EtcdChannel {
+    if (this.#isClosed || visit !== this.#visit) throw new Error('the client has left this member');
+    visit.channel ??= this.#channels.open(visit.endpoint, this.#options.tls);
+    return visit.channel;
+  }
+
+  #tokenOf(visit: Visit): Promise<string | undefined> {
+    visit.token ??= this.#logIn(visit);
+    return visit.token;
+  }
+
+  async #logIn(visit: Visit): Promise<string | undefined> {
+    const { user: name } = this.#options;
+    if (name === undefined) return undefined;
+    try {
+      const login = { name, password: passwordOf(this.#options) };
+      return (await this.#channelOf(visit).call('Auth/Authenticate', login, undefined, requestMsMax)).token;
+    } catch (error) {
+      // As with etcd's own client, apps can get their passwords before an operator turns authentication on.
+      if (failureOf(messageOf(error)) === 'authDisabled') return undefined;
+      throw error;
+    }
+  }
+
+  #fail(visit: Visit, failure: EtcdFailure, message: string): CodedError {
+    const { endpoint } = visit;
+    if (this.#isClosed)
+      return new CodedError('ERR_STOPPED', `etcd at ${endpoint}: the client is closed`, { endpoint });
+    if (failure === 'token' && this.#options.user === undefined)
+      return etcdError(endpoint, 'denied', message);
+    const isMembersFault = failure === 'member' || failure === 'tls' || failure === 'token';
+    if (isMembersFault && visit === this.#visit) this.moveOn(message);
+    if (failure !== 'tls') return etcdError(endpoint, failure, message);
+    // One member's certificate may have expired while the others work.
+    this.#failedHandshakes.add(endpoint);
+    const isEverywhere = this.#failedHandshakes.size === this.#options.endpoints.length;
+    return etcdError(endpoint, isEverywhere ? 'tls' : 'member', message);
+  }
+}
+
+function passwordOf({ password = '', passwordFile }: ClientOptions): string {
+  try {
+    return passwordFile === undefined ? password : readFileSync(passwordFile, 'utf8').replace(/\r?\n$/, '');
+  } catch (cause) {
+    throw new Error(`cannot read passwordFile: ${messageOf(cause)}`, { cause });
+  }
+}

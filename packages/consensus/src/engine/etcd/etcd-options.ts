@@ -1,0 +1,118 @@
+/** The options under `storage.etcd`, and their checks. */
+import { resolve } from 'node:path';
+import { optionInvalid } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
+
+/** Paths of PEM files. They are read again for each new connection, so a renewed certificate needs no restart. */
+export interface EtcdTls {
+  /** The authority that signed the certificates of etcd's members. Default: the authorities that Node trusts. */
+  readonly ca?: string;
+  /** A client certificate. It needs `key`. Without `user`, etcd takes its common name as the user. */
+  readonly cert?: string;
+  readonly key?: string;
+}
+
+/** An etcd cluster that orders and keeps the log and the snapshots. */
+export interface EtcdOptions {
+  /** The client URLs of etcd's members, such as `https://one.example:2379`. The first is tried first. */
+  readonly endpoints: readonly string[];
+  /**
+   * Instances with the same prefix share their state. Up to 200 letters, digits and `_ . / -`. All keys begin with
+   * `<prefix>/@/`.
+   */
+  readonly prefix: string;
+  /** For `https` endpoints. */
+  readonly tls?: EtcdTls;
+  /** An etcd user. It needs `password` or `passwordFile`. */
+  readonly user?: string;
+  readonly password?: string;
+  /** The path of a file with the password. It is read at each login; a final line break is ignored. */
+  readonly passwordFile?: string;
+}
+
+const option = 'storage.etcd';
+const prefixPattern = /^[\w./-]{0,199}[\w.-]$/;
+/** Credentials must not appear in error messages, which end up in logs. */
+const hidden = '(not shown)';
+
+/**
+ * @returns a copy with absolute paths and endpoints without a trailing slash
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function checkEtcdOptions(options: unknown): EtcdOptions {
+  const names = ['endpoints', 'prefix', 'tls', 'user', 'password', 'passwordFile'] as const;
+  const { endpoints, prefix, tls, ...login } = fieldsOf(option, options, names);
+  const urls = checkEndpoints(endpoints);
+  if (typeof prefix !== 'string' || !prefixPattern.test(prefix)) {
+    const allowed = "1 to 200 letters, digits and _ . / -, not ending in /, such as '/shop'";
+    throw optionInvalid(`${option}.prefix`, prefix, allowed);
+  }
+  const isSecure = urls.map((url) => url.startsWith('https:'));
+  if (isSecure.includes(false) && (tls !== undefined || isSecure.includes(true)))
+    throw optionInvalid(`${option}.endpoints`, urls, 'only https URLs, or only http URLs without `tls`');
+  return {
+    endpoints: urls,
+    prefix,
+    ...(tls === undefined ? {} : { tls: checkTls(tls) }),
+    ...checkLogin(login),
+  };
+}
+
+function fieldsOf<Name extends string>(
+  path: string,
+  value: unknown,
+  names: readonly Name[],
+): Partial<Record<Name, unknown>> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw optionInvalid(path, hidden, `an object with ${names.join(', ')}`);
+  const stranger = Object.keys(value).find((name) => !names.includes(name as Name));
+  if (stranger !== undefined) throw optionUnknown(`${path}.${stranger}`, names.join(', '));
+  return value;
+}
+
+function checkEndpoints(endpoints: unknown): string[] {
+  const invalid = (value: unknown): Error =>
+    optionInvalid(
+      `${option}.endpoints`,
+      String(value).includes('@') ? hidden : value,
+      "a list of URLs with only a host and a port, such as ['https://one.example:2379']",
+    );
+  if (!Array.isArray(endpoints) || endpoints.length === 0) throw invalid(endpoints);
+  const urls = endpoints.map((endpoint: unknown) => {
+    const url = typeof endpoint === 'string' && URL.canParse(endpoint) ? new URL(endpoint) : undefined;
+    if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== `${url.origin}/`)
+      throw invalid(endpoint);
+    return url.origin;
+  });
+  return [...new Set(urls)];
+}
+
+function checkTls(tls: unknown): EtcdTls {
+  const { ca, cert, key } = fieldsOf(`${option}.tls`, tls, ['ca', 'cert', 'key']);
+  return {
+    ...(ca === undefined ? {} : { ca: checkPath('tls.ca', ca) }),
+    ...(cert === undefined && key === undefined
+      ? {}
+      : { cert: checkPath('tls.cert', cert), key: checkPath('tls.key', key) }),
+  };
+}
+
+type Login = Pick<EtcdOptions, 'user' | 'password' | 'passwordFile'>;
+
+function checkLogin({ user, password, passwordFile }: Partial<Record<keyof Login, unknown>>): Login {
+  if (user === undefined && password === undefined && passwordFile === undefined) return {};
+  if (typeof user !== 'string' || user === '')
+    throw optionInvalid(`${option}.user`, user, 'the name of the etcd user that the password belongs to');
+  if (password === undefined && passwordFile !== undefined)
+    return { user, passwordFile: checkPath('passwordFile', passwordFile) };
+  if (typeof password === 'string' && password !== '' && passwordFile === undefined)
+    return { user, password };
+  const allowed = 'with `user`, either a `password` that is not empty or a `passwordFile`';
+  throw optionInvalid(`${option}.password`, password === undefined ? password : hidden, allowed);
+}
+
+function checkPath(name: string, path: unknown): string {
+  if (typeof path === 'string' && /^[^\n]+$/.test(path) && !path.includes('-----BEGIN')) return resolve(path);
+  // The likely mistake is to pass the content of the file, which may be a private key.
+  throw optionInvalid(`${option}.${name}`, path === undefined ? path : hidden, 'the path of a file');
+}
