@@ -113,7 +113,12 @@ const selfContained = defineConfig({
 
 const needingServer = (server: string) =>
   defineConfig({
-    test: { include: [`packages/*/test/**/*.${server}.test.ts`], testTimeout: 120_000, maxWorkers: 1 },
+    test: {
+      include: [`packages/*/test/**/*.${server}.test.ts`],
+      testTimeout: 120_000,
+      hookTimeout: 120_000,
+      maxWorkers: 1,
+    },
   });
 
 const needingRegistry = defineConfig({

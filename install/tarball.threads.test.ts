@@ -85,7 +85,7 @@ test('a bundle that holds it names the setting', async () => {
 });
 
 test.each([
-  ['etcd', 'etcd3'],
+  ['etcd', '@grpc/grpc-js protobufjs'],
   ['nats', 'nats'],
 ])('without the client of %s, its row says what to install', async (name, client) => {
   const peer = `./node_modules/quorate/packages/bench/dist/peers/${name}.js`;

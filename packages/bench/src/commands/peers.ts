@@ -60,7 +60,7 @@ ports of 127.0.0.1. The command never connects to an existing server.
 
 ${difference}
 
-etcd needs:       apt install etcd-server; npm install etcd3
+etcd needs:       apt install etcd-server; npm install @grpc/grpc-js protobufjs
 JetStream needs:  apt install nats-server; npm install nats
 
 With --cas, JetStream up to 2.9.20 can fail the check (nats-server #4320).

@@ -1,26 +1,19 @@
-/** A connection to one member of etcd, whose errors are coded as ours are. */
-import { CodedError } from '@quorate/core';
-import type { Etcd3, IOptions } from 'etcd3';
+/** Calls to one member of etcd, through the client that Quorate's storage on etcd uses. */
+import { EtcdClient } from '@quorate/consensus/internal';
+import { CodedError, messageOf } from '@quorate/core';
 
-type Policy = NonNullable<NonNullable<IOptions['faultHandling']>['global']>;
+export type MemberClient = Pick<EtcdClient, 'call' | 'watch' | 'close'>;
 
-/** By default the client repeats a call that failed, and a write that it doubled so would be blamed on etcd. */
-const tryOnce = { execute: (call: () => Promise<unknown>) => call().catch(throwCoded) } as Policy;
-
-function throwCoded(cause: Error): never {
-  throw new CodedError('ERR_OUTCOME_UNKNOWN', `etcd: ${cause.message}`, {}, { cause });
+export async function etcdClient(url: string): Promise<MemberClient> {
+  const client = await EtcdClient.open({ endpoints: [url] });
+  return {
+    call: (method, request, timeoutMs) => client.call(method, request, timeoutMs).catch(throwUnknownOutcome),
+    watch: (create, heard, ended) => client.watch(create, heard, ended),
+    close: () => client.close(),
+  };
 }
 
-export async function etcdClient(url: string): Promise<Etcd3> {
-  // Loading gRPC takes time that the other subcommands should not pay.
-  const { Etcd3 } = await import('etcd3');
-  return new Etcd3({
-    hosts: url,
-    faultHandling: { global: tryOnce },
-    grpcOptions: { 'grpc.enable_http_proxy': 0 },
-  });
-}
-
-export function deadlineOf({ timeoutMs }: { readonly timeoutMs: number }): { readonly deadline: number } {
-  return { deadline: Date.now() + timeoutMs };
+/** A write that etcd did not acknowledge may still take effect, and the check of the history has to allow for that. */
+function throwUnknownOutcome(cause: unknown): never {
+  throw new CodedError('ERR_OUTCOME_UNKNOWN', messageOf(cause), {}, { cause });
 }

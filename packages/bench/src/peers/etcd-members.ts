@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePorts, type MemberPlan, startMsMax, withMembers } from './member-processes.ts';
+import { freePorts, type MemberPlan, type Server, startMsMax, withMembers } from './member-processes.ts';
 import { members } from './peer.ts';
 
 const { PATH } = process.env;
@@ -10,6 +10,13 @@ const { PATH } = process.env;
 const env = {
   PATH,
   ...(process.arch === 'arm64' ? { ETCD_UNSUPPORTED_ARCH: 'arm64' } : {}),
+};
+
+export const etcdServer: Server = {
+  name: 'etcd',
+  command: 'etcd',
+  env,
+  readyText: 'ready to serve client requests',
 };
 
 /** Undefined if no etcd that runs is on the PATH. */
@@ -24,13 +31,16 @@ export function withEtcdMembers<T>(
   directory: string,
   work: (clientUrls: string[]) => Promise<T>,
 ): Promise<T> {
-  const server = { name: 'etcd', command: 'etcd', env, readyText: 'ready to serve client requests' };
-  return withMembers(server, planMembers(directory), work);
+  // etcd keeps every revision, and would reject writes at 2 GiB.
+  return withMembers(etcdServer, planEtcdMembers(directory, [`--quota-backend-bytes=${8 * 2 ** 30}`]), work);
 }
 
-async function planMembers(directory: string): Promise<MemberPlan[]> {
-  const urls = (await freePorts(2 * members)).map((port) => `http://127.0.0.1:${port}`);
-  const peerUrls = urls.splice(members);
+/** @param flags for every member; with `--cert-file`, clients connect over TLS */
+export async function planEtcdMembers(directory: string, flags: readonly string[]): Promise<MemberPlan[]> {
+  const scheme = flags.some((flag) => flag.startsWith('--cert-file=')) ? 'https' : 'http';
+  const ports = await freePorts(2 * members);
+  const peerUrls = ports.splice(members).map((port) => `http://127.0.0.1:${port}`);
+  const urls = ports.map((port) => `${scheme}://127.0.0.1:${port}`);
   return urls.map((clientUrl, at) => ({
     clientUrl,
     args: [
@@ -41,8 +51,7 @@ async function planMembers(directory: string): Promise<MemberPlan[]> {
       `--listen-peer-urls=${peerUrls[at]}`,
       `--initial-advertise-peer-urls=${peerUrls[at]}`,
       `--initial-cluster=${peerUrls.map((url, other) => `m${other}=${url}`).join(',')}`,
-      // etcd keeps every revision, and would refuse writes at 2 GiB.
-      `--quota-backend-bytes=${8 * 2 ** 30}`,
+      ...flags,
     ],
   }));
 }

@@ -1,12 +1,13 @@
-/** etcd as a peer, through the client `etcd3`. */
+/** etcd as a peer, with one gRPC request for each call. */
 import { CodedError } from '@quorate/core';
-import type { Etcd3 } from 'etcd3';
 import { unhurried } from '../workloads/kind.ts';
-import { deadlineOf, etcdClient } from './etcd-client.ts';
+import { etcdClient, type MemberClient } from './etcd-client.ts';
 import { etcdKv } from './etcd-kv.ts';
 import { etcdLocks } from './etcd-locks.ts';
 import { etcdVersion, withEtcdMembers } from './etcd-members.ts';
 import { isInstalled, type Peer } from './peer.ts';
+
+const clientPackages = ['@grpc/grpc-js', 'protobufjs'];
 
 export const etcd: Peer = {
   name: 'etcd',
@@ -15,7 +16,7 @@ export const etcd: Peer = {
     const version = await etcdVersion();
     const missing = [
       ...(version === undefined ? ['apt install etcd-server, or put etcd on the PATH'] : []),
-      ...(isInstalled('etcd3') ? [] : ['npm install etcd3']),
+      ...(clientPackages.every(isInstalled) ? [] : [`npm install ${clientPackages.join(' ')}`]),
     ];
     return missing.length > 0 ? { install: missing.join('; ') } : { system: `etcd ${version}` };
   },
@@ -37,10 +38,10 @@ export const etcd: Peer = {
 };
 
 /** Quorate's client talks to the leader, so etcd's is spared the way over a follower too. */
-async function clientOfLeader(clients: readonly Etcd3[]): Promise<Etcd3> {
+async function clientOfLeader(clients: readonly MemberClient[]): Promise<MemberClient> {
   for (const client of clients) {
-    const { header, leader } = await client.maintenance.status(deadlineOf(unhurried));
-    if (header.member_id === leader) return client;
+    const { header, leader } = await client.call('Maintenance/Status', {}, unhurried.timeoutMs);
+    if (String(header.memberId) === String(leader)) return client;
   }
   throw new CodedError('ERR_NO_QUORUM', 'etcd has started, but no member leads');
 }

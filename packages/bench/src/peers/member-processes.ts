@@ -23,12 +23,13 @@ export interface MemberPlan {
   readonly args: readonly string[];
 }
 
-interface Member {
+export interface Member {
   readonly clientUrl: string;
   /** Rejects if the process ends before it serves. */
   readonly ready: Promise<void>;
   /** Why the process has ended; undefined while it runs. */
   failure(): CodedError | undefined;
+  signal(signal: NodeJS.Signals): void;
   stop(): Promise<void>;
 }
 
@@ -52,7 +53,10 @@ export function withMembers<T>(
   );
 }
 
-function startMember({ name, command, env, readyText }: Server, { clientUrl, args }: MemberPlan): Member {
+export function startMember(
+  { name, command, env, readyText }: Server,
+  { clientUrl, args }: MemberPlan,
+): Member {
   const child = spawn(command, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
   killIfLeft(child);
   const closed = new Promise((resolve) => child.once('close', resolve));
@@ -78,6 +82,7 @@ function startMember({ name, command, env, readyText }: Server, { clientUrl, arg
     clientUrl,
     ready,
     failure: () => failure,
+    signal: (signal) => void child.kill(signal),
     async stop() {
       // Its data is thrown away, so an orderly end would only take longer.
       child.kill('SIGKILL');
