@@ -227,6 +227,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return this.#stopped.signal;
   }
 
+  /** Whether the cluster is reached over a network. Then it accepts no URL as an algorithm, and no task outside the app. */
+  get isNetworked(): boolean {
+    return this.#host.tuning.isNetworked === true;
+  }
+
   /** The nodes that this process runs at the moment. A client, and a guest of a shared directory, runs none. */
   get here(): readonly string[] {
     return this.#host.here;

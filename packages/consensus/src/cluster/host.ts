@@ -42,7 +42,7 @@ export interface HostView {
     ClusterIdentity,
     'clusterId' | 'groups' | 'epoch' | 'algorithm' | 'members' | 'addresses'
   >;
-  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs'>;
+  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs' | 'isNetworked'>;
   readonly nodes: NodeThreads & Pick<Nodes, 'isOpen' | 'outageOf'>;
   /** The nodes that run in this process. */
   readonly here: readonly NodeId[];

@@ -37,6 +37,8 @@ export interface ServiceContext<M = unknown, R = unknown> extends ActorContext {
    * Until it ends, the actor must not remove or change a file that this state may refer to.
    */
   isBackingUp(): boolean;
+  /** As {@link ActorSource.isNetworked}. If it is set, never load or open a path that a message or the state names. */
+  readonly isNetworked: boolean;
   /** The actors with the same name on all nodes, including this one. */
   readonly peers: ServiceActors<M, R>;
   /** Opens named groups through a client on this node. */
@@ -108,6 +110,8 @@ export interface SpawnServiceOptions extends CallOptions {
 
 /** A `Cluster`, or a simulated one, for libraries that run code on the nodes. */
 export interface ActorSource extends GroupSource {
+  /** Whether the cluster is reached over a network, so that its callers may be on other machines. Default: false. */
+  readonly isNetworked?: boolean;
   /** Runs the module's actor on every node, also on those that restart or join later. */
   spawn<M = unknown, R = unknown>(
     name: string,

@@ -35,7 +35,7 @@ export class ServiceHost {
   spawn(name: string, definition: ServiceActorDefinition, argument: unknown): void {
     if (this.#names.has(name) || this.#groups.stopped.aborted) return;
     this.#names.add(name);
-    const { fileSystem, directory, members, isBackingUp } = this.#parts;
+    const { fileSystem, directory, members, isBackingUp, tuning } = this.#parts;
     const actor = defineActor(
       (own) =>
         definition.factory({
@@ -44,6 +44,7 @@ export class ServiceHost {
           directory: `${directory}/services/${name}`,
           diskReserve: this.#diskReserve,
           isBackingUp,
+          isNetworked: tuning.isNetworked === true,
           peers: serviceActorsOf(name, members, own.actor),
           cluster: this.#groups,
         }),

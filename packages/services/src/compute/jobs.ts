@@ -89,6 +89,7 @@ export class Jobs implements AsyncDisposable {
   readonly #lifetime: Lifetime;
   readonly #workers: ServiceActors<WorkerMessage>;
   readonly #concurrency: number;
+  readonly #isNetworked: boolean;
   #lease: LeaseKeeper | undefined;
   #granting: Promise<LeaseKeeper> | undefined;
   #lastJob = 0;
@@ -116,13 +117,19 @@ export class Jobs implements AsyncDisposable {
       ...call.remaining(),
       argument,
     });
-    return new Jobs(new Lifetime(root, 'Jobs'), workers, argument.concurrency);
+    return new Jobs(new Lifetime(root, 'Jobs'), workers, argument.concurrency, cluster.isNetworked === true);
   }
 
-  private constructor(lifetime: Lifetime, workers: ServiceActors<WorkerMessage>, concurrency: number) {
+  private constructor(
+    lifetime: Lifetime,
+    workers: ServiceActors<WorkerMessage>,
+    concurrency: number,
+    isNetworked: boolean,
+  ) {
     this.#lifetime = lifetime;
     this.#workers = workers;
     this.#concurrency = concurrency;
+    this.#isNetworked = isNetworked;
   }
 
   /**
@@ -132,7 +139,8 @@ export class Jobs implements AsyncDisposable {
    * {@link close}. After `ERR_ASK_TIMEOUT`, `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED` or
    * `ERR_LEASE_EXPIRED`, the task may still have taken effect.
    *
-   * @param task The URL of a module whose default export was created by {@link defineTask}.
+   * @param task The URL of a module whose default export was created by {@link defineTask}. In a cluster with
+   *   addresses, it must be inside the app root.
    * @returns The result of the task.
    * @throws `ERR_TASK_FAILED` if every attempt failed. `cause` describes what the last attempt threw.
    * @throws `ERR_MODULE_INVALID` if the module does not load or does not export a task.
@@ -223,7 +231,7 @@ export class Jobs implements AsyncDisposable {
     const { retries = 3, onProgress } = options;
     checkWhole('retries', retries, 0, 100);
     if (onProgress !== undefined) checkFunction('onProgress', onProgress);
-    return { module: modulePathOf(task), retries };
+    return { module: modulePathOf(task, this.#isNetworked), retries };
   }
 
   async *#map<Out>(

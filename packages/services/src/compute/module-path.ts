@@ -14,14 +14,44 @@ const root = new URL(
   import.meta.url,
 );
 
-/** @throws CodedError ERR_OPTION_INVALID */
-export function modulePathOf(task: unknown): string {
+/**
+ * @param isConfined see {@link requireInsideRoot}
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function modulePathOf(task: unknown, isConfined = false): string {
   if (!(task instanceof URL) || task.protocol !== 'file:' || task.host !== root.host)
     throw invalid('task', task, "a file URL, such as new URL('./task.js', import.meta.url)");
   const path = posix.relative(root.pathname, task.pathname) + task.search;
+  if (isConfined) requireInsideRoot(path);
   // Each assignment carries it, and the size of a batch does not count it.
   if (fitsIn(path, nameBytesMax)) return path;
   throw invalid('task', path, `a URL whose path from the app root is at most ${nameBytesMax} bytes long`);
+}
+
+/**
+ * For a cluster that is reached over a network, where a path in the log must not select code outside the app.
+ *
+ * Only the text is checked. A symbolic link below the root is followed, since whoever deployed the app has put it there, as
+ * pnpm and workspaces do. The extension matters because the data directory may be below the root: it has the blocks of
+ * files that clients have written, and Node would run a file without an extension as JavaScript.
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function requireInsideRoot(path: unknown): void {
+  if (typeof path === 'string' && /\.([cm]?[jt]s|[jt]sx)$/.test(path) && path.split('/').every(isPlainName))
+    return;
+  const allowed =
+    'in a cluster with addresses or on etcd, a JavaScript or TypeScript file inside the app root ' +
+    '(the folder whose node_modules contains Quorate), without a query';
+  throw invalid('task', path, allowed);
+}
+
+/** Whether a segment of a URL's path names one entry of a folder. URL parsers drop tabs and read `%2e` as a dot. */
+function isPlainName(segment: string): boolean {
+  try {
+    return !/[?#]/.test(segment) && !/^\.{0,2}$|[/\\\p{Cc}]/u.test(decodeURIComponent(segment));
+  } catch {
+    return false;
+  }
 }
 
 export function moduleUrlOf(path: string): string {

@@ -8,6 +8,7 @@ import type { Outcome } from '../job-messages.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
 import { failureOfThrown } from './attempt.ts';
 import { sendBytes } from './byte-port.ts';
+import { requireInsideRoot } from './module-path.ts';
 import { NodeFiles } from './node-files.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
@@ -39,6 +40,12 @@ export class ThreadPool implements TaskRunner {
   }
 
   start(module: string, input: StoredValue, onProgress: Run['onProgress']): RunningAttempt {
+    try {
+      // The caller has checked this too, but any client can write a path into the log.
+      if (this.#context.isNetworked) requireInsideRoot(module);
+    } catch (error) {
+      return { outcome: Promise.resolve(['invalid', failureOfThrown(error)]), abort: () => undefined };
+    }
     const run: Run = { onProgress };
     const ending = new EventEmitter();
     const endThread = (): void => void ending.emit('abort');

@@ -49,7 +49,7 @@ export class NetworkHost implements Host {
     this.#parts = parts;
     this.#own = nearby?.host;
     this.#identity = identity;
-    this.tuning = parts.tuning;
+    this.tuning = { ...parts.tuning, isNetworked: true };
     this.#changes = new Changes(app.clock, app.stopped);
     this.#links = new MemberLinks({
       ...parts,
