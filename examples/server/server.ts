@@ -1,9 +1,8 @@
 /** The routes of the server, and the status codes of its errors. */
 
 import { type FastifyBaseLogger, type FastifyInstance, fastify } from 'fastify';
-import { type Cluster, CodedError, type ErrorCode } from 'quorate';
+import { type Cluster, CodedError, type ErrorCode, prometheusText } from 'quorate';
 import type { Kv } from 'quorate/services';
-import { prometheusText } from './prometheus.ts';
 
 /** After 503 a write has had no effect. After 504 it may have: read the key, or retry with `ifRevision`. */
 const statusCodes: Partial<Record<ErrorCode, number>> = {

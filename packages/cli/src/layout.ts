@@ -1,4 +1,4 @@
-/** Text for a terminal of 80 columns. Nothing is cut off, and what was read from a disk cannot steer the terminal. */
+/** Text for a terminal of 80 columns. Nothing is cut off, and what came from a disk or a peer cannot steer the terminal. */
 import { printable } from '@quorate/core';
 
 export const columns = 80;
@@ -10,6 +10,10 @@ export function wrapped(text: string, head = ''): string[] {
     '',
   ];
   return lines.map((line, at) => ((at === 0 ? head : ' '.repeat(head.length)) + line).trimEnd());
+}
+
+export function field(name: string, value: string): string[] {
+  return wrapped(value, name.padEnd(11));
 }
 
 /** The first column is text, and stands on a line of its own where it is too long. The others are aligned right. */

@@ -1,6 +1,6 @@
 /** The report of `quorate inspect`, for people. */
 import type { DirectoryReport } from '@quorate/consensus';
-import { bytesText, counted, table, wrapped } from './layout.ts';
+import { bytesText, counted, field, table, wrapped } from './layout.ts';
 
 type ClusterReport = Extract<DirectoryReport, { kind: 'cluster' }>;
 type BackupReport = Extract<DirectoryReport, { kind: 'backup' }>;
@@ -22,10 +22,6 @@ export function reportLines(report: DirectoryReport): string[] {
     ...problems.flatMap((problem) => field('Problem', relative(problem))),
     problems.length === 0 ? 'No damage found.' : `${counted(problems.length, 'problem')} found.`,
   ];
-}
-
-function field(name: string, value: string): string[] {
-  return wrapped(value, name.padEnd(11));
 }
 
 function clusterLines({ path, identity, lock, nodes }: ClusterReport): string[] {

@@ -25,6 +25,7 @@ export type { ClusterEvents } from './cluster/monitoring/cluster-events.ts';
 export type { ClusterHealth } from './cluster/monitoring/cluster-health.ts';
 export type { ClusterLogger } from './cluster/monitoring/cluster-log.ts';
 export type { ClusterMetrics } from './cluster/monitoring/cluster-monitor.ts';
+export { prometheusText } from './cluster/monitoring/prometheus.ts';
 export type { ReadyOptions } from './cluster/monitoring/readiness.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { RestartOptions } from './cluster/restart-options.ts';

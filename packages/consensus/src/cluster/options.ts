@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { checkName, type NodeId, optionInvalid } from '@quorate/core';
 import { guestPrefix, optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
+import { timeoutMsOf } from '../client/waiting-call.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
 import { defaultTuning, groupsMax, networkTuning, type ReplicaTuning } from '../format/tuning.ts';
 import { checkCallerVersion } from '../groups/caller-version.ts';
@@ -111,6 +112,11 @@ export interface ClusterOptions extends NetworkOptions {
   readonly acceptReplayedState?: boolean;
   /** A logger, such as pino, that receives one line per event. Default: nothing is logged. */
   readonly log?: ClusterLogger;
+  /**
+   * Cancels the start, which then fails with `ERR_ABORTED` and releases the directory. A blank member stops waiting for
+   * the others at once; nodes that are recovering their data finish that first. It has no effect after the start.
+   */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -135,9 +141,10 @@ export interface CheckedOptions {
   readonly restart: Required<RestartOptions> | undefined;
   readonly acceptReplayedState: boolean;
   readonly log: ClusterLogger | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
-const optionNames = new Set([
+export const clusterOptionNames: readonly string[] = [
   'algorithm',
   'nodes',
   ...networkOptionNames,
@@ -157,7 +164,8 @@ const optionNames = new Set([
   'restart',
   'acceptReplayedState',
   'log',
-]);
+  'signal',
+];
 
 /** @throws CodedError ERR_OPTION_INVALID, naming the option, its value and what is allowed */
 export function checkOptions(
@@ -165,16 +173,18 @@ export function checkOptions(
   platform: NodeJS.Platform = process.platform,
 ): CheckedOptions {
   if (typeof options !== 'object' || options === null) {
-    throw optionInvalid('options', options, `an object with ${[...optionNames].join(', ')}`);
+    throw optionInvalid('options', options, `an object with ${clusterOptionNames.join(', ')}`);
   }
   for (const name of Object.keys(options)) {
-    if (!optionNames.has(name)) throw optionUnknown(name, [...optionNames].join(', '));
+    if (!clusterOptionNames.includes(name)) throw optionUnknown(name, clusterOptionNames.join(', '));
   }
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const network = checkNetwork(options);
   const members = network?.addresses.map(([node]) => node) ?? checkNodes('nodes', options.nodes ?? 3);
   const groups = checkGroups(options.groups ?? 1);
   checkCallerVersion(options.version);
+  const { signal } = options;
+  if (signal !== undefined) timeoutMsOf({ signal });
   const storage = checkStorage(options.storage, platform);
   if (storage !== 'memory' && storage.shared === true) requireNoGuestNames('nodes', members);
   if (network !== undefined && storage === 'memory')
@@ -201,6 +211,7 @@ export function checkOptions(
     restart: checkRestart(options.restart),
     acceptReplayedState: checkFlag('acceptReplayedState', options.acceptReplayedState, false),
     log: checkLogger(options.log),
+    ...(signal && { signal }),
   };
 }
 

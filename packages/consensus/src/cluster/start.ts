@@ -27,7 +27,8 @@ const versionMsMax = 2_000;
 /** See `Cluster.start`. @returns the version under which the app calls */
 export async function startNodes(starting: Starting, options: CheckedOptions): Promise<number | undefined> {
   const { app, setHost, isDownHeard, stop } = starting;
-  const { storage, stateMachine, version } = options;
+  const { storage, stateMachine, version, signal } = options;
+  requireWanted(signal);
   // This comes first, because nodes that open may upgrade the data, which cannot be undone.
   if (version !== undefined && stateMachine !== undefined)
     requireServed(version, await importVersions(stateMachine.href, options.startTimeoutMs));
@@ -48,6 +49,7 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
     await host.open();
     await reachOthers(starting, host);
   }
+  requireWanted(signal);
   return version ?? app.modules.loaded(stateMachine?.href).at(-1);
 }
 
@@ -68,7 +70,11 @@ export async function connectToNodes(
   const limits = { timeoutMs: Math.min(timeoutMs, versionMsMax), ...(signal && { signal }) };
   const inForce = () => app.clients.of(0).versionInForce(limits);
   const found = version ?? (await inForce().catch(() => undefined));
+  requireWanted(signal);
+  return found;
+}
+
+function requireWanted(signal: AbortSignal | undefined): void {
   if (signal?.aborted === true)
     throw new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
-  return found;
 }

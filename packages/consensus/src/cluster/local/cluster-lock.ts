@@ -4,8 +4,16 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { fsyncSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
-import { tlsTransport } from '@quorate/core/internal';
+import {
+  type ActorSystem,
+  abortReasonOf,
+  CodedError,
+  hasCode,
+  inTime,
+  type NodeId,
+  systemClock,
+} from '@quorate/core';
+import { tlsTransport, whenAborted } from '@quorate/core/internal';
 import { DiskReserve, lockDirectory, nodeFileSystem } from '@quorate/storage';
 import {
   type ClusterIdentity,
@@ -62,7 +70,9 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
       network === undefined
         ? await openClusterDirectory(fileSystem, directory, wanted)
         : {
-            identity: await foundOrJoin({ ...founderOf(options, network, app), fileSystem, directory }),
+            identity: await untilAborted(options.signal, app.stopped, (stopped) =>
+              foundOrJoin({ ...founderOf(options, network, app), fileSystem, directory, stopped }),
+            ),
             isNew: false,
           };
     const isDifferent =
@@ -92,15 +102,29 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
   }
 }
 
-function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, stopped, emit }: LockingApp) {
+function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, emit }: LockingApp) {
   const { members, algorithm, acceptQuorum, groups } = options;
   return {
-    ...{ runtime, stopped, network, timeoutMs: options.startTimeoutMs },
+    ...{ runtime, network, timeoutMs: options.startTimeoutMs },
     transport: tlsTransport(network.secrets),
     terms: { members, algorithm, acceptQuorum, groups },
     newDiskId: () => randomBytes(16).toString('hex'),
     warn: (message: string) => emit('warning', { message }),
   };
+}
+
+/** Gives `work` a signal that also aborts with the app's `signal`, which may not be a native one. */
+async function untilAborted<Result>(
+  signal: AbortSignal | undefined,
+  stopped: AbortSignal,
+  work: (ended: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  if (signal === undefined) return work(stopped);
+  const aborted = new AbortController();
+  const stopListening = whenAborted(signal, () =>
+    aborted.abort(new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) })),
+  );
+  return work(AbortSignal.any([stopped, aborted.signal])).finally(stopListening);
 }
 
 /** A reserve holds no data, so it is safe to shrink one without the lock. */

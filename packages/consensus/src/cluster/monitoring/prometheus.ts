@@ -1,10 +1,19 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
-import type { ClusterMetrics, NodeMetrics, OperationMetrics } from 'quorate';
+import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
+import type { ClusterMetrics } from './cluster-monitor.ts';
 
 /** Names of nodes consist of letters, digits and . _ -, so no label needs escaping. */
 type Labels = Readonly<Record<string, string>>;
 type Sample = readonly [labels: Labels, value: number, suffix?: string];
 
+/**
+ * Formats the result of `Cluster.metrics` for Prometheus. Serve it with the content type `text/plain; version=0.0.4`.
+ *
+ * @example
+ * ```ts
+ * const text = prometheusText(await cluster.metrics());
+ * ```
+ */
 export function prometheusText(metrics: ClusterMetrics): string {
   const nodes = Object.entries(metrics.nodes);
   const one = (value: number): Sample[] => [[{}, value]];

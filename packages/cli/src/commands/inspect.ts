@@ -1,0 +1,44 @@
+/** `quorate inspect`: shows what a directory holds. */
+import { CodedError } from '@quorate/core';
+import type { Command } from 'commander';
+import { errorText, type OutputFlags, print } from '../output.ts';
+import { reportLines } from '../report-lines.ts';
+
+const help = `
+Reads all logs and snapshots, or a whole backup, and verifies their checksums.
+The command takes no lock and changes nothing, so you can run it while the
+cluster is running.
+
+Exit code:
+  0  the data is intact
+  1  data is damaged, missing or incomplete
+  2  the directory contains no Quorate data, or the usage is invalid
+
+Examples:
+  quorate inspect ./data
+  quorate inspect ./backups/friday --json`;
+
+export function addInspect(program: Command): void {
+  program
+    .command('inspect')
+    .description('Show the contents of a data directory or backup, and check it for damage.')
+    .argument('<directory>', 'directory of a cluster, a node or a backup')
+    .option('--json', 'print the report as JSON')
+    .addHelpText('after', help)
+    .action(inspect);
+}
+
+async function inspect(directory: string, flags: OutputFlags): Promise<void> {
+  const { inspectDirectory } = await import('@quorate/consensus');
+  try {
+    const report = await inspectDirectory(directory);
+    print(flags, report, reportLines(report));
+    if (report.kind !== 'cluster' && report.kind !== 'backup') process.exitCode = 2;
+    else if (report.problems.length > 0) process.exitCode = 1;
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+    // The exit code 1 would claim that the data is damaged.
+    process.stderr.write(errorText(error.message));
+    process.exitCode = 2;
+  }
+}

@@ -1,0 +1,146 @@
+/** The configuration file: the options of `Cluster.start` as JSON, and the fields that only the command has. */
+import { dirname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { clusterOptionNames } from '@quorate/consensus/internal';
+import { CodedError, optionInvalid } from '@quorate/core';
+import { parseTcpAddress } from '@quorate/core/internal';
+import { readJson } from './json-file.ts';
+import { fileError, withoutSecrets } from './text-file.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface Config {
+  /** As the user has named it. */
+  readonly path: string;
+  /** For `Cluster.start`, which checks them. Paths are absolute, and modules are URLs. */
+  readonly options: Fields;
+  readonly secretFile: string | undefined;
+  readonly http: { readonly host: string; readonly port: number } | undefined;
+  /** The modules of service actors, by name. */
+  readonly actors: Readonly<Record<string, URL>>;
+  /** The options of the services, which check their ranges. */
+  readonly kv: Fields | undefined;
+  readonly files: Fields | undefined;
+  readonly jobs: Fields | undefined;
+}
+
+const fieldNames = [
+  ...clusterOptionNames.filter((name) => name !== 'log' && name !== 'signal'),
+  ...['secretFile', 'http', 'actors', 'kv', 'files', 'jobs'],
+];
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function readConfig(path: string): Config {
+  const json = readJson(path);
+  if (!isObject(json))
+    throw fileError(path, `the JSON is not an object; allowed fields: ${fieldNames.join(', ')}`);
+  return inFile(path, () => {
+    const { secretFile, http, actors = {}, kv, files, jobs, ...options } = known('', json, fieldNames);
+    const paths = new Paths(dirname(resolve(path)));
+    if (secretFile !== undefined && options['secret'] !== undefined)
+      throw new CodedError('ERR_OPTION_INVALID', 'secret and secretFile are both set; allowed: one of them');
+    return {
+      path,
+      options: withPaths(options, paths),
+      secretFile: optional(secretFile, (value) => paths.file('secretFile', value)),
+      http: optional(http, httpAddress),
+      actors: paths.modules('actors', actors),
+      kv: optional(kv, (value) => numbers('kv', known('kv', value, ['lostAfterMs']))),
+      files: optional(files, (value) =>
+        numbers('files', known('files', value, ['lostAfterMs', 'scrubEveryMs'])),
+      ),
+      jobs: optional(jobs, (value) => {
+        const { root, ...others } = known('jobs', value, ['root', 'concurrency', 'ttlMs', 'heapMiB']);
+        return {
+          ...numbers('jobs', others),
+          ...(root !== undefined && { root: paths.module('jobs.root', root) }),
+        };
+      }),
+    };
+  });
+}
+
+/** Runs a check of options, and makes its error name the file and hide what may be a secret. */
+export function inFile<Result>(path: string, check: () => Result): Result {
+  try {
+    return check();
+  } catch (error) {
+    throw error instanceof CodedError ? fileError(path, withoutSecrets(error.message)) : error;
+  }
+}
+
+export function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function withPaths(options: Fields, paths: Paths): Fields {
+  const convert = (name: string, value: unknown): unknown => {
+    if (name === 'storage' && isObject(value))
+      return mapValues(value, (key, one) =>
+        /directory$/i.test(key) ? paths.file(`storage.${key}`, one) : one,
+      );
+    if (name === 'stateMachine') return paths.module(name, value);
+    if (name === 'stateMachines' || name === 'protocols') return paths.modules(name, value);
+    return name === 'algorithm' && /^\.{0,2}\//.test(String(value)) ? paths.module(name, value) : value;
+  };
+  return mapValues(options, convert);
+}
+
+/** Resolves the paths in a file against its folder. */
+class Paths {
+  readonly #folder: string;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  file(field: string, value: unknown): string {
+    if (typeof value === 'string' && value !== '' && !value.includes('\0'))
+      return resolve(this.#folder, value);
+    throw optionInvalid(field, value, 'a path, which may be relative to this file');
+  }
+
+  module(field: string, value: unknown): URL {
+    const isUrl = typeof value === 'string' && value.startsWith('file:') && URL.canParse(value);
+    return isUrl ? new URL(value) : pathToFileURL(this.file(field, value));
+  }
+
+  modules(field: string, value: unknown): Record<string, URL> {
+    if (!isObject(value))
+      throw optionInvalid(field, value, 'an object with the path of a module for each name');
+    return mapValues(value, (key, one) => this.module(`${field}.${key}`, one));
+  }
+}
+
+/** @param field is empty for the file itself */
+function known(field: string, value: unknown, names: readonly string[]): Fields {
+  if (!isObject(value)) throw optionInvalid(field, value, `an object with ${names.join(', ')}`);
+  const unknown = Object.keys(value).find((name) => !names.includes(name));
+  if (unknown === undefined) return value;
+  const line = `unknown field ${field === '' ? '' : `${field}.`}${unknown}; allowed: ${names.join(', ')}`;
+  throw new CodedError('ERR_OPTION_INVALID', line);
+}
+
+function numbers(field: string, values: Fields): Fields {
+  return mapValues(values, (name, value) => {
+    if (Number.isSafeInteger(value) && (value as number) > 0) return value;
+    throw optionInvalid(`${field}.${name}`, value, 'a positive whole number');
+  });
+}
+
+function httpAddress(value: unknown): NonNullable<Config['http']> {
+  const address = parseTcpAddress(value);
+  if (address !== undefined) return address;
+  throw optionInvalid('http', value, "'host:port' or '[ipv6]:port', such as '127.0.0.1:7401'");
+}
+
+function optional<Result>(value: unknown, read: (value: unknown) => Result): Result | undefined {
+  return value === undefined ? undefined : read(value);
+}
+
+function mapValues<Result>(
+  fields: Fields,
+  map: (key: string, value: unknown) => Result,
+): Record<string, Result> {
+  return Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, map(key, value)]));
+}

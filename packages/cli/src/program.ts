@@ -1,0 +1,68 @@
+/** The command line `quorate`: runs a subcommand, and turns its errors into a message on stderr and an exit code. */
+import { readFileSync } from 'node:fs';
+import { format } from 'node:util';
+import { CodedError, printableLines } from '@quorate/core';
+import { Command, CommanderError } from 'commander';
+import { addBackup, addRestore } from './commands/backup.ts';
+import { addInspect } from './commands/inspect.ts';
+import { addSecret } from './commands/secret.ts';
+import { addServe } from './commands/serve.ts';
+import { addStatus } from './commands/status.ts';
+import { addTransfer } from './commands/transfer.ts';
+import { columns } from './layout.ts';
+import { errorText } from './output.ts';
+
+/** Each imports the library only when it runs, so that `--help` and `secret` answer quickly. */
+const commands = [addServe, addSecret, addStatus, addTransfer, addBackup, addRestore, addInspect];
+
+const help = `
+Examples:
+  quorate secret > secret
+  quorate serve quorate.json --here a
+  quorate status
+  quorate inspect ./data
+
+Run "quorate help COMMAND" for the options of a command.`;
+
+export async function runProgram(): Promise<void> {
+  // A reader such as `head` may close the pipe before all is written.
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error;
+  });
+  try {
+    await newProgram().parseAsync();
+  } catch (error) {
+    if (error instanceof CommanderError) {
+      process.exitCode = error.exitCode === 0 ? 0 : 2;
+    } else if (error instanceof CodedError) {
+      const isUsage = error.code === 'ERR_OPTION_INVALID';
+      process.stderr.write(errorText(isUsage ? error.message : `${error.code}: ${error.message}`));
+      process.exitCode = isUsage ? 2 : 1;
+    } else {
+      process.stderr.write(`${printableLines(format(error))}\n`);
+      process.exitCode = 1;
+    }
+  }
+}
+
+function newProgram(): Command {
+  const oneLine = (text: string): string =>
+    text
+      .trim()
+      .replace(/^error: /, '')
+      .replaceAll('\n', ' ');
+  const program = new Command('quorate')
+    .description('Run and operate a Quorate cluster.')
+    .version(packageVersion())
+    .addHelpText('after', help)
+    .exitOverride()
+    .configureHelp({ helpWidth: columns, subcommandTerm: (command) => command.name() })
+    .configureOutput({ outputError: (text, write) => write(errorText(oneLine(text))) });
+  for (const add of commands) add(program);
+  return program;
+}
+
+function packageVersion(): string {
+  const manifest: unknown = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+  return (manifest as { readonly version: string }).version;
+}

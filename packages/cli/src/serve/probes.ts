@@ -1,0 +1,79 @@
+/** The HTTP endpoints of `quorate serve`, for supervisors, load balancers and Prometheus. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type Cluster, CodedError, prometheusText } from '@quorate/consensus';
+import { messageOf, printable } from '@quorate/core';
+
+/** What the endpoints report on. The server updates it. */
+export interface Probed {
+  /** Undefined until the members are open. */
+  cluster: Cluster | undefined;
+  /** Why the process does not serve; undefined while it does. */
+  hindrance: string | undefined;
+}
+
+type Answer = readonly [status: number, type: string, body: string];
+
+/** Kubernetes gives a probe one second by default. */
+const timeoutMs = 800;
+
+const text = (status: number, line: string): Answer => [
+  status,
+  'text/plain; charset=utf-8',
+  `${printable(line)}\n`,
+];
+
+const routes: Readonly<Record<string, (probed: Probed) => Promise<Answer>>> = {
+  // It needs no quorum, or a supervisor would keep killing the members that wait for one.
+  '/live': async () => text(200, 'live'),
+  async '/ready'({ cluster, hindrance = '' }) {
+    if (cluster === undefined || hindrance !== '') return text(503, hindrance);
+    await cluster.ready({ timeoutMs });
+    return text(200, 'ready');
+  },
+  async '/health'({ cluster, hindrance }) {
+    const health = (await cluster?.health({ timeoutMs })) ?? { status: 'unavailable', problems: [hindrance] };
+    return [
+      health.status === 'unavailable' ? 503 : 200,
+      'application/json',
+      `${printable(JSON.stringify(health))}\n`,
+    ];
+  },
+  async '/metrics'({ cluster, hindrance = '' }) {
+    if (cluster === undefined) return text(503, hindrance);
+    return [
+      200,
+      'text/plain; version=0.0.4; charset=utf-8',
+      prometheusText(await cluster.metrics({ timeoutMs })),
+    ];
+  },
+};
+
+/** @returns a function that closes the server. @throws CodedError ERR_LISTEN_FAILED */
+export async function serveProbes(
+  { host, port }: { readonly host: string; readonly port: number },
+  probed: Probed,
+): Promise<() => void> {
+  const server = createServer(({ method = '', url = '' }, response) => {
+    void answerTo(method, url, probed).then(([status, type, body]) => {
+      const allow = status === 405 && { allow: 'GET, HEAD' };
+      response.writeHead(status, { 'content-type': type, 'cache-control': 'no-store', ...allow }).end(body);
+    });
+  });
+  server.maxConnections = 256;
+  try {
+    await once(server.listen({ host, port }), 'listening');
+  } catch (cause) {
+    const line = `cannot listen on the address in the field http: ${messageOf(cause)}`;
+    throw new CodedError('ERR_LISTEN_FAILED', line, { host, port }, { cause });
+  }
+  return () => server.close().closeAllConnections();
+}
+
+async function answerTo(method: string, url: string, probed: Probed): Promise<Answer> {
+  const [path = ''] = url.split('?');
+  const route = Object.hasOwn(routes, path) ? routes[path] : undefined;
+  if (route === undefined) return text(404, `not found; allowed: ${Object.keys(routes).join(', ')}`);
+  if (method !== 'GET' && method !== 'HEAD') return text(405, 'method not allowed; allowed: GET, HEAD');
+  return route(probed).catch((error: unknown) => text(503, messageOf(error)));
+}

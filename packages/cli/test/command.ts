@@ -1,0 +1,117 @@
+/** Runs the command `quorate` as a user does. */
+import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onTestFinished, vi } from 'vitest';
+
+const program = join(import.meta.dirname, '../bin/quorate.js');
+export const patient = { timeout: 90_000, interval: 20 };
+
+export interface Ended {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** A working directory. The processes in it are killed, and it is removed, when the test ends. */
+export class Folder {
+  readonly path = mkdtempSync(join(tmpdir(), 'quorate-cli-'));
+  readonly #runs: Run[] = [];
+
+  constructor() {
+    onTestFinished(async () => {
+      await Promise.all(this.#runs.map((run) => run.end('SIGKILL')));
+      rmSync(this.path, { recursive: true, force: true });
+    });
+  }
+
+  /** Everything that the commands have printed. */
+  get output(): string {
+    return this.#runs.map(({ stdout, stderr }) => stdout + stderr).join('');
+  }
+
+  write(name: string, content: string | object): void {
+    const path = join(this.path, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
+  }
+
+  start(line: string, env: Readonly<Record<string, string>> = {}): Run {
+    const run = new Run(line, this.path, env);
+    this.#runs.push(run);
+    return run;
+  }
+
+  run(line: string, env: Readonly<Record<string, string>> = {}): Promise<Ended> {
+    return this.start(line, env).ended;
+  }
+}
+
+export class Run {
+  stdout = '';
+  stderr = '';
+  readonly ended: Promise<Ended>;
+  readonly #child;
+
+  constructor(line: string, cwd: string, env: Readonly<Record<string, string>>) {
+    this.#child = spawn(process.execPath, [program, ...line.split(' ')], {
+      cwd,
+      env: { ...process.env, QUORATE_HERE: '', QUORATE_SECRET: '', ...env },
+    });
+    for (const name of ['stdout', 'stderr'] as const)
+      this.#child[name].setEncoding('utf8').on('data', (chunk: string) => {
+        this[name] += chunk;
+      });
+    this.ended = once(this.#child, 'close').then(([code]) => ({
+      code,
+      stdout: this.stdout,
+      stderr: this.stderr,
+    }));
+  }
+
+  /** The complete lines of the log. It throws unless each is JSON. */
+  get log(): { event: string; message: string }[] {
+    return this.stdout
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line));
+  }
+
+  /** Waits for a line whose event and message, joined by a space, match. */
+  async logged(pattern: RegExp): Promise<void> {
+    await vi.waitUntil(() => {
+      const isFound = this.log.some(({ event, message }) => pattern.test(`${event} ${message}`));
+      if (!isFound && this.#child.exitCode !== null)
+        throw new Error(`it has ended: ${this.stdout}${this.stderr}`);
+      return isFound;
+    }, patient);
+  }
+
+  end(signal: NodeJS.Signals): Promise<Ended> {
+    this.#child.kill(signal);
+    return this.ended;
+  }
+}
+
+/** On loopback, and below the ports that the system gives to outgoing connections. */
+export async function freeAddresses(count: number): Promise<string[]> {
+  const addresses: string[] = [];
+  for (let port = randomInt(10_000, 32_000); addresses.length < count; port += 1) {
+    const server = createServer().listen(port, '127.0.0.1');
+    await once(server, 'listening').then(
+      () => addresses.push(`127.0.0.1:${port}`),
+      () => undefined,
+    );
+    await new Promise((resolve) => server.close(resolve));
+  }
+  return addresses;
+}
+
+export async function get(address: string, path: string): Promise<[status: number, body: string]> {
+  const response = await fetch(`http://${address}${path}`);
+  return [response.status, await response.text()];
+}

@@ -1,0 +1,159 @@
+// @module-tag slow
+/** The commands with members that have addresses, in the steps of docs/guides/machines.md. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
+import { clientSecretOf, newSecret } from '@quorate/core/internal';
+import { Jobs, Kv } from '@quorate/services';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Folder, freeAddresses, get, patient } from './command.ts';
+
+const slowly = { timeoutMs: 60_000 };
+const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
+const moduleOf = (name: string): string => new URL(`../../${name}/dist/index.js`, import.meta.url).href;
+
+test('three members are founded, operated, and lose and regain their quorum', async () => {
+  const folder = new Folder();
+  const [a = '', b = '', c = '', http = ''] = await freeAddresses(4);
+  const nodes = { a, b, c };
+  const secret = newSecret();
+  const common = { nodes, secretFile: '../secret', storage: { directory: './data' } };
+  folder.write('secret', `${secret}\n`);
+  folder.write('a/quorate.json', { ...common, http, startTimeoutMs: 15_000 });
+  folder.write('b/quorate.json', common);
+  // A member accepts every secret of its file, and connects with the first.
+  folder.write('c/secret', `${secret}\r\n${newSecret()}\r\n`);
+  folder.write('c/quorate.json', { ...common, secretFile: './secret', here: 'c' });
+  folder.write('quorate.json', { nodes, secretFile: './secret' });
+  const startA = () => folder.start('serve a/quorate.json --here a');
+  const startB = () => folder.start('serve b/quorate.json', { QUORATE_HERE: 'b' });
+
+  const alone = startA();
+  await alone.logged(/waiting to found or join a cluster: b at .*; c at /);
+  expect(await get(http, '/live')).toEqual([200, 'live\n']);
+  expect(await get(http, '/ready')).toEqual([503, expect.stringContaining(`b at ${b}`)]);
+  expect(await get(http, '/health')).toEqual([503, expect.stringContaining('"unavailable"')]);
+  expect(await alone.end('SIGTERM')).toMatchObject({ code: 0, stderr: '' });
+  // A lock that is left behind would stop the member in its next container.
+  expect(readdirSync(join(folder.path, 'a/data')).filter((name) => name.startsWith('lock'))).toEqual([]);
+
+  const [first, second, third] = [startA(), startB(), folder.start('serve c/quorate.json')];
+  await Promise.all([first, second, third].map((member) => member.logged(/^ready/)));
+  const client = { QUORATE_SECRET: clientSecretOf(secret) };
+  await vi.waitFor(async () => {
+    const { code, stdout } = await folder.run('status', client);
+    expect(stdout).toMatch(/^Health +ok\nLeader +[abc]\nEpoch +\d+: raft on a, b, c\n/);
+    expect(code).toBe(0);
+  }, patient);
+  expect(await folder.run('transfer b --timeout 60000')).toMatchObject({
+    code: 0,
+    stdout: 'b is the leader.\n',
+  });
+  const wrong = await folder.run('status --timeout 60000', { QUORATE_SECRET: newSecret() });
+  expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('ERR_NOT_ALLOWED') });
+
+  const cluster = await Cluster.connect({ nodes, secret: client.QUORATE_SECRET, ...slowly });
+  onTestFinished(() => cluster.stop());
+  await (await Kv.open(cluster, slowly)).put('kept', 1, slowly);
+  await cluster.stop();
+  expect(await folder.run('backup friday --timeout 60000')).toMatchObject({ code: 0, stderr: '' });
+  expect(JSON.parse((await folder.run('restore friday restored --json')).stdout)).toMatchObject({
+    backup: { members: ['a', 'b', 'c'], missingNodes: [] },
+  });
+
+  await Promise.all([second.end('SIGKILL'), third.end('SIGKILL')]);
+  const down = await folder.run('status --json');
+  expect(down.code).toBe(1);
+  expect(JSON.parse(down.stdout)).toMatchObject({
+    health: { status: 'unavailable' },
+    nodes: { b: { role: 'unreachable', address: b } },
+  });
+  expect([(await get(http, '/live'))[0], (await get(http, '/ready'))[0]]).toEqual([200, 503]);
+  expect(await first.end('SIGTERM')).toMatchObject({ code: 0, stderr: '' });
+
+  const again = startA();
+  await again.logged(/^waiting .*node b is unreachable at /);
+  startB();
+  await again.logged(/^ready/);
+  expect(folder.output).not.toContain(secret);
+  expect(folder.output).not.toContain(client.QUORATE_SECRET);
+
+  await using restored = await Cluster.start({ storage: { directory: join(folder.path, 'restored') } });
+  expect(await (await Kv.open(restored, slowly)).get('kept', slowly)).toMatchObject({ value: 1 });
+}, 600_000);
+
+test('a member keeps waiting after startTimeoutMs, and a second one at its HTTP address fails', async () => {
+  const folder = new Folder();
+  const [a, b, http] = await freeAddresses(3);
+  folder.write('quorate.json', {
+    nodes: { a, b },
+    storage: { directory: 'data' },
+    http,
+    startTimeoutMs: 1_000,
+  });
+  const env = { QUORATE_SECRET: newSecret(), QUORATE_HERE: 'a' };
+  const member = folder.start('serve quorate.json', env);
+  await member.logged(/^waiting waiting: b at /);
+  const twin = await folder.run('serve quorate.json', env);
+  expect([twin.code, unwrapped(twin.stderr)]).toEqual([
+    1,
+    expect.stringMatching(/ERR_LISTEN_FAILED.*http.*EADDRINUSE/),
+  ]);
+  expect(await member.end('SIGINT')).toMatchObject({ code: 0, stderr: '' });
+});
+
+test('a member runs the actors and the tasks that its file names', async () => {
+  const folder = new Folder();
+  const [a = ''] = await freeAddresses(1);
+  const secret = newSecret();
+  const actor = `import { defineServiceActor } from '${moduleOf('consensus')}';
+    export default defineServiceActor(() => ({ receive: (message) => message.toUpperCase() }));`;
+  folder.write('shout.mjs', actor);
+  folder.write(
+    'app/square.mjs',
+    `import { defineTask } from '${moduleOf('services')}'; export default defineTask((n) => n * n);`,
+  );
+  const services = {
+    actors: { shout: './shout.mjs' },
+    files: { lostAfterMs: 5_000 },
+    jobs: { root: './app', concurrency: 1 },
+  };
+  folder.write('quorate.json', {
+    nodes: { a },
+    here: 'a',
+    secret,
+    storage: { directory: 'data' },
+    ...services,
+  });
+  await folder.start('serve quorate.json').logged(/^ready/);
+
+  const urlOf = (path: string): URL => new URL(`file://${join(folder.path, path)}`);
+  await using cluster = await Cluster.connect({ nodes: [a], secret: clientSecretOf(secret), ...slowly });
+  const actors = await cluster.spawn<string, string>('shout', urlOf('shout.mjs'), slowly);
+  expect(await actors.at('a').ask('hello', slowly)).toBe('HELLO');
+  await using jobs = await Jobs.open(cluster, slowly);
+  // The caller names the task relative to its own root, which here is the checkout.
+  expect(await jobs.run(new URL('../../../square.mjs', import.meta.url), 7, slowly)).toBe(49);
+});
+
+test('secrets, help, and the exit code of wrong usage', async () => {
+  const folder = new Folder();
+  const { stdout: secret } = await folder.run('secret');
+  expect(secret).toMatch(/^[\w-]{43}\n$/);
+  folder.write('secret', `\ufeff${secret.trim()}\r\n`);
+  expect((await folder.run('secret --client secret')).stdout).toBe(`${clientSecretOf(secret.trim())}\n`);
+
+  const helps = await Promise.all(
+    ['--help', 'serve --help', 'status --help'].map((line) => folder.run(line)),
+  );
+  expect(helps.map(({ code }) => code)).toEqual([0, 0, 0]);
+  expect(await folder.run('status')).toMatchObject({
+    code: 2,
+    stderr: 'quorate: quorate.json: cannot read the file: it does not exist\n',
+  });
+  expect(await folder.run('status --timeout 5s')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('milliseconds'),
+  });
+  expect(folder.output.split('\n').filter((line) => line.length > 80)).toEqual([]);
+});

@@ -1,0 +1,30 @@
+/** Text that came from a peer stays text on the terminal. */
+import { expect, test } from 'vitest';
+import { statusLines } from '../src/commands/status.ts';
+import { jsonLog } from '../src/serve/json-log.ts';
+
+const escapes = '\u001b[2J\u009b\u202e\n';
+const unprintable = /[\p{Cc}\p{Bidi_Control}]/u;
+
+test('the status fits into 80 columns, and has no control characters', () => {
+  const numbers = { term: 2, commitIndex: 9, appliedIndex: 8, mailboxDepth: 0, failure: undefined };
+  const lines = statusLines({
+    ...{ epoch: 1, algorithm: `raft${escapes}`, members: ['a', 'b'], leader: 'a' },
+    health: { status: 'degraded', problems: [`node b has failed: ${escapes}${'very '.repeat(30)}badly`] },
+    nodes: {
+      a: { ...numbers, role: 'leader', address: `${'long.'.repeat(20)}example:7400` },
+      b: { ...numbers, role: 'unreachable', address: escapes },
+    },
+  });
+  expect(lines.filter((line) => line.length > 80 || unprintable.test(line))).toEqual([]);
+  expect(lines.join('\n')).toMatch(
+    /leader +2 +9 +8\n[\s\S]*unreachable +- +- +-\n\nProblem +node b has failed/,
+  );
+});
+
+test('a line of the log has no control characters, and keeps its meaning', () => {
+  const lines: string[] = [];
+  jsonLog((line) => lines.push(line)).warn({ event: 'warning' }, escapes);
+  expect(lines.join().slice(0, -1)).not.toMatch(unprintable);
+  expect(JSON.parse(lines.join())).toMatchObject({ level: 'warn', event: 'warning', message: escapes });
+});
