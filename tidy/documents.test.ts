@@ -149,8 +149,14 @@ test('every error code has a row that says what to do', () => {
 });
 
 test('every option of a cluster is on the page of options', () => {
-  const source = read('packages/consensus/src/cluster/options.ts');
-  const [, declared = ''] = source.match(/^export interface ClusterOptions \{([\s\S]*?)^\}/m) ?? [];
+  const source = ['options', 'machines/network-options'].map((file) =>
+    read(`packages/consensus/src/cluster/${file}.ts`),
+  );
+  const declared =
+    source
+      .join('')
+      .match(/^export interface (Cluster|Network)Options [\s\S]*?^\}/gm)
+      ?.join('') ?? '';
   const options = [...declared.matchAll(/^ {2}readonly (\w+)/gm)].map(([, name = '']) => name);
   expect(options.length).toBeGreaterThan(10);
   expect(options.filter((name) => !spans(read('docs/reference/options.md')).includes(name))).toEqual([]);

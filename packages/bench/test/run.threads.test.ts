@@ -37,6 +37,17 @@ const readJson = (name: string): BenchResult => JSON.parse(readFileSync(path(nam
 const clusterDirectories = (): string[] =>
   readdirSync(directory).filter((name) => name.startsWith('quorate-'));
 
+test('members in processes of their own survive SIGKILL and a partition', () => {
+  const load = ['--algorithm', 'raft', '--clients', '8', '--warm-up', '200ms', '--duration', '8s'];
+  const faults = ['--faults', 'partition,process-kill', '--json', path('processes.json')];
+  expect(run('run', '--processes', '3', ...load, ...faults)).toMatchObject({ status: 0 });
+  expect(readJson('processes.json').runs).toMatchObject([
+    { processes: 3, verified: true, faults: [{ kind: 'partition' }, { kind: 'process-kill' }] },
+  ]);
+  expect(clusterDirectories()).toEqual([]);
+  expect(run('run', '--faults', 'process-kill').stderr).toContain('--processes');
+});
+
 describe('both algorithms, on a disk, with their leader killed', () => {
   let outcome: ReturnType<typeof run>;
   let result: BenchResult;

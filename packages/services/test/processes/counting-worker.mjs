@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, hasCode } from '@quorate/consensus';
 import { Kv, Locks } from '@quorate/services';
 
-const [, , directory, algorithm] = process.argv;
+const options = JSON.parse(process.argv[2]);
 const patient = { timeoutMs: 120_000 };
 let isStopping = false;
 /** Set by the message `hold`. It resolves at the message `write`. */
@@ -22,8 +22,7 @@ process.on('message', (message) => {
   });
 });
 
-const storage = { directory, shared: true };
-const cluster = await Cluster.start({ nodes: 3, algorithm, storage, startTimeoutMs: patient.timeoutMs });
+const cluster = await Cluster.start({ ...options, startTimeoutMs: patient.timeoutMs });
 await cluster.ready(patient);
 const kv = await Kv.open(cluster, patient);
 // The shortest TTL, because the others have to wait that long for each worker that is killed or paused.

@@ -1,0 +1,209 @@
+// @module-tag slow
+/** Founding, secrets, changes and shared directories in a cluster with addresses, over real TLS. */
+import { once } from 'node:events';
+import { cpSync, readFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { join } from 'node:path';
+import { Cluster, inspectDirectory } from '@quorate/consensus';
+import { clientSecretOf, newSecret } from '@quorate/core/internal';
+import { test } from 'vitest';
+import { patient, portOf, Site, spareAddress, until } from './site.ts';
+
+const long = { timeout: 600_000 };
+const ledger = new URL('../cluster/machines/ledger.mjs', import.meta.url);
+
+function accepts(address: string, host = '127.0.0.1'): Promise<boolean> {
+  const socket = connect(portOf(address), host);
+  return once(socket, 'connect')
+    .then(Boolean, () => false)
+    .finally(() => socket.destroy());
+}
+
+test.concurrent(
+  'silence founds no cluster, and neither do founders that disagree',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b', 'c'], { onTestFinished });
+    const brief = { startTimeoutMs: 1_500 };
+    for (const failed of await Promise.all(
+      ['a', 'b'].map((here) => site.start(here, brief).catch((error) => error)),
+    ))
+      expect(failed).toMatchObject({ code: 'ERR_NO_QUORUM', details: { reasons: { c: /ECONNREFUSED/ } } });
+    expect(await accepts(site.nodes['a'] as string)).toBe(false);
+
+    const starts = [
+      site.start('a', { startTimeoutMs: 8_000 }),
+      site.start('b', { startTimeoutMs: 8_000 }),
+      site.start('c', { algorithm: 'multi-paxos', startTimeoutMs: 8_000 }),
+    ];
+    const errors = await Promise.all(starts.map((start) => start.catch((error) => error)));
+    expect(errors.map(({ code }) => code)).toEqual(Array(3).fill('ERR_FOREIGN_DATA'));
+    expect(errors[0].message).toContain('c wants multi-paxos on a, b, c, and this process raft on a, b, c');
+
+    // No member has pledged, so corrected options are enough.
+    const [a] = await Promise.all([site.start('a', { here: ['a'] }), site.start('b'), site.start('c')]);
+    expect(await a.propose('first', patient)).toEqual({ id: 'first', position: 1 });
+  },
+);
+
+test.concurrent(
+  'a member listens on its own address only, and says why it cannot',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a'], { onTestFinished });
+    const address = site.nodes['a'] as string;
+    const other = createServer().listen(portOf(address), '127.0.0.1');
+    await once(other, 'listening');
+    await expect(site.start('a')).rejects.toMatchObject({ code: 'ERR_LISTEN_FAILED', details: { address } });
+    await once(other.close(), 'close');
+
+    const a = await site.start('a');
+    expect([await accepts(address), await accepts(address, '127.0.0.2')]).toEqual([true, false]);
+    await a.stop();
+    await once(other.listen(portOf(address), '127.0.0.1'), 'listening');
+    await expect(site.start('a')).rejects.toMatchObject({ code: 'ERR_LISTEN_FAILED' });
+    other.close();
+    const storage = { directory: join(site.folder, 'a') };
+    await expect(Cluster.start({ storage })).rejects.toThrow(
+      /belongs to member a of a cluster with addresses/,
+    );
+  },
+);
+
+test.concurrent(
+  'a secret is rotated, and the client secret cannot administer',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b'], { onTestFinished });
+    const { nodes } = site;
+    const next = newSecret();
+    // A secret that was read from a file.
+    const secret = [`\uFEFF${site.secret}\r\n`, next];
+    const both = await site.start('a', { here: ['a', 'b'], secret });
+    await expect(site.connect({ nodes, secret: newSecret() })).rejects.toMatchObject({
+      code: 'ERR_NOT_ALLOWED',
+    });
+    await site.logged(/^\[a\] a: rejected a connection: .* is not authenticated: it has a different secret/);
+
+    const client = await site.connect({ nodes: [nodes['b'] as string], secret: clientSecretOf(next) });
+    expect(client.here).toEqual([]);
+    await client.propose('one', patient);
+    expect(client.status().nodes).toMatchObject({ a: { address: nodes['a'] }, b: { address: nodes['b'] } });
+    await both.openGroup('named', { ...patient, stateMachine: ledger });
+    const placed = await client.openGroup('named', { ...patient, stateMachine: ledger });
+    const denied = [
+      () => client.transferLeadership('a', patient),
+      () => client.removeGroup('named', patient),
+      () => client.reconfigure({ algorithm: 'multi-paxos' }, patient),
+      () => placed.reconfigure({ algorithm: 'multi-paxos' }, patient),
+      () => client.replace('a', patient),
+      () => client.backup(join(site.folder, 'backup'), patient),
+    ];
+    for (const call of denied)
+      await expect(call(), String(call)).rejects.toMatchObject({ code: 'ERR_NOT_ALLOWED' });
+
+    const admin = await site.connect({ nodes, secret: next });
+    await admin.transferLeadership('b', patient);
+    expect(await admin.removeGroup('named', patient)).toBe(true);
+    expect(await admin.reconfigure({ algorithm: 'multi-paxos' }, patient)).toBe(2);
+    expect(await client.query('all', patient)).toEqual([['one', 1]]);
+  },
+);
+
+test.concurrent(
+  'a new member joins, and is found by those that do not list it',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b'], { onTestFinished });
+    const [a, b] = await Promise.all([site.start('a'), site.start('b')]);
+    const client = await site.connect();
+    await client.propose('before', patient);
+    const members = ['a', 'b', 'c'];
+    await expect(a.reconfigure({ members }, patient)).rejects.toThrow(
+      /c is unreachable .*Nothing was changed/,
+    );
+
+    const address = await spareAddress();
+    const c = await site.start('c', { nodes: { ...site.nodes, c: address } });
+    await until('c learns', () => (c.status().nodes['c']?.appliedIndex ?? 0) > 0);
+    expect(await a.reconfigure({ members }, patient)).toBe(2);
+    await c.ready(patient);
+    await a.transferLeadership('c', patient);
+    await until('the client has reached c', () => client.status().nodes['c']?.role === 'leader');
+    await until('b has stored the address', () =>
+      readFileSync(join(site.folder, 'b/cluster.json'), 'utf8').includes(address),
+    );
+
+    const lost = once(client, 'node-unreachable');
+    await b.stop();
+    expect(await lost).toMatchObject([{ node: 'b' }]);
+    expect(client.status().nodes['b']?.role).toBe('unreachable');
+    await client.propose('after', patient);
+    expect(await client.query('size', patient)).toBe(2);
+  },
+);
+
+test.concurrent(
+  'a leader that stops hands over, without an election',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b', 'c'], { onTestFinished });
+    // Without hints, an election would come only after the timeout.
+    const options = {
+      peerDownHints: false,
+      electionTimeoutMs: [4_000, 5_000],
+      stopTimeoutMs: 60_000,
+    } as const;
+    const members = await Promise.all(['a', 'b', 'c'].map((here) => site.start(here, options)));
+    const client = await site.connect();
+    await client.propose('before', patient);
+    for (const node of ['a', 'b', 'c']) await client.query('size', { ...patient, node });
+    const { leader } = client.status();
+    await members.find(({ here }) => here[0] === leader)?.stop();
+    await client.propose('after', { timeoutMs: 3_000 });
+    expect(client.status().leader).not.toBe(leader);
+  },
+);
+
+test.concurrent(
+  'the guests of a shared directory reach the other machines, and take over',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b'], { onTestFinished });
+    const directory = join(site.folder, 'a');
+    const shared = { storage: { directory, shared: true } };
+    const [one, other, b] = await Promise.all([
+      site.start('a', shared),
+      site.start('a', shared),
+      site.start('b'),
+    ]);
+    const [owner, guest] = one.here.length > 0 ? [one, other] : [other, one];
+    const script = await site.connect({ directory });
+    await b.transferLeadership('b', patient);
+    await Promise.all([guest.propose('guest', patient), script.propose('script', patient)]);
+    await owner.stop();
+    await script.propose('after', patient);
+    await until('the guest has taken over', () => guest.here.length > 0);
+    expect([guest.here, await guest.query('size', patient)]).toEqual([['a'], 3]);
+  },
+);
+
+test.concurrent(
+  'directories of format 5 open: founded, and pledged',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b', 'c'], { onTestFinished });
+    // a and b have founded the cluster and hold its commands. c was stopped right after its pledge.
+    cpSync(join(import.meta.dirname, 'format-5'), site.folder, { recursive: true });
+    expect(await inspectDirectory(join(site.folder, 'a'))).toMatchObject({
+      problems: [],
+      nodes: [{ role: 'member' }],
+    });
+    const [a, c] = await Promise.all([site.start('a'), site.start('c')]);
+    await c.propose('later', patient);
+    expect(await a.query('all', patient)).toEqual([
+      ['stored', 1],
+      ['later', 1],
+    ]);
+  },
+);

@@ -1,0 +1,62 @@
+import { inspect } from 'node:util';
+import { clientSecretOf } from '@quorate/core/internal';
+import { expect, test } from 'vitest';
+import { checkConnectOptions } from '../../src/cluster/connect-options.ts';
+import { type ClusterOptions, checkOptions } from '../../src/cluster/options.ts';
+
+const secret = 'a secret that has enough characters in it';
+const nodes = { b: '[::1]:7400', a: 'one.example:7400' };
+const valid = { nodes, here: 'a', secret, storage: { directory: '/data' } };
+
+function errorOf(check: () => unknown): Error {
+  try {
+    check();
+  } catch (error) {
+    expect(error).toMatchObject({ code: 'ERR_OPTION_INVALID' });
+    expect(inspect(error, { depth: 9 })).not.toMatch(/enough characters|quorate-client-/);
+    return error as Error;
+  }
+  return expect.unreachable();
+}
+
+test('addresses bring longer timeouts, and a secret is read like a clean file', () => {
+  expect(checkOptions({ ...valid, secret: `\uFEFF${secret}\r\n` })).toMatchObject({
+    members: ['a', 'b'],
+    network: { here: ['a'], secrets: [secret] },
+    tuning: { electionTimeoutMs: [500, 1_000], heartbeatMs: 100, isNetworked: true },
+  });
+});
+
+test.each([
+  [{ nodes: { a: 'one.example' } }, 'nodes.a: "one.example" is not allowed; allowed: \'host:port\''],
+  [{ nodes: { a: 'https://one.example:7400' } }, 'nodes.a'],
+  [{ nodes: { a: 'one.example:65536' } }, 'a port in 1..65535'],
+  [{ nodes: { a: '::1:7400' } }, '[ipv6]:port'],
+  [{ nodes: { a: '0.0.0.0:7400' } }, 'an address that others can dial'],
+  [{ nodes: { a: 'one:1', b: 'ONE:1' } }, 'an address that no other member has'],
+  [{ nodes: { a: 'one:1', 'app~1': 'two:1' } }, 'names without a ~'],
+  [{ nodes: {} }, 'option nodes'],
+  [{ here: undefined }, 'the member that this process runs, or a list: a, b'],
+  [{ here: ['a', 'a'] }, 'option here'],
+  [{ here: ['a', 'b'], listen: '127.0.0.1:1' }, 'here names several members'],
+  [{ listen: '7400' }, 'option listen'],
+  [{ storage: 'memory' }, 'with addresses, a directory'],
+  [{ secret: undefined }, 'option secret is missing'],
+  [{ secret: 'enough characters' }, 'option secret is too short'],
+  [{ secret: [secret, Buffer.from(secret)] }, 'option secret is not a string'],
+  [{ secret: clientSecretOf(secret) }, 'option secret is a client secret'],
+  [{ nodes: 3, here: undefined }, 'option secret has no effect'],
+])('start rejects %o', (changed, message) => {
+  expect(errorOf(() => checkOptions({ ...valid, ...changed } as ClusterOptions)).message).toContain(message);
+});
+
+test.each([
+  [{ nodes }, 'option secret is missing'],
+  [{ secret }, 'option nodes'],
+  [{ nodes: [], secret }, 'option nodes'],
+  [{ nodes: ['one.example'], secret }, 'host:port'],
+  [{ nodes, secret, directory: '/data' }, 'option directory'],
+  [{}, 'or the options nodes and secret'],
+])('connect rejects %o', (options, message) => {
+  expect(errorOf(() => checkConnectOptions(options)).message).toContain(message);
+});
