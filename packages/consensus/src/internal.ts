@@ -13,6 +13,7 @@ export { checkConnectOptions } from './cluster/connect-options.ts';
 export { Controller } from './cluster/controller.ts';
 export { nodeArgument } from './cluster/local/node-argument.ts';
 export { NodeLifecycle } from './cluster/local/node-lifecycle.ts';
+export { registerMemberService } from './cluster/machines/member-services.ts';
 export { checkOptions, clusterOptionNames } from './cluster/options.ts';
 export type { Claim, OwnNodes } from './cluster/shared-directory/ownership.ts';
 export { ownerSocket } from './cluster/shared-directory/roster.ts';
@@ -34,6 +35,7 @@ export {
   type Store,
   type Stored,
 } from './engine/store.ts';
+export { hasClientSecret, needsFullSecret } from './format/access.ts';
 export { encodeBackupRequest } from './format/backup-message.ts';
 export type { FirstEpoch } from './format/epoch.ts';
 export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/message.ts';
@@ -45,6 +47,7 @@ export { statusOf, votersOf } from './groups/cluster-status.ts';
 export { Connection } from './groups/connection.ts';
 export { epochsOf, GroupClients } from './groups/group-clients.ts';
 export { type GroupMachines, NamedGroups } from './groups/named-groups.ts';
+export { networkRoleOf } from './groups/network-role.ts';
 export { serviceActorsOf } from './groups/service-actor.ts';
 export { openClusterDirectory } from './membership/cluster-directory.ts';
 export { ClusterRecord } from './membership/cluster-record.ts';

@@ -86,6 +86,12 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'core/socket/socket-stream.js',
     'core/socket/unix-socket.js',
   ],
+  'the modules and services of members with addresses, which depend on what real processes import': [
+    'consensus/cluster/machines/member-reports.js',
+    'consensus/cluster/machines/member-services.js',
+    'consensus/cluster/machines/network-services.js',
+    'consensus/groups/network-role.js',
+  ],
   'for a log that replays to other results: no state machine of this test changes': [
     'consensus/format/mismatch.js',
   ],

@@ -8,6 +8,7 @@ import { servedVersionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition } from '../state-machine.ts';
 import type { Host } from './host.ts';
 import { checkModule } from './options.ts';
+import { announceRegistration } from './registrations.ts';
 
 const registered = new Map<string, string>();
 
@@ -21,6 +22,7 @@ export function registerStateMachine(key: string, module: URL): void {
   const { href } = checkModule('module', module);
   requireSameModule('module', key, { known: registered.get(key), href });
   registered.set(key, href);
+  announceRegistration();
 }
 
 export class AppModules implements GroupMachines {
@@ -45,6 +47,11 @@ export class AppModules implements GroupMachines {
 
   keys(): readonly string[] {
     return [...new Set([...this.#supplied.keys(), ...registered.keys(), ...this.#host().modules.keys()])];
+  }
+
+  /** Gives the nodes the modules that were registered after the start, without waiting for an `openGroup` in this process. */
+  supplyRegistered(): void {
+    for (const [key, href] of registered) if (!this.#supplied.has(key)) this.#supply(key, href);
   }
 
   resolve(key: string, module?: URL): GroupMachine | undefined {

@@ -2,7 +2,7 @@
  * The side of a cluster that lives in the app's thread for as long as the `Cluster` object does: the clients with their
  * sessions, the modules and actors that the app has asked for, and the controller. The nodes, its `Host`, may change.
  */
-import type { Clock, CodedError, NodeRuntime } from '@quorate/core';
+import type { Clock, CodedError, NodeId, NodeRuntime } from '@quorate/core';
 import type { Client } from '../client/client.ts';
 import { Traffic } from '../client/traffic.ts';
 import type { CallOptions } from '../client/waiting-call.ts';
@@ -15,7 +15,9 @@ import { AppModules } from './app-modules.ts';
 import { AppServices } from './app-services.ts';
 import { Controller } from './controller.ts';
 import type { Host } from './host.ts';
+import { NetworkServices } from './machines/network-services.ts';
 import { type Emit, statusEvents } from './monitoring/cluster-events.ts';
+import { watchRegistrations } from './registrations.ts';
 
 export interface AppParts {
   /** The object that the app holds. Services are started with it. */
@@ -40,7 +42,9 @@ export class App {
   readonly modules: AppModules;
   readonly services: AppServices;
   readonly controller: Controller;
+  readonly #cluster: ActorSource;
   readonly #host: () => Host;
+  #network: NetworkServices | undefined;
   #atStart: Host['identity'] | undefined;
 
   constructor({ cluster, runtime, host, modules, nonce, emit }: AppParts) {
@@ -49,6 +53,7 @@ export class App {
     this.stopped = stopped;
     this.runtime = runtime;
     this.emit = emit;
+    this.#cluster = cluster;
     this.#host = host;
     this.traffic = new Traffic(clock);
     this.clients = this.#newClients(nonce);
@@ -59,6 +64,7 @@ export class App {
       clock,
       client: (group) => this.clients.of(group),
       machines: this.modules,
+      memberModules: () => this.#network?.reports,
       nodes: () => host().nodes,
       recorded: (group) => {
         const { identity } = host();
@@ -69,13 +75,31 @@ export class App {
         host().change({ type: 'reconfigure-group', group, order }, options),
       onChange: () => this.controller.update(),
     });
-    this.controller = new Controller(cluster, this.connection.named);
+    this.controller = new Controller(
+      cluster,
+      this.connection.named,
+      () => this.#network?.isController ?? true,
+    );
+  }
+
+  /** Undefined for a cluster without addresses, and during the start. */
+  get network(): NetworkServices | undefined {
+    return this.#network;
   }
 
   /** The nodes have been started or reached for the first time. */
   started(): void {
-    this.#atStart = this.#host().identity;
-    this.controller.watchRegistrations();
+    const { identity, role } = this.#host();
+    this.#atStart = identity;
+    const network =
+      role && new NetworkServices({ app: this, cluster: this.#cluster, host: this.#host, role });
+    this.#network = network;
+    network?.supply();
+    void network?.reports.ask();
+    watchRegistrations(() => {
+      network?.supply();
+      this.controller.update();
+    }, this.stopped);
     void this.namedClients();
   }
 
@@ -86,10 +110,15 @@ export class App {
     return this.stopped.aborted ? [] : groups.map((group) => this.clients.of(group));
   }
 
-  /** The hand-over steps of the services that the controller runs for the groups in the catalog. */
+  /**
+   * The hand-over steps of the services that the controller runs for the groups in the catalog. With addresses they work
+   * in any process, and include the steps of the service actors that the members run.
+   * @throws CodedError ERR_MODULE_INVALID if this process lacks one of those
+   */
   async controlledHandOvers(until: CallOptions): Promise<ReadonlyMap<string, HandOverStep>> {
     await this.connection.named.refresh(until);
-    return this.controller.handOvers();
+    if (this.#network === undefined) return this.controller.handOvers();
+    return new Map([...(await this.#network.handOvers()), ...this.controller.standaloneHandOvers()]);
   }
 
   async stop(error: CodedError): Promise<void> {
@@ -98,6 +127,12 @@ export class App {
     const stopping = this.#host().stop(error);
     this.clients.stop(error);
     await stopping.finally(() => this.runtime.stop());
+  }
+
+  /** A replica that has reported since its node was last reached has its module, whatever the node has said before. */
+  #lackOf(node: NodeId, group: number): string | undefined {
+    if (this.clients.started.get(group)?.statuses.has(node) === true) return undefined;
+    return this.#network?.reports.lackOf(node, this.connection.named.keyOf(group));
   }
 
   #newClients(nonce: () => string): GroupClients {
@@ -118,10 +153,11 @@ export class App {
       optionsOf: (group) => ({
         batches,
         traffic,
-        outageOf: (node) => host().nodes.outageOf(node),
+        outageOf: (node) => host().nodes.outageOf(node) ?? this.#lackOf(node, group),
         onStatus: (status) => {
           onStatus(group, status);
           if (group === 0) host().firstGroupReported?.(status);
+          if (group === 0) this.#network?.firstGroupReported(status);
           if (status.failure !== undefined) host().replicaFailed?.();
         },
         onLeader: (leader) => {

@@ -1,12 +1,13 @@
 /**
  * The controller runs the background work of the services whose data the cluster holds, whether or not the app has opened
  * them: repair, garbage collection, and their part in a change of members. Two controllers at the same time are harmless,
- * so a service has to fence its own work.
+ * so a service has to fence its own work. With addresses, only the process whose member leads group 0 is the controller.
  */
 import { CodedError, inTime, messageOf, onAbort } from '@quorate/core';
 import type { NamedGroups } from '../groups/named-groups.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
+import { announceRegistration } from './registrations.ts';
 
 /** A service as its controller sees it. */
 export interface ControlledService {
@@ -16,16 +17,25 @@ export interface ControlledService {
   problems?(timeoutMs: number): Promise<readonly string[]>;
 }
 
-/** Starts the background work of a service, which continues until `signal` aborts. */
-type StartService = (cluster: ActorSource, signal: AbortSignal) => Promise<ControlledService>;
+/**
+ * Starts the background work of a service, which continues until `signal` aborts. With `isForHandOver`, a process that
+ * changes the members of a cluster with addresses needs only the `handOver`, and the background work can be left out.
+ */
+type StartService = (
+  cluster: ActorSource,
+  signal: AbortSignal,
+  purpose: { readonly isForHandOver: boolean },
+) => Promise<ControlledService>;
 
 const registered = new Map<string, StartService>();
-const watchers = new Set<() => void>();
 
-/** For libraries: every cluster of this process calls `start` as soon as it has a named group called `group`. */
+/**
+ * For libraries: every cluster of this process calls `start` as soon as it has a named group called `group`. A cluster
+ * with addresses does so only while a member of this process leads group 0.
+ */
 export function registerService(group: string, start: StartService): void {
   registered.set(group, start);
-  for (const watcher of watchers) watcher();
+  announceRegistration();
 }
 
 /** The names of the groups for which this process has registered a service. */
@@ -44,29 +54,26 @@ interface Running {
 export class Controller {
   readonly #cluster: ActorSource;
   readonly #named: Pick<NamedGroups, 'numberOf'>;
+  readonly #isActive: () => boolean;
   readonly #running = new Map<string, Running>();
 
-  constructor(cluster: ActorSource, named: Pick<NamedGroups, 'numberOf'>) {
+  /** @param isActive whether this process is the controller at the moment; call `update` when that changes */
+  constructor(cluster: ActorSource, named: Pick<NamedGroups, 'numberOf'>, isActive = (): boolean => true) {
+    this.#isActive = isActive;
     this.#cluster = cluster;
     this.#named = named;
     onAbort(cluster.stopped, () => this.update());
   }
 
-  /** Also starts the services that are imported later, until the cluster stops. */
-  watchRegistrations(): void {
-    const watcher = (): void => this.update();
-    watchers.add(watcher);
-    onAbort(this.#cluster.stopped, () => watchers.delete(watcher));
-  }
-
   /** Starts the services whose group is known, retries those that failed to start, and stops the others. */
   update(): void {
     const { stopped } = this.#cluster;
+    const isActive = !stopped.aborted && this.#isActive();
     for (const [name, start] of registered) {
-      const group = stopped.aborted ? undefined : this.#named.numberOf(name);
+      const group = isActive ? this.#named.numberOf(name) : undefined;
       const running = this.#running.get(name);
       if (running?.group === group) continue;
-      running?.ending.abort(stopped.reason ?? new CodedError('ERR_NOT_FOUND', 'the group was removed', {}));
+      running?.ending.abort(stopped.reason ?? endOfWork(isActive));
       this.#running.delete(name);
       if (group !== undefined) this.#start(name, group, start);
     }
@@ -78,6 +85,18 @@ export class Controller {
     const steps = new Map<string, HandOverStep>();
     for (const [name, { service }] of this.#running) {
       const step: HandOverStep = async (handOver) => (await service).handOver?.(handOver);
+      steps.set(name, Object.assign(step, { hasOwnTimeouts: true }));
+    }
+    return steps;
+  }
+
+  /** The same steps for any process. Each starts its service for one phase, because the controller may move meanwhile. */
+  standaloneHandOvers(): ReadonlyMap<string, HandOverStep> {
+    const steps = new Map<string, HandOverStep>();
+    for (const [name, start] of registered) {
+      if (this.#named.numberOf(name) === undefined) continue;
+      const step: HandOverStep = async (handOver) =>
+        (await start(this.#cluster, handOver.signal, { isForHandOver: true })).handOver?.(handOver);
       steps.set(name, Object.assign(step, { hasOwnTimeouts: true }));
     }
     return steps;
@@ -102,7 +121,9 @@ export class Controller {
   #start(name: string, group: number, start: StartService): void {
     const ending = new AbortController();
     // The service opens its group, which must not happen in the middle of the call that has just found that group.
-    const service = Promise.resolve().then(() => start(this.#cluster, ending.signal));
+    const service = Promise.resolve().then(() =>
+      start(this.#cluster, ending.signal, { isForHandOver: false }),
+    );
     const running = { group, service, ending };
     this.#running.set(name, running);
     service.catch((error: unknown) => {
@@ -110,4 +131,10 @@ export class Controller {
       if (this.#running.get(name) === running) this.#running.delete(name);
     });
   }
+}
+
+function endOfWork(isActive: boolean): CodedError {
+  return isActive
+    ? new CodedError('ERR_NOT_FOUND', 'the group was removed', {})
+    : new CodedError('ERR_ABORTED', 'this process is no longer the controller', {});
 }

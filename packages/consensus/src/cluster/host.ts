@@ -36,6 +36,13 @@ export interface HostCalls {
   inspect(node: string): Promise<NodeInspection>;
 }
 
+/** The part that a process takes in a cluster with addresses. */
+export interface ProcessRole {
+  /** The members that run in this process, or in the owner of its shared directory. A client has none. */
+  readonly ownMembers: readonly NodeId[];
+  readonly hasClientSecret: boolean;
+}
+
 /** What is known of the cluster without asking anyone. */
 export interface HostView {
   readonly identity: Pick<
@@ -50,6 +57,8 @@ export interface HostView {
   readonly modules: ReadonlyMap<string, string>;
   /** Set if the nodes of this directory are members with addresses. */
   readonly network?: Pick<CheckedNetwork, 'addresses' | 'here' | 'secrets'> | undefined;
+  /** Set if this process reaches members by their addresses. */
+  readonly role?: ProcessRole | undefined;
 }
 
 export interface Host extends HostView, HostCalls {

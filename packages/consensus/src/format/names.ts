@@ -4,6 +4,9 @@ import { isName, type NodeId, optionInvalid } from '@quorate/core';
 /** The name of the app's own thread among the nodes. */
 export const clientNodeName = 'app' as NodeId;
 
+/** In the app's thread of a member with an address. Its node passes on the questions of other processes. */
+export const controllerActorName = 'controller';
+
 const membersMax = 31;
 
 /** How many nodes, or their names; sorted. @throws CodedError ERR_OPTION_INVALID */

@@ -126,6 +126,35 @@ export interface SpawnMessage {
   readonly name: string;
   readonly module: string;
   readonly argument: unknown;
+  /** Default: none. */
+  readonly steps?: readonly ServiceStep[];
+}
+
+/** An option of `spawn` that a change of members or a backup needs for the actor's data. */
+export type ServiceStep = 'handOver' | 'memory';
+
+/** From any client of a cluster with addresses. */
+export interface ModulesMessage {
+  readonly type: 'report-modules';
+  /** The state machine whose versions are wanted. */
+  readonly key: string | null;
+}
+
+/** What the process of a member has given it. */
+export interface ModulesReport {
+  /** Of the state machines for named groups. Null if the node does not keep a list, as in a simulation. */
+  readonly keys: readonly string[] | null;
+  /** Of the wanted state machine, ascending. Null if the node lacks its module or cannot load it. */
+  readonly versions: readonly number[] | null;
+  readonly actors: readonly (readonly [name: string, steps: readonly ServiceStep[]])[];
+  /** Of the first named group that could not be opened. */
+  readonly failure: NodeRoles['failure'];
+}
+
+/** From any client of a cluster with addresses. The answer lists what the controller in the node's process has found. */
+export interface ProblemsMessage {
+  readonly type: 'report-problems';
+  readonly timeoutMs: number;
 }
 
 /** From the app's thread to a node of its own process, in a cluster with addresses. */

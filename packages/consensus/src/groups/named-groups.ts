@@ -10,6 +10,7 @@ import {
   isName,
   type NodeId,
   optionInvalid,
+  type Timer,
 } from '@quorate/core';
 import type { Client } from '../client/client.ts';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../client/waiting-call.ts';
@@ -56,13 +57,36 @@ export interface GroupMachines {
   resolve(key: string, module?: URL): GroupMachine | undefined;
 }
 
+/** The state machines of members that get them from their own processes. */
+export interface MemberModules {
+  /** Asks the members again, so that errors name those that lack a module. Never rejects. */
+  ask(): Promise<unknown>;
+  /**
+   * The highest version up to the wanted one that all members of a new group have. Members that lack the module or do not
+   * answer are left out, because the group does not wait for them.
+   * @throws CodedError ERR_MODULE_INVALID if there is none
+   */
+  firstVersion(
+    wanted: WantedGroup,
+    placed: readonly NodeId[] | undefined,
+    timeoutMs: number,
+  ): Promise<number>;
+  /** @throws CodedError ERR_MODULE_INVALID if so many members lack the module of a group that it cannot run */
+  requireMajorities(groups: readonly NamedGroup[]): Promise<void>;
+}
+
 export interface NamedGroupsParts {
   readonly client: (group: number) => Client;
   readonly machines: GroupMachines;
+  /** Returns undefined if this process supplies all nodes, which is the default. */
+  readonly memberModules?: () => MemberModules | undefined;
   readonly clock: Clock;
   /** Called when a group was found in the catalog, created or removed. */
   readonly onChange?: () => void;
 }
+
+/** While a group has no leader, its members are asked this often whether they have its module. */
+const askMembersEveryMs = 500;
 
 const optionNames = ['stateMachine', 'members', 'waitForLeader', 'version', 'timeoutMs', 'signal'];
 
@@ -88,6 +112,11 @@ export class NamedGroups {
   /** Undefined for a group of the option `groups`. */
   nameOf(group: number): string | undefined {
     return this.#byNumber.get(group)?.name;
+  }
+
+  /** The key of a named group's state machine. */
+  keyOf(group: number): string | undefined {
+    return this.#byNumber.get(group)?.key;
   }
 
   /** Of the group of this name, if it is known to exist. */
@@ -156,7 +185,12 @@ export class NamedGroups {
       const wanted = { ...module, version: version ?? module.version };
       const supplyFor = (group: NamedGroup): void => supply(machine, group, module);
       for (;;) {
-        const group = this.#known(name) ?? (await this.#create(wanted, members, supplyFor, operation));
+        const memberModules = this.#parts.memberModules?.();
+        const first =
+          memberModules === undefined || this.#known(name) !== undefined
+            ? wanted
+            : await this.#asMembersAllow(memberModules, { wanted, machine, members }, operation);
+        const group = this.#known(name) ?? (await this.#create(first, members, supplyFor, operation));
         supplyFor(group);
         this.#callUnder(group, wanted.version);
         if (group.placement !== undefined) this.placed.note(group.number);
@@ -186,6 +220,13 @@ export class NamedGroups {
     if (this.#opened.has(number)) return;
     const client = this.#parts.client(number);
     const line = `group ${name} exists, but had no leader in time`;
+    const memberModules = this.#parts.memberModules?.();
+    let timer: Timer | undefined;
+    const askMembers = (): void => {
+      void memberModules?.ask();
+      timer = this.#parts.clock.after(askMembersEveryMs, askMembers);
+    };
+    if (memberModules !== undefined && client.leader === undefined) askMembers();
     try {
       await operation.wait(
         () => client.serving(operation.signal),
@@ -194,12 +235,14 @@ export class NamedGroups {
       this.#opened.add(number);
     } catch (error) {
       if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
+    } finally {
+      timer?.cancel();
     }
   }
 
   /** Reads the catalog, so that the groups that other clients have created are known. */
-  async refresh(options: CallOptions): Promise<void> {
-    await this.#list(options);
+  refresh(options: CallOptions): Promise<readonly NamedGroup[]> {
+    return this.#list(options);
   }
 
   /** The groups that this process has a state machine for. Waits for as long as group 0 has no leader. */
@@ -211,11 +254,16 @@ export class NamedGroups {
 
   /**
    * All groups in the catalog, for a change of the cluster. A group that cannot run would be left behind by the change,
-   * and its data would be lost with the nodes that leave.
+   * and its data would be lost with the nodes that leave. With addresses the members need the modules, and this process does not.
    * @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA with the name of such a group; ERR_NO_QUORUM
    */
   async requireAll(operation: AdminOperation): Promise<readonly number[]> {
     const groups = await this.#read(operation, (options) => this.#list(options));
+    const memberModules = this.#parts.memberModules?.();
+    if (memberModules !== undefined) {
+      await operation.wait(() => memberModules.requireMajorities(groups));
+      return groups.map(({ number }) => number);
+    }
     const closed: NamedGroup[] = [];
     for (const group of groups) {
       const machine = this.#parts.machines.resolve(group.key);
@@ -242,6 +290,27 @@ export class NamedGroups {
       stateMachine,
       `a URL, or a key of the option stateMachines (${keys})`,
     );
+  }
+
+  /** During a rolling upgrade, a new group has to begin at a version that the members of both releases can run. */
+  async #asMembersAllow(
+    memberModules: MemberModules,
+    {
+      wanted,
+      machine,
+      members,
+    }: { wanted: WantedGroup; machine: GroupMachine; members: readonly NodeId[] | undefined },
+    operation: AdminOperation,
+  ): Promise<WantedGroup> {
+    await this.#read(operation, (options) => this.#list(options));
+    if (this.#known(wanted.name) !== undefined) return wanted;
+    // The own members have to name their versions too.
+    machine.supply();
+    const timeoutMs = Math.max(1, (operation.deadlineMs - this.#parts.clock.nowMs()) / 2);
+    return {
+      ...wanted,
+      version: await operation.wait(() => memberModules.firstVersion(wanted, members, timeoutMs)),
+    };
   }
 
   /** Waits for the changes of the cluster that came earlier, so that the group begins on the members that they leave. */

@@ -14,6 +14,7 @@ import {
   votingRoleIn,
 } from '../format/epoch.ts';
 import type { CatalogEntry } from '../format/group-catalog.ts';
+import type { ReplicaStatus } from '../format/message.ts';
 import { replicaActorName } from '../format/names.ts';
 import { groupsMax } from '../format/tuning.ts';
 import type { LogIndex } from '../protocol.ts';
@@ -57,6 +58,11 @@ export class NamedReplicas {
       parts.shared.store.log.recovered.map(({ group }) => group).filter((group) => group >= groupsMax),
     );
     for (const group of this.#removedAmong(this.#unclaimed)) void this.#erase(group);
+  }
+
+  /** Of the first group that could not be opened. */
+  get failure(): ReplicaStatus['failure'] {
+    return [...this.#slots.values()].find(({ failure }) => failure !== undefined)?.failure;
   }
 
   /** To be called whenever group 0 has applied something. */

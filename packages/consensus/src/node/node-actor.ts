@@ -55,6 +55,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     isStarting: argument.isStarting,
     machine: stateMachine === undefined ? undefined : await loadMachine(stateMachine, loadOptions()),
     loadMachine: (key) => machines.load(key),
+    machines,
     groups: argument.groups,
     countFrom: argument.countFrom,
     nodeVersion: process.version,
@@ -71,8 +72,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     throw error;
   });
   isOpen = true;
-  const spawn = async ({ name, module, argument: given }: SpawnMessage): Promise<void> =>
-    services.spawn(name, asServiceActor((await loadModule(module))['default'], module), given);
+  const spawn = async ({ name, module, argument: given, steps }: SpawnMessage): Promise<void> =>
+    services.spawn(name, asServiceActor((await loadModule(module))['default'], module), given, steps);
   for (const service of argument.services ?? [])
     spawn(service).catch((error) =>
       context.log.error(`${service.name} cannot run`, { error: messageOf(error) }),

@@ -2,7 +2,7 @@
 import { type LoadOptions, loadModule } from '@quorate/core';
 import type { MachineMessage } from '../format/node-message.ts';
 import { createMachine } from '../state/app-machine.ts';
-import { servedVersionsOf } from '../state/machine-versions.ts';
+import { servedVersionsOf, versionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
@@ -22,6 +22,15 @@ export class NodeMachines {
   /** Waits until the key has a module, which may be never. @throws CodedError ERR_MODULE_INVALID */
   async load(key: string): Promise<StateMachineDefinition> {
     return loadMachine(this.#modules.get(key) ?? (await this.#supplied(key)));
+  }
+
+  keys(): readonly string[] {
+    return [...this.#modules.keys()];
+  }
+
+  /** Null if the key has no module, or one that cannot be loaded. */
+  async versionsOf(key: string): Promise<readonly number[] | null> {
+    return this.#modules.has(key) ? this.load(key).then(versionsOf, () => null) : null;
   }
 
   async receive(message: MachineMessage): Promise<readonly number[] | undefined> {

@@ -1,11 +1,22 @@
 /** What a node tells about itself when it is asked. Asking wakes no group, and the node prepares nothing for it. */
-import type { Clock } from '@quorate/core';
-import { errorToData } from '@quorate/core';
+import { type ActorContext, type Clock, errorToData, finite, optional, text } from '@quorate/core';
 import { Meter } from '../client/meter.ts';
-import type { Doubts, NodeMetrics, NodeRoles, ReportMessage } from '../format/node-message.ts';
+import { clientNodeName, controllerActorName } from '../format/names.ts';
+import type {
+  Doubts,
+  ModulesMessage,
+  ModulesReport,
+  NodeMetrics,
+  NodeRoles,
+  ProblemsMessage,
+  ReportMessage,
+} from '../format/node-message.ts';
 import { groupsMax } from '../format/tuning.ts';
 import { majoritySize } from '../quorum/majority.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
+import type { NodeMachines } from './node-machines.ts';
+
+const controllerMsMax = 60_000;
 
 export class NodeReporter {
   readonly #clock: Clock;
@@ -83,6 +94,24 @@ export class NodeReporter {
     }
     return { voting, leading, learning, failed, failure, syncingForMs: this.#log?.writingForMs ?? 0 };
   }
+}
+
+/** @throws CodedError ERR_FRAME_INVALID */
+export async function modulesOf(
+  message: ModulesMessage,
+  machines: Pick<NodeMachines, 'keys' | 'versionsOf'> | undefined,
+  rest: () => Pick<ModulesReport, 'actors' | 'failure'>,
+): Promise<ModulesReport> {
+  const key = optional(text(128))(message.key, 'key');
+  const versions = key === undefined ? null : await machines?.versionsOf(key);
+  return { keys: machines?.keys() ?? null, versions: versions ?? null, ...rest() };
+}
+
+/** Asks the controller in the app's thread, which other processes cannot reach. @throws CodedError as an ask */
+export function problemsOf(message: ProblemsMessage, context: Pick<ActorContext, 'actor'>): Promise<unknown> {
+  const timeoutMs = Math.min(Math.max(1, finite(message.timeoutMs, 'timeoutMs')), controllerMsMax);
+  // The services may use all the time that they get, and the answer still has to travel.
+  return context.actor(`${clientNodeName}/${controllerActorName}`).ask(timeoutMs / 2, { timeoutMs });
 }
 
 /** The answer of a node. */

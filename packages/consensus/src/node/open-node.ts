@@ -93,6 +93,8 @@ export interface OpenedNode extends Behavior<unknown, void> {
   readonly store: Pick<NodeStore, 'diskId' | 'log'>;
   /** The newest epoch that the replica of group 0 has entered. */
   epoch(): Epoch;
+  /** See `NamedReplicas.failure`. */
+  openingFailure(): NamedReplicas['failure'];
   /** Stops all replicas permanently. */
   fail(error: unknown): void;
   /** See `GroupHost.handOverLeads`. */
@@ -227,6 +229,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     store,
     isBackingUp: () => backups.isBackingUp,
     epoch: () => first.replica.run.epoch,
+    openingFailure: () => named?.failure,
     fail: (error) => groupHost.fail(error),
     handOverLeads: (isLinked, withinMs) => groupHost.handOverLeads(isLinked, withinMs),
   };

@@ -116,6 +116,11 @@ export class ReplicaSlot {
     if (!this.#isPlacedHere) this.#watchers.publish();
   }
 
+  /** Why the replica could not be opened. */
+  get failure(): ReplicaStatus['failure'] {
+    return this.#failure;
+  }
+
   get #isPlacedHere(): boolean {
     return this.#placement?.members.includes(this.#context.node) ?? true;
   }

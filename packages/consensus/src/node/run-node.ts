@@ -6,14 +6,17 @@ import { type ActorContext, type ActorRef, type Behavior, CodedError, type NodeI
 import { DiskReserve } from '@quorate/storage';
 import type {
   DoubtsMessage,
+  ModulesMessage,
   NetworkMessage,
+  ProblemsMessage,
   ReportMessage,
   RosterMessage,
   SavingMessage,
 } from '../format/node-message.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
+import type { NodeMachines } from './node-machines.ts';
 import { NodeConnections, type NodeNetworkOptions } from './node-network.ts';
-import { doubtsOf, NodeReporter } from './node-report.ts';
+import { doubtsOf, modulesOf, NodeReporter, problemsOf } from './node-report.ts';
 import { NodeSaving } from './node-saving.ts';
 import { type OpenNodeOptions, openNode } from './open-node.ts';
 import { ServiceHost } from './service-host.ts';
@@ -25,6 +28,8 @@ export interface RunNodeOptions extends OpenNodeOptions {
   readonly isStarting?: boolean | undefined;
   /** Set if the cluster has addresses. The node listens and dials once it gets `start-network`. */
   readonly network?: NodeNetworkOptions | undefined;
+  /** Tells clients which state machines `loadMachine` has. Without it, they assume that it has all. */
+  readonly machines?: Pick<NodeMachines, 'keys' | 'versionsOf'> | undefined;
 }
 
 export interface RunningNode {
@@ -86,6 +91,7 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
     await opened.handOverLeads(isLinked, settleMs);
     return saving.receive({ ...message, settleMs });
   };
+  const running = () => ({ actors: services.actors, failure: opened.openingFailure() ?? null });
   const behavior: Behavior<unknown, unknown> = {
     ...opened,
     async stopped() {
@@ -97,6 +103,9 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
     receive(message, from) {
       if (hasType<ReportMessage>(message, reportTypes)) return reporter.answer(message);
       if (hasType<RosterMessage>(message, ['report-roster'])) return connections?.roster;
+      if (hasType<ModulesMessage>(message, ['report-modules']))
+        return modulesOf(message, options.machines, running);
+      if (hasType<ProblemsMessage>(message, ['report-problems'])) return problemsOf(message, context);
       if (!hasType<SavingMessage | DoubtsMessage | NetworkMessage>(message, appTypes))
         return opened.receive(message, from);
       requireApp(from);

@@ -1,6 +1,7 @@
 /** Runs the service actors of one node, as children of the node's actor. `service-spawner.ts` is the app's side. */
 import { type ActorContext, defineActor, type RestartPolicy } from '@quorate/core';
 import { DiskReserve, type FileSystem } from '@quorate/storage';
+import type { ModulesReport, ServiceStep } from '../format/node-message.ts';
 import { type ServiceActorDefinition, serviceActorName, serviceActorsOf } from '../groups/service-actor.ts';
 import { NodeGroups, type NodeGroupsParts } from './node-groups.ts';
 
@@ -22,7 +23,8 @@ export class ServiceHost {
   readonly #parts: ServiceHostParts;
   readonly #diskReserve: DiskReserve;
   readonly #groups: NodeGroups;
-  readonly #names = new Set<string>();
+  /** By the name of each actor that runs. */
+  readonly #steps = new Map<string, readonly ServiceStep[]>();
 
   constructor(context: ActorContext, parts: ServiceHostParts) {
     this.#context = context;
@@ -31,10 +33,21 @@ export class ServiceHost {
     this.#groups = new NodeGroups(context, parts);
   }
 
-  /** Does nothing if the actor runs already. */
-  spawn(name: string, definition: ServiceActorDefinition, argument: unknown): void {
-    if (this.#names.has(name) || this.#groups.stopped.aborted) return;
-    this.#names.add(name);
+  get actors(): ModulesReport['actors'] {
+    return [...this.#steps];
+  }
+
+  /** If the actor runs already, this only adds to its `steps`. */
+  spawn(
+    name: string,
+    definition: ServiceActorDefinition,
+    argument: unknown,
+    steps: readonly ServiceStep[] = [],
+  ): void {
+    if (this.#groups.stopped.aborted) return;
+    const known = this.#steps.get(name);
+    this.#steps.set(name, [...new Set([...(known ?? []), ...steps])]);
+    if (known !== undefined) return;
     const { fileSystem, directory, members, isBackingUp, tuning } = this.#parts;
     const actor = defineActor(
       (own) =>

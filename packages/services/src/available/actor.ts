@@ -1,5 +1,6 @@
 /** The actor of `AvailableKv` on each node. It keeps all keys in memory and responds without a quorum. */
 import { defineServiceActor, type ServiceActorDefinition, type ServiceContext } from '@quorate/consensus';
+import { hasClientSecret, needsFullSecret } from '@quorate/consensus/internal';
 import { type ActorRef, nodeOf } from '@quorate/core';
 import { AntiEntropy, comparePeriodMs } from './anti-entropy.ts';
 import { type KeyState, partOf } from './key-state.ts';
@@ -13,6 +14,9 @@ const readBytesMax = 8 * 2 ** 20;
 
 /** Limits the tombstones that are dropped in one turn, so that the node's thread stays responsive. */
 const dropsMax = 4_096;
+
+/** What the calls of `AvailableKv` need. Everything else belongs to anti-entropy, a hand-over or a backup. */
+const forClients: readonly Request[0][] = ['get', 'seen', 'reserve', 'write', 'progress', 'status'];
 
 export class AvailableNode {
   readonly #context: ServiceContext<Request>;
@@ -35,6 +39,8 @@ export class AvailableNode {
 
   receive(request: Request, from: ActorRef): unknown {
     const store = this.#store;
+    if (hasClientSecret(from) && !forClients.includes(request[0]))
+      throw needsFullSecret(`the maintenance of AvailableKv (${request[0]})`);
     switch (request[0]) {
       case 'get':
         return this.#read(request[1], (state) => partOf(state, [], readBytesMax).part);
@@ -58,6 +64,8 @@ export class AvailableNode {
         return store.merge('keys', request[1], request[2]);
       case 'progress':
         return [this.#writer.name(), ...this.#antiEntropy.progress(request[1])];
+      case 'catch-up':
+        return this.#antiEntropy.catchUp(request[1]);
       case 'pulled':
         return this.#antiEntropy.pulledMsAgo(request[1]);
       case 'status':

@@ -110,6 +110,13 @@ export class AntiEntropy {
     return [latest, finished];
   }
 
+  /** @returns whether this node has all that it can get from these peers; if not, it pulls without waiting for the timer */
+  catchUp(peers: readonly string[]): boolean {
+    const missing = this.#isFilled ? [] : peers.filter((peer) => !this.#finished.has(peer));
+    this.compare(missing);
+    return missing.length === 0;
+  }
+
   /** This node has everything that the peer had this long ago. Null if no pull from it has finished. */
   pulledMsAgo(peer: string): number | null {
     const pull = this.#finished.get(peer);

@@ -1,5 +1,6 @@
 /** The public API of the store that works without a quorum. */
 import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
+import { networkRoleOf, registerMemberService } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -13,12 +14,13 @@ import { latestWritesOf } from './latest-writes.ts';
 import { answers, type Request } from './message.ts';
 import { NodeCalls } from './node-calls.ts';
 import { nextPutId } from './put-id.ts';
+import { reasonNotCaughtUp } from './readiness.ts';
 import { untilAllHavePulled } from './sync.ts';
 import { parseVersion, versionOf } from './version.ts';
 
 /** Options for {@link AvailableKv.get}. */
 export interface AvailableReadOptions extends CallOptions {
-  /** Sends the call only to this node. By default, the client uses any node that responds. */
+  /** Sends the call only to this node. By default, the client uses any node that responds, its own member first. */
   readonly node?: string | undefined;
 }
 
@@ -65,10 +67,18 @@ async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<S
     handOver: Object.assign(step, { hasOwnTimeouts: true }),
   });
   const actors = await spawning;
+  // With addresses, the start of a process is not the start of the store: other members may have keys.
+  if (networkRoleOf(cluster) !== undefined) return actors;
   if (!begun.has(cluster.stopped)) for (const node of actors.nodes) actors.at(node).tell(['begin', opener]);
   begun.add(cluster.stopped);
   return actors;
 }
+
+registerMemberService(availableActorName, {
+  spawn: spawnStore,
+  reasonNotReady: (actors, node, timeoutMs) =>
+    reasonNotCaughtUp(actors as ServiceActors<Request>, node, timeoutMs),
+});
 
 /**
  * An eventually consistent key-value store that keeps working as long as one node is reachable. It does not
@@ -118,7 +128,8 @@ export class AvailableKv implements AsyncDisposable {
         {},
       );
     const actors = await call.step((step) => spawnStore(cluster, step));
-    return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), new NodeCalls(actors, cluster.clock));
+    const calls = new NodeCalls(actors, cluster.clock, networkRoleOf(cluster)?.ownMembers);
+    return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), calls);
   }
 
   private constructor(lifetime: Lifetime<ActorSource>, calls: NodeCalls) {

@@ -3,6 +3,7 @@
  * each other, or whom each of them takes for a member.
  */
 import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
+import { networkRoleOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { latestWritesOf } from './latest-writes.ts';
@@ -93,7 +94,8 @@ class Relay {
     const sources: Answering[] = [];
     const silent: string[] = [];
     const call = async (node: string): Promise<void> => {
-      if (await nodes.isDown(node)) return;
+      // A member on another machine that cannot be reached fails an ask in the same way, and may still have keys.
+      if (networkRoleOf(this.#cluster) === undefined && (await nodes.isDown(node))) return;
       const status = await nodes.statusOf(node, isPatient ? patienceMs : leaverMs, rollCall);
       if (status === undefined) silent.push(node);
       else sources.push([node, status]);

@@ -75,6 +75,8 @@ const requests = {
   write: request('write', key, keyState, flag),
   /** How far the node is with pulling from these nodes. */
   progress: request('progress', list(name, anyLength)),
+  /** Whether the node is filled, or has pulled from all of these. If not, it pulls from them now. */
+  'catch-up': request('catch-up', list(name, anyLength)),
   /** How long ago the latest finished pull from this node began. */
   pulled: request('pulled', name),
   /** A write that a peer has taken. */
@@ -136,6 +138,7 @@ export const answers = {
   /** States, and how many of the keys are finished. */
   states: tuple(keyStates, integer()),
   merge: flag,
+  catchUp: flag,
 };
 
 export type Answer<Kind extends keyof typeof answers> = ReturnType<(typeof answers)[Kind]>;

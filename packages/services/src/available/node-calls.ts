@@ -16,12 +16,15 @@ const betweenRoundsMs = 50;
 export class NodeCalls {
   readonly #actors: ServiceActors<Request>;
   readonly #clock: Clock;
+  readonly #own: readonly string[];
   /** By chosen node, so that calls to a silent one hold up no others. */
   readonly #queues = new Map<string | undefined, CallQueue>();
   /** Calls stay with one node while it answers, so that they see their own writes. */
   #preferred: string | undefined;
 
-  constructor(actors: ServiceActors<Request>, clock: Clock) {
+  /** @param own the nodes that are reached without the network, which are tried before the others */
+  constructor(actors: ServiceActors<Request>, clock: Clock, own: readonly string[] = []) {
+    this.#own = own;
     this.#actors = actors;
     this.#clock = clock;
   }
@@ -110,6 +113,10 @@ export class NodeCalls {
     const { nodes } = this;
     const at = Math.max(0, nodes.indexOf(this.#preferred ?? ''));
     const rotated = [...nodes.slice(at), ...nodes.slice(0, at)];
-    return rotated.sort((one, other) => Number(this.isVoter(other)) - Number(this.isVoter(one)));
+    const rank = (node: string): number =>
+      4 * Number(this.isVoter(node)) +
+      2 * Number(node === this.#preferred) +
+      Number(this.#own.includes(node));
+    return rotated.sort((one, other) => rank(other) - rank(one));
   }
 }

@@ -1,6 +1,6 @@
 /** The time from the opening of a service until it is closed, or its cluster stops. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { needsFullSecret, networkRoleOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, disposalNote } from '@quorate/core';
 import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';
@@ -38,6 +38,14 @@ export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = Se
   admit(options: CallOptions, names?: readonly string[]): number {
     if (this.#closedError !== undefined) throw this.#closedError;
     return timeoutMsOf(options, names);
+  }
+
+  /**
+   * The nodes reject the work anyway, but a call that retries or skips failing nodes would hide the reason.
+   * @throws CodedError ERR_NOT_ALLOWED
+   */
+  requireFullSecret(what: string): void {
+    if (networkRoleOf(this.group)?.hasClientSecret === true) throw needsFullSecret(what);
   }
 
   /** A call that ends with this lifetime at the latest. */

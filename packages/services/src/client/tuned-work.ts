@@ -1,4 +1,6 @@
 /** Background work of the controller, with the options that the app has given in this process or else the defaults. */
+import type { GroupSource } from '@quorate/consensus';
+import { networkRoleOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';
@@ -46,14 +48,16 @@ export class TunedWork<Settings extends Record<string, number>> {
 
   /**
    * As {@link run}, unless the work is running already. No controller knows the options of a service that was opened on
-   * a wrapper of the cluster, so that service does the work itself while it is open.
+   * a wrapper of the cluster, so that service does the work itself while it is open. With addresses it never does,
+   * because the controller may be in another process.
    */
   async standIn(
-    clock: Clock,
+    cluster: Pick<GroupSource, 'clock' | 'stopped'>,
     signal: AbortSignal,
     work: (settings: Settings, call: Call) => Promise<void>,
   ): Promise<void> {
-    if (this.#calls.size > 0) return;
+    const { clock } = cluster;
+    if (this.#calls.size > 0 || networkRoleOf(cluster) !== undefined) return;
     await pause(clock, controllerStartsMs, signal);
     if (this.#calls.size === 0) await this.run(clock, signal, work);
   }

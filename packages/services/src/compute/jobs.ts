@@ -1,7 +1,7 @@
 /** The public API of jobs. */
 import { createHash } from 'node:crypto';
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { networkRoleOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -15,6 +15,7 @@ import { fromStored, toStored } from '../value.ts';
 import { type Finished, JobClient } from './job-client.ts';
 import { Mapping } from './mapping.ts';
 import { modulePathOf } from './module-path.ts';
+import { requireWorkers } from './require-workers.ts';
 import { type WorkerMessage, workersName } from './worker-actor.ts';
 import { settingsOf, type WorkerOptions } from './worker-settings.ts';
 
@@ -96,7 +97,7 @@ export class Jobs implements AsyncDisposable {
 
   /**
    * Opens the job service. The first call starts a worker on every node, and the workers run until the
-   * cluster stops.
+   * cluster stops. With addresses it starts them only on the members of this process, so a client starts none.
    *
    * @throws `ERR_OPTION_INVALID` if an option differs from the value that the first call set.
    *
@@ -111,7 +112,7 @@ export class Jobs implements AsyncDisposable {
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
     const argument = await settingsOf(cluster, options, call);
     const root = await openRoot(cluster, call);
-    await suspendEarlierJobs(root, call);
+    if (!isClient(cluster)) await suspendEarlierJobs(root, call);
     const module = new URL('./threaded-worker.js', import.meta.url);
     const workers = await cluster.spawn<WorkerMessage>(workersName, module, {
       ...call.remaining(),
@@ -145,6 +146,7 @@ export class Jobs implements AsyncDisposable {
    * @throws `ERR_TASK_FAILED` if every attempt failed. `cause` describes what the last attempt threw.
    * @throws `ERR_MODULE_INVALID` if the module does not load or does not export a task.
    * @throws `ERR_CONFLICT` if a job with this `id` exists with a different task or input.
+   * @throws `ERR_NOT_FOUND` if this process is a client, and the process of no member has opened `Jobs`.
    * @throws `ERR_OVERLOADED` if too many calls are in flight.
    * @throws `ERR_OPTION_INVALID` if an argument is invalid.
    *
@@ -160,6 +162,7 @@ export class Jobs implements AsyncDisposable {
     if (id !== undefined) checkName('id', id);
     const stored = toStored(input);
     using call = this.#lifetime.call(options);
+    if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
     const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, [module, stored]);
     const job = new JobClient(this.#lifetime, { ...owner, module, retries }, [stored], call);
     let finished: Finished | undefined;
@@ -241,6 +244,7 @@ export class Jobs implements AsyncDisposable {
   ): AsyncGenerator<Out> {
     const { ordered = true, onProgress } = options;
     using call = this.#lifetime.call(options);
+    if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
     const job = new JobClient(this.#lifetime, { ...(await this.#ownedByLease(call)), ...work }, [], call);
     const threads = this.#concurrency * this.#workers.nodes.length;
     const { clock } = this.#lifetime.group;
@@ -266,6 +270,11 @@ export class Jobs implements AsyncDisposable {
     if (this.#lifetime.isClosed) this.#lease.end(call.signal.reason);
     return this.#lease;
   }
+}
+
+/** Whether this process runs no member of a cluster with addresses, and therefore no worker. */
+function isClient(cluster: Pick<ActorSource, 'stopped'>): boolean {
+  return networkRoleOf(cluster)?.ownMembers.length === 0;
 }
 
 /** The clients that have suspended the jobs which they found. */

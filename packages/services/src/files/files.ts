@@ -1,7 +1,7 @@
 /** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
 import { type ActorSource, type CallOptions, registerService } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { registerMemberService, timeoutMsOf } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { Turns, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
@@ -11,6 +11,7 @@ import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFlag, checkFunction, invalid } from '../limits.ts';
 import { checkPath, rootPath } from '../state/path.ts';
 import { BlockClient } from './block-client.ts';
+import { blockActorName } from './block-message.ts';
 import type { CheckReport } from './check-report.ts';
 import { Download, type DownloadParts } from './download.ts';
 import type { FileInfo } from './file-info.ts';
@@ -34,7 +35,7 @@ import {
   type WriteFileOptions,
 } from './options.ts';
 import type { Repairer } from './repair/repairer.ts';
-import { type FileStore, openFileStore, startUpkeep } from './repair/upkeep.ts';
+import { type FileStore, openFileStore, spawnBlockActors, startUpkeep } from './repair/upkeep.ts';
 import { noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Upload, type UploadParts } from './upload.ts';
@@ -43,6 +44,7 @@ import { WriteFence } from './write-fence.ts';
 
 // At the import, so that repairs also work in a process that has not opened the store.
 registerService(filesGroupName, startUpkeep);
+registerMemberService(blockActorName, { spawn: spawnBlockActors });
 
 const readFileBytesMax = 2 ** 31 - 1;
 const slowRemovalMs = 500;
@@ -128,7 +130,7 @@ export class Files implements AsyncDisposable {
       uploadLeases: new UploadLeases(this.#lifetime, leases, settings.ttlMs),
     };
     this.#repairer = repairer;
-    void upkeep.standIn(clock, background.signal, (tuned, call) => repairer.keepRepaired(tuned, call));
+    void upkeep.standIn(group, background.signal, (tuned, call) => repairer.keepRepaired(tuned, call));
   }
 
   /**
@@ -366,6 +368,8 @@ export class Files implements AsyncDisposable {
    * Runs the background maintenance immediately: verifies every copy of every block, recreates missing
    * copies, and deletes those that are no longer needed.
    *
+   * @throws `ERR_NOT_ALLOWED` if this process has only the client secret.
+   *
    * @example
    * ```ts
    * const { lacking } = await files.check();
@@ -377,6 +381,7 @@ export class Files implements AsyncDisposable {
     const { repair = true, onProgress = () => undefined } = options;
     checkFlag('repair', repair);
     checkFunction('onProgress', onProgress);
+    this.#lifetime.requireFullSecret('check()');
     using call = this.#lifetime.call(options);
     await this.#parts.uploadLeases.endUnused(call);
     const { lostAfterMs, scrubEveryMs, ttlMs } = this.#parts;

@@ -153,7 +153,7 @@ export class Kv implements AsyncDisposable {
     for (const shard of shards.under('')) this.#recovery.sweepSoon(shard);
     const { root, rebalancer } = shards;
     if (rebalancer === undefined) return;
-    void shardUpkeepOf(root).standIn(root.clock, background.signal, (settings, call) =>
+    void shardUpkeepOf(root).standIn(root, background.signal, (settings, call) =>
       rebalancer.keepReplicated(settings.lostAfterMs, call),
     );
   }
@@ -383,6 +383,7 @@ export class Kv implements AsyncDisposable {
     this.#lifetime.admit(options, allowed.rebalance);
     const { onProgress = () => undefined } = options;
     checkFunction('onProgress', onProgress);
+    this.#lifetime.requireFullSecret('rebalance()');
     using call = this.#lifetime.call(options);
     await this.#shards.rebalancer?.rebalance(this.#lostAfterMs, call, (progress) =>
       callApart(onProgress, progress),

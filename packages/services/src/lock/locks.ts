@@ -15,6 +15,7 @@ import { fromStored } from '../value.ts';
 import { type Subscription, subscribe } from '../watch/subscription.ts';
 import { type AcquireOptions, type Lock, type LockMode, wishOf } from './lock.ts';
 import { LockRequests } from './lock-requests.ts';
+import { warnOfShortTtl } from './short-ttl.ts';
 
 /** A holder of a lock, as reported by {@link Locks.holders}. */
 export interface Holder<T = unknown> {
@@ -102,6 +103,7 @@ export class Locks implements AsyncDisposable {
   static async open(cluster: GroupSource, options: LeaseOptions = {}): Promise<Locks> {
     using call = openingCall(cluster, options, allowed.open);
     const ttlMs = ttlMsOf(options);
+    warnOfShortTtl(cluster, ttlMs);
     return new Locks(cluster, await openRoot(cluster, call), ttlMs);
   }
 

@@ -21,7 +21,13 @@ export function shardUpkeepOf(root: ServiceGroup): TunedWork<{ lostAfterMs: numb
   return work;
 }
 
-async function start(cluster: GroupSource, signal: AbortSignal): Promise<ControlledService> {
+async function start(
+  cluster: GroupSource,
+  signal: AbortSignal,
+  { isForHandOver }: { readonly isForHandOver: boolean },
+): Promise<ControlledService> {
+  // Shards are groups, which a change of members moves itself.
+  if (isForHandOver) return {};
   const { clock } = cluster;
   using opening = new Call(clock, { signal });
   const root = await ServiceGroup.open(cluster, servicesGroupName, {

@@ -27,8 +27,9 @@ export class ServiceSpawner {
   /** @param services what the app has spawned while another process had the nodes */
   constructor(services: readonly Service[], parts: ServiceSpawnerParts) {
     this.#parts = parts;
-    for (const { message, handOver } of services) {
-      this.#spawned.set(message.name, message);
+    for (const service of services) {
+      const { message, handOver } = service;
+      this.#spawned.set(message.name, this.#messageFor(service));
       if (handOver !== undefined) this.handOvers.set(message.name, handOver);
     }
   }
@@ -38,7 +39,8 @@ export class ServiceSpawner {
     return [...this.#spawned.values()];
   }
 
-  async spawn({ message, handOver, memory }: Service, operation: AdminOperation): Promise<void> {
+  async spawn(service: Service, operation: AdminOperation): Promise<void> {
+    const { message, handOver, memory } = service;
     const { actorsOf, memories, stopped } = this.#parts;
     const { name } = message;
     const late = (): CodedError =>
@@ -49,10 +51,19 @@ export class ServiceSpawner {
       stopped.throwIfAborted();
       operation.check();
     };
-    await operation.wait(() => this.#tellNodes(this.#spawned.get(name) ?? message), late);
+    await operation.wait(() => this.#tellNodes(this.#messageFor(service)), late);
     if (memory !== undefined)
       await operation.wait(() => memories.attach(name, memory, actorsOf(name), check), loadsLate);
     if (handOver !== undefined) this.handOvers.set(name, handOver);
+  }
+
+  /** A name that runs already keeps its module and argument. */
+  #messageFor({ message, handOver, memory }: Service): SpawnMessage {
+    const known = this.#spawned.get(message.name) ?? message;
+    const steps = new Set([...(known.steps ?? []), ...(message.steps ?? [])]);
+    if (handOver !== undefined) steps.add('handOver');
+    if (memory !== undefined) steps.add('memory');
+    return { ...known, steps: [...steps] };
   }
 
   /** A node that is down gets the actor when it starts. */

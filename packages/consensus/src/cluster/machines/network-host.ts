@@ -3,7 +3,7 @@
  * of its shared directory. It is a client of all others, and never starts or stops them.
  */
 import { type CodedError, type NodeId, type NodeInspection, optionInvalid } from '@quorate/core';
-import { type Transport } from '@quorate/core/internal';
+import { clientPrefix, type Transport } from '@quorate/core/internal';
 import type { ReplicaStatus } from '../../format/message.ts';
 import { nodeActorName } from '../../format/names.ts';
 import type { RosterMessage } from '../../format/node-message.ts';
@@ -13,7 +13,7 @@ import type { ChangeOptions } from '../../groups/change-options.ts';
 import type { App } from '../app.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
 import { Changes } from '../changes.ts';
-import type { Change, Host, HostView, Service } from '../host.ts';
+import type { Change, Host, HostView, ProcessRole, Service } from '../host.ts';
 import { MemberLinks } from './member-links.ts';
 import { MemberView } from './member-view.ts';
 import { changeRemotely } from './remote-change.ts';
@@ -37,6 +37,7 @@ const linksMs = 2_000;
 export class NetworkHost implements Host {
   readonly tuning: HostView['tuning'];
   readonly nodes: HostView['nodes'];
+  readonly role: ProcessRole;
   readonly #parts: NetworkHostParts;
   readonly #own: Host | undefined;
   readonly #links: MemberLinks;
@@ -50,13 +51,18 @@ export class NetworkHost implements Host {
     this.#own = nearby?.host;
     this.#identity = identity;
     this.tuning = { ...parts.tuning, isNetworked: true };
+    this.role = { ownMembers: nearby?.nodes ?? [], hasClientSecret: parts.self.startsWith(clientPrefix) };
     this.#changes = new Changes(app.clock, app.stopped);
     this.#links = new MemberLinks({
       ...parts,
       clusterId: identity.clusterId,
       nearby: nearby?.nodes ?? [],
       onChange: (roster) => {
-        if (roster !== undefined) this.#follow(roster);
+        if (roster !== undefined) {
+          this.#follow(roster);
+          // The member may have been restarted with other modules.
+          void app.network?.reports.ask();
+        }
         this.#changes.happened();
       },
     });
@@ -114,7 +120,8 @@ export class NetworkHost implements Host {
   }
 
   async memories(): Promise<MemorySources> {
-    return (await this.#own?.memories()) ?? new Map();
+    const own = (await this.#own?.memories()) ?? new Map();
+    return this.#parts.app.network?.memories(own) ?? own;
   }
 
   change(change: Change, options: ChangeOptions): Promise<number> {

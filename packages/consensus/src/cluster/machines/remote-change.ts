@@ -43,6 +43,8 @@ export async function changeRemotely(
         wanted,
         `with addresses, a list that keeps ${leaving.join(', ')}: members cannot be removed yet`,
       );
+    const newcomers = change.type === 'replace' ? [change.node] : (wanted ?? []).filter((node) => !members.includes(node));
+    await operation.wait(async () => app.network?.requireModules(newcomers, operation.untilGivenUp()));
     const voters = votersOf(app.clients.of(0), members);
     await record.change(() => ({
       ...host.identity,
@@ -53,13 +55,7 @@ export async function changeRemotely(
     prepare,
     record,
     lifecycle: new RemoteNodes(host.nodes),
-    handOvers: async (operation) => {
-      const controlled = await operation.wait(() => app.controlledHandOvers(operation.untilGivenUp()));
-      const spawned = [...app.services.spawned].flatMap(([name, { handOver }]) =>
-        handOver ? [[name, handOver] as const] : [],
-      );
-      return new Map([...spawned, ...controlled]);
-    },
+    handOvers: (operation) => operation.wait(() => app.controlledHandOvers(operation.untilGivenUp())),
     named: app.connection.named,
     client: (group) => app.clients.of(group),
     clock: app.clock,

@@ -20,14 +20,14 @@ export interface HealthFindings {
   readonly isConfirmed: boolean;
   /** As the leader of group 0 sees them; empty without one. */
   readonly members: readonly MemberStatus[];
-  /** The groups that the app uses. All nodes of a placed group may be down, and then none reports it. */
+  /** The groups that the app uses; with addresses, all. All nodes of a placed group may be down, and then none reports it. */
   readonly usedGroups: Iterable<number>;
   /** As the clients were told it. A replica that could not be opened is missing from its node's answer. */
   readonly failureOf: (node: string) => NodeRoles['failure'] | undefined;
   readonly nameOf: (group: number) => string | undefined;
   /** Of the group's state machine, as the app has it; undefined if it has none. */
   readonly versionOf: (group: number) => number | undefined;
-  /** What the services have found, such as blocks that lack copies. */
+  /** What the services have found, such as blocks that lack copies, and the modules that members lack. */
   readonly serviceProblems: readonly string[];
   /** A write that takes longer counts as hung. */
   readonly hungAfterMs: number;

@@ -6,6 +6,7 @@ import { nodeActorName } from '../../format/names.ts';
 import type { NodeMetrics, NodeReports, OperationMetrics, ReportMessage } from '../../format/node-message.ts';
 import type { App } from '../app.ts';
 import type { HostView } from '../host.ts';
+import { missingModules } from '../machines/member-reports.ts';
 import { type ClusterHealth, judgeHealth } from './cluster-health.ts';
 import { type ReadyOptions, reasonsNotReady } from './readiness.ts';
 
@@ -23,7 +24,10 @@ export interface ClusterMetrics {
   readonly elections: number;
   /** How often the thread of a node was started after the start of the cluster. */
   readonly nodeStarts: number;
-  /** For each node 1 if it has answered, and 0 if it is down, hangs or has not opened its disk. */
+  /**
+   * For each node 1 if it has answered, and 0 if it is down, hangs or has not opened its disk. The process of a member
+   * with an address lists only its own nodes, here and in `nodes`.
+   */
   readonly up: Readonly<Record<string, number>>;
   /** The metrics of each node that has answered. */
   readonly nodes: Readonly<Record<string, NodeMetrics>>;
@@ -58,9 +62,12 @@ export class ClusterMonitor {
 
   /** See `Cluster.metrics`. */
   async metrics(options: CallOptions): Promise<ClusterMetrics> {
-    const { clients, traffic, clock } = this.#parts.app;
+    const { clients, traffic, clock, network } = this.#parts.app;
     const withinMs = withinMsOf(options);
-    const answers = [...(await this.#unlessEnded(options, () => this.#askNodes('report-metrics', withinMs)))];
+    // Each member's process is scraped, so the metrics of a node would otherwise be counted several times.
+    const own = network?.ownMembers ?? [];
+    const ask = () => this.#askNodes('report-metrics', withinMs, own.length > 0 ? own : undefined);
+    const answers = [...(await this.#unlessEnded(options, ask))];
     const { commands, reads, commandsInFlight, elections } = traffic;
     return {
       commands: commands.read(clock.nowMs()),
@@ -106,20 +113,21 @@ export class ClusterMonitor {
     let reasons: Record<string, string> = {};
     do {
       const timeoutMs = Math.max(1, Math.min(timeoutMsDefault, deadlineMs - clock.nowMs()));
-      const [nodes, index] = await this.#unlessEnded(options, () =>
+      const [nodes, index, ofServices] = await this.#unlessEnded(options, () =>
         Promise.all([
           this.#askNodes('report-roles', timeoutMs),
           clients
             .of(0)
             .barrier({ timeoutMs })
             .catch(() => undefined),
+          app.network?.reasonsNotReady(timeoutMs),
         ]),
       );
       // The targets are fixed once, or nodes that follow a busy leader would never count as caught up.
       if (index !== undefined) targets ??= committedIn(clients.started.values()).set(clients.of(0), index);
       const { identity, here } = host();
       const findings = { nodes, members: identity.members, here, isConfirmed: index !== undefined };
-      const found = reasonsNotReady({ ...findings, targets: targets ?? new Map() });
+      const found = { ...ofServices, ...reasonsNotReady({ ...findings, targets: targets ?? new Map() }) };
       if (Object.keys(found).length === 0) return;
       // A last look that had hardly any time says less than the one before.
       if (timeoutMs >= pauseMs || Object.keys(reasons).length === 0) reasons = found;
@@ -131,24 +139,27 @@ export class ClusterMonitor {
 
   async #look(timeoutMs: number): Promise<ClusterHealth> {
     const { app, host, versionOf } = this.#parts;
-    const { clients, connection, controller } = app;
+    const { clients, connection, controller, network } = app;
     const first = clients.of(0);
-    const [nodes, isConfirmed, members, serviceProblems] = await Promise.all([
+    const [nodes, isConfirmed, members, serviceProblems, reports, catalog] = await Promise.all([
       this.#askNodes('report-roles', timeoutMs),
       first.barrier({ timeoutMs }).then(
         () => true,
         () => false,
       ),
       first.listMembers({ timeoutMs }).catch(() => []),
-      controller.problems(timeoutMs),
+      (network ?? controller).problems(timeoutMs),
+      network?.reports.ask(timeoutMs),
+      // With addresses, a group may be missing from every node's answer, and other processes may depend on it.
+      network === undefined ? [] : connection.named.refresh({ timeoutMs }).catch(() => undefined),
     ]);
     return judgeHealth({
       nodes,
-      isConfirmed,
+      isConfirmed: isConfirmed && catalog !== undefined,
       members,
-      serviceProblems,
-      usedGroups: clients.groups(),
-      failureOf: (node) => clients.failureOf(node as NodeId),
+      serviceProblems: [...missingModules(reports ?? new Map(), catalog ?? []), ...serviceProblems],
+      usedGroups: [...clients.groups(), ...(catalog ?? []).map(({ number }) => number)],
+      failureOf: (node) => clients.failureOf(node as NodeId) ?? reports?.get(node as NodeId)?.failure,
       nameOf: (group) => connection.named.nameOf(group),
       versionOf,
       hungAfterMs: hungTimeouts * host().tuning.electionTimeoutMs[1],
@@ -159,6 +170,7 @@ export class ClusterMonitor {
   async #askNodes<Type extends keyof NodeReports>(
     type: Type,
     timeoutMs: number,
+    nodes = this.#parts.host().nodes.nodes,
   ): Promise<ReadonlyMap<NodeId, NodeReports[Type] | string>> {
     const lifecycle = this.#parts.host().nodes;
     const ask = async (node: NodeId): Promise<NodeReports[Type] | string> => {
@@ -168,7 +180,7 @@ export class ClusterMonitor {
         .ask({ type }, { timeoutMs })
         .catch(() => lifecycle.outageOf(node) ?? `has not answered within ${Math.round(timeoutMs)} ms`);
     };
-    return new Map(await Promise.all(lifecycle.nodes.map(async (node) => [node, await ask(node)] as const)));
+    return new Map(await Promise.all(nodes.map(async (node) => [node, await ask(node)] as const)));
   }
 
   /** Runs `step`, unless the caller aborts or the cluster stops. @param step gets a promise that rejects then */

@@ -194,7 +194,8 @@ export class GuestServer {
     checkSpawn(name, {});
     const borrowed = hasMemory ? this.#borrowed.addMemory(peer, name) : undefined;
     const memory = borrowed && (this.#parts.app.services.spawned.get(name)?.memory ?? borrowed);
-    const message = { type: 'spawn-service', name, module, argument } as const;
+    const steps = hasOwnTimeouts === undefined ? [] : (['handOver'] as const);
+    const message = { type: 'spawn-service', name, module, argument, steps } as const;
     await this.#operations.atOnce({ timeoutMs: spawnMsMax, signal }, (operation) =>
       host.spawn({ message, handOver: undefined, memory }, operation),
     );

@@ -1,10 +1,14 @@
 /** The actor that stores a node's blocks. Each node loads this module. */
 import { defineServiceActor } from '@quorate/consensus';
+import { hasClientSecret, needsFullSecret } from '@quorate/consensus/internal';
 import { assertNever, freeIfLarge, nodeOf } from '@quorate/core';
 import { isFromGuest } from '@quorate/core/internal';
 import type { BlockMessage } from '../block-message.ts';
 import { BlockKeeper } from './block-keeper.ts';
 import { anyBlockMessage } from './block-schema.ts';
+
+/** What reading and writing files needs. Everything else belongs to repair or to a hand-over. */
+const forClients: readonly BlockMessage['type'][] = ['put', 'get', 'verify', 'probe', 'changed'];
 
 /**
  * The actor that stores the blocks of {@link Files} on each node. You need it only for a simulated cluster:
@@ -16,6 +20,8 @@ export const blockActor = defineServiceActor<BlockMessage, unknown>((context) =>
     async receive(given, from) {
       // Checked here and not by `accepts`, so that an actor that wraps this factory keeps the check.
       const message = anyBlockMessage(given, 'message');
+      if (hasClientSecret(from) && !forClients.includes(message.type))
+        throw needsFullSecret(`the maintenance of blocks (${message.type})`);
       const answer = await handle(keeper, message);
       // On the same node bytes go by reference, and stay the sender's.
       if (nodeOf(from) === context.node) return answer;

@@ -1,5 +1,5 @@
 /** The background work of the file store. The controller of a cluster runs it, whether or not a `Files` is open. */
-import type { ActorSource, ControlledService } from '@quorate/consensus';
+import type { ActorSource, CallOptions, ControlledService } from '@quorate/consensus';
 import { Call } from '../../client/call.ts';
 import { ServiceGroup } from '../../client/service-group.ts';
 import { TunedWork } from '../../client/tuned-work.ts';
@@ -19,11 +19,18 @@ export interface FileStore extends RepairerParts {
 
 const opened = new WeakMap<ServiceGroup, FileStore>();
 
+export function spawnBlockActors(cluster: ActorSource, options: CallOptions): Promise<BlockActors> {
+  return cluster.spawn<BlockMessage>(
+    blockActorName,
+    new URL('../node/block-actor.js', import.meta.url),
+    options,
+  );
+}
+
 export async function openFileStore(cluster: ActorSource, call: Call): Promise<FileStore> {
-  const module = new URL('../node/block-actor.js', import.meta.url);
   const [group, actors] = await Promise.all([
     ServiceGroup.open(cluster, filesGroupName, call.remaining()),
-    cluster.spawn<BlockMessage>(blockActorName, module, call.remaining()),
+    spawnBlockActors(cluster, call.remaining()),
   ]);
   const store = opened.get(group) ?? fileStoreOf(cluster, group, actors);
   opened.set(group, store);
@@ -37,11 +44,16 @@ function fileStoreOf(cluster: ActorSource, group: ServiceGroup, actors: BlockAct
   return { ...parts, repairer: new Repairer(parts), background };
 }
 
-export async function startUpkeep(cluster: ActorSource, signal: AbortSignal): Promise<ControlledService> {
+export async function startUpkeep(
+  cluster: ActorSource,
+  signal: AbortSignal,
+  { isForHandOver }: { readonly isForHandOver: boolean },
+): Promise<ControlledService> {
   using opening = new Call(cluster.clock, { signal });
   const store = await openFileStore(cluster, opening);
   const { repairer, background } = store;
-  void background.run(cluster.clock, signal, (settings, call) => repairer.keepRepaired(settings, call));
+  if (!isForHandOver)
+    void background.run(cluster.clock, signal, (settings, call) => repairer.keepRepaired(settings, call));
   return {
     handOver: (step) => new BlockHandOver({ ...store, settings: background.settings }, step).run(),
     async problems(timeoutMs) {

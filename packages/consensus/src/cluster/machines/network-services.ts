@@ -1,0 +1,189 @@
+/**
+ * The services of one process in a cluster with addresses. It supplies its own members, runs the controller while one
+ * of them leads group 0, and finds out about the rest from the members.
+ */
+import { CodedError, defineActor, hasCode, messageOf, type NodeId, onAbort, type Timer } from '@quorate/core';
+import { type CallOptions, callTimeoutMsMax } from '../../client/waiting-call.ts';
+import type { ReplicaStatus } from '../../format/message.ts';
+import { controllerActorName, nodeActorName } from '../../format/names.ts';
+import type { ProblemsMessage, ServiceStep } from '../../format/node-message.ts';
+import { setNetworkRole } from '../../groups/network-role.ts';
+import type { ActorSource } from '../../groups/service-actor.ts';
+import type { HandOverStep } from '../../groups/service-hand-over.ts';
+import type { App } from '../app.ts';
+import type { MemorySources } from '../backup/service-memories.ts';
+import type { HostView, ProcessRole } from '../host.ts';
+import { MemberReports, missingModules } from './member-reports.ts';
+import { memberServices } from './member-services.ts';
+
+export interface NetworkServicesParts {
+  readonly app: App;
+  readonly cluster: ActorSource;
+  readonly host: () => HostView;
+  readonly role: ProcessRole;
+}
+
+/** The controller reads the catalog at most this often while group 0 is busy. */
+const catalogEveryMs = 1_000;
+
+export class NetworkServices {
+  readonly reports: MemberReports;
+  readonly #parts: NetworkServicesParts;
+  /** The member services that were spawned. */
+  readonly #spawned = new Set<string>();
+  /** How far the own leader of group 0 had applied when the catalog was last read, and how far it has now. */
+  readonly #applied = { read: -1, reported: -1 };
+  #catalogPause: Timer | undefined;
+
+  constructor(parts: NetworkServicesParts) {
+    const { app, cluster, host, role } = parts;
+    this.#parts = parts;
+    this.reports = new MemberReports(app, host);
+    setNetworkRole(cluster, {
+      ...role,
+      electionTimeoutMs: host().tuning.electionTimeoutMs[1],
+      warn: (message) => app.emit('warning', { message }),
+      membersRunning: (actor) => this.#membersRunning(actor),
+    });
+    const controller = defineActor<number, readonly string[]>(() => ({
+      receive: (timeoutMs) => app.controller.problems(timeoutMs),
+    }));
+    app.runtime.spawn(controllerActorName, controller);
+    onAbort(app.stopped, () => this.#catalogPause?.cancel());
+  }
+
+  get ownMembers(): readonly NodeId[] {
+    return this.#parts.role.ownMembers;
+  }
+
+  /** Whether a node of this process leads group 0. */
+  get isController(): boolean {
+    const { app, host } = this.#parts;
+    const leader = app.clients.started.get(0)?.leader;
+    return leader !== undefined && host().here.includes(leader);
+  }
+
+  /** Gives the own members the state machines and actors that libraries have registered since the last call. */
+  supply(): void {
+    const { app, cluster } = this.#parts;
+    app.modules.supplyRegistered();
+    for (const [name, service] of memberServices()) {
+      if (this.#spawned.has(name)) continue;
+      this.#spawned.add(name);
+      service.spawn(cluster, { timeoutMs: callTimeoutMsMax }).catch((error: unknown) => {
+        if (!app.stopped.aborted) app.emit('warning', { message: `${name} cannot run: ${messageOf(error)}` });
+      });
+    }
+  }
+
+  /** Moves the controller with the lead, and lets it find the groups that other processes create. */
+  firstGroupReported({ node, role, appliedIndex }: ReplicaStatus): void {
+    this.#parts.app.controller.update();
+    if (role !== 'leader' || !this.#parts.host().here.includes(node)) return;
+    this.#applied.reported = appliedIndex;
+    this.#followCatalog();
+  }
+
+  /** What the controller has found, wherever it runs. Never rejects. */
+  async problems(timeoutMs: number): Promise<readonly string[]> {
+    const { app } = this.#parts;
+    const { leader } = app.clients.of(0);
+    if (leader === undefined || this.isController) return app.controller.problems(timeoutMs);
+    return app.runtime
+      .ref<ProblemsMessage, readonly string[]>(`${leader}/${nodeActorName}`)
+      .ask({ type: 'report-problems', timeoutMs }, { timeoutMs })
+      .catch((error: unknown) =>
+        // Any other error means that the leader is down or still starting, which the nodes' own answers show.
+        hasCode(error, 'ERR_ASK_TIMEOUT')
+          ? [`the process of node ${leader}, which runs the background work, has not answered`]
+          : [],
+      );
+  }
+
+  /** @returns a sentence for each own member whose service actors have not caught up */
+  async reasonsNotReady(timeoutMs: number): Promise<Record<string, string>> {
+    const reasons: Record<string, string> = {};
+    const ask = async (node: NodeId): Promise<void> => {
+      for (const [name, service] of memberServices()) {
+        const reason = await service.reasonNotReady?.(
+          this.#parts.app.services.actorsOf(name),
+          node,
+          timeoutMs,
+        );
+        if (reason !== undefined) reasons[node] ??= `node ${node} ${reason}`;
+      }
+    };
+    await Promise.all(this.#parts.host().here.map(ask));
+    return reasons;
+  }
+
+  /** A node that lacks a module would never catch up in its groups. @throws CodedError ERR_MODULE_INVALID */
+  async requireModules(nodes: readonly string[], until: CallOptions): Promise<void> {
+    if (nodes.length === 0) return;
+    const groups = await this.#parts.app.connection.named.refresh(until);
+    const reports = [...(await this.reports.ask())].filter(([node]) => nodes.includes(node));
+    const missing = missingModules(new Map(reports), groups);
+    if (missing.length > 0)
+      throw new CodedError('ERR_MODULE_INVALID', `nothing was changed: ${missing.join('; ')}`, { nodes });
+  }
+
+  /** The steps of all service actors that the members run. @throws CodedError as `#stepsOf` */
+  handOvers(): Promise<ReadonlyMap<string, HandOverStep>> {
+    return this.#stepsOf('handOver', (name) => this.#parts.app.services.spawned.get(name)?.handOver);
+  }
+
+  /** @param own those of the nodes in this directory. @throws CodedError as `#stepsOf` */
+  async memories(own: MemorySources): Promise<MemorySources> {
+    const { services } = this.#parts.app;
+    const all = await this.#stepsOf('memory', (name): ReturnType<MemorySources['get']> => {
+      const memory = services.spawned.get(name)?.memory;
+      return own.get(name) ?? (memory && ((saving) => memory.save(services.actorsOf(name), saving)));
+    });
+    return new Map([...own, ...all]);
+  }
+
+  /**
+   * A step is a function, which cannot be borrowed from another machine. Without it the actor's data would be left out.
+   * @throws CodedError ERR_MODULE_INVALID if this process lacks one; ERR_NO_QUORUM
+   */
+  async #stepsOf<T>(step: ServiceStep, find: (name: string) => T | undefined): Promise<Map<string, T>> {
+    const steps = new Map<string, T>();
+    for (const [name, node] of await this.reports.actorsWith(step)) {
+      const found = find(name);
+      if (found === undefined) {
+        const line =
+          `node ${node} runs the service actor ${name}, and this process cannot ${step === 'memory' ? 'save' : 'move'} ` +
+          "its data. Import its library here too, such as 'quorate/services', or call spawn with the same options";
+        throw new CodedError('ERR_MODULE_INVALID', line, { name, node });
+      }
+      steps.set(name, found);
+    }
+    return steps;
+  }
+
+  async #membersRunning(actor: string): Promise<ReadonlyMap<string, boolean>> {
+    const known = () =>
+      new Map(
+        [...this.reports.latest].map(([node, { actors }]) => [node, actors.some(([name]) => name === actor)]),
+      );
+    if (![...known().values()].includes(true)) await this.reports.ask();
+    return known();
+  }
+
+  /** The catalog changes only when group 0 applies something, so an idle cluster is not polled. */
+  #followCatalog(): void {
+    const { app } = this.#parts;
+    const applied = this.#applied;
+    if (this.#catalogPause !== undefined || applied.read === applied.reported) return;
+    if (app.stopped.aborted || !this.isController) return;
+    applied.read = applied.reported;
+    this.#catalogPause = app.clock.after(catalogEveryMs, () => {
+      this.#catalogPause = undefined;
+      this.#followCatalog();
+    });
+    app.connection.named.refresh({}).catch(() => {
+      applied.read = -1;
+      this.#followCatalog();
+    });
+  }
+}
