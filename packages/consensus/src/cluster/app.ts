@@ -94,12 +94,8 @@ export class App {
     const network =
       role && new NetworkServices({ app: this, cluster: this.#cluster, host: this.#host, role });
     this.#network = network;
-    network?.supply();
     void network?.reports.ask();
-    watchRegistrations(() => {
-      network?.supply();
-      this.controller.update();
-    }, this.stopped);
+    watchRegistrations(() => this.controller.update(), this.stopped);
     void this.namedClients();
   }
 

@@ -197,6 +197,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       throw error;
     }
     this.#app.started();
+    this.#app.network?.followImports();
     return this;
   }
 

@@ -13,6 +13,7 @@ import type { HandOverStep } from '../../groups/service-hand-over.ts';
 import type { App } from '../app.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
 import type { HostView, ProcessRole } from '../host.ts';
+import { watchRegistrations } from '../registrations.ts';
 import { MemberReports, missingModules } from './member-reports.ts';
 import { memberServices } from './member-services.ts';
 
@@ -63,8 +64,16 @@ export class NetworkServices {
     return leader !== undefined && host().here.includes(leader);
   }
 
-  /** Gives the own members the state machines and actors that libraries have registered since the last call. */
-  supply(): void {
+  /**
+   * Gives the own members the state machines and actors that libraries register, now or later. A simulated process does
+   * not call this, because its run must not depend on what the real one has imported.
+   */
+  followImports(): void {
+    this.#supply();
+    watchRegistrations(() => this.#supply(), this.#parts.app.stopped);
+  }
+
+  #supply(): void {
     const { app, cluster } = this.#parts;
     app.modules.supplyRegistered();
     for (const [name, service] of memberServices()) {

@@ -43,7 +43,8 @@ export async function changeRemotely(
         wanted,
         `with addresses, a list that keeps ${leaving.join(', ')}: members cannot be removed yet`,
       );
-    const newcomers = change.type === 'replace' ? [change.node] : (wanted ?? []).filter((node) => !members.includes(node));
+    const newcomers =
+      change.type === 'replace' ? [change.node] : (wanted ?? []).filter((node) => !members.includes(node));
     await operation.wait(async () => app.network?.requireModules(newcomers, operation.untilGivenUp()));
     const voters = votersOf(app.clients.of(0), members);
     await record.change(() => ({
