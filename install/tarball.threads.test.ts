@@ -1,9 +1,12 @@
 // @module-tag slow
 /** The tarball, unpacked beside links to the dependencies that it declares: what needs no registry. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createInterface } from 'node:readline';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { root, workspacePackages } from '../build/workspace.js';
 import { App } from './app.ts';
 import { brokenReferences, filesIn } from './references.ts';
@@ -59,6 +62,20 @@ test('so do those of each package of the workspace, when it is packed alone', as
 
 test('the examples of the README run beside each other', async () => {
   await runsBothExamplesOfReadme(new App(join(app.folder, 'readme')));
+});
+
+test('its command serves a directory with the services, and stops at SIGTERM', async () => {
+  app.write('quorate.json', { nodes: 1, storage: { directory: './served' }, kv: { lostAfterMs: 5_000 } });
+  const args = [join(installed, 'packages/cli/bin/quorate.js'), 'serve', join(app.folder, 'quorate.json')];
+  const server = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  onTestFinished(() => void server.kill('SIGKILL'));
+  const events: string[] = [];
+  createInterface(server.stdout).on('line', (line) => {
+    events.push(JSON.parse(line).event);
+    if (events.at(-1) === 'ready') server.kill('SIGTERM');
+  });
+  expect(await once(server, 'close')).toEqual([0, null]);
+  expect(events).toContain('ready');
 });
 
 test('its types need no DOM, and an app that is compiled to CommonJS runs', async () => {
