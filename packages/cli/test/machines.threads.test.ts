@@ -102,6 +102,15 @@ test('a member keeps waiting after startTimeoutMs, and a second one at its HTTP 
   expect(await member.end('SIGINT')).toMatchObject({ code: 0, stderr: '' });
 });
 
+test('the signal of a start ends the wait for the founding', async () => {
+  const { path: directory } = new Folder();
+  const [a = '', b = ''] = await freeAddresses(2);
+  const options = { nodes: { a, b }, here: 'a', secret: newSecret(), storage: { directory } };
+  await expect(Cluster.start({ ...options, signal: AbortSignal.timeout(300) })).rejects.toMatchObject({
+    code: 'ERR_ABORTED',
+  });
+});
+
 test('a member runs the actors and the tasks that its file names', async () => {
   const folder = new Folder();
   const [a = ''] = await freeAddresses(1);

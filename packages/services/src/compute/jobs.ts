@@ -55,7 +55,7 @@ export interface MapOptions extends TaskOptions {
 }
 
 const allowed = {
-  open: optionNames('concurrency', 'ttlMs', 'heapMiB'),
+  open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root'),
   run: optionNames('retries', 'onProgress', 'id'),
   map: optionNames('retries', 'onProgress', 'ordered'),
 };

@@ -9,10 +9,15 @@ import { fitsIn, invalid, nameBytesMax } from '../limits.ts';
 const installedAt = import.meta.url.indexOf('/node_modules/');
 
 /** The folder in whose `node_modules` this package is, or else the workspace that it is part of. */
-const root = new URL(
+let root = new URL(
   installedAt < 0 ? '../../../../' : import.meta.url.slice(0, installedAt + 1),
   import.meta.url,
 );
+
+/** For a task thread, which serves one worker, if that has the option `root`. */
+export function loadTasksFrom(folder: string): void {
+  if (folder !== root.href) root = new URL(folder);
+}
 
 /**
  * @param isConfined see {@link requireInsideRoot}

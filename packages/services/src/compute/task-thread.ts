@@ -6,7 +6,7 @@ import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
 import { type AttemptHost, failureOfThrown, runAttempt } from './attempt.ts';
 import { receiveBytes } from './byte-port.ts';
-import { moduleUrlOf } from './module-path.ts';
+import { loadTasksFrom, moduleUrlOf } from './module-path.ts';
 import { asTask, type TaskDefinition } from './task.ts';
 
 export interface ThreadOrder {
@@ -14,6 +14,8 @@ export interface ThreadOrder {
   readonly run: number;
   readonly module: string;
   readonly input: StoredValue;
+  /** See `WorkerSettings`. */
+  readonly root: string | undefined;
 }
 
 export interface ThreadAnswer {
@@ -34,7 +36,8 @@ const loadingMsMax = 30_000;
 
 const loaded = new Map<string, TaskDefinition>();
 
-export default async function runOrder({ run, module, input }: ThreadOrder): Promise<ThreadAnswer> {
+export default async function runOrder({ run, module, input, root }: ThreadOrder): Promise<ThreadAnswer> {
+  if (root !== undefined) loadTasksFrom(root);
   let task = loaded.get(module);
   try {
     task ??= asTask((await loadModule(moduleUrlOf(module), { withinMs: loadingMsMax }))['default'], module);

@@ -51,7 +51,11 @@ export class ThreadPool implements TaskRunner {
     const endThread = (): void => void ending.emit('abort');
     return {
       // A view would take the whole message that it is part of to the thread.
-      outcome: this.#run({ run: ++this.#lastRun, module, input: ownCopyOf(input) }, run, ending),
+      outcome: this.#run(
+        { run: ++this.#lastRun, module, input: ownCopyOf(input), root: this.#settings.root },
+        run,
+        ending,
+      ),
       abort: () => {
         if (run.port === undefined) return endThread();
         run.port.postMessage(null);

@@ -23,9 +23,17 @@ export interface WorkerOptions {
   readonly ttlMs?: number;
   /** The heap limit of each thread, at least 32 MiB. A task that exceeds it fails. Default: 1,024. */
   readonly heapMiB?: number;
+  /**
+   * The folder from which the workers load tasks, if this process is not part of the app that submits them. Default: the
+   * folder whose `node_modules` contains Quorate. A caller always names a task relative to its own default.
+   */
+  readonly root?: URL;
 }
 
-export type WorkerSettings = Required<WorkerOptions>;
+export interface WorkerSettings extends Required<Omit<WorkerOptions, 'root'>> {
+  /** A URL that ends in a slash. */
+  readonly root?: string;
+}
 
 const decided = new WeakMap<GroupSource, WorkerSettings>();
 
@@ -38,7 +46,8 @@ export async function settingsOf(
   const { concurrency, ttlMs = 5_000, heapMiB = 1_024 } = wanted;
   if (concurrency !== undefined) checkWhole('concurrency', concurrency, 1, 256);
   checkWhole('heapMiB', heapMiB, 32, 2 ** 20);
-  const given = { ttlMs: ttlMsOf({ ttlMs }), heapMiB };
+  const root = wanted.root === undefined ? undefined : folderOf(wanted.root);
+  const given = { ttlMs: ttlMsOf({ ttlMs }), heapMiB, ...(root !== undefined && { root }) };
   const { length } =
     networkRoleOf(cluster)?.ownMembers ?? (await call.step((options) => cluster.members(options)));
   const settings = decided.get(cluster) ?? {
@@ -46,13 +55,20 @@ export async function settingsOf(
     concurrency: concurrency ?? Math.ceil(availableParallelism() / Math.max(1, length)),
   };
   decided.set(cluster, settings);
-  for (const option of ['concurrency', 'ttlMs', 'heapMiB'] as const) {
-    if (wanted[option] !== undefined && wanted[option] !== settings[option])
+  const asked = { ...wanted, root };
+  for (const option of ['concurrency', 'ttlMs', 'heapMiB', 'root'] as const) {
+    if (asked[option] !== undefined && asked[option] !== settings[option])
       throw invalid(
         option,
-        wanted[option],
-        `${settings[option]}, which the first Jobs.open() of this cluster set`,
+        asked[option],
+        `${settings[option] ?? 'the default'}, which the first Jobs.open() of this cluster set`,
       );
   }
   return settings;
+}
+
+function folderOf(root: unknown): string {
+  if (!(root instanceof URL) || root.protocol !== 'file:' || root.search !== '' || root.hash !== '')
+    throw invalid('root', root, "the file URL of a folder, such as new URL('./app/', import.meta.url)");
+  return root.href.endsWith('/') ? root.href : `${root.href}/`;
 }
