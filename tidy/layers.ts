@@ -136,6 +136,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       seeds: ['history', 'cluster'],
       workload: ['cluster'],
       processes: ['cluster'],
+      machines: ['cluster', 'processes'],
       scenario: ['history', 'cluster'],
       etcd: ['cluster'],
     },

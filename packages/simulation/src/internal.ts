@@ -2,6 +2,7 @@
 
 export { SimulatedEtcd } from './etcd/simulated-etcd.ts';
 export { noEtcdFaults, usualEtcdFaults } from './etcd/simulated-store.ts';
+export { type MachinesResult, simulateMachines } from './machines/simulate-machines.ts';
 export {
   interruptJoins,
   interruptTakeover,

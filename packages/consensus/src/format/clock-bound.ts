@@ -6,6 +6,7 @@
  * slewed. Suspending a machine while its monotonic clock is paused violates it. Wall clocks may jump freely: they
  * decide no read and no vote, only when an idle session expires.
  */
+import type { ReplicaTuning } from './tuning.ts';
 
 /** The maximum ratio between the rates of two nodes' monotonic clocks that lease reads tolerate. */
 export const clockRateRatioMax = 1.5;
@@ -17,4 +18,9 @@ export const clockRateRatioMax = 1.5;
  */
 export function leaseMsFor(electionTimeoutMinMs: number): number {
   return electionTimeoutMinMs / clockRateRatioMax;
+}
+
+/** With addresses, a follower that loses its link to the leader may elect another at once, which a lease would not survive. */
+export function leaseMsOf({ isNetworked, electionTimeoutMs }: ReplicaTuning): number {
+  return isNetworked === true ? 0 : leaseMsFor(electionTimeoutMs[0]);
 }

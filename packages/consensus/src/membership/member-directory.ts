@@ -6,7 +6,7 @@ import { CodedError, integer, list, messageOf, type NodeId, optional, text, tupl
 import { type FileSystem, readSealed, writeSealed } from '@quorate/storage';
 import { fields, memberNameSchema } from '../format/roster.ts';
 import { groupsMax } from '../format/tuning.ts';
-import type { FoundingRecord } from '../network/founding.ts';
+import type { FoundingRecord } from '../network/founding-record.ts';
 import {
   type ClusterIdentity,
   formatWithAddresses,

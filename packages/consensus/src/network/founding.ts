@@ -6,24 +6,16 @@
  * record, such as a wiped one, can only join without a vote. Silence decides nothing.
  * See docs/decisions/0036-members-on-several-machines.md.
  */
-import { createHash } from 'node:crypto';
 import { CodedError, type NodeId } from '@quorate/core';
 import type { ClusterRoster } from '../format/roster.ts';
+import {
+  clusterIdOf,
+  type FoundingRecord,
+  type FoundingTerms,
+  isFounded,
+  termsHashOf,
+} from './founding-record.ts';
 import { type FounderGreeting, termsTextLengthMax } from './greeting.ts';
-
-/** What all founders have to agree on. */
-export interface FoundingTerms {
-  /** Sorted. */
-  readonly members: readonly NodeId[];
-  readonly algorithm: string;
-  readonly acceptQuorum: number | undefined;
-  readonly groups: number;
-}
-
-export interface FoundingRecord extends FoundingTerms {
-  /** In the order of the members. */
-  readonly disks: readonly string[];
-}
 
 /** What a process knows while it founds. */
 export interface FoundingView {
@@ -96,11 +88,6 @@ function afterPledge({ own, founders }: FoundingView, record: FoundingRecord): F
     : { type: 'wait', unheard, conflicts };
 }
 
-/** A majority is not enough: with two processes of one name, two majorities need not share a disk. */
-export function isFounded(pledges: number, members: number): boolean {
-  return pledges === members;
-}
-
 function failure(conflicts: Conflicts, advice: string): FoundingStep {
   const line = `the members cannot found a cluster: ${[...conflicts.values()].join('; ')}. ${advice}`;
   const reasons = Object.fromEntries(conflicts);
@@ -118,18 +105,6 @@ export function greetingOf(
     termsText: termsTextOf(terms).slice(0, termsTextLengthMax),
     pledge: pledge && clusterIdOf(pledge),
   };
-}
-
-export function clusterIdOf(record: FoundingRecord): string {
-  return hashOf([termsHashOf(record), record.disks]);
-}
-
-function termsHashOf({ members, algorithm, acceptQuorum, groups }: FoundingTerms): string {
-  return hashOf([members, algorithm, acceptQuorum ?? null, groups]);
-}
-
-function hashOf(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
 }
 
 function termsTextOf({ members, algorithm, acceptQuorum, groups }: FoundingTerms): string {

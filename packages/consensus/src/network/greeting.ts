@@ -9,6 +9,8 @@ export interface MemberGreeting {
   readonly life: string;
   /** See `WriteAheadLog.syncedPosition`. */
   readonly synced: number;
+  /** The same when this life began. Catching up from another member does not raise it, so it cannot hide a loss. */
+  readonly syncedAtStart: number;
   readonly address: string;
   readonly silenceMs: number;
   readonly wallMs: number;
@@ -37,6 +39,7 @@ const memberFields = {
   disk: id,
   life: id,
   synced: finite,
+  syncedAtStart: finite,
   address: addressSchema,
   silenceMs: durationSchema,
   wallMs: finite,

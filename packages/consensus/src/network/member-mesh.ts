@@ -42,6 +42,7 @@ export interface MemberMeshParts {
   readonly disk: string;
   readonly life: string;
   readonly synced: () => number;
+  readonly syncedAtStart: number;
   readonly cluster: () => Omit<ClusterRoster, 'addresses'>;
   readonly namedDisk: (node: NodeId) => string | undefined;
   /** A member has found that this node's disk holds less than it has acknowledged. */
@@ -112,10 +113,18 @@ export class MemberMesh {
   }
 
   get #greeting(): MemberGreeting {
-    const { runtime, disk, life, synced, cluster } = this.#parts;
+    const { runtime, disk, life, synced, syncedAtStart, cluster } = this.#parts;
     const address = this.#addresses.get(this.#self) ?? '';
     const wallMs = runtime.clock.wallMs();
-    return { disk, life, synced: synced(), address, silenceMs: silenceMsOf(cluster()), wallMs };
+    return {
+      disk,
+      life,
+      synced: synced(),
+      syncedAtStart,
+      address,
+      silenceMs: silenceMsOf(cluster()),
+      wallMs,
+    };
   }
 
   #learn(node: NodeId, address: string): void {

@@ -38,10 +38,9 @@ export class SyncedPositions {
   }
 
   /** @throws CodedError ERR_LOG_CORRUPT */
-  requireCurrent(peer: NodeId, { disk, life, synced }: MemberGreeting): void {
+  requireCurrent(peer: NodeId, { disk, life, syncedAtStart }: MemberGreeting): void {
     const known = this.#byDisk.get(disk);
-    // Within one life, a greeting may simply have been overtaken by a ping.
-    if (known === undefined || known.life === life || synced >= known.synced) return;
+    if (known === undefined || known.life === life || syncedAtStart >= known.synced) return;
     const line = `the disk of ${peer} holds less than it has acknowledged, because it was restored, copied or has lost writes`;
     throw new CodedError('ERR_LOG_CORRUPT', line, { node: peer });
   }

@@ -27,6 +27,7 @@ export class NodeConnections {
   readonly #options: NodeNetworkOptions;
   readonly #node: NetworkedNode;
   readonly #closing = new AbortController();
+  readonly #syncedAtStart: number;
   #mesh: MemberMesh | undefined;
   #listening: Promise<void> | undefined;
   #listener: { close(): void } | undefined;
@@ -34,6 +35,7 @@ export class NodeConnections {
   constructor(options: NodeNetworkOptions, node: NetworkedNode) {
     this.#options = options;
     this.#node = node;
+    this.#syncedAtStart = node.opened.store.log.syncedPosition;
   }
 
   get roster(): ClusterRoster | undefined {
@@ -97,6 +99,7 @@ export class NodeConnections {
       disk: opened.store.diskId,
       life: `${runtime.random.next()}`,
       synced: () => opened.store.log.syncedPosition,
+      syncedAtStart: this.#syncedAtStart,
       cluster: () => {
         const { number: epoch, algorithm, acceptQuorum, members } = opened.epoch();
         return { ...fixed, epoch, algorithm, acceptQuorum, members };

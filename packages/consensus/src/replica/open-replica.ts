@@ -14,7 +14,7 @@ import {
   type NodeId,
 } from '@quorate/core';
 import type { LogRecord, SnapshotStore, WriteAheadLog } from '@quorate/storage';
-import { leaseMsFor } from '../format/clock-bound.ts';
+import { leaseMsOf } from '../format/clock-bound.ts';
 import {
   beginOf,
   type Epoch,
@@ -323,11 +323,6 @@ function startIn(
     recovered,
     context.clock.nowMs(),
   );
-}
-
-/** With addresses, a follower that loses its link to the leader may elect another at once, which a lease would not survive. */
-export function leaseMsOf({ isNetworked, electionTimeoutMs }: ReplicaTuning): number {
-  return isNetworked === true ? 0 : leaseMsFor(electionTimeoutMs[0]);
 }
 
 /**

@@ -151,3 +151,7 @@ export function drawWeighted<Choice>(
   }
   return (choices[0] as readonly [Choice, number])[0];
 }
+
+export function oneOf<T>(random: Random, all: readonly T[]): T {
+  return all[random.below(all.length)] as T;
+}

@@ -15,15 +15,16 @@ export interface SeenLeader {
   readonly reign: Reign;
 }
 
+type Watched = Pick<SimulatedCluster, 'nodes' | 'group'>;
 type EpochRun = OpenedReplica['replica']['run'];
 
 export class SafetyWatch {
-  readonly #cluster: SimulatedCluster;
+  readonly #cluster: Watched;
   readonly #groups = new Map<number, GroupWatch>();
   readonly #led: (leader: SeenLeader, group: number) => void;
 
   /** @param led called for each new leader of any group */
-  constructor(cluster: SimulatedCluster, led: (leader: SeenLeader, group: number) => void = () => undefined) {
+  constructor(cluster: Watched, led: (leader: SeenLeader, group: number) => void = () => undefined) {
     this.#cluster = cluster;
     this.#led = led;
   }

@@ -11,6 +11,7 @@ import {
   nodeActorName,
   type OpenedReplica,
   type OpenNodeOptions,
+  type RunNodeOptions,
   type RunningNode,
   runNode,
 } from '@quorate/consensus/internal';
@@ -54,6 +55,8 @@ export interface SimulatedNodeOptions {
   /** How fast the node's clocks run; default 1. */
   readonly clockRate?: number;
   readonly replica: Omit<OpenNodeOptions, 'fileSystem' | 'directory'>;
+  /** Where the node keeps its data on its disk; default {@link dataDirectory}. */
+  readonly directory?: string;
   /** The group that clients talk to; default 0. */
   readonly group?: number;
   /** The state machine of one life, instead of the replica's; `spend` lets its thread compute for a while. */
@@ -75,7 +78,8 @@ export interface SpawnedService {
 
 /** Options for opening the replicas that differ from life to life. */
 export type ToldOfItself = Pick<OpenNodeOptions, 'diskId' | 'joins'> &
-  Partial<Pick<OpenNodeOptions, 'epoch'>>;
+  Partial<Pick<OpenNodeOptions, 'epoch' | 'clusterId' | 'firstDiskId'>> &
+  Pick<RunNodeOptions, 'network'>;
 
 export interface MachineLife {
   readonly node: NodeId;
@@ -218,7 +222,7 @@ export class SimulatedNode {
           ...(machine === undefined ? {} : { machine }),
           ...told,
           fileSystem,
-          directory: dataDirectory,
+          directory: this.#options.directory ?? dataDirectory,
           onFailure: (error) => this.#stopped(runtime, error),
           onClosed: (closed) => {
             if (this.#lives === life) this.#opened.delete(closed);
@@ -338,7 +342,7 @@ export class SimulatedNode {
   async #noteDisk(): Promise<void> {
     const superblock = await readNodeDirectory({
       fileSystem: this.#disk.content.mount(),
-      directory: dataDirectory,
+      directory: this.#options.directory ?? dataDirectory,
     });
     this.#diskId = superblock?.diskId;
   }

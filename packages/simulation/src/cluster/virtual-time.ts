@@ -201,6 +201,8 @@ export class NodeClock implements Clock {
   /** This clock's milliseconds for each millisecond of virtual time, and the moment since when that is so. */
   #rate: number;
   #since: { readonly timeMs: number; readonly ownMs: number };
+  /** A clock that is behind has finer steps than virtual time, so a timer for its last step would never advance it. */
+  #delayMsMin = 0;
   #isDead = false;
   #isPaused = false;
   /** The thread computes until then, in virtual time. */
@@ -229,6 +231,13 @@ export class NodeClock implements Clock {
     this.#wallSkewMs += byMs;
   }
 
+  /** Lets the clocks of a thread that has been paused for `durationMs` miss that time, as those of a suspended machine do. */
+  miss(durationMs: number): void {
+    invariant(this.#isPaused, 'a running thread would see its clock go back');
+    this.#since = { timeMs: this.#reachedMs(), ownMs: this.nowMs() - durationMs * this.#rate };
+    this.#delayMsMin = 1e-6;
+  }
+
   get isPaused(): boolean {
     return this.#isPaused;
   }
@@ -244,7 +253,8 @@ export class NodeClock implements Clock {
 
   after(delayMs: number, run: () => void): Timer {
     const sinceNowMs = this.#reachedMs() - this.#time.nowMs;
-    return this.#time.after(sinceNowMs + delayMs / this.#rate, () => this.#whenFree({ run, isTimer: true }));
+    const virtualMs = (delayMs > 0 ? Math.max(delayMs, this.#delayMsMin) : delayMs) / this.#rate;
+    return this.#time.after(sinceNowMs + virtualMs, () => this.#whenFree({ run, isTimer: true }));
   }
 
   defer(run: () => void): void {

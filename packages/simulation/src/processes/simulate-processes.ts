@@ -1,6 +1,5 @@
 /** The scripts that are played on a shared directory: the faults of a seed, interrupted takeovers and joins, and a reload. */
-import type { Random } from '@quorate/core';
-import { drawWeighted } from '../cluster/fault-plan.ts';
+import { drawWeighted, oneOf } from '../cluster/fault-plan.ts';
 import { type ProcessesOptions, ProcessesRun } from './processes-run.ts';
 
 const strikeWeights = [
@@ -137,8 +136,4 @@ export async function withWorkers(options: ProcessesOptions, count: number): Pro
   }
   await run.runUntil(() => run.calls.acknowledged >= count, 'the workers did not start');
   return run;
-}
-
-function oneOf<T>(random: Random, all: readonly T[]): T {
-  return all[random.below(all.length)] as T;
 }

@@ -1,61 +1,26 @@
 /** One process of an app on a shared directory, in place of `Cluster`. Its `App` and `SharedHost` are the production classes. */
-import { setMaxListeners } from 'node:events';
-import { App, SharedHost } from '@quorate/consensus/internal';
-import { CodedError, type NodeId, NodeRuntime, type Random } from '@quorate/core';
+import { SharedHost } from '@quorate/consensus/internal';
+import { CodedError, type NodeId } from '@quorate/core';
 import { appName } from '../cluster/simulated-app.ts';
-import { NodeClock } from '../cluster/virtual-time.ts';
+import { AppThread, deadlineMs } from './app-thread.ts';
 import type { Machine, SimulatedClaim, SimulatedLock } from './simulated-claim.ts';
 
-/** Longer than the faults of a run last. */
-export const deadlineMs = 300_000;
-
-export class SimulatedProcess {
-  readonly name: string;
+export class SimulatedProcess extends AppThread {
   readonly canOwn: boolean;
-  readonly app: App;
   readonly host: SharedHost;
-  readonly clock: NodeClock;
-  readonly random: Random;
   state: 'joining' | 'joined' | 'stopping' | 'ended' = 'joining';
-  /** How many timers and messages its main thread has handled. */
-  turns = 0;
   hasTakenOver = false;
   readonly #machine: Machine;
   readonly #lock: SimulatedLock;
-  readonly #stopped = new AbortController();
 
   /** @param canOwn false for a process that has called `Cluster.connect` */
   constructor(machine: Machine, lock: SimulatedLock, name: string, canOwn: boolean) {
-    const { time, trace, sockets, violated } = machine;
-    const random = machine.random.fork(`process ${name}`);
-    const clock = new NodeClock(time, { ran: () => void this.turns++ });
-    const stopped = this.#stopped.signal;
-    setMaxListeners(0, stopped);
-    this.name = name;
+    super(machine, name);
+    const { sockets, violated } = machine;
+    const { clock, random } = this;
     this.canOwn = canOwn;
-    this.clock = clock;
-    this.random = random;
     this.#machine = machine;
     this.#lock = lock;
-    this.app = new App({
-      cluster: {
-        clock,
-        stopped,
-        members: (options = {}) => this.app.connection.named.members(options),
-        openGroup: (group, options) => this.app.connection.open(group, options),
-        spawn: (actor, module, options = {}) => this.app.services.spawn(actor, module, options),
-      },
-      runtime: new NodeRuntime({ node: appName as NodeId, clock, random: random.fork('runtime') }),
-      host: () => this.host,
-      modules: new Map(),
-      nonce: () => `${name} ${random.next()}`,
-      emit: (event, ...details) => {
-        if (this.state === 'ended') return;
-        trace.add(time.nowMs, `${name} emits ${event} ${JSON.stringify(details)}`);
-        if (event === 'takeover') this.hasTakenOver = true;
-        if (event === 'warning') violated(`${name} warns: ${JSON.stringify(details)}`);
-      },
-    });
     this.host = new SharedHost({
       app: this.app,
       random: random.fork('shared directory'),
@@ -78,6 +43,11 @@ export class SimulatedProcess {
     return holder?.claimant === this ? holder : undefined;
   }
 
+  protected override emitted(event: string, details: string): void {
+    if (event === 'takeover') this.hasTakenOver = true;
+    if (event === 'warning') this.#machine.violated(`${this.name} warns: ${details}`);
+  }
+
   async join(): Promise<void> {
     await this.host.join(deadlineMs);
     if (!this.isRunning) return;
@@ -93,7 +63,7 @@ export class SimulatedProcess {
       const error = new CodedError('ERR_STOPPED', 'the cluster has stopped', {});
       this.state = 'stopping';
       const stopping = this.app.stop(error);
-      this.#stopped.abort(error);
+      this.stopped.abort(error);
       stopping.then(
         () => {
           if (this.#claim !== undefined) violated(`${this.name} has stopped, and still has the lock`);
@@ -110,8 +80,7 @@ export class SimulatedProcess {
     this.clock.end();
     this.#machine.sockets.closeAllOf(this.clock);
     this.#claim?.release();
-    // The controller is registered in a module of this real process until the signal aborts.
-    this.#stopped.abort(new CodedError('ERR_STOPPED', 'the process was killed', {}));
+    this.forget();
   }
 
   /** As SIGSTOP, or with `mainOnly` as an app that blocks its event loop while the nodes go on. */

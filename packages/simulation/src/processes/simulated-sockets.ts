@@ -1,4 +1,4 @@
-/** The Unix sockets of one simulated machine: listeners by name, and streams whose bytes arrive late and in pieces. */
+/** Simulated sockets, of one machine or of a network: listeners by name, and streams whose bytes arrive late and in pieces. */
 import { crc32 } from 'node:zlib';
 import type { Random } from '@quorate/core';
 import type { ByteStream, ByteStreamEvents } from '@quorate/core/internal';
@@ -44,7 +44,7 @@ export class SimulatedSockets {
   }
 
   /** It succeeds also while the listener's thread is paused, because the operating system completes the connection. */
-  connect(socket: string, from: string, thread: NodeClock): Promise<ByteStream> {
+  connect(socket: string, from: string, thread: NodeClock): Promise<SimulatedStream> {
     return new Promise((resolve, reject) => {
       thread.after(this.#parts.random.next(), () => {
         const listener = this.#listeners.get(socket);
@@ -90,6 +90,15 @@ export class SimulatedStream implements ByteStream {
     if (other === undefined) return;
     this.#other = other;
     other.#other = this;
+  }
+
+  get other(): SimulatedStream {
+    return this.#other;
+  }
+
+  /** Whether both ends are open and hear each other. */
+  get isSound(): boolean {
+    return [this, this.#other].every((end) => !end.isClosed && !end.#isCutOff);
   }
 
   get unsentBytes(): number {

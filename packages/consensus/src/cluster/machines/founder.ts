@@ -8,14 +8,13 @@ import type { FileSystem } from '@quorate/storage';
 import { type ClusterIdentity, writeIdentity } from '../../membership/cluster-directory.ts';
 import { openMemberDirectory, type Unfounded, writeUnfounded } from '../../membership/member-directory.ts';
 import {
-  clusterIdOf,
   type FoundingStep,
-  type FoundingTerms,
   type FoundingView,
   greetingOf,
   nextFoundingStep,
   startAgainAdvice,
 } from '../../network/founding.ts';
+import { clusterIdOf, type FoundingTerms } from '../../network/founding-record.ts';
 import {
   type FounderGreeting,
   founderGreetingSchema,
@@ -55,6 +54,8 @@ const lingerMs = 300;
 export async function foundOrJoin(parts: FounderParts): Promise<ClusterIdentity> {
   const { fileSystem, directory, network, terms, newDiskId } = parts;
   const found = await openMemberDirectory({ fileSystem, directory, here: network.here, ...terms, newDiskId });
+  // A process that was killed may have replaced the file without syncing it, and a pledge must never be taken back.
+  await fileSystem.syncDirectory(directory);
   return 'clusterId' in found ? found : new Founder(parts, found).run();
 }
 

@@ -6,21 +6,23 @@ import type { App } from '../app.ts';
 import { importVersions } from '../app-modules.ts';
 import type { Host } from '../host.ts';
 import { type DiscoveryParts, discover } from './discovery.ts';
-import { NetworkHost } from './network-host.ts';
+import { NetworkHost, type NetworkHostParts } from './network-host.ts';
 
 interface Reaching {
   readonly app: App;
   readonly setHost: (host: Host) => void;
+  /** For the simulation. Default: TLS, and a random name. */
+  readonly client?: Pick<NetworkHostParts, 'app' | 'transport' | 'self' | 'loadVersions'>;
 }
 
 const loadMsMax = 60_000;
 
 /** For a process that has reached the nodes of its directory. Without addresses there are no others. */
-export async function reachOthers({ app, setHost }: Reaching, nearby: Host): Promise<void> {
+export async function reachOthers({ app, setHost, client }: Reaching, nearby: Host): Promise<void> {
   const { network, identity, tuning } = nearby;
   if (network === undefined) return;
   const host = new NetworkHost({
-    ...clientOf(app, network.secrets),
+    ...(client ?? clientOf(app, network.secrets)),
     ...{ identity, tuning, addresses: network.addresses },
     nearby: { host: nearby, nodes: network.here },
   });
@@ -30,10 +32,10 @@ export async function reachOthers({ app, setHost }: Reaching, nearby: Host): Pro
 
 /** For a process without a directory. @throws CodedError as `discover` */
 export async function reachMembers(
-  { app, setHost }: Reaching,
+  { app, setHost, client: given }: Reaching,
   wanted: Pick<DiscoveryParts, 'seeds' | 'timeoutMs' | 'signal'> & { readonly secrets: readonly string[] },
 ): Promise<void> {
-  const client = clientOf(app, wanted.secrets);
+  const client = given ?? clientOf(app, wanted.secrets);
   const { clusterId, roster } = await discover({ ...wanted, ...client, runtime: app.runtime });
   const { groups, epoch, algorithm, members, electionTimeoutMs, heartbeatMs } = roster;
   const named = wanted.seeds.flatMap(([node, address]) =>

@@ -1,0 +1,109 @@
+/** The scripts that are played on several machines: the faults of a seed, and a founding that is interrupted at one step. */
+import { messageOf, type Random, seededRandom } from '@quorate/core';
+import { oneOf } from '../cluster/fault-plan.ts';
+import { restoreImage, strike } from './machine-strikes.ts';
+import { type MachinesOptions, MachinesRun } from './machines-run.ts';
+import type { MemberMachine } from './simulated-machine.ts';
+
+export interface MachinesResult {
+  readonly algorithm: string;
+  readonly seed: number;
+  /** What did not hold. */
+  readonly violation: string | undefined;
+  readonly acknowledged: number;
+  readonly virtualMs: number;
+  /** Of the whole trace, so it is equal for equal runs. */
+  readonly checksum: string;
+  /** Its last lines, or with `keepTrace` all of them. */
+  readonly trace: string;
+}
+
+const strikesAfterFounding = 6;
+
+/** Founds a cluster and runs it, under the faults of the seed. The seed also chooses the numbers of members and groups. */
+export async function simulateMachines(
+  options: Omit<MachinesOptions, 'nodes' | 'groups'>,
+): Promise<MachinesResult> {
+  const { algorithm, seed } = options;
+  const sizes = seededRandom(seed).fork('sizes');
+  const run = new MachinesRun({
+    nodes: sizes.chance(0.1) ? 5 : 3,
+    groups: sizes.chance(0.3) ? 2 : 1,
+    ...options,
+  });
+  const violation = await run.play(playSeed).then(() => undefined, messageOf);
+  const { acknowledged, time, trace } = run;
+  const { checksum } = trace;
+  return { algorithm, seed, violation, acknowledged, virtualMs: time.nowMs, checksum, trace: trace.text() };
+}
+
+async function playSeed(run: MachinesRun): Promise<void> {
+  const { random } = run;
+  for (const machine of run.machines) machine.startAfter(random.next() * oneOf(random, [1, 20]));
+  if (random.chance(0.4)) strike(run, { kind: 'twin' });
+  // An undisturbed founding takes about 30 ms.
+  for (let left = random.below(5); left > 0; left--) {
+    await run.sleep(random.next() * oneOf(random, [10, 30]));
+    strike(run);
+  }
+  await run.runUntil(() => run.watch.founding !== undefined, 'no cluster was founded');
+  if (random.chance(0.7)) await run.runUntil(() => run.acknowledged > 0, 'no command was acknowledged');
+  for (let count = 0; count < strikesAfterFounding; count++) {
+    // Short pauses let a strike meet the election or the handshake that the previous one has caused.
+    await run.sleep(random.next() * oneOf(random, [3, 100, 1_000]));
+    strike(run);
+  }
+  await run.sleep(random.next() * 500);
+  if (random.chance(0.1)) await restoreImage(run, random.chance(0.5));
+  await run.finish();
+  if (random.chance(0.2)) await run.requireSteadyLinks();
+}
+
+/** Loses every change that is not synced. */
+function worstFate(): Random {
+  return Object.assign(seededRandom(0), { chance: () => true, below: () => 1 });
+}
+
+const interruptions = {
+  'power failure': (_run, victim) => victim.end('power'),
+  /** The next process reads what the killed one has not synced, and acts on it before the power fails. */
+  'kill and power failure'(_run, victim) {
+    victim.end('kill');
+    victim.node.strikeAtWrite(() => {
+      victim.end('power', worstFate());
+      victim.startAfter(100);
+    }, 2);
+  },
+  wipe: (run, victim) => run.wipe(victim),
+  twin: (run, victim) => run.addTwin(victim.node.name).start(),
+} satisfies Record<string, (run: MachinesRun, victim: MemberMachine) => void>;
+
+export type Interruption = keyof typeof interruptions;
+
+/**
+ * Interrupts the first start of one member after `step` steps. A step is a message or timer that its main thread handles, or
+ * a change of its disk.
+ * @returns false if the member had started before that step @throws what did not hold
+ */
+export function interruptFounding(
+  options: MachinesOptions,
+  how: Interruption,
+  step: number,
+): Promise<boolean> {
+  return new MachinesRun(options).play(async (run) => {
+    const victim = oneOf(run.random, run.members);
+    for (const machine of run.members) machine.start();
+    const { process, node } = victim;
+    const hasStarted = (): boolean => process?.hasStarted === true;
+    await run.runUntil(
+      () => (process?.turns ?? 0) + node.diskChanges >= step || hasStarted(),
+      'the member did not start',
+    );
+    if (hasStarted()) return false;
+    interruptions[how](run, victim);
+    victim.start();
+    await run.sleep(100);
+    await run.finish();
+    return true;
+  });
+}

@@ -1,0 +1,102 @@
+/**
+ * The network between simulated machines, in place of TLS over TCP: it decides which machine an address leads to, and
+ * which directions are cut. Every dialler has the full secret.
+ */
+import { type Transport, whenAborted } from '@quorate/core/internal';
+import type { NodeClock } from '../cluster/virtual-time.ts';
+import { SimulatedSockets, type SimulatedStream, type SocketsParts } from '../processes/simulated-sockets.ts';
+
+/** While it lasts, `from` reaches the machine `to` when it dials `address`. */
+interface Detour {
+  readonly from: string;
+  readonly address: string;
+  readonly to: string;
+  readonly untilMs: number;
+}
+
+export function addressOf(member: string): string {
+  return `${member}:7400`;
+}
+
+export class SimulatedRoutes {
+  readonly sockets: SimulatedSockets;
+  readonly #parts: SocketsParts;
+  readonly #machineOf = new WeakMap<NodeClock, string>();
+  /** By direction. */
+  readonly #cutUntilMs = new Map<string, number>();
+  #detours: Detour[] = [];
+  #healedAtMs = 0;
+
+  constructor(parts: SocketsParts) {
+    this.#parts = parts;
+    this.sockets = new SimulatedSockets(parts);
+  }
+
+  /** Whether all cuts and all detours of limited duration have ended. */
+  get isHealed(): boolean {
+    return this.#parts.time.nowMs >= this.#healedAtMs;
+  }
+
+  transportOf(machine: string, thread: NodeClock): Transport {
+    const { sockets } = this;
+    this.#machineOf.set(thread, machine);
+    return {
+      connect: (address, signal) =>
+        new Promise((resolve, reject) => {
+          const stopWatching = whenAborted(signal, () => reject(signal.reason));
+          this.#connect(machine, address, thread, signal).then(resolve, reject).finally(stopWatching);
+        }),
+      async listen(_address, { onStream }) {
+        sockets.listen(machine, thread, (stream) => onStream(stream, 'full'));
+        return { close: () => sockets.stopListening(machine) };
+      },
+    };
+  }
+
+  /** The open ends on the machine `at` whose other end is on `peer`; by default on any machine. */
+  endsAt(at: string, peer?: string): readonly SimulatedStream[] {
+    const isOn = ({ thread }: SimulatedStream, machine: string) => this.#machineOf.get(thread) === machine;
+    return this.sockets.streams.filter(
+      (end) => isOn(end, at) && (peer === undefined || isOn(end.other, peer)),
+    );
+  }
+
+  /** Nothing gets from one machine to the other for a while. As with TCP, the bytes of an open stream arrive afterwards. */
+  cut(from: string, to: string, durationMs: number): void {
+    const untilMs = this.#parts.time.nowMs + durationMs;
+    this.#cutUntilMs.set(`${from}>${to}`, Math.max(untilMs, this.#cutUntilMs.get(`${from}>${to}`) ?? 0));
+    this.#healedAtMs = Math.max(this.#healedAtMs, untilMs);
+    for (const end of this.endsAt(to, from)) end.stall(durationMs);
+  }
+
+  /** @param durationMs default: until {@link endDetoursTo} */
+  divert(detour: Omit<Detour, 'untilMs'>, durationMs?: number): void {
+    const untilMs = this.#parts.time.nowMs + (durationMs ?? Number.POSITIVE_INFINITY);
+    if (durationMs !== undefined) this.#healedAtMs = Math.max(this.#healedAtMs, untilMs);
+    this.#detours.unshift({ ...detour, untilMs });
+  }
+
+  endDetoursTo(machine: string): void {
+    this.#detours = this.#detours.filter(({ to }) => to !== machine);
+  }
+
+  async #connect(from: string, address: string, thread: NodeClock, signal: AbortSignal) {
+    const { time } = this.#parts;
+    const detour = this.#detours.find(
+      (one) => one.from === from && one.address === address && one.untilMs > time.nowMs,
+    );
+    const to = detour?.to ?? address.slice(0, address.indexOf(':'));
+    const blockedMs = (): number => Math.max(this.#cutMs(from, to), this.#cutMs(to, from));
+    while (blockedMs() > 0) await new Promise<void>((resolve) => thread.after(blockedMs() + 1, resolve));
+    signal.throwIfAborted();
+    const stream = await this.sockets.connect(to, from, thread);
+    // A cut may have begun during the handshake.
+    if (blockedMs() > 0) for (const end of [stream, stream.other]) end.stall(blockedMs());
+    if (signal.aborted) stream.close();
+    return stream;
+  }
+
+  #cutMs(from: string, to: string): number {
+    return (this.#cutUntilMs.get(`${from}>${to}`) ?? 0) - this.#parts.time.nowMs;
+  }
+}

@@ -1,0 +1,109 @@
+// @module-tag slow
+/** The founding with a fault at each step, the hazards of links and disks, and the planted bugs that these have to find. */
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { MachinesRun as Run } from '../../src/machines/machines-run.ts';
+import { both, rule } from '../guards/removal.ts';
+import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
+
+const foundsByMajority = rule(
+  'consensus/src/network/founding-record.ts#isFounded',
+  () => (pledges: number, members: number) => 2 * pledges > members,
+);
+const keepsLease = rule(
+  'consensus/src/format/clock-bound.ts#leaseMsOf',
+  (leaseMsOf) => (tuning) => leaseMsOf({ ...tuning, isNetworked: false }),
+);
+const votesWhenBlank = rule(
+  'consensus/src/cluster/local/node-argument.ts#nodeArgument',
+  (nodeArgument) =>
+    (...given) => ({ ...nodeArgument(...given), joins: undefined }),
+);
+prepare([foundsByMajority, keepsLease, votesWhenBlank]);
+const { restart, restoreImage, separate, strike } = await import('../../src/machines/machine-strikes.ts');
+const { MachinesRun } = await import('../../src/machines/machines-run.ts');
+const { interruptFounding } = await import('../../src/machines/simulate-machines.ts');
+
+vi.setConfig({ testTimeout: 240_000 });
+afterEach(putAllBack);
+
+// The founding does not depend on the algorithm, so the steps take turns. A second disk matters only between messages.
+test.each([
+  ['power failure', 1],
+  ['kill and power failure', 1],
+  ['wipe', 5],
+  ['twin', 5],
+] as const)('one cluster is founded, and all members vote, after a %s at any step', async (how, stride) => {
+  const optionsAt = (step: number) => ({ algorithm: step % 2 === 0 ? 'raft' : 'multi-paxos', seed: 1 });
+  let step = 0;
+  while (await interruptFounding(optionsAt(step), how, step)) step += stride;
+  expect(step).toBeGreaterThan(30);
+});
+
+/** `a` and `b` hear of each other and of `c`, while `c` and a twin of `b` hear of each other and of `a`. */
+async function foundWithTwoViews(run: Run): Promise<void> {
+  const [a, b, c] = run.members;
+  if (a === undefined || b === undefined || c === undefined) throw new Error('there are three members');
+  const twin = run.addTwin(b.node.name);
+  const connectOnly = (...pairs: (typeof a)[][]): Promise<void> => {
+    for (const one of run.withDisks)
+      for (const other of run.withDisks)
+        if (!pairs.some((pair) => pair.includes(one) && pair.includes(other)))
+          separate(run, [one, other], 1_500);
+    for (const machine of run.withDisks) machine.start();
+    return run.sleep(1_500);
+  };
+  await connectOnly([a, twin], [b, c]);
+  for (const forgetful of [a, c]) restart(forgetful);
+  await connectOnly([a, c]);
+  await connectOnly([a, b], [c, twin]);
+  await run.finish();
+}
+
+/** The others elect a leader and write, while the app of the old leader goes on reading. */
+async function cutOffLeader(run: Run): Promise<void> {
+  await run.heal();
+  strike(run, { kind: 'seems-dead', target: run.leader, durationMs: 1_000 });
+  for (let round = 0; round < 12; round++) {
+    await run.sleep(10);
+    run.hurryCalls(10);
+  }
+  await run.finish();
+}
+
+async function wipeLeader(run: Run): Promise<void> {
+  await run.heal();
+  strike(run, { kind: 'wipe', target: run.leader, durationMs: 0 });
+  await run.finish();
+  expect(run.members.map(({ node }) => node.openedOf(1)?.replica.run.epoch.number)).toEqual([2, 2, 2]);
+}
+
+describe.each(both)('%s', (algorithm) => {
+  const play = (script: (run: Run) => Promise<void>, groups = 1) =>
+    new MachinesRun({ algorithm, seed: 1, groups }).play(script);
+
+  test('two processes of one name found no second cluster, but they do if a majority is enough', async () => {
+    await play(foundWithTwoViews);
+    await takeOut([foundsByMajority]);
+    await expect(play(foundWithTwoViews)).rejects.toThrow('there are two clusters');
+  });
+
+  test('a leader that seems dead answers no read, but it does if it keeps a lease', async () => {
+    await play(cutOffLeader);
+    await takeOut([keepsLease]);
+    await expect(play(cutOffLeader)).rejects.toThrow(/read in .* is stale/);
+  });
+
+  test('a wiped member gets its vote from replace, and a blank voter is found', async () => {
+    await play(wipeLeader, 2);
+    await takeOut([votesWhenBlank]);
+    await expect(play(wipeLeader, 2)).rejects.toThrow('from a disk that is not named');
+  });
+
+  test('seed 1: a restored disk is rejected although it has caught up from a member that had restarted', async () => {
+    await play(async (run) => {
+      await restoreImage(run, true);
+      await run.finish();
+      await run.requireSteadyLinks();
+    });
+  });
+});
