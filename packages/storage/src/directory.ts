@@ -62,6 +62,8 @@ export async function openNodeDirectory(options: NodeDirectoryOptions): Promise<
   const drawn = (): string => ('diskId' in options ? options.diskId : drawDiskId(options.random));
   const superblock = found ?? { clusterId, node, diskId: drawn(), isEstablished: false };
   if (found === undefined) await writeSuperblock(fileSystem, directory, superblock);
+  // A first start that was killed may have left the superblock unsynced, and the log must not outlast it.
+  else if (!found.isEstablished) await fileSystem.syncDirectory(directory);
   return {
     diskId: superblock.diskId,
     created: found === undefined,

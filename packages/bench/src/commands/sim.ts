@@ -9,13 +9,14 @@ import {
   type SimulationOptions,
   type SimulationResult,
 } from '@quorate/simulation';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { loadAlgorithmNames } from '../algorithm-names.ts';
 import { describeContext } from '../machine.ts';
 import { algorithmsOption, choice, count, listOf, option, seedMax } from '../options.ts';
 import { withProgress } from '../progress.ts';
 import type { ResultContext } from '../result.ts';
 import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
+import { simulateMachinesSeeds } from '../sim/machines-seeds.ts';
 import { listScenarios, playScenarios } from '../sim/play-scenarios.ts';
 import { describeFailure, describeSeeds } from '../sim/seeds-report.ts';
 import { type SeedsOptions, type SeedsResult, simulateSeeds } from '../sim/simulate-seeds.ts';
@@ -38,6 +39,7 @@ Exit code:
 Examples:
   quorate-bench sim --algorithm raft --seeds 20
   quorate-bench sim --algorithm raft --seed 7 --seeds 1 --trace trace.txt
+  quorate-bench sim --machines --seeds 20
   quorate-bench sim --scenario list`;
 
 interface SimFlags {
@@ -57,6 +59,7 @@ interface SimFlags {
   readonly json?: string;
   readonly scenario?: string;
   readonly rewrite: boolean;
+  readonly machines: boolean;
 }
 
 export function simCommand(): Command {
@@ -104,6 +107,11 @@ export function simCommand(): Command {
         choice(name, text, Object.keys(plantedBugs)),
       ),
     )
+    .addOption(
+      new Option('--machines', 'simulate members on several machines: their founding and their links')
+        .default(false)
+        .conflicts(['operations', 'nodes', 'strikes', 'calm', 'leaderChanges', 'plant', 'scenario']),
+    )
     .option('--keep-going', 'continue after a seed fails', false)
     .option('--no-shrink', 'do not shrink the first failure')
     .option('--trace <file>', 'write the full trace to this file; requires --seeds 1')
@@ -132,6 +140,7 @@ async function runSim(flags: SimFlags): Promise<void> {
   if (flags.trace !== undefined) requireWritable('--trace', flags.trace, [flags.json]);
   await loadAlgorithmNames(flags.algorithm);
   if (flags.scenario !== undefined) return runScenarios(flags.scenario, flags, context);
+  if (flags.machines) return runMachines(flags, context);
   const simulation: SeedsOptions['simulation'] = {
     operations: flags.operations,
     keepTrace: flags.trace !== undefined,
@@ -172,6 +181,20 @@ async function runSim(flags: SimFlags): Promise<void> {
     writeJsonFile(flags.json, { ...context, firstSeed: flags.seed, results: results.map(withoutTraces) });
   }
   if (results.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
+}
+
+async function runMachines(flags: SimFlags, context: ResultContext): Promise<void> {
+  const { algorithm: algorithms, seed: firstSeed, seeds, trace, json } = flags;
+  const results = await simulateMachinesSeeds({
+    ...{ algorithms, firstSeed, seeds },
+    threads: Math.min(flags.threads, seeds),
+    stopsAtFailure: !flags.keepGoing,
+    keepTrace: trace !== undefined,
+  });
+  if (trace !== undefined) writeTextFile(trace, printableLines(results.at(-1)?.trace ?? ''));
+  if (json !== undefined)
+    writeJsonFile(json, { ...context, machines: results.map((one) => ({ ...one, trace: '' })) });
+  if (results.some(({ violation }) => violation !== undefined)) process.exitCode = 1;
 }
 
 async function runScenarios(name: string, flags: SimFlags, context: ResultContext): Promise<void> {

@@ -1,5 +1,6 @@
 /**
- * The work of a thread in the pool: to simulate one seed, or, called by name, to reduce a failure to a smaller case.
+ * The work of a thread in the pool: to simulate one seed, or, called by name, to simulate one on several
+ * machines or to reduce a failure to a smaller case.
  */
 import {
   type Shrunk,
@@ -8,6 +9,7 @@ import {
   shrink,
   simulate,
 } from '@quorate/simulation';
+import { type MachinesResult, simulateMachines } from '@quorate/simulation/internal';
 
 export default function runSeed(options: SimulationOptions): Promise<SimulationResult> {
   return simulate(options);
@@ -15,4 +17,8 @@ export default function runSeed(options: SimulationOptions): Promise<SimulationR
 
 export function shrinkSeed(failing: Omit<Shrunk, 'attempts'>): Promise<Shrunk> {
   return shrink(failing);
+}
+
+export function runMachinesSeed(options: Parameters<typeof simulateMachines>[0]): Promise<MachinesResult> {
+  return simulateMachines(options);
 }

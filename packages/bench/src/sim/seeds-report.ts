@@ -90,6 +90,6 @@ function repeatCommand(options: SimulationOptions): string {
 }
 
 /** A URL may have characters that a shell would interpret. */
-function shellWord(text: string): string {
+export function shellWord(text: string): string {
   return /^[\w%+./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -48,20 +48,25 @@ export interface SeedsResult {
 
 const youngMegabytes = 64;
 
-/** @param onSeed called after each seed, with how many of all are done */
-export async function simulateSeeds(
-  options: SeedsOptions,
-  onSeed: (done: number, of: number, last: SimulationResult, source: string) => void,
-): Promise<readonly SeedsResult[]> {
-  const pool = new Piscina({
+/** Threads that run the functions of `seed-task.ts`. */
+export function seedPool(threads: number): Piscina {
+  return new Piscina({
     filename: new URL('./seed-task.js', import.meta.url).href,
-    maxThreads: options.threads,
-    minThreads: options.threads,
+    maxThreads: threads,
+    minThreads: threads,
     concurrentTasksPerWorker: 1,
     // Nearly everything that a simulation allocates is soon garbage, which is cheap to collect in a large young
     // generation.
     resourceLimits: { maxYoungGenerationSizeMb: youngMegabytes },
   });
+}
+
+/** @param onSeed called after each seed, with how many of all are done */
+export async function simulateSeeds(
+  options: SeedsOptions,
+  onSeed: (done: number, of: number, last: SimulationResult, source: string) => void,
+): Promise<readonly SeedsResult[]> {
+  const pool = seedPool(options.threads);
   let done = 0;
   try {
     const results: SeedsResult[] = [];

@@ -90,7 +90,7 @@ export class ClusterWatch {
   }
 
   #checkVote({ node, name, diskId }: MemberMachine): string | undefined {
-    if (diskId === undefined || !node.isTouched) return undefined;
+    if (!node.isTouched) return undefined;
     for (const { group, replica } of node.replicas) {
       for (const { epoch, votingRole } of replica.runs) {
         if (votingRole === 'voter' && this.#namedDisk(epoch, node.name) !== diskId)

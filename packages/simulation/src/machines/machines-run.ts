@@ -75,7 +75,7 @@ export class MachinesRun {
     this.client = new ClientMachine(parts, 'client');
     this.watch = new ClusterWatch(parts, () => this.withDisks);
     // Calls are rare, because they take most of the CPU time. `hurryCalls` makes them meet the faults.
-    const plan = { kinds: ['propose', 'read'], pauseMsMax: 6_000 } as const;
+    const plan = { kinds: ['propose', 'read', 'lease'], pauseMsMax: 6_000 } as const;
     const violated = (what: string): void => this.#violated(what);
     this.#calls = Array.from(
       { length: groups },

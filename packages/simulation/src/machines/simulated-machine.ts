@@ -115,9 +115,10 @@ export class MemberMachine extends SimulatedMachine<MemberProcess> {
     });
   }
 
-  /** The id of its disk, from the moment when its node may talk to others. */
+  /** The id of its disk, as far as `cluster.json` has it. That of a member that joins is added when its node has opened. */
   get diskId(): string | undefined {
-    return this.process?.identity?.disks?.[this.node.name];
+    const identity = this.process?.identity;
+    return identity?.disks?.[this.node.name] ?? identity?.firstDisks?.[this.node.name];
   }
 
   /** @param fate as for {@link SimulatedNode.end}. Writes that a killed process has left unsynced can be lost too */

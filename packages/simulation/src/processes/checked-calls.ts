@@ -25,7 +25,8 @@ export const idList = defineStateMachine<number, number | null, number, number |
   },
 );
 
-type Kind = 'propose' | 'read' | 'wait' | 'inspect';
+/** A `read` has either consistency, so it may wait for a quorum. A `lease` read never holds up the next one for that. */
+type Kind = 'propose' | 'read' | 'lease' | 'wait' | 'inspect';
 
 export interface CallPlan {
   readonly group: number;
@@ -122,7 +123,7 @@ export class CheckedCalls {
           !(hasCode(error, 'ERR_ASK_TIMEOUT') || hasCode(error, 'ERR_NO_QUORUM')) && Promise.reject(error),
       );
     const group = app.connection.numbered<typeof idList>(this.#plan.group, 1);
-    const least = this.#length + { propose: 1, read: 0, wait: 1 + random.below(3) }[kind];
+    const least = this.#length + { propose: 1, read: 0, lease: 0, wait: 1 + random.below(3) }[kind];
     let length: number;
     if (kind === 'propose') {
       const id = ++this.#lastId;
@@ -130,7 +131,7 @@ export class CheckedCalls {
       this.#acknowledged.set(id, length);
     } else if (kind === 'wait') length = (await group.query(least, { ...limits, wait: true })) as number;
     else {
-      const consistency = random.chance(0.5) ? 'lease' : 'linearizable';
+      const consistency = kind === 'lease' || random.chance(0.5) ? 'lease' : 'linearizable';
       length = (await group.query(0, { ...limits, consistency })) as number;
     }
     if (length < least)

@@ -63,7 +63,7 @@ async function foundWithTwoViews(run: Run): Promise<void> {
 async function cutOffLeader(run: Run): Promise<void> {
   await run.heal();
   strike(run, { kind: 'seems-dead', target: run.leader, durationMs: 1_000 });
-  for (let round = 0; round < 12; round++) {
+  for (let round = 0; round < 25; round++) {
     await run.sleep(10);
     run.hurryCalls(10);
   }
@@ -90,7 +90,7 @@ describe.each(both)('%s', (algorithm) => {
   test('a leader that seems dead answers no read, but it does if it keeps a lease', async () => {
     await play(cutOffLeader);
     await takeOut([keepsLease]);
-    await expect(play(cutOffLeader)).rejects.toThrow(/read in .* is stale/);
+    await expect(play(cutOffLeader)).rejects.toThrow('is stale');
   });
 
   test('a wiped member gets its vote from replace, and a blank voter is found', async () => {
