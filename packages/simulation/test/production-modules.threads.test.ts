@@ -147,6 +147,7 @@ interface ScriptCoverage {
 const seedsOf = (algorithm: string): string => `
   import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
   import { simulateProcesses } from ${JSON.stringify(join(packages, 'simulation/dist/processes/simulate-processes.js'))};
+  import { interruptFounding } from ${JSON.stringify(join(packages, 'simulation/dist/machines/simulate-machines.js'))};
   import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
   import { MemoryFileSystem } from ${JSON.stringify(join(packages, 'storage/dist/index.js'))};
   import ledger from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger.mjs'))};
@@ -157,6 +158,7 @@ const seedsOf = (algorithm: string): string => `
     if (violation !== undefined) throw new Error(violation);
   }
   await simulateProcesses({ algorithm: '${algorithm}', seed: 190 });
+  await interruptFounding({ algorithm: '${algorithm}', seed: 1 }, 'wipe', 70);
   await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, stateMachines: { alarms }, actors: { visits } }, async (cluster) => {
     const group = await cluster.openGroup('alarms', { stateMachine: 'alarms', members: ['a'] });
     await group.reconfigure({ members: ['b'] });

@@ -40,7 +40,15 @@ const cluster = {
   },
   ...{ electionTimeoutMs: [500, 1_000] as const, heartbeatMs: 100 },
 };
-const greeting = { disk: 'of b', life: 'first', synced: 7, address: 'b.test:1', silenceMs: 2_000, wallMs: 0 };
+const greeting = {
+  disk: 'of b',
+  life: 'first',
+  synced: 7,
+  syncedAtStart: 7,
+  address: 'b.test:1',
+  silenceMs: 2_000,
+  wallMs: 0,
+};
 const fromB = { name: b, peer: a, clusterId: 'one' };
 const frames = {
   member: encodeHello({ ...fromB, role: 'member', about: greeting }),
@@ -103,6 +111,7 @@ function meshOn(runtime: NodeRuntime, connect: Transport['connect']): MemberMesh
       disk: 'of a',
       life: 'own',
       synced: () => 1,
+      syncedAtStart: 1,
       cluster: () => cluster,
     },
     network: { addresses, learned: [], here: [a] },
