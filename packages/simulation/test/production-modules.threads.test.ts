@@ -29,6 +29,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/options.js',
     'consensus/cluster/start.js',
     'consensus/cluster/local/service-spawner.js',
+    'consensus/cluster/monitoring/prometheus.js',
     'consensus/cluster/monitoring/readiness.js',
     'consensus/node/disk-trace.js',
     'consensus/cluster/local/faults.js',
@@ -87,10 +88,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'core/socket/unix-socket.js',
   ],
   'the modules and services of members with addresses, which depend on what real processes import': [
-    'consensus/cluster/machines/member-reports.js',
     'consensus/cluster/machines/member-services.js',
-    'consensus/cluster/machines/network-services.js',
-    'consensus/groups/network-role.js',
   ],
   'for a log that replays to other results: no state machine of this test changes': [
     'consensus/format/mismatch.js',
@@ -115,6 +113,11 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'for service actors that keep their data in memory: those of this test do not': [
     'consensus/cluster/backup/service-memories.js',
   ],
+  'TLS, its secrets and their options: a simulated transport takes their place': [
+    'consensus/cluster/machines/network-options.js',
+    'core/socket/secret.js',
+    'core/socket/tls-transport.js',
+  ],
   'the client of a real etcd: a twin takes its place': [
     'consensus/engine/etcd/etcd-channel.js',
     'consensus/engine/etcd/etcd-client.js',
@@ -122,7 +125,6 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/engine/etcd/etcd-options.js',
     'consensus/engine/etcd/etcd-store.js',
   ],
-  'for the output of commands': ['core/printable.js'],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',
@@ -158,7 +160,7 @@ const seedsOf = (algorithm: string): string => `
     if (violation !== undefined) throw new Error(violation);
   }
   await simulateProcesses({ algorithm: '${algorithm}', seed: 190 });
-  await interruptFounding({ algorithm: '${algorithm}', seed: 1 }, 'wipe', 70);
+  await interruptFounding({ algorithm: '${algorithm}', seed: 1 }, 'wipe', 50);
   await simulateCluster({ algorithm: '${algorithm}', seed: 1, faults: false, stateMachines: { alarms }, actors: { visits } }, async (cluster) => {
     const group = await cluster.openGroup('alarms', { stateMachine: 'alarms', members: ['a'] });
     await group.reconfigure({ members: ['b'] });
