@@ -85,18 +85,20 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       state: ['format'],
       replica: ['format', 'state', 'leadership', 'learner'],
       client: ['format'],
-      engine: ['format', 'state', 'replica'],
+      engine: ['format', 'state'],
+      'engine/node': ['engine', 'format', 'state', 'replica', 'client', 'groups', 'node'],
       groups: ['format', 'client', 'algorithm.ts'],
       network: ['format'],
       node: ['format', 'network', 'state', 'replica', 'client', 'groups', 'algorithm.ts'],
       membership: ['format', 'network', 'client', 'groups'],
-      cluster: ['format', 'network', 'state', 'client', 'groups', 'membership', 'algorithm.ts'],
+      cluster: ['format', 'network', 'state', 'client', 'groups', 'membership', 'engine', 'algorithm.ts'],
     },
     exceptions: [
       // A restore writes the first snapshot of each node, before any node runs.
       'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
-      // This is the URL that a thread is told to load, not an import.
+      // These are the URLs that a thread is told to load, not imports.
       'cluster/local/local-nodes.ts -> node/node-actor.ts',
+      'cluster/on-etcd/etcd-host.ts -> engine/node/engine-actor.ts',
     ],
   },
   services: {

@@ -79,7 +79,9 @@ describe('layers', () => {
     'the folders of %s import only what lies below them',
     (name, layers) => {
       const folder = `packages/${name}/src/`;
-      const partOf = (path: string): string => path.split('/')[0] as string;
+      // A subfolder is a layer of its own if the table names it.
+      const partOf = (path: string): string =>
+        dirname(path) in layers.mayImport ? dirname(path) : (path.split('/')[0] as string);
       const wrong = sources
         .filter(({ path }) => path.startsWith(folder) && !/\/src\/(index|internal)\.ts$/.test(path))
         .flatMap((source) => {

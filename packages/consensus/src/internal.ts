@@ -18,6 +18,8 @@ export { OwnMembers } from './cluster/local/own-members.ts';
 export { foundOrJoin } from './cluster/machines/founder.ts';
 export { registerMemberService } from './cluster/machines/member-services.ts';
 export { reachMembers, reachOthers } from './cluster/machines/reach-members.ts';
+export { ClusterMonitor } from './cluster/monitoring/cluster-monitor.ts';
+export { InstanceNode } from './cluster/on-etcd/instance-node.ts';
 export { checkOptions, clusterOptionNames } from './cluster/options.ts';
 export type { Claim, OwnNodes } from './cluster/shared-directory/ownership.ts';
 export { ownerSocket } from './cluster/shared-directory/roster.ts';
@@ -26,6 +28,9 @@ export { etcdEnums, type KeyValue } from './engine/etcd/etcd-api.ts';
 export { EtcdClient } from './engine/etcd/etcd-client.ts';
 export { checkEtcdOptions } from './engine/etcd/etcd-options.ts';
 export { openEtcdStore } from './engine/etcd/etcd-store.ts';
+export type { EngineMessage } from './engine/format/messages.ts';
+export { EngineNode } from './engine/node/engine-node.ts';
+export type { EngineReplica } from './engine/node/engine-replica.ts';
 export {
   endOf,
   type Guard,
@@ -45,8 +50,9 @@ export type { FirstEpoch } from './format/epoch.ts';
 export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/message.ts';
 export { decodeClientMessage, decodeReplicaMessage, encodeReplicaMessage } from './format/message-codec.ts';
 export { nodeActorName, replicaActorName } from './format/names.ts';
+export { etcdCommandBytesMax, etcdLeaseSlackMs, localNodeName, notOnEtcd } from './format/on-etcd.ts';
 export { decodePayload } from './format/payload.ts';
-export { networkTuning } from './format/tuning.ts';
+export { etcdTuning, networkTuning } from './format/tuning.ts';
 export { checkCallerVersion, requireServed } from './groups/caller-version.ts';
 export { statusOf, votersOf } from './groups/cluster-status.ts';
 export { Connection } from './groups/connection.ts';

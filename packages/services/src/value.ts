@@ -47,6 +47,11 @@ export function sizeOf(stored: StoredValue | undefined): number {
   return typeof stored === 'string' || stored instanceof Uint8Array ? stored.length : 8;
 }
 
+/** The bytes that a value takes in a command. */
+export function bytesOf(stored: StoredValue): number {
+  return typeof stored === 'string' ? Buffer.byteLength(stored) : sizeOf(stored);
+}
+
 function encoded(value: unknown, bytesMax = Number.POSITIVE_INFINITY): Uint8Array {
   try {
     return encodeWithin(

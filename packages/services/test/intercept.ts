@@ -39,6 +39,8 @@ export function intercepted(
   return {
     clock: client.clock,
     stopped: client.stopped,
+    isOnEtcd: client.isOnEtcd === true,
+    leaseSlackMs: client.leaseSlackMs ?? 0,
     members: (options) => client.members(options),
     async openGroup(name, options) {
       const group = await client.openGroup(name, options);

@@ -23,7 +23,6 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/monitoring/cluster-health.js',
     'consensus/cluster/local/cluster-lock.js',
     'consensus/cluster/monitoring/cluster-log.js',
-    'consensus/cluster/monitoring/cluster-monitor.js',
     'consensus/cluster/cluster.js',
     'consensus/cluster/connect-options.js',
     'consensus/cluster/options.js',
@@ -125,6 +124,11 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/engine/etcd/etcd-options.js',
     'consensus/engine/etcd/etcd-store.js',
   ],
+  'an instance starts a thread on a real etcd: simulated ones take their place': [
+    'consensus/cluster/on-etcd/etcd-host.js',
+    'consensus/cluster/on-etcd/instance-options.js',
+    'consensus/engine/node/engine-actor.js',
+  ],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',
@@ -150,6 +154,7 @@ const seedsOf = (algorithm: string): string => `
   import { simulate, simulateCluster } from ${JSON.stringify(join(packages, 'simulation/dist/index.js'))};
   import { simulateProcesses } from ${JSON.stringify(join(packages, 'simulation/dist/processes/simulate-processes.js'))};
   import { interruptFounding } from ${JSON.stringify(join(packages, 'simulation/dist/machines/simulate-machines.js'))};
+  import { simulateInstances } from ${JSON.stringify(join(packages, 'simulation/dist/etcd/simulate-instances.js'))};
   import alarms from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/alarms.mjs'))};
   import { MemoryFileSystem } from ${JSON.stringify(join(packages, 'storage/dist/index.js'))};
   import ledger from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger.mjs'))};
@@ -174,6 +179,13 @@ const seedsOf = (algorithm: string): string => `
     cluster.deploy({ stateMachine: upgraded });
     await cluster.faults.restart('a');
     await cluster.addClient('new').propose('one');
+  });
+  await simulateInstances({ seed: 1, stateMachine: ledger, tuning: { snapshotEveryBytes: 2_048 } }, async (run) => {
+    const instance = await run.start();
+    for (let count = 0; count < 10; count++) await instance.group.propose('one');
+    await instance.group.transferLeadership('local').catch(() => undefined);
+    await instance.instances();
+    await run.start();
   });
 `;
 

@@ -25,6 +25,12 @@ export const defaultSessionLimitsOfClient: SessionLimitsOfClient = {
   outstandingMax: 100_000,
 };
 
+/** A batch of several commands can have twice `batchBytesMax`, and has to stay below `etcdCommandBytesMax`. */
+export const etcdSessionLimits: SessionLimitsOfClient = {
+  ...defaultSessionLimitsOfClient,
+  batchBytesMax: 512 << 10,
+};
+
 /** How many batches the sessions of one client have in flight, in all groups together. */
 export interface BatchCount {
   inFlight: number;

@@ -20,8 +20,10 @@ import { nodeFileSystem } from '@quorate/storage';
 import type { QueryOptions } from '../client/queries.ts';
 import type { Session } from '../client/session.ts';
 import type { CallOptions } from '../client/waiting-call.ts';
+import type { InstanceStatus } from '../engine/format/messages.ts';
 import type { MemberStatus } from '../format/message.ts';
 import { clientNodeName } from '../format/names.ts';
+import { etcdLeaseSlackMs } from '../format/on-etcd.ts';
 import type { ChangeOptions } from '../groups/change-options.ts';
 import type { ClusterStatus } from '../groups/cluster-status.ts';
 import type { EpochOrder } from '../groups/epoch-order.ts';
@@ -49,6 +51,7 @@ import type { ClusterHealth } from './monitoring/cluster-health.ts';
 import { type ClusterLogger, logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
 import type { ReadyOptions } from './monitoring/readiness.ts';
+import { EtcdHost } from './on-etcd/etcd-host.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
 import { connectToNodes, type Starting, startNodes } from './start.ts';
 
@@ -117,6 +120,10 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * With addresses in `nodes`, the process runs only the members in `here`, and resolves when those are open, even without
    * a quorum. A blank directory first waits, for at most `startTimeoutMs`, until it has founded a cluster with all other
    * members or has joined one that exists. Call {@link ready} to wait for a leader.
+   *
+   * With `storage.etcd`, the process runs one node that follows the log in etcd, and resolves when group 0 has caught up.
+   * An empty prefix is initialized. It throws `ERR_NO_QUORUM` if etcd has not answered within `startTimeoutMs`,
+   * `ERR_NOT_ALLOWED` for wrong credentials, and `ERR_FOREIGN_DATA` for a prefix that is closed or being restored.
    *
    * If the directory already holds data, its algorithm, members and groups take precedence over the options, and a
    * `warning` event reports any difference. Another `warning` names each node that has no vote because a
@@ -233,6 +240,19 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     return this.#host.tuning.isNetworked === true;
   }
 
+  /** Whether the cluster was started with `storage.etcd`. */
+  get isOnEtcd(): boolean {
+    return this.#host instanceof EtcdHost;
+  }
+
+  /**
+   * How many milliseconds lease time can run ahead of the clocks: 250 on etcd, and otherwise 0. The holder of a lease in
+   * your own state machine has to subtract it from the lease's duration. The services do that themselves.
+   */
+  get leaseSlackMs(): number {
+    return this.isOnEtcd ? etcdLeaseSlackMs : 0;
+  }
+
   /** The nodes that this process runs at the moment. A client, and a guest of a shared directory, runs none. */
   get here(): readonly string[] {
     return this.#host.here;
@@ -322,6 +342,17 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    */
   members(options: CallOptions = {}): Promise<readonly MemberStatus[]> {
     return this.#app.connection.named.members(options);
+  }
+
+  /**
+   * On etcd, lists the running instances with the versions of their state machines. An instance that has ended without
+   * `stop()` stays listed for up to ten seconds.
+   *
+   * @throws CodedError `ERR_OPTION_INVALID` with any other storage; `ERR_NO_QUORUM`, `ERR_ABORTED`, `ERR_STOPPED`
+   */
+  async instances(options: CallOptions = {}): Promise<readonly InstanceStatus[]> {
+    if (this.#host instanceof EtcdHost) return this.#host.instances(options);
+    throw new CodedError('ERR_OPTION_INVALID', 'instances() needs storage.etcd; use members() instead', {});
   }
 
   /**

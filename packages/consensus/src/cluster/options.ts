@@ -5,7 +5,7 @@ import { guestPrefix, optionUnknown } from '@quorate/core/internal';
 import { checkAlgorithm } from '../algorithm.ts';
 import { timeoutMsOf } from '../client/waiting-call.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
-import { defaultTuning, groupsMax, networkTuning, type ReplicaTuning } from '../format/tuning.ts';
+import { defaultTuning, etcdTuning, groupsMax, networkTuning, type ReplicaTuning } from '../format/tuning.ts';
 import { checkCallerVersion } from '../groups/caller-version.ts';
 import {
   type CheckedNetwork,
@@ -14,6 +14,7 @@ import {
   networkOptionNames,
 } from './machines/network-options.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
+import { checkEtcdStorage, type EtcdStorage } from './on-etcd/instance-options.ts';
 import { checkRestart, type RestartOptions } from './restart-options.ts';
 
 /** Where the nodes keep their data. */
@@ -73,9 +74,9 @@ export interface ClusterOptions extends NetworkOptions {
   readonly version?: number;
   /**
    * Where the data is kept. With `'memory'`, nothing survives the process, and a node whose thread ends loses its data
-   * and must be replaced.
+   * and must be replaced. With `{ etcd }`, the process is one of any number of instances that share the data in etcd.
    */
-  readonly storage: 'memory' | ClusterStorage;
+  readonly storage: 'memory' | ClusterStorage | EtcdStorage;
   /**
    * A follower that hears no leader for a random time in [min, max) starts an election; 10 <= min < max <= 600,000.
    * Default [150, 300], and [500, 1000] with addresses.
@@ -90,7 +91,7 @@ export interface ClusterOptions extends NetworkOptions {
   readonly peerDownHints?: boolean;
   /**
    * The volume of commands between two snapshots, in bytes; 4 KiB to 1 GiB. A small state is saved earlier after a very
-   * large number of commands. Default 64 MiB.
+   * large number of commands. Default 64 MiB, and 4 MiB on etcd.
    */
   readonly snapshotEveryBytes?: number;
   /** Size of one file of the log; 4 KiB to 1 GiB. Default 64 MiB. */
@@ -135,6 +136,8 @@ export interface CheckedOptions {
   /** The URLs by key. */
   readonly stateMachines: ReadonlyMap<string, string>;
   readonly storage: 'memory' | ClusterStorage;
+  /** If set, `storage` is `'memory'`, because an instance keeps nothing on a disk. */
+  readonly etcd?: EtcdStorage['etcd'] | undefined;
   readonly tuning: ReplicaTuning;
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
@@ -178,6 +181,7 @@ export function checkOptions(
   for (const name of Object.keys(options)) {
     if (!clusterOptionNames.includes(name)) throw optionUnknown(name, clusterOptionNames.join(', '));
   }
+  const etcd = checkEtcdStorage(options);
   const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const network = checkNetwork(options);
   const members = network?.addresses.map(([node]) => node) ?? checkNodes('nodes', options.nodes ?? 3);
@@ -185,7 +189,7 @@ export function checkOptions(
   checkCallerVersion(options.version);
   const { signal } = options;
   if (signal !== undefined) timeoutMsOf({ signal });
-  const storage = checkStorage(options.storage, platform);
+  const storage = etcd === undefined ? checkStorage(options.storage, platform) : 'memory';
   if (storage !== 'memory' && storage.shared === true) requireNoGuestNames('nodes', members);
   if (network !== undefined && storage === 'memory')
     throw optionInvalid(
@@ -205,7 +209,8 @@ export function checkOptions(
     stateMachines: checkModules(options.stateMachines ?? {}),
     version: options.version,
     storage,
-    tuning: checkTuning(options, network === undefined ? defaultTuning : networkTuning),
+    etcd,
+    tuning: checkTuning(options, (etcd && etcdTuning) ?? (network && networkTuning) ?? defaultTuning),
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
     restart: checkRestart(options.restart),

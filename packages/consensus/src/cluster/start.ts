@@ -1,4 +1,4 @@
-/** Gives a new `Cluster` object its nodes: threads in this process, a place in a shared directory, or links to other machines. */
+/** Gives a new `Cluster` object its nodes: threads in this process, a place in a shared directory, links to other machines, or etcd. */
 import { abortReasonOf, CodedError } from '@quorate/core';
 import { requireServed } from '../groups/caller-version.ts';
 import type { App } from './app.ts';
@@ -8,6 +8,7 @@ import type { Host } from './host.ts';
 import { lockStorage } from './local/cluster-lock.ts';
 import { LocalNodes } from './local/local-nodes.ts';
 import { reachMembers, reachOthers } from './machines/reach-members.ts';
+import { EtcdHost } from './on-etcd/etcd-host.ts';
 import type { CheckedOptions } from './options.ts';
 import { sharedHostOf } from './shared-directory/shared-directory.ts';
 
@@ -32,7 +33,11 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
   // This comes first, because nodes that open may upgrade the data, which cannot be undone.
   if (version !== undefined && stateMachine !== undefined)
     requireServed(version, await importVersions(stateMachine.href, options.startTimeoutMs));
-  if (storage !== 'memory' && storage.shared === true) {
+  if (options.etcd !== undefined) {
+    const host = await EtcdHost.start(app, options, options.etcd);
+    setHost(host);
+    await host.open().finally(() => requireWanted(signal));
+  } else if (storage !== 'memory' && storage.shared === true) {
     const host = sharedHostOf({
       app,
       directory: storage.directory,

@@ -20,6 +20,8 @@ export interface ReplicaTuning {
    * leaders hold no lease. Default false.
    */
   readonly isNetworked?: boolean;
+  /** Whether etcd keeps the log. Clients then send smaller batches, which fit into its requests. Default false. */
+  readonly isOnEtcd?: boolean;
 }
 
 /** The defaults of a cluster's options. */
@@ -42,6 +44,15 @@ export const networkTuning: ReplicaTuning = {
   heartbeatMs: 100,
   appendsInFlightMax: 8,
   isNetworked: true,
+};
+
+/** The defaults on etcd. Clients derive their retries from etcd's election timeout. A short log keeps starts quick. */
+export const etcdTuning: ReplicaTuning = {
+  ...defaultTuning,
+  electionTimeoutMs: [500, 1_000],
+  snapshotEveryBytes: 4 << 20,
+  isNetworked: true,
+  isOnEtcd: true,
 };
 
 /** The limit of the option `groups`. */

@@ -8,6 +8,7 @@ import {
   type SpawnOptions,
 } from '@quorate/core';
 import { Client, type ClientOptions } from '../client/client.ts';
+import { etcdSessionLimits } from '../client/session-limits.ts';
 import type { FirstEpoch } from '../format/epoch.ts';
 import type { ReplicaStatus } from '../format/message.ts';
 import { replicaActorName } from '../format/names.ts';
@@ -24,7 +25,7 @@ export interface GroupClientsParts {
   readonly members: () => readonly NodeId[];
   /** How many numbered groups there are. This and `tuning` are read whenever a client starts. */
   readonly groups: number;
-  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs'>;
+  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs' | 'isOnEtcd'>;
   /** A fresh random string on each call. */
   readonly nonce: () => string;
   /** Further options for the client of a group. They override the defaults. */
@@ -121,6 +122,7 @@ export class GroupClients {
         backOffMs: tuning.heartbeatMs / 2,
         clusterNodes: members,
         opensLate: group >= groups,
+        ...(tuning.isOnEtcd === true && { limits: etcdSessionLimits }),
         ...optionsOf?.(group),
       });
       onStart?.(client);

@@ -10,6 +10,10 @@ import type { OpenGroupOptions } from './named-groups.ts';
 export interface GroupSource {
   /** The clock of the client. */
   readonly clock: Clock;
+  /** See `Cluster.leaseSlackMs`. Default 0. */
+  readonly leaseSlackMs?: number;
+  /** Whether etcd keeps the log, so that there is one node, without peers or a disk. Default false. */
+  readonly isOnEtcd?: boolean;
   /** Aborted when the cluster stops. Its reason is a `CodedError` with the code `ERR_STOPPED`. */
   readonly stopped: AbortSignal;
   /** The members of the cluster, and for how long each has not taken part. Wakes no idle group. */

@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { type ActorContext, type Clock, CodedError, type NodeId, optionInvalid } from '@quorate/core';
 import type { CallOptions } from '../client/waiting-call.ts';
 import type { MemberStatus } from '../format/message.ts';
+import { etcdLeaseSlackMs } from '../format/on-etcd.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import { Connection } from '../groups/connection.ts';
 import { GroupClients } from '../groups/group-clients.ts';
@@ -22,6 +23,8 @@ type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 
 export class NodeGroups implements GroupSource {
   readonly clock: Clock;
+  readonly isOnEtcd: boolean;
+  readonly leaseSlackMs: number;
   readonly #node: NodeId;
   readonly #connection: Connection;
   readonly #stopping = new AbortController();
@@ -29,6 +32,8 @@ export class NodeGroups implements GroupSource {
   constructor(context: ActorContext, { members, loadMachine, tuning }: NodeGroupsParts) {
     const { node, clock, random } = context;
     this.clock = clock;
+    this.isOnEtcd = tuning.isOnEtcd === true;
+    this.leaseSlackMs = this.isOnEtcd ? etcdLeaseSlackMs : 0;
     this.#node = node;
     setMaxListeners(0, this.stopped);
     const clients = new GroupClients({

@@ -18,11 +18,12 @@ import type { SnapshotPlace } from './snapshots/state-file.ts';
 /** How long one slice may hold the thread. */
 const sliceMs = 5;
 
-type Work =
+type Work<Snapshot> =
   | { readonly type: 'entries'; readonly entries: readonly Entry[]; readonly epoch: number }
-  | { readonly type: 'install'; readonly snapshot: SnapshotPlace; readonly installed: () => void };
+  | { readonly type: 'install'; readonly snapshot: Snapshot; readonly installed: () => void };
 
-export interface ApplyQueueParts {
+/** `Snapshot` is whatever `restore` needs to find one. */
+export interface ApplyQueueParts<Snapshot = SnapshotPlace> {
   readonly clock: Clock;
   readonly state: ReplicatedState;
   /** Whether nothing is applied until `resume`, or until a snapshot replaces the state. Default false. */
@@ -32,7 +33,7 @@ export interface ApplyQueueParts {
   /** A client that waits for an entry is answered when it is applied. */
   readonly clients: Pick<WaitingClients, 'applied'>;
   readonly replica: {
-    restore(snapshot: SnapshotPlace): Promise<void>;
+    restore(snapshot: Snapshot): Promise<void>;
     /** The STOP that ends the epoch is in the state. */
     sealed(next: Epoch): void;
     /** A slice has ended: the state may be read. */
@@ -42,16 +43,16 @@ export interface ApplyQueueParts {
   };
 }
 
-export class ApplyQueue {
-  readonly #parts: ApplyQueueParts;
-  readonly #work: Work[] = [];
+export class ApplyQueue<Snapshot = SnapshotPlace> {
+  readonly #parts: ApplyQueueParts<Snapshot>;
+  readonly #work: Work<Snapshot>[] = [];
   #waitingBytes = 0;
   #activity: 'idle' | 'scheduled' | 'restoring' | 'suspended' | 'stopped';
   #holds = 0;
   /** The start has applied the log up to here, and a protocol may commit those entries once more. */
   #replayedIndex: number;
 
-  constructor(parts: ApplyQueueParts) {
+  constructor(parts: ApplyQueueParts<Snapshot>) {
     this.#parts = parts;
     this.#activity = parts.isSuspended === true ? 'suspended' : 'idle';
     this.#replayedIndex = parts.state.appliedIndex;
@@ -79,13 +80,13 @@ export class ApplyQueue {
    * Replaces the state by the snapshot, which holds everything that waits to be applied.
    * @param installed called when the snapshot is in the state, unless a newer one has taken its place
    */
-  install(snapshot: SnapshotPlace, installed: () => void = () => undefined): void {
+  install(snapshot: Snapshot, installed: () => void = () => undefined): void {
     this.#clear();
     this.#installFirst(snapshot, installed);
   }
 
   /** As `install`, for a snapshot of entries that are committed here. Those after it stay in the queue. */
-  installCommitted(snapshot: SnapshotPlace, installed: () => void): void {
+  installCommitted(snapshot: Snapshot & SnapshotPlace, installed: () => void): void {
     const later = this.#work.flatMap((work) => (work.type === 'entries' ? work.entries : []));
     const entries = later.filter(({ index }) => index > snapshot.index);
     this.#clear();
@@ -94,7 +95,7 @@ export class ApplyQueue {
     this.#installFirst(snapshot, installed);
   }
 
-  #installFirst(snapshot: SnapshotPlace, installed: () => void): void {
+  #installFirst(snapshot: Snapshot, installed: () => void): void {
     if (this.#activity === 'suspended') this.#activity = 'idle';
     this.#replayedIndex = 0;
     this.#work.unshift({ type: 'install', snapshot, installed });

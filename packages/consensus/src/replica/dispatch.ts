@@ -1,10 +1,9 @@
-/** Passes each decoded message to the part of the replica that handles it: one switch for peers, and one for clients. */
-import { type ActorRef, assertNever, type NodeId } from '@quorate/core';
-import type { ClientRequest, PeerMessage } from '../format/message.ts';
-import { noQueries } from '../format/message-codec.ts';
-import { noMachineMessage } from '../state/no-machine.ts';
+/** Passes the messages of peers, and the requests that change leader or epoch, to the parts of the replica that handle them. */
+import { assertNever, type NodeId } from '@quorate/core';
+import type { PeerMessage } from '../format/message.ts';
 import { mayListen } from './apply-queue.ts';
-import { type Asker, answer, refuse, reject } from './clients.ts';
+import { type ChangeRequest, takesOrders } from './client-dispatch.ts';
+import type { Asker } from './clients.ts';
 import { admitsChange, mayAdminister } from './guests.ts';
 import type { PartsReplica, ReplicaOptions, ReplicaParts } from './parts.ts';
 
@@ -86,107 +85,19 @@ export class PeerDispatch {
   }
 }
 
-type ClientOptions = Pick<ReplicaOptions, 'node' | 'state' | 'memberStatuses' | 'isPlaced' | 'tuning'>;
-type ClientHandlers = Pick<
-  ReplicaParts,
-  'epochs' | 'proposals' | 'reads' | 'reconfiguration' | 'transfer' | 'upgrade' | 'waitingReads' | 'watchers'
->;
-
-/** Handles the requests of clients. */
-export class ClientDispatch {
-  readonly #options: ClientOptions;
-  readonly #parts: ClientHandlers;
-
-  constructor(options: ClientOptions, parts: ClientHandlers) {
-    this.#options = options;
-    this.#parts = parts;
-  }
-
-  receive(message: ClientRequest, client: ActorRef): void {
-    const parts = this.#parts;
-    switch (message.type) {
-      case 'propose':
-        return parts.proposals.receive(
-          { client, request: message.request },
-          message.payload,
-          message.version,
-        );
-      case 'read':
-        return this.#read({ client, request: message.request }, message);
-      case 'cancel-read':
-        return parts.waitingReads.cancel({ client, request: message.read });
-      case 'transfer':
-        return this.#transferTo({ client, request: message.request }, message.to);
-      case 'reconfigure':
-        return this.#reconfigure({ client, request: message.request }, message);
-      case 'list-groups':
-        return this.#listGroups({ client, request: message.request });
-      case 'list-members':
-        return this.#listMembers({ client, request: message.request });
-      case 'read-version':
-        return this.#readVersion({ client, request: message.request });
-      case 'watch-status':
-        return parts.watchers.watch(client);
-      default:
-        return assertNever(message, 'client request');
-    }
-  }
-
-  /** Calls `judge` once the state is known to be current, if this replica still leads then. Otherwise redirects the client. */
-  whenCertain(asker: Asker, judge: () => void): void {
-    this.#parts.reads.judgeWhenCertain(asker, () => {
-      if (this.#takesOrders(asker)) judge();
-    });
-  }
-
-  #read(asker: Asker, message: ClientRequest & { type: 'read' }): void {
-    // A read without queries only confirms the leader, which needs no state machine.
-    if (this.#options.state.hasMachine || Buffer.compare(message.queries, noQueries) === 0)
-      this.#parts.reads.read(asker, message);
-    else reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
-  }
-
-  #listGroups(asker: Asker): void {
-    if (!this.#takesOrders(asker)) return;
-    this.whenCertain(asker, () => {
-      const groups = [...this.#options.state.catalog.entries()];
-      answer(asker, { type: 'groups', request: asker.request, groups });
-    });
-  }
-
-  #readVersion(asker: Asker): void {
-    if (!this.#takesOrders(asker)) return;
-    this.whenCertain(asker, () => {
-      const { hasMachine, version } = this.#options.state;
-      answer(asker, { type: 'version', request: asker.request, version: hasMachine ? version : undefined });
-    });
-  }
-
-  #listMembers(asker: Asker): void {
-    if (!this.#takesOrders(asker)) return;
-    const { node, memberStatuses } = this.#options;
-    const members = memberStatuses?.();
-    if (members === undefined) refuse(asker, 'ERR_NOT_LEADER', `${node} reaches no majority`, undefined);
-    else answer(asker, { type: 'members', request: asker.request, members });
-  }
-
-  #reconfigure(asker: Asker, { change, withinMs }: ClientRequest & { type: 'reconfigure' }): void {
-    const { reconfiguration, upgrade } = this.#parts;
-    const { isPlaced, tuning } = this.#options;
-    if (!admitsChange(asker, change, isPlaced === true || tuning.isNetworked === true)) return;
-    if (this.#takesOrders(asker)) reconfiguration.begin(asker, upgrade.carriedOver(change), withinMs);
-  }
-
-  #transferTo(asker: Asker, to: NodeId): void {
-    if (!mayAdminister(asker, 'a transfer of leadership')) return;
-    if (this.#takesOrders(asker)) this.#parts.transfer.begin(asker, to, this.#parts.epochs.run);
-  }
-
-  /** Whether this replica leads and so may carry out an operator's request. If not, the client is redirected. */
-  #takesOrders(asker: Asker): boolean {
-    const { run, isMoving } = this.#parts.epochs;
-    if (!isMoving && run.status().role === 'leader') return true;
-    refuse(asker, 'ERR_NOT_LEADER', `${this.#options.node} does not lead`, run.knownLeader);
-    return false;
-  }
+/** Begins an operator's change of the leader or the epoch. */
+export function beginChange(
+  { node, isPlaced, tuning }: Pick<ReplicaOptions, 'node' | 'isPlaced' | 'tuning'>,
+  parts: Pick<ReplicaParts, 'epochs' | 'reconfiguration' | 'transfer' | 'upgrade'>,
+  asker: Asker,
+  message: ChangeRequest,
+): void {
+  const { epochs, reconfiguration, transfer, upgrade } = parts;
+  const isAdmitted =
+    message.type === 'transfer'
+      ? mayAdminister(asker, 'a transfer of leadership')
+      : admitsChange(asker, message.change, isPlaced === true || tuning.isNetworked === true);
+  if (!isAdmitted || !takesOrders(node, epochs, asker)) return;
+  if (message.type === 'transfer') transfer.begin(asker, message.to, epochs.run);
+  else reconfiguration.begin(asker, upgrade.carriedOver(message.change), message.withinMs);
 }

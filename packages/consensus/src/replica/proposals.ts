@@ -4,7 +4,7 @@
  * No replica can propose during an epoch change or a leadership transfer, so commands are held until it is over. Their
  * clients wait a moment longer and need not ask again.
  */
-import { type Clock, invariant, messageOf, type NodeId, optionInvalid } from '@quorate/core';
+import { type Clock, type CodedError, invariant, messageOf, type NodeId, optionInvalid } from '@quorate/core';
 import type { Placed } from '../format/group-catalog.ts';
 import {
   type CreateGroup,
@@ -33,9 +33,9 @@ import {
   stopKey,
   type WaitingClients,
 } from './clients.ts';
-import type { Epochs } from './epochs.ts';
 import { mayAdminister } from './guests.ts';
 import type { LeaseClock } from './lease-clock.ts';
+import type { CurrentOrder } from './order.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { Upgrade } from './upgrade.ts';
 import type { VersionGate } from './version-gate.ts';
@@ -46,13 +46,15 @@ export interface ProposalsParts {
   readonly clients: WaitingClients;
   readonly logTime: Pick<LogTime, 'stampMs'>;
   readonly leaseClock: Pick<LeaseClock, 'stamped'>;
-  readonly epochs: Pick<Epochs, 'run' | 'isMoving' | 'level'>;
+  readonly epochs: CurrentOrder;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
   readonly upgrade: Pick<Upgrade, 'isHolding'>;
   readonly gate: Pick<VersionGate, 'admits' | 'defers'>;
   /** Payload bytes that may wait to be proposed, and as many to be applied. */
   readonly waitingBytesMax: number;
+  /** The error for new entries while the storage accepts none. */
+  readonly storageRefusal?: () => CodedError | undefined;
 }
 
 interface Held {
@@ -189,10 +191,10 @@ export class Proposals {
     if (key !== undefined && isBatch(payload) && !gate.admits(asker, version)) return;
     // It is applied already, or is in this leader's log: in either case there is nothing to append.
     if (key === undefined || !clients.expect(key, asker)) return;
-    const { refusal } = state;
+    const refusal = state.refusal ?? this.#parts.storageRefusal?.();
     if (refusal !== undefined) {
       clients.forget(key);
-      return reject(asker, 'ERR_MODULE_INVALID', refusal.message);
+      return reject(asker, refusal.code, refusal.message);
     }
     if (!mayPropose(applyQueue.waitingBytes, waitingBytesMax)) {
       clients.forget(key);

@@ -12,7 +12,7 @@ import type { LogIndex } from '../protocol.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import { type Asker, answer, isFrom, refuse, reject } from './clients.ts';
-import type { Epochs } from './epochs.ts';
+import type { CurrentOrder } from './order.ts';
 import type { VersionGate } from './version-gate.ts';
 import type { WaitingReads } from './waiting-reads.ts';
 
@@ -21,7 +21,7 @@ export interface ReadsParts {
   readonly group: number;
   readonly clock: Clock;
   readonly state: ReplicatedState;
-  readonly epochs: Epochs;
+  readonly epochs: Pick<CurrentOrder, 'run' | 'isMoving'>;
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
   /** Whether the state is that of a placed group which is not, or no longer, on this node. */
   readonly isElsewhere?: () => boolean;

@@ -1,6 +1,6 @@
 /**
  * The replica of one group. It handles the events that concern several of its parts: a new leader, the end of an epoch, a
- * received snapshot, a stop. `parts.ts` builds the parts, and `dispatch.ts` passes each message to one of them.
+ * received snapshot, a stop. `parts.ts` builds the parts, and the two dispatchers pass each message to one of them.
  *
  * A command goes through `proposals.ts`, `epoch-run.ts` (protocol and log), `apply-queue.ts`, `replicated-state.ts` and
  * `clients.ts`, which answers.
@@ -17,8 +17,9 @@ import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { encodeStop } from '../format/payload.ts';
 import type { ProtocolStatus, Role } from '../protocol.ts';
 import type { ApplyQueue } from './apply-queue.ts';
+import { ClientDispatch } from './client-dispatch.ts';
 import { type Asker, answerAsStopped } from './clients.ts';
-import { ClientDispatch, PeerDispatch } from './dispatch.ts';
+import { beginChange, PeerDispatch } from './dispatch.ts';
 import type { EpochRun, InstallEffect } from './epoch-run.ts';
 import { decodeFrom } from './guests.ts';
 import { buildParts, type PartsReplica, type ReplicaOptions, type ReplicaParts } from './parts.ts';
@@ -55,7 +56,10 @@ export class Replica implements PartsReplica {
     this.exchange = parts.exchange;
     this.repair = parts.repair;
     this.#fromPeers = new PeerDispatch(options, parts, this);
-    this.#fromClients = new ClientDispatch(options, parts);
+    this.#fromClients = new ClientDispatch(options, {
+      ...parts,
+      change: (asker, message) => beginChange(options, parts, asker, message),
+    });
     this.#followRestored();
   }
 

@@ -21,3 +21,14 @@ export const noMachine: StateMachineDefinition = {
   })),
   version: 0,
 };
+
+/**
+ * The same versions, with {@link noMachine} as the one before the oldest. That makes adding a state machine an upgrade, so
+ * replicas with and without it can apply one log until that upgrade.
+ */
+export function afterNoMachine(definition: StateMachineDefinition): StateMachineDefinition {
+  if (definition === noMachine) return definition;
+  if (definition.previous !== undefined)
+    return { ...definition, previous: afterNoMachine(definition.previous) };
+  return { ...definition, previous: noMachine, migrate: () => definition.create().snapshot() };
+}

@@ -1,6 +1,7 @@
 /** The public API of the store that works without a quorum. */
+
 import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
-import { networkRoleOf, registerMemberService } from '@quorate/consensus/internal';
+import { networkRoleOf, notOnEtcd, registerMemberService } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -121,6 +122,8 @@ export class AvailableKv implements AsyncDisposable {
     using call = openingCall(cluster, options, allowed.plain);
     if (typeof cluster.spawn !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
+    if (cluster.isOnEtcd === true)
+      throw notOnEtcd('AvailableKv', 'its keys would be in the memory of only this instance');
     call.lateError = () =>
       new CodedError(
         'ERR_ASK_TIMEOUT',

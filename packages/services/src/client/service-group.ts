@@ -59,6 +59,8 @@ export class ServiceGroup {
   readonly clock: Clock;
   readonly alarms: Alarms;
   readonly stopped: AbortSignal;
+  readonly leaseSlackMs: number;
+  readonly isOnEtcd: boolean;
   readonly #commands: Batcher<BatchedCommand>;
   readonly #reads: Batcher<string, string>;
   readonly #group: OpenedGroup;
@@ -89,7 +91,7 @@ export class ServiceGroup {
   }
 
   private constructor(
-    { clock, stopped }: GroupSource,
+    { clock, stopped, leaseSlackMs = 0, isOnEtcd = false }: GroupSource,
     name: string,
     group: OpenedGroup,
     versions: CallVersions,
@@ -98,6 +100,8 @@ export class ServiceGroup {
     this.clock = clock;
     this.alarms = Alarms.of(clock);
     this.stopped = stopped;
+    this.leaseSlackMs = leaseSlackMs;
+    this.isOnEtcd = isOnEtcd;
     this.#commands = new Batcher({
       clock,
       outstandingMax: defaultSessionLimitsOfClient.outstandingMax,

@@ -8,7 +8,7 @@ import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options
 import { type Failure, failureOf, type Outcome } from '../job-messages.ts';
 import { checkName, invalid } from '../limits.ts';
 import { checkPath } from '../state/path.ts';
-import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
+import { bytesOf, fromStored, type StoredValue, toStored } from '../value.ts';
 import { withRelativePaths } from './module-path.ts';
 import type { TaskContext, TaskDefinition } from './task.ts';
 
@@ -114,8 +114,4 @@ export function failureOfThrown(thrown: unknown): Failure {
     code: textOf(code, 100),
     stack: textOf(stack, 3_000),
   };
-}
-
-function bytesOf(stored: StoredValue): number {
-  return typeof stored === 'string' ? Buffer.byteLength(stored) : sizeOf(stored);
 }

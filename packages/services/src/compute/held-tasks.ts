@@ -4,19 +4,24 @@
  * Short tasks are taken ahead, so that a thread does not wait for the log between two. Those that then wait for long are
  * given back, since other nodes may be idle.
  */
+import { etcdCommandBytesMax } from '@quorate/consensus/internal';
 import type { Clock, Timer } from '@quorate/core';
-import type { Assignment, News, Outcome, Report } from '../job-messages.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import { type Assignment, failureOf, type News, type Outcome, type Report } from '../job-messages.ts';
 import { firstBatch, itemBytes } from '../state/batch.ts';
-import { type StoredValue, sizeOf } from '../value.ts';
+import { bytesOf, type StoredValue } from '../value.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 
 /** So much work is taken ahead for each thread. */
 const aheadMs = 200;
 const aheadMax = 512;
 const waitsMsMax = 500;
+/** Counted for each put, so that small ones are bounded in number too. */
+const putBytes = itemBytes / 4;
 
 export class HeldTasks {
   readonly #clock: Clock;
+  readonly #outcomeBytesMax: number;
   readonly #runner: TaskRunner;
   readonly #concurrency: number;
   readonly #onChange: () => void;
@@ -30,8 +35,14 @@ export class HeldTasks {
   /** Of the latest tasks. Until some have ended, they count as long. */
   #meanMs = waitsMsMax;
 
-  constructor(clock: Clock, runner: TaskRunner, concurrency: number, onChange: () => void) {
+  constructor(
+    { clock, isOnEtcd }: Pick<ServiceGroup, 'clock' | 'isOnEtcd'>,
+    runner: TaskRunner,
+    concurrency: number,
+    onChange: () => void,
+  ) {
     this.#clock = clock;
+    this.#outcomeBytesMax = isOnEtcd ? etcdCommandBytesMax - itemBytes : Number.POSITIVE_INFINITY;
     this.#runner = runner;
     this.#concurrency = concurrency;
     this.#onChange = onChange;
@@ -67,7 +78,7 @@ export class HeldTasks {
   }
 
   takeReports(): Report[] {
-    return this.#reports.splice(0, firstBatch(this.#reports, ([, , , news]) => sizeOfNews(news)).length);
+    return this.#reports.splice(0, firstBatch(this.#reports, ([, , , news]) => bytesOfNews(news)).length);
   }
 
   /** Reports the latest progress, and gives back what has waited too long. */
@@ -114,11 +125,18 @@ export class HeldTasks {
         this.#meanMs += (Math.min(this.#clock.nowMs() - startedAtMs, 2 * waitsMsMax) - this.#meanMs) / 4;
         this.#running.delete(assignment);
         this.#reportProgress(assignment);
-        if (!this.#aborted.has(assignment)) this.#reportOutcome(assignment, outcome);
+        if (!this.#aborted.has(assignment)) this.#reportOutcome(assignment, this.#fitting(outcome));
         this.#startWaiting();
         this.#onChange();
       });
     }
+  }
+
+  /** A command that is rejected for its size would cost the worker its lease, and the task would run again for ever. */
+  #fitting(outcome: Outcome): Outcome {
+    if (bytesOfNews(outcome) <= this.#outcomeBytesMax) return outcome;
+    const allowed = `at most ${this.#outcomeBytesMax} bytes together, counting ${putBytes} more for each put`;
+    return ['fail', failureOf(`the result and the puts are too large for storage.etcd; allowed: ${allowed}`)];
   }
 
   #reportOutcome(assignment: Assignment, outcome: Outcome): void {
@@ -144,10 +162,19 @@ export class HeldTasks {
   }
 }
 
-function sizeOfNews(news: News): number {
-  if (news[0] !== 'complete') return 0;
-  return news[2].reduce(
-    (sum, [key, value]) => sum + itemBytes / 4 + key.length + sizeOf(value),
-    sizeOf(news[1]),
-  );
+function bytesOfNews(news: News): number {
+  switch (news[0]) {
+    case 'complete':
+      return news[2].reduce(
+        (sum, [key, value]) => sum + putBytes + bytesOf(key) + bytesOf(value),
+        bytesOf(news[1]),
+      );
+    case 'fail':
+    case 'invalid':
+      return Object.values<string | null>({ ...news[1] }).reduce((sum, text) => sum + bytesOf(text), 0);
+    case 'progress':
+      return bytesOf(news[1]);
+    default:
+      return 0;
+  }
 }

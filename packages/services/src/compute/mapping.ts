@@ -6,7 +6,7 @@ import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { firstBatch } from '../state/batch.ts';
-import { fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
+import { bytesOf, fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
 import type { Finished, JobClient, OnProgress } from './job-client.ts';
 import { Wakeup } from './wakeup.ts';
 
@@ -110,7 +110,7 @@ export class Mapping {
         [isDue, linger] = [false, undefined];
         // The inputs that are read in this turn go together.
         await new Promise<void>((resolve) => clock.defer(resolve));
-        await job.submit(this.#unsent.splice(0, firstBatch(this.#unsent, sizeOf).length));
+        await job.submit(this.#unsent.splice(0, firstBatch(this.#unsent, bytesOf).length));
         continue;
       }
       if (this.#unsent.length > 0 || job.hasRead)

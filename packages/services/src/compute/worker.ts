@@ -35,7 +35,7 @@ export class Worker {
     this.#root = root;
     this.#ttlMs = settings.ttlMs;
     this.#call = new Call(root.clock, {}).endsWith(stopped);
-    this.#tasks = new HeldTasks(root.clock, runner, settings.concurrency, () => this.#wakeup.wake());
+    this.#tasks = new HeldTasks(root, runner, settings.concurrency, () => this.#wakeup.wake());
     this.#busyAtMs = root.clock.nowMs();
   }
 

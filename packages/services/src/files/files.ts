@@ -1,7 +1,7 @@
 /** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
 import { type ActorSource, type CallOptions, registerService } from '@quorate/consensus';
-import { registerMemberService, timeoutMsOf } from '@quorate/consensus/internal';
+import { notOnEtcd, registerMemberService, timeoutMsOf } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { Turns, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
@@ -106,6 +106,7 @@ export class Files implements AsyncDisposable {
    */
   static async open(cluster: ActorSource, options: FilesOptions = {}): Promise<Files> {
     using call = openingCall(cluster, options, allowed.open);
+    if (cluster.isOnEtcd === true) throw notOnEtcd('Files', 'instances have no disks for the blocks');
     const settings = settingsOf(options);
     const store = await openFileStore(cluster, call);
     store.background.tune(options);

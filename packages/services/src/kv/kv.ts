@@ -1,6 +1,6 @@
 /** The public API of the key-value store. */
 import { type CallOptions, type Consistency, consistencies, type GroupSource } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { notOnEtcd, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, callApart, type Random, seededRandom } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
@@ -384,6 +384,7 @@ export class Kv implements AsyncDisposable {
     const { onProgress = () => undefined } = options;
     checkFunction('onProgress', onProgress);
     this.#lifetime.requireFullSecret('rebalance()');
+    if (this.#shards.root.isOnEtcd) throw notOnEtcd('rebalance', 'every instance holds every shard');
     using call = this.#lifetime.call(options);
     await this.#shards.rebalancer?.rebalance(this.#lostAfterMs, call, (progress) =>
       callApart(onProgress, progress),

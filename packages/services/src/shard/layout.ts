@@ -66,6 +66,8 @@ async function newLayout(
   call: Call,
 ): Promise<Layout> {
   if (replicas === undefined) return shards === 1 ? unsharded : { shards, replicas: defaultReplicas };
+  // On etcd the number takes effect only if the data is moved to members.
+  if (cluster.isOnEtcd === true) return { shards, replicas };
   const { length } = await call.step((options) => cluster.members(options));
   if (replicas > length) throw invalid('replicas', replicas, `1 to ${length}, the number of members`);
   return { shards, replicas };

@@ -18,7 +18,7 @@ const opened = new WeakMap<ServiceGroup, Shards>();
 export class Shards {
   readonly root: ServiceGroup;
   readonly count: number;
-  /** Undefined for an unsharded store, which is on all members. */
+  /** Undefined for an unsharded store, which is on all members, and on etcd, where every instance has every shard. */
   readonly rebalancer: Rebalancer | undefined;
   readonly #groups: readonly ServiceGroup[];
   /** The shards of the latest keys, because SHA-256 costs as much as the rest of a write. */
@@ -33,7 +33,8 @@ export class Shards {
     const { shards, replicas } = await fixLayout(cluster, root, wanted, call);
     if (!opened.has(root)) {
       const groups = replicas === null ? [root] : await openGroups(cluster, shards, replicas, call);
-      const rebalancer = replicas === null ? undefined : new Rebalancer(cluster, groups, replicas);
+      const rebalancer =
+        replicas === null || root.isOnEtcd ? undefined : new Rebalancer(cluster, groups, replicas);
       opened.set(root, opened.get(root) ?? new Shards(root, groups, rebalancer));
     }
     return opened.get(root) as Shards;

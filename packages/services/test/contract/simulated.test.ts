@@ -4,13 +4,7 @@ import { algorithms } from '@quorate/consensus';
 import { describe, test } from 'vitest';
 import { contract } from './contract.ts';
 import { runInSimulation } from './in-simulation.ts';
-import { range } from './steps.ts';
-
-/** By default each test has one seed, and each another, so that together they meet many circumstances. */
-function seedsOf(place: number): number[] {
-  const [first = place, last = first] = process.env['SEEDS']?.split('-').map(Number) ?? [];
-  return range(last - first + 1).map((at) => first + at);
-}
+import { seedsOf } from './steps.ts';
 
 describe.each(algorithms)('%s', (algorithm) => {
   for (const [place, one] of contract.entries())

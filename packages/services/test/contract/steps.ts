@@ -48,6 +48,12 @@ export function range(length: number): number[] {
   return Array.from({ length }, (_, at) => at);
 }
 
+/** By default each test has one seed, and each another, so that together they meet many circumstances. */
+export function seedsOf(place: number): number[] {
+  const [first = place, last = first] = process.env['SEEDS']?.split('-').map(Number) ?? [];
+  return range(last - first + 1).map((at) => first + at);
+}
+
 /** Kills the leader, and restarts it when another leads. @returns the time without a leader */
 export async function killLeader(cluster: TestCluster): Promise<number> {
   const leader = await cluster.leader();

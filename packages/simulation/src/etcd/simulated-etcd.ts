@@ -15,6 +15,8 @@ export class SimulatedEtcd {
   faults: EtcdFaults = noEtcdFaults;
   /** While it is set, no request, answer or event gets through. */
   isDown = false;
+  /** While it is set, every request is rejected at once. */
+  isLeaderless = false;
   readonly #random: Random;
   readonly #stores: SimulatedStore[] = [];
 

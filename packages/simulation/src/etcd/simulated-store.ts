@@ -55,6 +55,7 @@ interface Server {
   readonly listeners: Set<(change: Change) => void>;
   readonly faults: EtcdFaults;
   readonly isDown: boolean;
+  readonly isLeaderless: boolean;
 }
 
 const nothing = new Uint8Array(0);
@@ -63,6 +64,8 @@ export class SimulatedStore implements Store {
   readonly endpoint = simulatedEndpoint;
   /** While it is set, nothing gets through between this instance and etcd. */
   isCutOff = false;
+  /** While it is set, requests take effect, but no answer or event arrives. */
+  isDeaf = false;
   readonly #etcd: Server;
   readonly #clock: NodeClock;
   readonly #random: Random;
@@ -121,7 +124,7 @@ export class SimulatedStore implements Store {
     let isSilent = false;
     const listener = (change: Change): void => {
       if (change[0].revision < from || !change.some(({ key }) => key.startsWith(prefix))) return;
-      isSilent ||= this.#isUnreachable() || this.#happens('silenceWatch');
+      isSilent ||= this.#isUnreachable() || this.isDeaf || this.#happens('silenceWatch');
       if (isSilent || this.#happens('dropChange')) return;
       send(change);
       if (this.#happens('repeatChange')) send(data.history[this.#random.below(data.history.length || 1)]);
@@ -195,7 +198,7 @@ export class SimulatedStore implements Store {
         }),
       );
       const answer = (how: () => void): void => {
-        if (this.#happens('loseAnswer')) return;
+        if (this.isDeaf || this.#happens('loseAnswer')) return;
         time.after(
           this.#latencyMs(),
           () => this.#isUnreachable() || this.#clock.whenRunning(() => settle(how)),
@@ -206,6 +209,7 @@ export class SimulatedStore implements Store {
         if (this.#etcd.isDown || connection !== this.#connection) return;
         if (this.#happens('compact')) data.compact();
         try {
+          if (this.#etcd.isLeaderless) throw etcdError('ERR_NO_QUORUM', 'no leader');
           const result = handle();
           answer(() => resolve(result));
         } catch (error) {

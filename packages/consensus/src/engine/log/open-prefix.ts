@@ -1,0 +1,101 @@
+/** Finds or creates the data under a prefix, and the blank state of one of its groups. */
+import { CodedError } from '@quorate/core';
+import type { CatalogEntry } from '../../format/group-catalog.ts';
+import type { LogIndex } from '../../protocol.ts';
+import { versionMissing, versionsOf } from '../../state/machine-versions.ts';
+import { afterNoMachine, noMachine } from '../../state/no-machine.ts';
+import { ReplicatedState } from '../../state/replicated-state.ts';
+import type { StateMachineDefinition } from '../../state-machine.ts';
+import type { Keys } from '../format/keys.ts';
+import {
+  decodeGate,
+  decodeIdentity,
+  encodeJson,
+  engineFormat,
+  foundingEpoch,
+  type Gate,
+  type Identity,
+} from '../format/values.ts';
+import type { Guard, Store } from '../store.ts';
+
+export interface Prefix {
+  /** Holds until the data is closed, removed or replaced. */
+  readonly id: Guard;
+  readonly identity: Identity;
+  /** The id of the etcd cluster that has answered. */
+  readonly etcdCluster: string;
+}
+
+/**
+ * @param founding the identity to write if there is none
+ * @throws CodedError ERR_NOT_FOUND if there is none and no `founding`; ERR_FOREIGN_DATA; the errors of the store
+ */
+export async function openPrefix(
+  store: Store,
+  keys: Keys,
+  founding?: Pick<Identity, 'id' | 'countFrom' | 'state'>,
+): Promise<Prefix> {
+  const get = { get: keys.id };
+  let { found, clusterId } = await store.transact([], [get]);
+  if (found.size === 0 && founding !== undefined) {
+    await requireEmpty(store, keys);
+    const value = encodeJson({ format: engineFormat, etcdCluster: clusterId, ...founding });
+    ({ found } = await store.transact([{ key: keys.id, revision: 0 }], [{ put: keys.id, value }, get]));
+  }
+  const stored = found.get(keys.id);
+  if (stored === undefined)
+    throw new CodedError('ERR_NOT_FOUND', `etcd has no data under ${keys.root}`, { key: keys.id });
+  const id = { key: keys.id, revision: stored.revision };
+  return { id, identity: decodeIdentity(stored), etcdCluster: clusterId };
+}
+
+/** A log whose `id` was deleted must not be adopted under a new one, which would lack its `countFrom`. */
+async function requireEmpty(store: Store, keys: Keys): Promise<void> {
+  const { found } = await store.transact([], [{ get: keys.id }, { get: keys.gate }]);
+  if (found.has(keys.id) || !found.has(keys.gate)) return;
+  const line = `etcd has data under ${keys.root}, but ${keys.id} is missing: remove all of it, or use another prefix`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { key: keys.id });
+}
+
+export interface OpenedGroup {
+  /** Blank. `readLog` has what it has to restore and apply. */
+  readonly state: ReplicatedState;
+  readonly firstVersion: number;
+}
+
+/**
+ * Creates the gate of the group if it has none and the prefix is open.
+ * @param entry undefined for group 0
+ * @throws CodedError ERR_NOT_FOUND if the group was removed; ERR_FOREIGN_DATA if the module lacks the first version;
+ *   ERR_MODULE_INVALID; the errors of the store
+ */
+export async function openGroup(
+  store: Store,
+  keys: Keys,
+  { id, identity }: Prefix,
+  machine: StateMachineDefinition,
+  entry?: CatalogEntry,
+): Promise<OpenedGroup> {
+  const gets = [{ get: keys.gate }, { get: keys.snapshot }];
+  const founded: Gate = { firstVersion: entry?.version ?? machine.version, state: 'open' };
+  let { found } = await store.transact([], gets);
+  if (!found.has(keys.gate) && identity.state === 'open') {
+    const put = { put: keys.gate, value: encodeJson(founded) };
+    ({ found } = await store.transact([id, { key: keys.gate, revision: 0 }], [put, ...gets]));
+  }
+  const stored = found.get(keys.gate);
+  const gate = stored === undefined ? founded : decodeGate(stored);
+  if (gate.state === 'removed') throw groupRemoved();
+  const { firstVersion } = gate;
+  const definition = firstVersion === noMachine.version ? afterNoMachine(machine) : machine;
+  if (!found.has(keys.snapshot) && !versionsOf(definition).includes(firstVersion))
+    throw versionMissing(machine, firstVersion);
+  const epoch = entry === undefined ? foundingEpoch : { ...entry.firstEpoch, base: 0 as LogIndex };
+  const state = new ReplicatedState(definition, epoch, undefined, firstVersion);
+  state.countFrom(identity.countFrom);
+  return { state, firstVersion };
+}
+
+export function groupRemoved(): CodedError {
+  return new CodedError('ERR_NOT_FOUND', 'the group was removed', {});
+}

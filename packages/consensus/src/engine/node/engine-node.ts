@@ -1,0 +1,203 @@
+/**
+ * Assembles the only node of an instance on a given store: its groups, its service actors and its reports. A worker thread
+ * (`engine-actor.ts`) and the simulation both run it.
+ */
+import { type ActorContext, type Behavior, CodedError, hasCode } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import { MemoryFileSystem } from '@quorate/storage';
+import { clientNodeName } from '../../format/names.ts';
+import type { ReportMessage } from '../../format/node-message.ts';
+import { localNodeName } from '../../format/on-etcd.ts';
+import type { ReplicaTuning } from '../../format/tuning.ts';
+import { ServiceHost } from '../../node/service-host.ts';
+import { noMachine } from '../../state/no-machine.ts';
+import type { StateMachineDefinition } from '../../state-machine.ts';
+import { keysOf } from '../format/keys.ts';
+import { type EngineMessage, type OutageNotice, outageActorName } from '../format/messages.ts';
+import { openPrefix, type Prefix } from '../log/open-prefix.ts';
+import { presenceMs, type Store } from '../store.ts';
+import { EngineGroups } from './engine-groups.ts';
+import { instancesOf, metricsOf, rolesOf } from './engine-reports.ts';
+import type { SharedSlotParts } from './group-slot.ts';
+import { Instances } from './instances.ts';
+import { requireOwnCluster } from './shared-log.ts';
+import { isTemporary, WatchedStore } from './watched-store.ts';
+
+export interface EngineNodeOptions extends Pick<SharedSlotParts, 'onOpened' | 'acceptReplayedState'> {
+  readonly store: Store;
+  readonly prefix: string;
+  /** For people: which process this is. */
+  readonly name: string;
+  /** A fresh random string of at most 36 characters on each call, without a dot. */
+  readonly nonce: () => string;
+  /** After a restart of the thread, the id that the data had before. */
+  readonly clusterId: string | undefined;
+  readonly machine: StateMachineDefinition | undefined;
+  readonly loadMachine: (key: string) => Promise<StateMachineDefinition>;
+  readonly tuning: ReplicaTuning;
+}
+
+const tickMs = 100;
+const retryMsMax = 1_000;
+/** A larger difference between the log's time and the wall clock is reported. */
+const skewMsMax = 10_000;
+
+export class EngineNode {
+  readonly services: ServiceHost;
+  readonly #context: ActorContext;
+  readonly #options: EngineNodeOptions;
+  readonly #store: WatchedStore;
+  readonly #writer: string;
+  readonly #instances: Instances;
+  readonly #groups: EngineGroups;
+  readonly #stopping = new AbortController();
+  /** Resolves with the id of the data when group 0 has caught up. */
+  readonly #opened: Promise<string>;
+  #countFrom = 0;
+  #isOpen = false;
+  #toldOutage: string | undefined;
+  #isSkewed = false;
+
+  constructor(context: ActorContext, options: EngineNodeOptions) {
+    const { clock, timers } = context;
+    const { tuning, loadMachine, name } = options;
+    const keys = keysOf(options.prefix);
+    const writer = options.nonce();
+    const warn = (message: string): void => context.log.warn(message);
+    const store = new WatchedStore({ store: options.store, keys, clock, warn });
+    const instances = new Instances({ store, keys, writer, name });
+    this.#context = context;
+    this.#options = options;
+    this.#store = store;
+    this.#writer = writer;
+    this.#instances = instances;
+    const prefix = this.#openPrefix();
+    let settle = { onCurrent: (): void => undefined, onFailure: (_: unknown): void => undefined };
+    const current = new Promise<void>((onCurrent, onFailure) => {
+      settle = { onCurrent, onFailure };
+    });
+    this.#opened = Promise.all([prefix, current]).then(([{ identity }]) => {
+      this.#isOpen = true;
+      return identity.id;
+    });
+    // After a restart of the thread nothing waits for it, and the status of group 0 has the error.
+    this.#opened.catch(() => undefined);
+    this.#groups = new EngineGroups(context, {
+      ...options,
+      ...settle,
+      store,
+      instances,
+      writer,
+      prefix,
+      prefixName: options.prefix,
+      machine: options.machine ?? noMachine,
+      retrying: (work) => this.#retrying(work),
+    });
+    this.services = new ServiceHost(context, {
+      fileSystem: new MemoryFileSystem(),
+      directory: `/${localNodeName}`,
+      isBackingUp: () => false,
+      members: () => [localNodeName],
+      loadMachine,
+      tuning,
+    });
+    timers.every(tickMs, () => this.#tick());
+    timers.every(presenceMs / 4, () => instances.renew());
+  }
+
+  behavior(): Behavior<unknown, unknown> {
+    return {
+      receive: (message) => this.#receive(message as EngineMessage | ReportMessage),
+      stopped: () => {
+        this.#stopping.abort(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
+        this.services.stop();
+        return this.#store.close();
+      },
+    };
+  }
+
+  async #receive(message: EngineMessage | ReportMessage): Promise<unknown> {
+    const { slots, first } = this.#groups;
+    switch (message.type) {
+      case 'await-open':
+        return this.#opened;
+      case 'list-instances':
+        return instancesOf(await this.#instances.list(), this.#writer, first.replica?.state.catalog);
+      case 'report-metrics':
+        return metricsOf(slots, this.#store, this.#countFrom);
+      case 'report-roles':
+        return rolesOf(slots, this.#store);
+      default:
+        throw new CodedError('ERR_FRAME_INVALID', 'a node on etcd does not know this message', {});
+    }
+  }
+
+  async #openPrefix(): Promise<Prefix> {
+    const { prefix: name, clusterId, nonce } = this.#options;
+    const keys = keysOf(name);
+    const founding =
+      clusterId === undefined ? ({ id: nonce(), countFrom: 0, state: 'open' } as const) : undefined;
+    const replaced = (): CodedError =>
+      new CodedError('ERR_FOREIGN_DATA', `the data under ${keys.root} in etcd was removed or replaced`, {});
+    const prefix = await this.#retrying(() => openPrefix(this.#store, keys, founding)).catch(
+      (error: unknown) => {
+        throw hasCode(error, 'ERR_NOT_FOUND') ? replaced() : error;
+      },
+    );
+    const { id, state, countFrom } = prefix.identity;
+    if (id !== (clusterId ?? id)) throw replaced();
+    if (state !== 'open') {
+      const why =
+        state === 'closed'
+          ? 'was closed by a backup: use the cluster into which that backup was restored'
+          : 'is a restore that has not finished: wait for it, or run it again';
+      throw new CodedError('ERR_FOREIGN_DATA', `the data under ${keys.root} in etcd ${why}`, { state });
+    }
+    requireOwnCluster(keys, prefix, prefix.etcdCluster);
+    // A user that may only read has to fail now, and not at the first command.
+    await this.#retrying(() => this.#store.probe());
+    this.#countFrom = countFrom;
+    return prefix;
+  }
+
+  /** A wrong password or a missing permission fails the first start. Later an operator can still correct it. */
+  async #retrying<T>(work: () => Promise<T>): Promise<T> {
+    const { signal } = this.#stopping;
+    for (let pauseMs = 25; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
+      try {
+        return await work();
+      } catch (error) {
+        const isStarting = !this.#isOpen && this.#options.clusterId === undefined;
+        if (!isTemporary(error) || (isStarting && error.code !== 'ERR_NO_QUORUM')) throw error;
+      }
+      await pause(this.#context.clock, pauseMs, signal);
+      signal.throwIfAborted();
+    }
+  }
+
+  #tick(): void {
+    const { slots } = this.#groups;
+    this.#store.tick();
+    for (const slot of slots) slot.tick();
+    this.#tellOfOutage();
+    this.#checkSkew(slots.reduce((latest, { replica }) => Math.max(latest, replica?.state.timeMs ?? 0), 0));
+  }
+
+  /** The app adds it to the errors of calls whose deadline has passed. */
+  #tellOfOutage(): void {
+    const outage = this.#store.outage ?? this.#store.delay;
+    if (outage === this.#toldOutage) return;
+    this.#toldOutage = outage;
+    this.#context.actor<OutageNotice>(`${clientNodeName}/${outageActorName}`).tell(outage ?? null);
+  }
+
+  #checkSkew(logTimeMs: number): void {
+    const { clock, log } = this.#context;
+    const aheadMs = logTimeMs - clock.wallMs();
+    if (aheadMs > skewMsMax && !this.#isSkewed)
+      log.warn(
+        `the time in the log is ${Math.round(aheadMs / 1_000)} s ahead of this machine's clock. Synchronize the clocks of all instances: idle sessions expire by that time`,
+      );
+    this.#isSkewed = aheadMs > (this.#isSkewed ? 0 : skewMsMax);
+  }
+}

@@ -1,0 +1,319 @@
+/**
+ * The replica of one group on etcd. It has the same proposals, reads, apply queue and state as `Replica`, with the shared
+ * log in place of a protocol and a disk.
+ */
+import type { ActorRef, Clock, Random } from '@quorate/core';
+import type { ClientRequest, ReplicaStatus } from '../../format/message.ts';
+import { etcdCommandBytesMax, localNodeName, notOnEtcd, operatedByEtcd } from '../../format/on-etcd.ts';
+import { encodeCreateGroup, isBatch, payloadIdentity } from '../../format/payload.ts';
+import type { ReplicaTuning } from '../../format/tuning.ts';
+import type { Reign } from '../../protocol.ts';
+import { ClientDispatch } from '../../replica/client-dispatch.ts';
+import { type Asker, reject, type StatusWatchers, WaitingClients } from '../../replica/clients.ts';
+import { LogTime, Proposals } from '../../replica/proposals.ts';
+import { Reads } from '../../replica/reads.ts';
+import { VersionGate } from '../../replica/version-gate.ts';
+import { WaitingReads } from '../../replica/waiting-reads.ts';
+import { tellingOfThrows } from '../../state/app-machine.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { Keys } from '../format/keys.ts';
+import type { SnapshotInfo } from '../format/values.ts';
+import type { OpenedGroup, Prefix } from '../log/open-prefix.ts';
+import { requestMsMax } from '../store.ts';
+import { GateUpgrade } from './gate-upgrade.ts';
+import type { Instances } from './instances.ts';
+import { LogOrder } from './log-order.ts';
+import { Marks } from './marks.ts';
+import { type Reached, RecordFeed } from './record-feed.ts';
+import { SharedLeaseClock } from './shared-lease-clock.ts';
+import { type Connection, type LogItem, SharedLog } from './shared-log.ts';
+import { SnapshotSaver } from './snapshot-saver.ts';
+import type { WatchedStore } from './watched-store.ts';
+
+/** What all replicas of an instance share. */
+export interface SharedReplicaParts {
+  readonly store: WatchedStore;
+  readonly instances: Instances;
+  readonly writer: string;
+  readonly tuning: Pick<ReplicaTuning, 'snapshotEveryBytes' | 'uncommittedBytesMax'>;
+  /** As the option of `Cluster.start`. */
+  readonly acceptReplayedState: boolean;
+}
+
+export interface EngineReplicaParts extends SharedReplicaParts, OpenedGroup {
+  readonly group: number;
+  readonly keys: Keys;
+  readonly prefix: Prefix;
+  readonly foundingLevel: number;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly watchers: StatusWatchers;
+  readonly warn: (message: string) => void;
+  /** Called when the replica has begun to lead, and then whenever it has applied something. */
+  readonly onCurrent: () => void;
+  /** Called once, when the replica has stopped because of `error`. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** The header of a batch comes in addition to its command. */
+const payloadBytesMax = etcdCommandBytesMax + 64;
+const standInMsMin = 3_000;
+
+export class EngineReplica {
+  readonly state: ReplicatedState;
+  readonly proposals: Proposals;
+  readonly reads: Reads;
+  readonly #parts: EngineReplicaParts;
+  readonly #feed: RecordFeed;
+  readonly #log: SharedLog;
+  readonly #order: LogOrder;
+  readonly #logTime: LogTime;
+  readonly #leaseClock: SharedLeaseClock;
+  readonly #waitingReads: WaitingReads;
+  readonly #marks: Marks;
+  readonly #saver: SnapshotSaver;
+  readonly #upgrade: GateUpgrade;
+  readonly #dispatch: ClientDispatch;
+  /** The latest one that the state has caught up with. */
+  #connection: Connection | undefined;
+  #joins = 0;
+  #version: number;
+  #isStopped = false;
+
+  constructor(parts: EngineReplicaParts) {
+    const { clock, random, state, store, group, tuning, watchers } = parts;
+    const node = localNodeName;
+    const clients = new WaitingClients();
+    const waitingBytesMax = tuning.uncommittedBytesMax;
+    const standInMs = standInMsMin * (1 + random.next());
+    const feed = new RecordFeed({ clock, state, clients, waitingBytesMax, replica: this });
+    const { applyQueue } = feed;
+    const log = new SharedLog({ ...parts, reader: feed, replica: this });
+    const order = new LogOrder({ clock, state, log, feed, replica: this });
+    const logTime = new LogTime(clock, state.timeMs);
+    const leaseClock = new SharedLeaseClock({ clock, random, state, wake: () => this.#wake() });
+    const marks = new Marks({ ...parts, log, feed, standInMs });
+    const upgrade = new GateUpgrade({ ...parts, log, logTime }, parts.foundingLevel);
+    const waitingReads = new WaitingReads({ clock, state, applyQueue });
+    const epochs = {
+      run: order,
+      isMoving: false,
+      get level() {
+        return upgrade.level;
+      },
+    };
+    const common = { node, state, epochs, gate: new VersionGate({ node, state, upgrade }) };
+    this.state = state;
+    this.reads = new Reads({
+      ...common,
+      group,
+      clock,
+      applyQueue,
+      waitingReads,
+      send: () => undefined,
+      retryAfterMs: 2 * requestMsMax,
+      firstRead: 1,
+    });
+    this.proposals = new Proposals({
+      ...common,
+      clients,
+      logTime,
+      leaseClock,
+      upgrade,
+      applyQueue: {
+        get waitingBytes() {
+          return feed.waitingBytes + order.unsentBytes;
+        },
+      },
+      reconfiguration: { isSealing: false, stopRefused: () => undefined },
+      // Below the limit of the feed, so that an instance's own commands do not cost it the connection.
+      waitingBytesMax: waitingBytesMax / 2,
+      storageRefusal: () => store.full,
+    });
+    this.#dispatch = new ClientDispatch(
+      { node, state, memberStatuses: () => [{ name: node, silentForMs: 0 }] },
+      {
+        epochs,
+        proposals: { receive: (...given) => this.#propose(...given) },
+        reads: this.reads,
+        waitingReads,
+        watchers,
+        change: rejectChange,
+      },
+    );
+    this.#parts = parts;
+    this.#feed = feed;
+    this.#log = log;
+    this.#order = order;
+    this.#logTime = logTime;
+    this.#leaseClock = leaseClock;
+    this.#waitingReads = waitingReads;
+    this.#marks = marks;
+    this.#saver = new SnapshotSaver({
+      ...parts,
+      log,
+      feed,
+      marks,
+      standInMs,
+      everyBytes: tuning.snapshotEveryBytes,
+    });
+    this.#upgrade = upgrade;
+    this.#version = state.version;
+    this.#listenToState();
+  }
+
+  start(): void {
+    this.#log.start();
+  }
+
+  /** Until then the state has not been checked against the mark, and must not be read. */
+  get hasJoined(): boolean {
+    return this.#joins > 0;
+  }
+
+  get unappliedBytes(): number {
+    return this.#feed.waitingBytes;
+  }
+
+  status(): Pick<ReplicaStatus, 'role' | 'leader' | 'reign'> {
+    return { ...this.#order.status(), reign: this.#joins as Reign };
+  }
+
+  receive(message: ClientRequest, from: ActorRef): void {
+    this.#dispatch.receive(message, from);
+  }
+
+  tick(): void {
+    if (this.#isStopped) return;
+    this.reads.tick();
+    this.#waitingReads.tick();
+    if (!this.#mayWrite) return;
+    this.#marks.tick();
+    if (!this.#feed.isSettled) return;
+    this.#reviewSnapshot();
+    this.#upgrade.tick();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#log.stop();
+    this.#feed.stop();
+    this.#saver.stop();
+    this.#leaseClock.stop();
+    this.#order.end();
+  }
+
+  /** Stops, and tells the clients that wait. */
+  close(): void {
+    this.stop();
+    this.lost();
+    this.#waitingReads.refuseAll();
+  }
+
+  fail(error: unknown): void {
+    if (this.#isStopped) return;
+    this.close();
+    this.#parts.onFailure(error);
+  }
+
+  // --- what the log and the feed report -----------------------------------------------------------
+
+  /** Like a deposed leader, it tells its clients that the outcome of their commands is unknown. */
+  lost(): void {
+    this.#order.end();
+    this.proposals.orphan();
+    this.proposals.release();
+    this.reads.refuseAll();
+    this.#parts.watchers.publish();
+  }
+
+  damaged({ place }: SnapshotInfo): void {
+    this.#parts.warn(`the snapshot after record ${place.count} is damaged, so an earlier state is used`);
+    this.#saver.want(place.count + 1);
+  }
+
+  reached(reached: Reached): void {
+    const { state } = this;
+    const { count } = reached.place;
+    if (reached.weightBytes === 0) this.#saver.restored();
+    // A start needs every version since the newest snapshot, so a later release can drop one only after the next.
+    else if (state.version !== this.#version) this.#saver.want(count);
+    this.#version = state.version;
+    this.#logTime.reached(state.timeMs);
+    this.#leaseClock.applied(reached.isOwn);
+    this.#marks.reached(count);
+    this.#saver.reached(reached);
+    if (this.#mayWrite) this.#reviewSnapshot();
+  }
+
+  handle(item: LogItem & { readonly type: 'mark' | 'joined' }): void {
+    if (item.type === 'joined') return this.#joined(item.connection);
+    const mayOverrule = this.#parts.acceptReplayedState && !this.hasJoined;
+    if (this.#marks.check(item.mark, item.revision, mayOverrule)) return;
+    this.#parts.warn('the log has given another state than before, and that state is accepted');
+    this.#saver.want(item.mark.count);
+  }
+
+  readable(): void {
+    if (!this.hasJoined) return;
+    if (this.#order.leads) this.#parts.onCurrent();
+    this.#order.releaseReads();
+    this.reads.serve();
+    this.#waitingReads.serve();
+  }
+
+  #joined(connection: Connection): void {
+    if (!connection.isOpen) return;
+    this.#connection = connection;
+    this.#joins += 1;
+    this.#upgrade.joined(connection);
+    this.#order.begin();
+    this.#parts.watchers.publish();
+  }
+
+  // --- writing ------------------------------------------------------------------------------------
+
+  get #mayWrite(): boolean {
+    return this.#order.leads && this.#parts.store.full === undefined;
+  }
+
+  #wake(): void {
+    if (this.#mayWrite) this.proposals.proposeWake();
+  }
+
+  #reviewSnapshot(): void {
+    const gate = this.#connection?.gate;
+    if (gate?.state === 'open') this.#saver.review({ key: this.#parts.keys.gate, revision: gate.revision });
+  }
+
+  #propose(asker: Asker, payload: Uint8Array, version?: number): void {
+    if (payload.byteLength <= payloadBytesMax)
+      return this.proposals.receive(asker, this.#placed(payload), version);
+    const allowed = `at most ${etcdCommandBytesMax} bytes encoded, because etcd limits the size of a request`;
+    reject(asker, 'ERR_OPTION_INVALID', `the command is too large for storage.etcd; allowed: ${allowed}`);
+  }
+
+  /** Every instance has every group. A placed group gets the members that it will have if the data leaves etcd. */
+  #placed(payload: Uint8Array): Uint8Array {
+    const identity = isBatch(payload) ? undefined : payloadIdentity(payload);
+    if (identity === undefined || !('creates' in identity) || identity.creates.members === undefined)
+      return payload;
+    return encodeCreateGroup(identity.creates.wanted, undefined, this.state.epoch.members);
+  }
+
+  #listenToState(): void {
+    const { clock, state, warn } = this.#parts;
+    const tellOfThrow = tellingOfThrows(clock, warn);
+    state.listenToTopics(this.#waitingReads);
+    state.listenToThrows((method, error) => {
+      // What is replayed at a start was reported when it happened.
+      if (this.hasJoined) tellOfThrow(method, error);
+    });
+  }
+}
+
+/** The answer to `transferLeadership` and `reconfigure`. */
+export function rejectChange(asker: Asker, { type }: { readonly type: string }): void {
+  const { code, message } = notOnEtcd(type === 'transfer' ? 'transferLeadership' : type, operatedByEtcd);
+  reject(asker, code, message);
+}

@@ -1,0 +1,165 @@
+/**
+ * Upgrades the state machine of a group on etcd, once every living instance has a later version.
+ *
+ * One instance holds the gate, so that nothing is appended, and tries the migration on the state that the STOP will find. It
+ * appends the STOP in the transaction that reopens the gate. Appends that were admitted under the old version then fail
+ * their guard. Each step follows from the gate alone, so it does not matter where an attempt was interrupted.
+ */
+import { type Clock, messageOf } from '@quorate/core';
+import { newestLevel } from '../../format/level.ts';
+import { encodeStop } from '../../format/payload.ts';
+import type { LogTime } from '../../replica/proposals.ts';
+import { noMachine } from '../../state/no-machine.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { encodeRecord, type Gate } from '../format/values.ts';
+import type { Instances } from './instances.ts';
+import type { Connection, SharedLog } from './shared-log.ts';
+
+export interface GateUpgradeParts {
+  readonly clock: Clock;
+  readonly group: number;
+  readonly writer: string;
+  readonly firstVersion: number;
+  readonly state: ReplicatedState;
+  readonly log: Pick<SharedLog, 'append' | 'changeGate'>;
+  readonly logTime: Pick<LogTime, 'stampMs'>;
+  readonly instances: Pick<Instances, 'list'>;
+  readonly warn: (message: string) => void;
+}
+
+/** Any instance reopens a gate that has been held for this long. */
+const heldMsMax = 30_000;
+const lookEveryMs = 500;
+/** An ordinary rolling deploy takes less. */
+const warnAfterMs = 60_000;
+
+export class GateUpgrade {
+  readonly #parts: GateUpgradeParts;
+  /** The level of a blank log. */
+  readonly #foundingLevel: number;
+  #connection: Connection | undefined;
+  #gate = { revision: 0, seenAtMs: 0 };
+  /** The version for which this instance has taken the gate. */
+  #target: number | undefined;
+  /** Its trial took so long that the gate was reopened, and would do so every time. */
+  #triedVersion: number | undefined;
+  #failure: { readonly version: number; readonly message: string } | undefined;
+  #obstacle: { readonly line: string; readonly warnAtMs: number } | undefined;
+  #commonLevel = 0;
+  #lookAtMs = 0;
+  #isBusy = false;
+
+  constructor(parts: GateUpgradeParts, foundingLevel: number) {
+    this.#parts = parts;
+    this.#foundingLevel = foundingLevel;
+  }
+
+  /** Whether new entries have to wait. */
+  get isHolding(): boolean {
+    return this.#connection?.isOpen === true && this.#connection.gate.state === 'held';
+  }
+
+  /** Why the trial has failed here. It is not repeated until the node restarts. */
+  get failure(): { readonly version: number; readonly message: string } | undefined {
+    return (this.#failure?.version ?? 0) > this.#parts.state.version ? this.#failure : undefined;
+  }
+
+  get obstacle(): string {
+    if (this.isHolding) return 'an instance is trying the migration';
+    return this.#obstacle?.line ?? 'the upgrade is about to begin';
+  }
+
+  /** The next entry raises the state to this level. */
+  get level(): number {
+    const { epoch, appliedIndex } = this.#parts.state;
+    return Math.max(epoch.level, this.#commonLevel, appliedIndex === 0 ? this.#foundingLevel : 0);
+  }
+
+  joined(connection: Connection): void {
+    const { revision } = connection.gate;
+    this.#connection = connection;
+    if (revision !== this.#gate.revision) this.#gate = { revision, seenAtMs: this.#parts.clock.nowMs() };
+  }
+
+  /** To be called between two records while the replica leads. */
+  tick(): void {
+    const connection = this.#connection;
+    if (this.#isBusy || connection === undefined) return;
+    const step = this.#nextStep(connection);
+    if (step === undefined) return;
+    this.#isBusy = true;
+    // Only a read of the instances can fail, and it is repeated.
+    void step
+      .catch(() => undefined)
+      .finally(() => {
+        this.#isBusy = false;
+      });
+  }
+
+  #nextStep(connection: Connection): Promise<void> | undefined {
+    const { clock, state, log, writer } = this.#parts;
+    const nowMs = clock.nowMs();
+    const { gate } = connection;
+    if (gate.state === 'held') {
+      if (gate.holder === writer && this.#target !== undefined) return this.#try(connection, this.#target);
+      const isAbandoned = gate.holder === writer || nowMs - this.#gate.seenAtMs > heldMsMax;
+      return isAbandoned ? log.changeGate(this.#open) : undefined;
+    }
+    const isVersionDue = state.version < state.newestVersion && this.failure === undefined;
+    const isLevelDue = this.level < newestLevel;
+    if (!(isVersionDue || isLevelDue) || nowMs < this.#lookAtMs) return undefined;
+    this.#lookAtMs = nowMs + lookEveryMs;
+    return this.#look(connection, isVersionDue);
+  }
+
+  get #open(): Gate {
+    return { firstVersion: this.#parts.firstVersion, state: 'open' };
+  }
+
+  async #look(connection: Connection, isVersionDue: boolean): Promise<void> {
+    const { group, state, log, instances, writer } = this.#parts;
+    const living = await instances.list();
+    this.#commonLevel = Math.min(newestLevel, ...living.map(({ level }) => level));
+    if (!isVersionDue || !connection.isOpen) return;
+    const lacking = (version: number): string[] =>
+      living.flatMap(({ name, groups }) => {
+        const versions = groups.find(([number]) => number === group)?.[1];
+        return versions === undefined || versions.includes(version) ? [] : [name];
+      });
+    const later = state.versions.filter((version) => version > state.version);
+    // A state machine that is added begins blank at its oldest version, so that later releases replay this step alike.
+    const wanted = state.version === noMachine.version ? later.slice(0, 1) : later;
+    this.#target = wanted.findLast((version) => lacking(version).length === 0);
+    if (this.#target === undefined) return this.#waitFor(lacking(wanted.at(-1) ?? state.newestVersion));
+    this.#obstacle = undefined;
+    await log.changeGate({ ...this.#open, state: 'held', holder: writer });
+  }
+
+  #waitFor(names: readonly string[]): void {
+    const { clock, state, warn } = this.#parts;
+    const line = `every instance needs version ${state.newestVersion}, but these run an earlier release: ${names.join(', ')}`;
+    const warnAtMs = this.#obstacle?.warnAtMs ?? clock.nowMs() + warnAfterMs;
+    const isOverdue = clock.nowMs() >= warnAtMs;
+    if (isOverdue) warn(`the upgrade from version ${state.version} waits: ${line}`);
+    this.#obstacle = { line, warnAtMs: isOverdue ? Number.POSITIVE_INFINITY : warnAtMs };
+  }
+
+  async #try(connection: Connection, machineVersion: number): Promise<void> {
+    const { clock, state, log, logTime, writer, warn } = this.#parts;
+    const { appliedIndex } = state;
+    const beganAtMs = clock.nowMs();
+    try {
+      if (machineVersion !== this.#triedVersion) await state.tryMigration(machineVersion, clock);
+    } catch (error) {
+      // Another instance has reopened the gate, and the entries that were applied since may be the cause.
+      if (state.appliedIndex !== appliedIndex) return;
+      this.#failure = { version: machineVersion, message: messageOf(error) };
+      this.#target = undefined;
+      return warn(`the state machine was not upgraded: ${this.#failure.message}`);
+    }
+    if (clock.nowMs() - beganAtMs > heldMsMax / 2) this.#triedVersion = machineVersion;
+    if (!connection.isOpen) return;
+    const payload = encodeStop({ ...state.epoch, number: state.epoch.number + 1, machineVersion }, writer);
+    await log.append(encodeRecord([{ timeMs: logTime.stampMs(), payload }]), this.#open);
+  }
+}

@@ -1,0 +1,181 @@
+/** The actor of one group on an instance. It opens the replica, and answers clients before and after the replica runs. */
+import {
+  type ActorContext,
+  type ActorRef,
+  type Behavior,
+  type ErrorCode,
+  errorToData,
+  hasCode,
+} from '@quorate/core';
+import type { CatalogEntry } from '../../format/group-catalog.ts';
+import { isClientRequest, type ReplicaStatus } from '../../format/message.ts';
+import { decodeReplicaMessage } from '../../format/message-codec.ts';
+import { localNodeName } from '../../format/on-etcd.ts';
+import type { LogIndex, Reign } from '../../protocol.ts';
+import { answerAsStopped, HandledRequests, StatusWatchers } from '../../replica/clients.ts';
+import type { StateMachineDefinition } from '../../state-machine.ts';
+import { keysOf } from '../format/keys.ts';
+import { foundingEpoch } from '../format/values.ts';
+import { openGroup, type Prefix } from '../log/open-prefix.ts';
+import { EngineReplica, rejectChange, type SharedReplicaParts } from './engine-replica.ts';
+
+/** What all slots of an instance share. */
+export interface SharedSlotParts extends SharedReplicaParts {
+  /** The option `prefix`. */
+  readonly prefixName: string;
+  /** Repeats `work` for as long as etcd fails. */
+  readonly retrying: <T>(work: () => Promise<T>) => Promise<T>;
+  /** Lets a checker look inside. */
+  readonly onOpened?: ((group: number, replica: EngineReplica) => void) | undefined;
+}
+
+export interface GroupSlotParts extends SharedSlotParts {
+  /** Undefined for group 0. */
+  readonly entry: CatalogEntry | undefined;
+  readonly prefix: Promise<Prefix>;
+  readonly machine: Promise<StateMachineDefinition>;
+  readonly onCurrent?: (replica: EngineReplica) => void;
+  readonly onFailure?: (error: unknown) => void;
+}
+
+export class GroupSlot {
+  readonly group: number;
+  readonly #context: ActorContext;
+  readonly #parts: GroupSlotParts;
+  readonly #watchers = new StatusWatchers(() => this.status());
+  readonly #handled = new HandledRequests();
+  #replica: EngineReplica | undefined;
+  /** The epoch and the reign of the last replica. A client ignores a status with lower ones. */
+  #last = { epoch: 1, reign: 0 as Reign };
+  #failure: ReplicaStatus['failure'];
+  #isRemoved = false;
+  #isEnded = false;
+
+  constructor(context: ActorContext, parts: GroupSlotParts) {
+    this.group = parts.entry?.number ?? 0;
+    this.#context = context;
+    this.#parts = parts;
+    this.#open().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Undefined before it is open, and after it has stopped. */
+  get replica(): EngineReplica | undefined {
+    return this.#replica;
+  }
+
+  behavior(): Behavior<unknown, void> {
+    return {
+      receive: (wire, from) => this.#guarded(() => this.#receive(wire, from)),
+      stopped: () => {
+        this.#isEnded = true;
+        this.#replica?.stop();
+      },
+    };
+  }
+
+  tick(): void {
+    this.#guarded(() => this.#replica?.tick());
+    this.#watchers.publish();
+  }
+
+  /** The catalog no longer has the group. */
+  remove(): void {
+    this.#isRemoved = true;
+    this.#failure = undefined;
+    this.#end();
+  }
+
+  status(): ReplicaStatus {
+    const state = this.#replica?.state;
+    const appliedIndex = state?.appliedIndex ?? (0 as LogIndex);
+    const role = this.#isRemoved ? 'removed' : this.#failure === undefined ? 'follower' : 'failed';
+    return {
+      ...(this.#replica?.status() ?? { role, leader: undefined, reign: this.#last.reign }),
+      node: localNodeName,
+      epoch: state?.epoch.number ?? this.#last.epoch,
+      algorithm: 'etcd',
+      acceptQuorum: undefined,
+      members: [localNodeName],
+      commitIndex: appliedIndex,
+      appliedIndex,
+      position: state?.position ?? 0,
+      mailboxDepth: this.#context.mailboxDepth(),
+      failure: this.#failure,
+    };
+  }
+
+  #receive(wire: unknown, from: ActorRef): void {
+    const message = decodeReplicaMessage(wire);
+    if ('request' in message && !this.#handled.isFirst(from.address, message.request)) return;
+    if (message.type === 'transfer' || message.type === 'reconfigure')
+      return rejectChange({ client: from, request: message.request }, message);
+    if (this.#replica?.hasJoined === true && isClientRequest(message))
+      return this.#replica.receive(message, from);
+    // The status goes first, so that the client knows why its request was rejected.
+    if (this.#isEnded && 'request' in message) this.#watchers.watch(from);
+    answerAsStopped(message, from, this.#watchers);
+  }
+
+  async #open(): Promise<void> {
+    const { group } = this;
+    const { clock, random } = this.#context;
+    const { store, instances, prefixName, entry, retrying, onOpened, onCurrent } = this.#parts;
+    const keys = keysOf(prefixName, group);
+    const [prefix, machine] = await Promise.all([this.#parts.prefix, this.#parts.machine]);
+    const opened = await retrying(() => openGroup(store, keys, prefix, machine, entry));
+    if (!this.#isEnded) await instances.runs(group, opened.state.versions);
+    if (this.#isEnded) return;
+    const replica: EngineReplica = new EngineReplica({
+      ...this.#parts,
+      ...opened,
+      group,
+      keys,
+      prefix,
+      foundingLevel: (entry?.firstEpoch ?? foundingEpoch).level,
+      clock,
+      random,
+      watchers: this.#watchers,
+      warn: (message) => this.#context.log.warn(`group ${entry?.name ?? group}: ${message}`),
+      onCurrent: () => onCurrent?.(replica),
+      onFailure: (error) => this.#fail(error),
+    });
+    this.#replica = replica;
+    onOpened?.(group, replica);
+    replica.start();
+  }
+
+  /** An error here is a bug. The replica stops and reports it; otherwise its actor would end silently. */
+  #guarded(run: () => void): void {
+    try {
+      run();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.#isEnded) return;
+    const { entry, onFailure } = this.#parts;
+    if (entry !== undefined && hasCode(error, 'ERR_NOT_FOUND')) return this.remove();
+    const { code, message } = errorToData(error);
+    const isOpening = entry !== undefined && this.#replica?.hasJoined !== true;
+    this.#failure = {
+      code: code as ErrorCode,
+      message: isOpening ? `group ${entry.name} cannot be opened: ${message}` : message,
+    };
+    this.#end();
+    onFailure?.(error);
+  }
+
+  /** Frees the state, and stops holding up the upgrades of the other instances. */
+  #end(): void {
+    const replica = this.#replica;
+    const { epoch, reign } = this.status();
+    this.#last = { epoch, reign };
+    this.#isEnded = true;
+    this.#replica = undefined;
+    replica?.close();
+    this.#watchers.publish();
+    this.#parts.instances.stopped(this.group);
+  }
+}

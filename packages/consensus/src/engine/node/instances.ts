@@ -1,0 +1,69 @@
+/** Announces this instance under the prefix, and lists the others. That decides when to upgrade, and is never needed for safety. */
+import { newestLevel } from '../../format/level.ts';
+import type { Keys } from '../format/keys.ts';
+import { decodePresence, encodeJson, type Presence } from '../format/values.ts';
+import type { Store } from '../store.ts';
+
+export interface InstancesParts {
+  readonly store: Pick<Store, 'showPresence' | 'scan'>;
+  readonly keys: Keys;
+  readonly writer: string;
+  readonly name: string;
+}
+
+export type LivingInstance = Presence & { readonly writer: string };
+
+export class Instances {
+  readonly #parts: InstancesParts;
+  readonly #groups = new Map<number, readonly number[]>();
+  #showing: Promise<void> = Promise.resolve();
+  /** The announcement that waits for the one in flight. All callers share it. */
+  #next: Promise<void> | undefined;
+  #listing: Promise<readonly LivingInstance[]> | undefined;
+
+  constructor(parts: InstancesParts) {
+    this.#parts = parts;
+  }
+
+  /** Never rejects. If etcd fails, the next `renew` announces the group. */
+  runs(group: number, versions: readonly number[]): Promise<void> {
+    this.#groups.set(group, versions);
+    return this.#show();
+  }
+
+  stopped(group: number): void {
+    if (this.#groups.delete(group)) void this.#show();
+  }
+
+  /** Has to be called more often than the key expires. */
+  renew(): void {
+    if (this.#groups.size > 0) void this.#show();
+  }
+
+  #show(): Promise<void> {
+    const { store, keys, writer, name } = this.#parts;
+    this.#next ??= this.#showing.then(() => {
+      this.#next = undefined;
+      const value = encodeJson({ name, level: newestLevel, groups: [...this.#groups] });
+      return store.showPresence(keys.instances + writer, value).catch(() => undefined);
+    });
+    this.#showing = this.#next;
+    return this.#next;
+  }
+
+  /** Concurrent callers share one read. @throws CodedError the errors of the store */
+  list(): Promise<readonly LivingInstance[]> {
+    this.#listing ??= this.#list().finally(() => {
+      this.#listing = undefined;
+    });
+    return this.#listing;
+  }
+
+  async #list(): Promise<readonly LivingInstance[]> {
+    const { store, keys } = this.#parts;
+    const living: LivingInstance[] = [];
+    for await (const stored of store.scan(keys.instances, { pageKeys: 256 }))
+      living.push({ ...decodePresence(stored), writer: stored.key.slice(keys.instances.length) });
+    return living;
+  }
+}

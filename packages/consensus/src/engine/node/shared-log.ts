@@ -1,0 +1,381 @@
+/**
+ * The log of one group in etcd, as one instance follows it and appends to it.
+ *
+ * Instances append without coordination, and etcd's revisions order the records. Each append also writes `head`, whose
+ * version therefore counts the records and reveals every gap. Whenever something is in doubt, the instance *joins* again:
+ * it reads what it lacks from the existing keys, and watches from there.
+ */
+import { atDeadline, type Clock, CodedError, hasCode, type Random, type Timer } from '@quorate/core';
+import type { Keys } from '../format/keys.ts';
+import {
+  decodeMark,
+  decodeSnapshots,
+  encodeJson,
+  type Gate,
+  logStart,
+  type Mark,
+  type SnapshotInfo,
+} from '../format/values.ts';
+import type { Prefix } from '../log/open-prefix.ts';
+import {
+  anchorOf,
+  type LoadedSnapshot,
+  type LogRecord,
+  type LogView,
+  readLog,
+  readRecords,
+} from '../log/read-log.ts';
+import type { Guard, Operation, Outcome, Store, Stored } from '../store.ts';
+import { LogCursor } from './log-cursor.ts';
+import { isTemporary } from './watched-store.ts';
+
+/** What a replica has to handle in this order. */
+export type LogItem =
+  | { readonly type: 'record'; readonly record: LogRecord; readonly isOwn: boolean }
+  | { readonly type: 'snapshot'; readonly snapshot: LoadedSnapshot }
+  | { readonly type: 'mark'; readonly mark: Mark; readonly revision: number }
+  | { readonly type: 'joined'; readonly connection: Connection };
+
+/** Lasts from a join until the next doubt. The gate stays the same during that time. */
+export interface Connection {
+  readonly gate: LogView['gate'];
+  readonly isOpen: boolean;
+}
+
+interface OwnConnection extends Connection {
+  isOpen: boolean;
+  /** The revision up to which the join has read. */
+  readonly revision: number;
+  /** So many records are known to exist. */
+  knownCount: number;
+  hasHeard: boolean;
+  endWatch?: () => void;
+  poll?: Timer;
+  stall?: Timer | undefined;
+}
+
+export interface LogReader {
+  /** Only queues the item. */
+  add(item: LogItem): void;
+  /** Whether so much is queued that no more should be read. */
+  readonly isFull: boolean;
+  /** Resolves when more may be read. */
+  room(): Promise<void>;
+}
+
+export interface SharedLogParts {
+  readonly store: Store;
+  readonly keys: Keys;
+  readonly prefix: Prefix;
+  /** Differs at each start of a node. */
+  readonly writer: string;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly reader: LogReader;
+  readonly replica: {
+    /** The connection has ended. What was sent may still be appended. */
+    lost(): void;
+    damaged(snapshot: SnapshotInfo): void;
+    fail(error: unknown): void;
+  };
+}
+
+/** The latest write of `saving`. */
+export interface Claim {
+  /** Empty if no snapshot is being saved. */
+  readonly writer: string;
+  readonly revision: number;
+  readonly seenAtMs: number;
+}
+
+const pollEveryMs = 1_000;
+/** A watch that reports nothing for this long, although records are known to exist, has fallen silent. */
+const stallMs = 1_000;
+const retryMsMin = 10;
+const retryMsMax = 1_000;
+
+export class SharedLog {
+  readonly #parts: SharedLogParts;
+  readonly #cursor = new LogCursor();
+  #connection: OwnConnection | undefined;
+  #firstMarkCount = 0;
+  /** Of the last mark that the reader was given. */
+  #markRevision = 0;
+  #saved: { readonly newest: SnapshotInfo | undefined; readonly revision: number } = {
+    newest: undefined,
+    revision: 0,
+  };
+  #claim: Claim = { writer: '', revision: 0, seenAtMs: 0 };
+  #sent = 0;
+  /** Joins since the last sign that one has worked. */
+  #attempts = 0;
+  #retry: Timer | undefined;
+  #isStopped = false;
+
+  constructor(parts: SharedLogParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#join().catch((error: unknown) => {
+      if (this.#isStopped) return;
+      if (isTemporary(error) || hasCode(error, 'ERR_CONFLICT')) this.#joinLater();
+      else this.#parts.replica.fail(error);
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#retry?.cancel();
+    if (this.#connection !== undefined) this.#leave(this.#connection);
+  }
+
+  /** No mark that the reader gets has a lower count. It is known before the first record. */
+  get firstMarkCount(): number {
+    return this.#firstMarkCount;
+  }
+
+  /** The newest snapshot that is known, and the revision of the key that lists it. */
+  get saved(): { readonly newest: SnapshotInfo | undefined; readonly revision: number } {
+    return this.#saved;
+  }
+
+  get claim(): Claim {
+    return this.#claim;
+  }
+
+  /** Never rejects. If the outcome is unknown, the connection ends. @param gate is written in the same transaction */
+  async append(value: Uint8Array, gate?: Gate): Promise<void> {
+    const { keys, writer } = this.#parts;
+    const connection = this.#connection;
+    const key = `${keys.log}${writer}.${++this.#sent}`;
+    const puts: Operation[] = [
+      { put: key, value },
+      { put: keys.head, value: new Uint8Array(0) },
+      ...(gate === undefined ? [] : [{ put: keys.gate, value: encodeJson(gate) }]),
+    ];
+    const outcome = await this.#request([{ key, revision: 0 }], puts);
+    if (outcome === undefined || connection === undefined) return;
+    if (gate !== undefined) return this.#lose(connection);
+    // The answer usually comes before the watch reports the record.
+    const count = outcome.found.get(keys.head)?.version ?? 0;
+    if (this.#cursor.judgeRecord(count) === 'next')
+      this.#take({ key, value, count, revision: outcome.revision });
+    this.#expect(connection, count);
+  }
+
+  /** Never rejects. The connection ends in any case. */
+  async changeGate(gate: Gate): Promise<void> {
+    const connection = this.#connection;
+    await this.#request([], [{ put: this.#parts.keys.gate, value: encodeJson(gate) }]);
+    if (connection !== undefined) this.#lose(connection);
+  }
+
+  /** The number of records, by a linearizable read; undefined if the connection has ended. */
+  async count(): Promise<number | undefined> {
+    const connection = this.#connection;
+    const outcome = await this.#request([], []);
+    if (outcome === undefined || connection === undefined) return undefined;
+    const count = outcome.found.get(this.#parts.keys.head)?.version ?? 0;
+    this.#expect(connection, count);
+    return count;
+  }
+
+  /**
+   * A transaction whose failure does not end the connection. What it reads of `saving` and `snapshot` is noted.
+   * @throws CodedError the errors of the store
+   */
+  async write(guards: readonly Guard[], operations: readonly Operation[]): Promise<Outcome> {
+    const { store, prefix } = this.#parts;
+    const outcome = await store.transact([prefix.id, ...guards], operations);
+    // Under another `id` the keys belong to another log.
+    if (outcome.succeeded) for (const stored of outcome.found.values()) this.#noteSaving(stored);
+    return outcome;
+  }
+
+  /** Adds the guards that every request of a connection has, and reads `head`. Undefined if the connection has ended. */
+  async #request(guards: readonly Guard[], operations: readonly Operation[]): Promise<Outcome | undefined> {
+    const { keys } = this.#parts;
+    const connection = this.#connection;
+    if (connection === undefined) return undefined;
+    const gate = { key: keys.gate, revision: connection.gate.revision };
+    const anchor = anchorOf(this.#cursor.last ?? logStart);
+    try {
+      const outcome = await this.write([gate, ...anchor, ...guards], [...operations, { get: keys.head }]);
+      if (outcome.succeeded && connection.isOpen) {
+        this.#attempts = 0;
+        return outcome;
+      }
+    } catch {
+      // The store has reported the error, and the next join finds out whether it is permanent.
+    }
+    this.#lose(connection);
+    return undefined;
+  }
+
+  // --- joining ------------------------------------------------------------------------------------
+
+  async #join(): Promise<void> {
+    const { store, keys, prefix, reader, replica } = this.#parts;
+    await reader.room();
+    const { control, gate, snapshot, damaged, places } = await readLog(
+      store,
+      keys,
+      prefix.id,
+      this.#cursor.last,
+    );
+    if (this.#isStopped) return;
+    requireOwnCluster(keys, prefix, control.clusterId);
+    if (gate.revision === 0)
+      throw new CodedError('ERR_LOG_CORRUPT', `${keys.gate} was deleted from etcd`, { key: keys.gate });
+    if (damaged !== undefined) replica.damaged(damaged);
+    const mark = control.found.get(keys.mark);
+    if (mark !== undefined && this.#markRevision === 0) this.#firstMarkCount = decodeMark(mark).count;
+    for (const stored of control.found.values()) this.#noteSaving(stored);
+    if (snapshot !== undefined) reader.add({ type: 'snapshot', snapshot });
+    this.#cursor.last = snapshot?.place ?? this.#cursor.last ?? logStart;
+    for await (const records of readRecords(store, places)) {
+      for (const record of records) this.#take(record);
+      await reader.room();
+      if (this.#isStopped) return;
+    }
+    if (mark !== undefined) this.#takeMark(mark);
+    this.#connect({ gate, isOpen: true, revision: control.revision, knownCount: 0, hasHeard: false });
+  }
+
+  #connect(connection: OwnConnection): void {
+    const { store, keys, reader } = this.#parts;
+    this.#connection = connection;
+    reader.add({ type: 'joined', connection });
+    connection.endWatch = store.watch(
+      keys.live,
+      connection.revision + 1,
+      (puts) => this.#guarded(() => this.#watched(connection, puts)),
+      () => this.#lose(connection),
+    );
+    this.#pollLater(connection);
+  }
+
+  #lose(connection: OwnConnection): void {
+    if (!connection.isOpen) return;
+    this.#leave(connection);
+    this.#parts.replica.lost();
+    this.#joinLater();
+  }
+
+  #leave(connection: OwnConnection): void {
+    this.#connection = undefined;
+    connection.isOpen = false;
+    connection.poll?.cancel();
+    connection.stall?.cancel();
+    connection.endWatch?.();
+  }
+
+  #joinLater(): void {
+    const { clock, random } = this.#parts;
+    const pauseMs = Math.min(retryMsMin * (2 ** Math.min(this.#attempts++, 10) - 1), retryMsMax);
+    this.#retry = clock.after((pauseMs * (1 + random.next())) / 2, () => this.start());
+  }
+
+  // --- following ----------------------------------------------------------------------------------
+
+  #watched(connection: OwnConnection, puts: readonly Stored[]): void {
+    const { keys, reader } = this.#parts;
+    let record: Stored | undefined;
+    connection.hasHeard = true;
+    for (const put of puts) {
+      if (put.revision <= connection.revision) continue;
+      if (put.key.startsWith(keys.log)) record = put;
+      else if (!this.#heard(put, record) || reader.isFull) return this.#lose(connection);
+    }
+  }
+
+  /** @param record the last one that the watch has reported. @returns false if something may have been left out */
+  #heard(put: Stored, record: Stored | undefined): boolean {
+    const { keys } = this.#parts;
+    // A gate does not show whether the watch has left out a record before it.
+    if (put.key === keys.gate) return false;
+    if (put.key === keys.mark) return this.#takeMark(put);
+    this.#noteSaving(put);
+    if (put.key !== keys.head) return true;
+    const verdict = this.#cursor.judgeRecord(put.version);
+    if (verdict === 'known') return true;
+    if (verdict === 'gap' || record?.revision !== put.revision) return false;
+    this.#take({ key: record.key, value: record.value, revision: put.revision, count: put.version });
+    return true;
+  }
+
+  #take(record: LogRecord): void {
+    const { keys, writer, reader } = this.#parts;
+    const { count, revision, key } = record;
+    this.#cursor.last = { count, revision, key };
+    reader.add({ type: 'record', record, isOwn: key.startsWith(`${keys.log}${writer}.`) });
+  }
+
+  /** @returns false if it is ahead of the records that were read */
+  #takeMark(stored: Stored): boolean {
+    const { revision } = stored;
+    if (revision <= this.#markRevision) return true;
+    const mark = decodeMark(stored);
+    if (!this.#cursor.covers(mark)) return false;
+    this.#markRevision = revision;
+    this.#parts.reader.add({ type: 'mark', mark, revision });
+    return true;
+  }
+
+  #noteSaving(stored: Stored): void {
+    const { keys, clock } = this.#parts;
+    const { key, revision, value } = stored;
+    if (key === keys.snapshot && revision > this.#saved.revision)
+      this.#saved = { newest: decodeSnapshots(stored)[0], revision };
+    if (key === keys.saving && revision > this.#claim.revision)
+      this.#claim = { writer: Buffer.from(value).toString(), revision, seenAtMs: clock.nowMs() };
+  }
+
+  /** A watch may fall silent without an error. The guards of the poll also find a changed gate or `id`. */
+  #pollLater(connection: OwnConnection): void {
+    const { keys, clock } = this.#parts;
+    connection.poll = clock.after(pollEveryMs, async () => {
+      const gets = [keys.mark, keys.saving, keys.snapshot].map((get) => ({ get }));
+      const outcome = await this.#request([], gets);
+      if (outcome === undefined || !connection.isOpen) return;
+      this.#guarded(() => {
+        for (const stored of outcome.found.values()) {
+          if (stored.key === keys.head) this.#expect(connection, stored.version);
+          else if (stored.key === keys.mark) this.#takeMark(stored);
+        }
+        this.#pollLater(connection);
+      });
+    });
+  }
+
+  /** The watch has to make progress until it has reported `count` records. */
+  #expect(connection: OwnConnection, count: number): void {
+    const { clock, store } = this.#parts;
+    const before = this.#cursor.count;
+    connection.knownCount = Math.max(connection.knownCount, count);
+    if (connection.knownCount <= before || connection.stall !== undefined || !connection.isOpen) return;
+    connection.stall = atDeadline(clock, stallMs, () => {
+      connection.stall = undefined;
+      if (this.#cursor.count > before) return this.#expect(connection, 0);
+      this.#lose(connection);
+      // A member on which even a new watch reports nothing is stuck.
+      if (!connection.hasHeard) store.moveOn();
+    });
+  }
+
+  #guarded(run: () => void): void {
+    try {
+      run();
+    } catch (error) {
+      this.#parts.replica.fail(error);
+    }
+  }
+}
+
+/** A restored etcd may lack acknowledged commands, and would issue their fencing tokens again. */
+export function requireOwnCluster(keys: Keys, { identity }: Prefix, etcdCluster: string): void {
+  if (identity.etcdCluster === etcdCluster) return;
+  const line = `the data under ${keys.root} was written in another etcd cluster (${identity.etcdCluster}, not ${etcdCluster}). If etcd was restored from a backup, back the data up and restore it into a new prefix`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { found: identity.etcdCluster, expected: etcdCluster });
+}

@@ -1,0 +1,249 @@
+/**
+ * Saves the snapshots of a group in etcd, and trims its log.
+ *
+ * One instance at a time claims the key `saving`. Each later step is guarded by the one before, so an instance that takes
+ * the claim over shuts the former one out. The previous snapshot stays, with the records after it, in case the newest is
+ * damaged. As on a disk, a snapshot replaces records only if `snapshot-trials.ts` trusts it.
+ */
+import { type Clock, messageOf } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import { SnapshotAhead } from '../../replica/snapshots/snapshot-ahead.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { TakeOptions } from '../../state/snapshot-trials.ts';
+import { chunksOf, type Keys } from '../format/keys.ts';
+import { encodeJson, type Place, type SnapshotInfo } from '../format/values.ts';
+import { writeChunks } from '../log/chunks.ts';
+import { anchorOf } from '../log/read-log.ts';
+import { endOf, type Guard, type Operation, operationsMax, type Store } from '../store.ts';
+import type { Marks } from './marks.ts';
+import type { Reached, RecordFeed } from './record-feed.ts';
+import type { SharedLog } from './shared-log.ts';
+import { isTemporary } from './watched-store.ts';
+
+export interface SnapshotSaverParts {
+  readonly clock: Clock;
+  readonly store: Pick<Store, 'scan'>;
+  readonly keys: Keys;
+  readonly writer: string;
+  readonly state: ReplicatedState;
+  readonly log: Pick<SharedLog, 'write' | 'saved' | 'claim'>;
+  readonly feed: Pick<RecordFeed, 'reached' | 'isSettled' | 'applyQueue'>;
+  readonly marks: Pick<Marks, 'next'>;
+  readonly everyBytes: number;
+  /** As for `Marks`. */
+  readonly standInMs: number;
+  readonly warn: (message: string) => void;
+}
+
+/** A claim that has not been written for this long is taken over. */
+const claimMsMax = 10_000;
+/** How long commands may wait for a state that comes in parts. */
+const drawMsMax = 30_000;
+const retryAfterMs = 1_000;
+/** After an error of the state machine, which is likely to happen again. */
+const retryAfterErrorMs = 30_000;
+const publishAttemptsMax = 30;
+const publishPauseMs = 50;
+/** When the log has so many times its intended size, a trial ends early: short-lived instances would never finish one. */
+const overdueFactor = 4;
+
+/** Another instance has saved a snapshot or taken the claim, or the replica has stopped. */
+class Overtaken extends Error {}
+
+export class SnapshotSaver {
+  readonly #parts: SnapshotSaverParts;
+  /** The weight of the records after the snapshot with this count. */
+  #unsaved = { afterCount: 0, bytes: 0 };
+  /** A snapshot is due until there is one with at least this count. */
+  #wantedCount = 0;
+  #dueSinceMs: number | undefined;
+  #notBeforeMs = 0;
+  /** The weight of the records since the trial of this version began. */
+  #trial: { readonly version: number; bytes: number } | undefined;
+  #toldFailure: unknown;
+  /** Set while a claim waits for the end of a record. */
+  #atNextRecord: (() => void) | undefined;
+  #isBusy = false;
+  #isStopped = false;
+
+  constructor(parts: SnapshotSaverParts) {
+    this.#parts = parts;
+  }
+
+  reached({ place, weightBytes }: Reached): void {
+    if (place.count > this.#countUnsaved().afterCount) this.#unsaved.bytes += weightBytes;
+    if (this.#trial !== undefined) this.#trial.bytes += weightBytes;
+    this.#atNextRecord?.();
+  }
+
+  /** Makes a snapshot with at least so many records due. */
+  want(count: number): void {
+    this.#wantedCount = Math.max(this.#wantedCount, count);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Begins a snapshot or its trial if that is due. To be called between two records while the replica leads. */
+  review(gate: Guard): void {
+    const { clock, state, log, feed, everyBytes, standInMs, writer } = this.#parts;
+    const nowMs = clock.nowMs();
+    const dueBytes = Math.max(everyBytes, log.saved.newest?.sizeBytes ?? 0);
+    const { afterCount, bytes } = this.#countUnsaved();
+    const isDue =
+      feed.reached.place.count > afterCount && (bytes >= dueBytes || this.#wantedCount > afterCount);
+    this.#dueSinceMs = isDue ? (this.#dueSinceMs ?? nowMs) : undefined;
+    if (this.#hasFailedTrial() || this.#dueSinceMs === undefined || this.#isBusy) return;
+    if (nowMs < this.#notBeforeMs || (!feed.reached.isOwn && nowMs - this.#dueSinceMs < standInMs)) return;
+    const trial = this.#trial?.version === state.version ? this.#trial : undefined;
+    if (trial !== undefined && (trial.bytes >= dueBytes || bytes >= overdueFactor * dueBytes))
+      state.trials.conclude();
+    if (!state.trials.isTrusted) {
+      if (trial === undefined) this.#begin(() => this.#try());
+      return;
+    }
+    const { claim } = log;
+    if (claim.writer === '' || claim.writer === writer || nowMs - claim.seenAtMs > claimMsMax)
+      this.#begin(() => this.#save(gate));
+  }
+
+  /** The state was replaced by a snapshot, which ends a trial. */
+  restored(): void {
+    this.#trial = undefined;
+  }
+
+  /** Removes the records before `place` by their exact keys. A range would hit later records, whose keys sort anywhere. */
+  async trim(place: Place): Promise<void> {
+    const { store, keys, log } = this.#parts;
+    const removals: Operation[] = [];
+    for await (const { key, revision } of store.scan(keys.log, { pageKeys: 4_096, keysOnly: true })) {
+      if (revision < place.revision) removals.push({ remove: key });
+      if (removals.length === operationsMax) await log.write([], removals.splice(0));
+    }
+    if (removals.length > 0) await log.write([], removals);
+  }
+
+  #countUnsaved(): { readonly afterCount: number; readonly bytes: number } {
+    const afterCount = this.#parts.log.saved.newest?.place.count ?? 0;
+    if (afterCount !== this.#unsaved.afterCount) this.#unsaved = { afterCount, bytes: 0 };
+    return this.#unsaved;
+  }
+
+  #hasFailedTrial(): boolean {
+    const { state, warn } = this.#parts;
+    const { failure } = state.trials;
+    if (failure !== undefined && failure !== this.#toldFailure)
+      warn(`the log is not trimmed, and will fill etcd: ${failure.message}`);
+    this.#toldFailure = failure;
+    return failure !== undefined;
+  }
+
+  #begin(work: () => Promise<void>): void {
+    const { clock, state, warn } = this.#parts;
+    this.#isBusy = true;
+    void work()
+      .catch((error: unknown) => {
+        const isExpected = error instanceof Overtaken || isTemporary(error) || this.#isStopped;
+        state.trials.abandon();
+        this.#trial = undefined;
+        this.#notBeforeMs = clock.nowMs() + (isExpected ? retryAfterMs : retryAfterErrorMs);
+        if (!isExpected && error !== state.trials.failure) warn(`no snapshot was saved: ${messageOf(error)}`);
+      })
+      .finally(() => {
+        this.#isBusy = false;
+      });
+  }
+
+  /** Without a digest, only the results of later commands on a restored copy show that snapshots are complete. */
+  async #try(): Promise<void> {
+    const { state, warn } = this.#parts;
+    this.#trial = { version: state.version, bytes: 0 };
+    await state.trials.tryNow(this.#takeOptions());
+    if (state.trials.isImpossible)
+      warn('snapshots cannot be tried, because the state machine keeps its state outside create()');
+  }
+
+  #takeOptions(): TakeOptions {
+    const { clock, feed } = this.#parts;
+    return {
+      clock,
+      comparesResults: true,
+      draw(take) {
+        const snapshot = take();
+        if (snapshot.isFixed) return snapshot;
+        const ahead = new SnapshotAhead(snapshot, clock, drawMsMax);
+        feed.applyQueue.holdUntil(ahead.drawn);
+        return ahead;
+      },
+    };
+  }
+
+  async #save(gate: Guard): Promise<void> {
+    const { keys, log, feed, writer } = this.#parts;
+    const { newest, revision: listed } = log.saved;
+    const claimed = { put: keys.saving, value: Buffer.from(writer) };
+    const unfinished = { remove: chunksOf(keys, (newest?.claim ?? 0) + 1), until: endOf(keys.chunks) };
+    const unchanged = [
+      { key: keys.snapshot, revision: listed },
+      { key: keys.saving, revision: log.claim.revision },
+      ...anchorOf(feed.reached.place),
+    ];
+    const claim = await this.#step([gate, ...unchanged], [claimed, unfinished]);
+    let saving = { key: keys.saving, revision: claim };
+    const { place, parts } = await this.#snapshot();
+    const content = await writeChunks(keys, claim, parts, async (put) => {
+      saving = { key: keys.saving, revision: await this.#step([saving], [put, claimed]) };
+    });
+    await this.#publish(saving, { ...content, place }, newest);
+    if (newest !== undefined) await this.trim(newest.place);
+  }
+
+  /** @returns the revision of the write */
+  async #step(guards: readonly Guard[], operations: readonly Operation[]): Promise<number> {
+    if (this.#isStopped) throw new Overtaken();
+    const { succeeded, revision } = await this.#parts.log.write(guards, operations);
+    if (!succeeded) throw new Overtaken();
+    return revision;
+  }
+
+  /** Takes the snapshot as soon as the state is between two records. */
+  #snapshot(): Promise<{ readonly place: Place; readonly parts: AsyncIterable<Uint8Array> }> {
+    const { state, feed } = this.#parts;
+    return new Promise((resolve, reject) => {
+      this.#atNextRecord = () => {
+        this.#atNextRecord = undefined;
+        try {
+          // An upgrade may have come since the claim.
+          if (!state.trials.isTrusted) throw new Overtaken();
+          resolve({ place: feed.reached.place, parts: state.trials.take(this.#takeOptions()) });
+        } catch (error) {
+          reject(error);
+        }
+      };
+      if (feed.isSettled) this.#atNextRecord();
+    });
+  }
+
+  /** The mark in the same transaction shows that the state agrees with those of the other instances. */
+  async #publish(saving: Guard, info: SnapshotInfo, previous: SnapshotInfo | undefined): Promise<void> {
+    const { clock, keys, log, marks, state } = this.#parts;
+    const operations = [
+      { put: keys.snapshot, value: encodeJson(previous === undefined ? [info] : [info, previous]) },
+      { put: keys.saving, value: new Uint8Array(0) },
+      { remove: keys.chunks, until: chunksOf(keys, previous?.claim ?? 0) },
+      { get: keys.saving },
+      { get: keys.snapshot },
+    ];
+    for (let attempt = 0; attempt < publishAttemptsMax; attempt++) {
+      const mark = marks.next();
+      if (mark === undefined || this.#isStopped || state.trials.failure !== undefined) break;
+      const { succeeded, found } = await log.write([saving, ...mark.guards], [mark.put, ...operations]);
+      if (succeeded) return;
+      if (found.get(keys.saving)?.revision !== saving.revision) break;
+      // Another instance has written a mark, which has to be checked first.
+      await pause(clock, publishPauseMs);
+    }
+    throw new Overtaken();
+  }
+}

@@ -1,0 +1,159 @@
+/** The store of a node, and what its requests have shown: whether etcd answers, whether it has space, and how fast it is. */
+import { type Clock, CodedError, hasCode } from '@quorate/core';
+import { Meter } from '../../client/meter.ts';
+import type { NodeMetrics } from '../../format/node-message.ts';
+import type { Keys } from '../format/keys.ts';
+import type { Guard, Operation, Outcome, ScanOptions, Store, Stored } from '../store.ts';
+
+/** After this time a request is mentioned in the errors of calls whose deadline passes. */
+const slowMs = 200;
+const probeEveryMs = 1_000;
+
+/** Whether the store may succeed later, by itself or with the help of an operator. */
+export function isTemporary(error: unknown): error is CodedError {
+  return (['ERR_NO_QUORUM', 'ERR_DISK_FULL', 'ERR_NOT_ALLOWED'] as const).some((code) =>
+    hasCode(error, code),
+  );
+}
+
+export interface WatchedStoreParts {
+  readonly store: Store;
+  readonly keys: Keys;
+  readonly clock: Clock;
+  readonly warn: (message: string) => void;
+}
+
+interface Request {
+  readonly sentAtMs: number;
+  /** The size of its values; undefined unless it has a put. */
+  readonly bytes: number | undefined;
+}
+
+export class WatchedStore implements Store {
+  readonly #parts: WatchedStoreParts;
+  /** The oldest first. */
+  readonly #inFlight = new Set<Request>();
+  readonly #writes: Meter;
+  #failure: CodedError | undefined;
+  #full: CodedError | undefined;
+  #probeAtMs = 0;
+
+  constructor(parts: WatchedStoreParts) {
+    this.#parts = parts;
+    this.#writes = new Meter(parts.clock.nowMs());
+  }
+
+  get endpoint(): string {
+    return this.#parts.store.endpoint;
+  }
+
+  /** The error of a write, for as long as etcd's quota is exceeded. */
+  get full(): CodedError | undefined {
+    return this.#full;
+  }
+
+  /** Why the node cannot commit, as the rest of a sentence that begins with its name. */
+  get outage(): string | undefined {
+    const error = this.#failure ?? this.#full;
+    return error && `cannot use etcd (${error.code}: ${error.message})`;
+  }
+
+  /** Like {@link outage}, for a request that has not failed yet. */
+  get delay(): string | undefined {
+    const [oldest] = this.#inFlight;
+    if (oldest === undefined || this.#parts.clock.nowMs() - oldest.sentAtMs < slowMs) return undefined;
+    return `is waiting for etcd at ${this.endpoint}`;
+  }
+
+  metrics(): Pick<NodeMetrics, 'unsyncedBytes' | 'syncingForMs' | 'syncs'> {
+    const nowMs = this.#parts.clock.nowMs();
+    const writes = [...this.#inFlight].filter(({ bytes }) => bytes !== undefined);
+    return {
+      unsyncedBytes: writes.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
+      syncingForMs: nowMs - (writes[0]?.sentAtMs ?? nowMs),
+      syncs: this.#writes.read(nowMs),
+    };
+  }
+
+  /** Finds out when the alarm is over. */
+  tick(): void {
+    const { clock } = this.#parts;
+    if (this.#full === undefined || clock.nowMs() < this.#probeAtMs) return;
+    this.#probeAtMs = clock.nowMs() + probeEveryMs;
+    this.probe().catch(() => undefined);
+  }
+
+  /**
+   * Finds out whether etcd accepts writes, by one that has no effect: no key is written at revision 1.
+   * @throws CodedError the errors of the store, except ERR_DISK_FULL, which sets {@link full}
+   */
+  async probe(): Promise<void> {
+    const { id, saving } = this.#parts.keys;
+    try {
+      await this.transact([{ key: id, revision: 1 }], [{ put: saving, value: new Uint8Array(0) }]);
+    } catch (error) {
+      if (!hasCode(error, 'ERR_DISK_FULL')) throw error;
+    }
+  }
+
+  async transact(guards: readonly Guard[], operations: readonly Operation[]): Promise<Outcome> {
+    const { store, clock } = this.#parts;
+    let bytes: number | undefined;
+    for (const operation of operations)
+      if ('put' in operation) bytes = (bytes ?? 0) + operation.value.byteLength;
+    const request = { sentAtMs: clock.nowMs(), bytes };
+    const fullBefore = this.#full;
+    this.#inFlight.add(request);
+    try {
+      const outcome = await store.transact(guards, operations);
+      this.#failure = undefined;
+      if (bytes === undefined) return outcome;
+      // A write that was sent before the alarm does not show that the alarm is over.
+      if (this.#full === fullBefore) this.#full = undefined;
+      this.#writes.record(clock.nowMs(), clock.nowMs() - request.sentAtMs, 1);
+      return outcome;
+    } catch (error) {
+      this.#failed(error);
+      throw error;
+    } finally {
+      this.#inFlight.delete(request);
+    }
+  }
+
+  async *scan(prefix: string, options: ScanOptions): AsyncIterable<Stored> {
+    try {
+      yield* this.#parts.store.scan(prefix, options);
+    } catch (error) {
+      this.#failed(error);
+      throw error;
+    }
+  }
+
+  watch(...given: Parameters<Store['watch']>): () => void {
+    return this.#parts.store.watch(...given);
+  }
+
+  showPresence(key: string, value: Uint8Array): Promise<void> {
+    return this.#parts.store.showPresence(key, value);
+  }
+
+  moveOn(): void {
+    this.#parts.store.moveOn();
+  }
+
+  close(): Promise<void> {
+    return this.#parts.store.close();
+  }
+
+  #failed(error: unknown): void {
+    if (!(error instanceof CodedError) || error.code === 'ERR_STOPPED') return;
+    const { warn } = this.#parts;
+    if (error.code === 'ERR_DISK_FULL') {
+      if (this.#full === undefined) warn(`commands are rejected until etcd has space: ${error.message}`);
+      this.#full = error;
+    } else {
+      if (this.#failure === undefined) warn(`calls wait for etcd, and are retried: ${error.message}`);
+      this.#failure = error;
+    }
+  }
+}

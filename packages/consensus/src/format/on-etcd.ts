@@ -1,0 +1,21 @@
+/** What differs for the callers of a cluster that keeps its log in etcd. */
+import { CodedError, type NodeId } from '@quorate/core';
+
+/** The name of an instance's only node. */
+export const localNodeName = 'local' as NodeId;
+
+/** The largest command on etcd, encoded. It leaves room in a request of 1.5 MiB for keys and framing. */
+export const etcdCommandBytesMax = 1.25 * 2 ** 20;
+
+/** How far lease time on etcd can run ahead of the clocks: see `engine/node/shared-lease-clock.ts`. */
+export const etcdLeaseSlackMs = 250;
+
+/** Why an instance cannot change members, leaders or the algorithm. */
+export const operatedByEtcd =
+  "etcd orders and keeps the log, so its members and its leader are up to etcd's operator";
+
+/** The error for a feature that etcd cannot offer. */
+export function notOnEtcd(feature: string, reason: string): CodedError {
+  const line = `${feature} is not available with storage.etcd: ${reason}`;
+  return new CodedError('ERR_OPTION_INVALID', line, { option: feature });
+}

@@ -1,0 +1,114 @@
+/** What differs for the services on etcd. `contract/on-etcd.test.ts` has what does not. */
+import { basename } from 'node:path';
+import { pause } from '@quorate/core/internal';
+import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
+import { expect, test } from 'vitest';
+import { runAttempt } from '../src/compute/attempt.ts';
+import { NodeFiles } from '../src/compute/node-files.ts';
+import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
+import {
+  AvailableKv,
+  defineTask,
+  Files,
+  Jobs,
+  Kv,
+  serviceStateMachines,
+  type TaskContext,
+} from '../src/index.ts';
+import { take } from './calm-cluster.ts';
+import { begun, range } from './contract/steps.ts';
+import { patient } from './contract/test-cluster.ts';
+
+const options = { seed: 1, stateMachines: serviceStateMachines, drifts: false };
+const unavailable = (what: string) => ({
+  code: 'ERR_OPTION_INVALID',
+  message: expect.stringContaining(`${what} is not available with storage.etcd: `),
+});
+
+test('what needs disks or peers is rejected at once, with the reason', () =>
+  simulateInstances(options, async (run) => {
+    const instance = await run.start();
+    const kv = await Kv.open(instance, { shards: 2, replicas: 3 });
+    await kv.put('key', 1);
+    run.etcd.isDown = true;
+    await expect(Files.open(instance)).rejects.toMatchObject(unavailable('Files'));
+    await expect(AvailableKv.open(instance)).rejects.toMatchObject(unavailable('AvailableKv'));
+    await expect(kv.rebalance()).rejects.toMatchObject(unavailable('rebalance'));
+  }));
+
+test('a transaction above the limit of a command is rejected, and writes nothing', () =>
+  simulateInstances(options, async (run) => {
+    const kv = await Kv.open(await run.start());
+    const large = kv.transact((t) => {
+      for (const key of ['a', 'b']) t.put(key, new Uint8Array(700_000));
+    });
+    await expect(large).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+    expect(await kv.get('a')).toBeUndefined();
+  }));
+
+test('a holder gives its lease up earlier by the slack', () =>
+  simulateInstances(options, async (run) => {
+    const kv = await Kv.open(await run.start());
+    await kv.lease({ ttlMs: 3_000 });
+    const askedAtMs = run.time.nowMs;
+    const { signal } = await kv.lease({ ttlMs: 3_000 });
+    run.etcd.isDown = true;
+    await run.until(() => signal.aborted);
+    expect(run.time.nowMs - askedAtMs).toBeCloseTo((3_000 - 250) / 1.5, -2);
+  }));
+
+type Task = (input: never, context: TaskContext, instance: SimulatedInstance) => unknown;
+
+/** Starts an instance whose worker runs `tasks`, by their index as the name of the module. */
+async function startWorker(run: InstancesRun, tasks: readonly Task[]): Promise<[Jobs, SimulatedInstance]> {
+  const workers = defineWorkerActor((actor) => ({
+    start(module, input, progress) {
+      const { signal } = new AbortController();
+      const task = defineTask((given: never, context) =>
+        tasks[Number(basename(module, '.js'))]?.(given, context, instance),
+      );
+      const read = (path: string) => new NodeFiles(actor).read(path, {}, signal);
+      return { outcome: runAttempt(task, input, { signal, progress, read }), abort: () => undefined };
+    },
+    close: () => Promise.resolve(),
+  }));
+  const instance: SimulatedInstance = await run.start({ actors: { [workersName]: workers } });
+  return [await Jobs.open(instance, { concurrency: 2, ttlMs: 2_000, ...patient }), instance];
+}
+
+const taskAt = (index: number): URL => new URL(`${index}.js`, import.meta.url);
+
+test('every instance takes tasks, and those of a dead one move to the others', () =>
+  simulateInstances(options, async (run) => {
+    const began: string[] = [];
+    const square: Task = async (input: number, _, { name, clock }) => {
+      began.push(name);
+      await pause(clock, 300);
+      return input * input;
+    };
+    const [[jobs], [, dying]] = [await startWorker(run, [square]), await startWorker(run, [square])];
+    const results = begun(take(jobs.map(taskAt(0), range(12))));
+    await run.until(() => began.includes(dying.name));
+    dying.kill();
+    expect(await results).toEqual(range(12).map((input) => input * input));
+    expect(began.length).toBeGreaterThan(12);
+  }));
+
+test('the commands of jobs stay below the limit, and a task that exceeds it or reads a file fails', () =>
+  simulateInstances(options, async (run) => {
+    const [jobs, instance] = await startWorker(run, [
+      (input: string) => input,
+      (_, { put }) => {
+        for (const key of ['a', 'b']) put(key, new Uint8Array(700_000));
+      },
+      (_, { readFile }) => readFile('/a'),
+    ]);
+    // Three bytes for each character.
+    const inputs = range(3).map(() => '€'.repeat(230_000));
+    expect(await take(jobs.map(taskAt(0), inputs))).toEqual(inputs);
+    const failing = (index: number) => jobs.run(taskAt(index), null, { retries: 0 });
+    await expect(failing(1)).rejects.toThrow(/has failed after 1 attempt: .*too large for storage.etcd/);
+    await expect(failing(2)).rejects.toThrow(/reading a file is not available with storage.etcd/);
+    await expect(jobs.run(new URL('file:///elsewhere/task.js'), null)).rejects.toThrow(/inside the app root/);
+    expect(instance.warnings).toEqual([]);
+  }));

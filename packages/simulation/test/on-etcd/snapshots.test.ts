@@ -1,0 +1,229 @@
+/** Snapshots in etcd, the trimming of the log, and the memory of an instance that is behind. */
+import { defineStateMachine } from '@quorate/consensus';
+import { expect, test } from 'vitest';
+import { chunkKey, chunksOf } from '../../../consensus/src/engine/format/keys.ts';
+import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import type { SimulatedInstance } from '../../src/etcd/simulated-instance.ts';
+import {
+  atWrite,
+  failureOf,
+  keys,
+  type Ledger,
+  ledger,
+  ledgerWith,
+  patient,
+  read,
+  snapshotsIn,
+  tuning,
+  write,
+} from './ledger.ts';
+
+const options = { seed: 1, stateMachine: ledger, tuning };
+
+function damage(run: InstancesRun<Ledger>, which: number): void {
+  const put = chunkKey(keys, snapshotsIn(run)[which]?.claim ?? 0, 0);
+  run.etcd.data.transact([], [{ put, value: Uint8Array.of(1, 2, 3) }]);
+}
+
+/** Each is a large record, so that few of them outweigh a large snapshot. */
+async function writeLarge(instance: SimulatedInstance<Ledger>, name: string): Promise<string[]> {
+  const ids = [`${name}1`, `${name}2`];
+  for (const id of ids) await instance.group.propose(id.padEnd(300_000), patient);
+  return ids;
+}
+
+test('etcd keeps two snapshots and the records since the older one, however long the log gets', () =>
+  simulateInstances(options, async (run) => {
+    const ids = await write(await run.start(), 'a', 200);
+    await run.sleep(100);
+    expect(run.etcd.data.under(keys.log).length).toBeLessThan(30);
+    expect(run.etcd.data.under(keys.chunks)).toHaveLength(2);
+    expect(await read(await run.start())).toEqual(ids);
+  }));
+
+// The claim, two chunks, and the publication.
+test.each([1, 2, 3, 4].flatMap((step) => [['kill', step] as const, ['pause', step] as const]))(
+  'another instance takes over from a saver that gets a %s at step %i',
+  (strike, step) =>
+    simulateInstances({ ...options, stateMachine: ledgerWith({ ballastBytes: 550_000 }) }, async (run) => {
+      const [saver, other] = [await run.start(), await run.start()];
+      const ids = await write(saver, 'a', 1);
+      let isStruck = false;
+      atWrite(
+        run,
+        (key) => key === keys.saving,
+        step,
+        () => {
+          saver[strike]();
+          isStruck = true;
+        },
+      );
+      await saver.group.propose('large'.padEnd(10_000), patient);
+      await run.until(() => isStruck);
+      ids.push('large', ...(await writeLarge(other, 'b')));
+      await run.until(() => snapshotsIn(run).length === (step === 4 ? 2 : 1));
+      saver.resume();
+      await run.sleep(2_000);
+      const kept = snapshotsIn(run).flatMap(({ claim }) => run.etcd.data.under(chunksOf(keys, claim)));
+      expect(run.etcd.data.under(keys.chunks), 'chunks were left behind').toHaveLength(kept.length);
+      const later = await run.start();
+      expect(await read(later)).toEqual(ids);
+      expect(later.warnings).toEqual([]);
+    }),
+);
+
+test('an append that lands late, under a key that sorts before the trimmed ones, is kept', () =>
+  simulateInstances(options, async (run) => {
+    const writer = await run.start();
+    const ids = await write(writer, 'a', 40);
+    // A repeated batch under the lowest key, in the moment between the publication of a snapshot and the trim.
+    const late = {
+      put: `${keys.log}0.1`,
+      value: run.etcd.data.under(keys.log)[0]?.value ?? new Uint8Array(),
+    };
+    atWrite(
+      run,
+      (key) => key === keys.snapshot,
+      1,
+      () =>
+        run.time.after(0, () =>
+          run.etcd.data.transact([], [late, { put: keys.head, value: new Uint8Array() }]),
+        ),
+    );
+    while (run.etcd.data.get(late.put) === undefined) ids.push(...(await write(writer, `${ids.length}-`, 1)));
+    await run.sleep(1_000);
+    expect(run.etcd.data.get(late.put)).toBeDefined();
+    expect(await read(await run.start())).toEqual(ids);
+  }));
+
+test('an instance that sleeps through trims and a compaction continues from the snapshot', () =>
+  simulateInstances(options, async (run) => {
+    const [writer, sleeper] = [await run.start(), await run.start()];
+    const ids = await write(sleeper, 'a', 2);
+    sleeper.store.isCutOff = true;
+    sleeper.pause();
+    ids.push(...(await write(writer, 'b', 50)));
+    run.etcd.data.compact();
+    sleeper.store.isCutOff = false;
+    sleeper.resume();
+    ids.push(...(await write(sleeper, 'c', 1)));
+    expect(await read(sleeper)).toEqual(ids);
+  }));
+
+test.each([
+  ['the previous snapshot', 30],
+  ['the whole log', 10],
+])('if the newest snapshot is damaged, a start uses %s', (_, count) =>
+  simulateInstances(options, async (run) => {
+    const writer = await run.start();
+    const ids = await write(writer, 'a', count);
+    await run.sleep(100);
+    await writer.stop();
+    damage(run, 0);
+    const later = await run.start();
+    expect(await read(later)).toEqual(ids);
+    expect(later.warnings).toEqual([expect.stringContaining('is damaged')]);
+    // It replaces the damaged snapshot at once.
+    await write(later, 'b', 1);
+    await run.sleep(100);
+    expect((await run.start()).warnings).toEqual([]);
+  }),
+);
+
+test('a start fails if no snapshot is intact, or a record is missing', () =>
+  simulateInstances({ ...options, mayFail: true }, async (run) => {
+    const writer = await run.start();
+    await write(writer, 'a', 30);
+    await writer.stop();
+    const newest = run.etcd.data.under(keys.log).sort((one, other) => other.revision - one.revision)[0];
+    run.etcd.data.transact([], [{ remove: newest?.key ?? '' }]);
+    expect(await failureOf(run.start())).toMatch(/^ERR_LOG_CORRUPT.*records are missing/);
+    damage(run, 0);
+    damage(run, 1);
+    expect(await failureOf(run.start())).toMatch(/^ERR_LOG_CORRUPT.*no snapshot is intact/);
+  }));
+
+function withoutDigest(saved: (ids: string[]) => string[]): Ledger {
+  return defineStateMachine<string, null, number, readonly string[]>({ version: 1 }, () => {
+    let ids: string[] = [];
+    return {
+      apply: (id) => ids.push(id),
+      query: () => ids,
+      snapshot: () => saved(ids),
+      restore(state) {
+        ids = state as string[];
+      },
+    };
+  });
+}
+
+test('without a digest, the log is trimmed once a restored copy has given the same results', () =>
+  simulateInstances({ ...options, stateMachine: withoutDigest((ids) => ids) }, async (run) => {
+    const writer = await run.start();
+    const ids = await write(writer, 'a', 12);
+    expect(snapshotsIn(run)).toEqual([]);
+    ids.push(...(await write(writer, 'b', 30)));
+    expect(run.etcd.data.under(keys.log).length).toBeLessThan(30);
+    expect(await read(await run.start())).toEqual(ids);
+  }));
+
+test('a snapshot that loses state never replaces records', () =>
+  simulateInstances({ ...options, stateMachine: withoutDigest((ids) => ids.slice(0, 2)) }, async (run) => {
+    const writer = await run.start();
+    const ids = await write(writer, 'a', 60);
+    expect(snapshotsIn(run)).toEqual([]);
+    expect(writer.warnings).toEqual([expect.stringContaining('the log is not trimmed')]);
+    expect(await read(await run.start())).toEqual(ids);
+  }));
+
+test('a snapshot whose parts are read from the live state is of one moment', () => {
+  const inParts = defineStateMachine<string, null, number, readonly string[]>({ version: 1 }, () => {
+    let ids: string[] = [];
+    return {
+      apply: (id) => ids.push(id),
+      query: () => ids,
+      digest: () => ids.length,
+      async *snapshot() {
+        yield new Uint8Array(550_000).fill(32);
+        yield Buffer.from(JSON.stringify(ids));
+      },
+      async restore(parts) {
+        let text = '';
+        for await (const part of parts as AsyncIterable<Uint8Array>) text += Buffer.from(part).toString();
+        ids = JSON.parse(text);
+      },
+    };
+  });
+  return simulateInstances({ ...options, stateMachine: inParts }, async (run) => {
+    const writer = await run.start();
+    const ids = await write(writer, 'a', 20);
+    expect(snapshotsIn(run)).toHaveLength(1);
+    expect(writer.warnings).toEqual([]);
+    expect(await read(await run.start())).toEqual(ids);
+  });
+});
+
+test('an instance that applies slowly keeps a bounded part of the log in memory', () => {
+  const limits = { snapshotEveryBytes: 2 ** 30, uncommittedBytesMax: 20 * 1_024 };
+  return simulateInstances({ ...options, tuning: limits }, async (run) => {
+    let mostBytes = 0;
+    const slowLedger: Ledger = {
+      ...ledger,
+      create() {
+        const machine = ledger.create();
+        const apply: typeof machine.apply = (id, context) => {
+          slow.spend(50);
+          mostBytes = Math.max(mostBytes, slow.replicas.get(0)?.unappliedBytes ?? 0);
+          return machine.apply(id, context);
+        };
+        return { ...machine, apply };
+      },
+    };
+    const slow = await run.start({ stateMachine: slowLedger });
+    const ids = await write(await run.start(), 'a', 400);
+    expect(await read(slow)).toEqual(ids);
+    // Beyond the limit there is at most one page of a join.
+    expect(mostBytes).toBeGreaterThan(limits.uncommittedBytesMax);
+    expect(mostBytes).toBeLessThanOrEqual(limits.uncommittedBytesMax + 64 * 1_024);
+  });
+});
