@@ -2,12 +2,14 @@
 import { Cluster } from 'quorate';
 import { Kv } from 'quorate/services';
 
-const nodes: Record<string, string> = JSON.parse(process.env['NODES'] ?? '{}');
+const { NODES: addresses = '{}' } = process.env;
+const nodes: Record<string, string> = JSON.parse(addresses);
 
+const { QUORATE_HERE: here, QUORATE_SECRET: secret } = process.env;
 const cluster = await Cluster.start({
   nodes, // { a: 'one.example:7400', b: 'two.example:7400', c: 'three.example:7400' }
-  here: process.env['QUORATE_HERE'],
-  secret: process.env['QUORATE_SECRET'],
+  here,
+  secret,
   storage: { directory: './data' },
 });
 process.once('SIGTERM', () => void cluster.stop());

@@ -2,9 +2,10 @@
 import { Cluster } from 'quorate';
 import { Kv } from 'quorate/services';
 
+const { QUORATE_SECRET: secret } = process.env;
 const cluster = await Cluster.connect({
   nodes: process.argv.slice(2), // ['one.example:7400', 'two.example:7400']
-  secret: process.env['QUORATE_SECRET'],
+  secret,
 });
 const kv = await Kv.open(cluster);
 console.log(await kv.get('started/a'));

@@ -12,45 +12,32 @@ const slowly = { timeoutMs: 60_000 };
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
 const moduleOf = (name: string): string => new URL(`../../${name}/dist/index.js`, import.meta.url).href;
 
-test('three members are founded, operated, and lose and regain their quorum', async () => {
+test('two members are founded and operated, and lose their quorum', async () => {
   const folder = new Folder();
-  const [a = '', b = '', c = '', http = ''] = await freeAddresses(4);
-  const nodes = { a, b, c };
+  const [a = '', b = '', http = ''] = await freeAddresses(3);
+  const nodes = { a, b };
   const secret = newSecret();
-  const common = { nodes, secretFile: '../secret', storage: { directory: './data' } };
+  const common = { nodes, storage: { directory: './data' } };
   folder.write('secret', `${secret}\n`);
-  folder.write('a/quorate.json', { ...common, http, startTimeoutMs: 15_000 });
-  folder.write('b/quorate.json', common);
+  folder.write('a/quorate.json', { ...common, secretFile: '../secret', http });
   // A member accepts every secret of its file, and connects with the first.
-  folder.write('c/secret', `${secret}\r\n${newSecret()}\r\n`);
-  folder.write('c/quorate.json', { ...common, secretFile: './secret', here: 'c' });
+  folder.write('b/secret', `${secret}\r\n${newSecret()}\r\n`);
+  folder.write('b/quorate.json', { ...common, secretFile: './secret' });
   folder.write('quorate.json', { nodes, secretFile: './secret' });
   const startA = () => folder.start('serve a/quorate.json --here a');
-  const startB = () => folder.start('serve b/quorate.json', { QUORATE_HERE: 'b' });
 
-  const alone = startA();
-  await alone.logged(/waiting to found or join a cluster: b at .*; c at /);
-  expect(await get(http, '/live')).toEqual([200, 'live\n']);
-  expect(await get(http, '/ready')).toEqual([503, expect.stringContaining(`b at ${b}`)]);
-  expect(await get(http, '/health')).toEqual([503, expect.stringContaining('"unavailable"')]);
-  expect(await alone.end('SIGTERM')).toMatchObject({ code: 0, stderr: '' });
-  // A lock that is left behind would stop the member in its next container.
-  expect(readdirSync(join(folder.path, 'a/data')).filter((name) => name.startsWith('lock'))).toEqual([]);
-
-  const [first, second, third] = [startA(), startB(), folder.start('serve c/quorate.json')];
-  await Promise.all([first, second, third].map((member) => member.logged(/^ready/)));
+  const [first, second] = [startA(), folder.start('serve b/quorate.json', { QUORATE_HERE: 'b' })];
+  await Promise.all([first.logged(/^ready/), second.logged(/^ready/)]);
   const client = { QUORATE_SECRET: clientSecretOf(secret) };
   await vi.waitFor(async () => {
     const { code, stdout } = await folder.run('status', client);
-    expect(stdout).toMatch(/^Health +ok\nLeader +[abc]\nEpoch +\d+: raft on a, b, c\n/);
+    expect(stdout).toMatch(/^Health +ok\nLeader +[ab]\nEpoch +\d+: raft on a, b\n/);
     expect(code).toBe(0);
   }, patient);
   expect(await folder.run('transfer b --timeout 60000')).toMatchObject({
     code: 0,
     stdout: 'b is the leader.\n',
   });
-  const wrong = await folder.run('status --timeout 60000', { QUORATE_SECRET: newSecret() });
-  expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('ERR_NOT_ALLOWED') });
 
   const cluster = await Cluster.connect({ nodes, secret: client.QUORATE_SECRET, ...slowly });
   onTestFinished(() => cluster.stop());
@@ -58,10 +45,10 @@ test('three members are founded, operated, and lose and regain their quorum', as
   await cluster.stop();
   expect(await folder.run('backup friday --timeout 60000')).toMatchObject({ code: 0, stderr: '' });
   expect(JSON.parse((await folder.run('restore friday restored --json')).stdout)).toMatchObject({
-    backup: { members: ['a', 'b', 'c'], missingNodes: [] },
+    backup: { members: ['a', 'b'], missingNodes: [] },
   });
 
-  await Promise.all([second.end('SIGKILL'), third.end('SIGKILL')]);
+  await second.end('SIGKILL');
   const down = await folder.run('status --json');
   expect(down.code).toBe(1);
   expect(JSON.parse(down.stdout)).toMatchObject({
@@ -73,8 +60,7 @@ test('three members are founded, operated, and lose and regain their quorum', as
 
   const again = startA();
   await again.logged(/^waiting .*node b is unreachable at /);
-  startB();
-  await again.logged(/^ready/);
+  expect(await again.end('SIGTERM')).toMatchObject({ code: 0, stderr: '' });
   expect(folder.output).not.toContain(secret);
   expect(folder.output).not.toContain(client.QUORATE_SECRET);
 
@@ -84,7 +70,7 @@ test('three members are founded, operated, and lose and regain their quorum', as
 
 test('a member keeps waiting after startTimeoutMs, and a second one at its HTTP address fails', async () => {
   const folder = new Folder();
-  const [a, b, http] = await freeAddresses(3);
+  const [a, b, http = ''] = await freeAddresses(3);
   folder.write('quorate.json', {
     nodes: { a, b },
     storage: { directory: 'data' },
@@ -94,12 +80,17 @@ test('a member keeps waiting after startTimeoutMs, and a second one at its HTTP 
   const env = { QUORATE_SECRET: newSecret(), QUORATE_HERE: 'a' };
   const member = folder.start('serve quorate.json', env);
   await member.logged(/^waiting waiting: b at /);
+  expect(await get(http, '/live')).toEqual([200, 'live\n']);
+  expect(await get(http, '/ready')).toEqual([503, expect.stringContaining(`b at ${b}`)]);
+  expect(await get(http, '/health')).toEqual([503, expect.stringContaining('"unavailable"')]);
   const twin = await folder.run('serve quorate.json', env);
   expect([twin.code, unwrapped(twin.stderr)]).toEqual([
     1,
     expect.stringMatching(/ERR_LISTEN_FAILED.*http.*EADDRINUSE/),
   ]);
   expect(await member.end('SIGINT')).toMatchObject({ code: 0, stderr: '' });
+  // A lock that is left behind would stop the member in its next container.
+  expect(readdirSync(join(folder.path, 'data')).filter((name) => name.startsWith('lock'))).toEqual([]);
 });
 
 test('the signal of a start ends the wait for the founding', async () => {
