@@ -26,6 +26,8 @@ export interface AppParts {
   readonly host: () => Host;
   /** The option `stateMachines`. */
   readonly modules: ReadonlyMap<string, string>;
+  /** The option `protocols`. Undefined in a client, which leaves the check of keys to the nodes. */
+  readonly protocols?: ReadonlyMap<string, string> | undefined;
   /** A fresh random string on each call. */
   readonly nonce: () => string;
   readonly emit: Emit;
@@ -47,7 +49,7 @@ export class App {
   #network: NetworkServices | undefined;
   #atStart: Host['identity'] | undefined;
 
-  constructor({ cluster, runtime, host, modules, nonce, emit }: AppParts) {
+  constructor({ cluster, runtime, host, modules, protocols, nonce, emit }: AppParts) {
     const { clock, stopped } = cluster;
     this.clock = clock;
     this.stopped = stopped;
@@ -65,6 +67,7 @@ export class App {
       client: (group) => this.clients.of(group),
       machines: this.modules,
       memberModules: () => this.#network?.reports,
+      algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
       nodes: () => host().nodes,
       recorded: (group) => {
         const { identity } = host();

@@ -88,7 +88,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   #version: number | undefined;
   #stopping: Promise<void> | undefined;
 
-  private constructor({ stateMachines, log }: Pick<CheckedOptions, 'stateMachines' | 'log'>) {
+  private constructor({
+    stateMachines,
+    protocols,
+    log,
+  }: Pick<CheckedOptions, 'stateMachines' | 'protocols' | 'log'>) {
     super();
     this.#log = log;
     // Any number of libraries and calls may wait for the end.
@@ -100,6 +104,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       runtime: new NodeRuntime({ node: clientNodeName, clock: this.clock, random }),
       host,
       modules: stateMachines,
+      protocols,
       nonce: randomUUID,
       emit: this.#emit.bind(this),
     });

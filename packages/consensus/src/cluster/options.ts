@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { checkName, type NodeId, optionInvalid } from '@quorate/core';
 import { guestPrefix, optionUnknown } from '@quorate/core/internal';
-import { checkAlgorithm } from '../algorithm.ts';
+import { checkAlgorithm, checkProtocols } from '../algorithm.ts';
 import { timeoutMsOf } from '../client/waiting-call.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
 import { defaultTuning, etcdTuning, groupsMax, networkTuning, type ReplicaTuning } from '../format/tuning.ts';
@@ -43,8 +43,10 @@ export interface ClusterStorage {
  * The options of {@link Cluster.start}. An unknown option or a value that is not allowed throws `ERR_OPTION_INVALID`.
  */
 export interface ClusterOptions extends NetworkOptions {
-  /** `raft`, `multi-paxos`, or the URL of a module with a protocol. Default `raft`. */
+  /** `raft`, `multi-paxos`, a key of `protocols`, or without addresses the URL of a module with a protocol. Default `raft`. */
   readonly algorithm?: string | URL;
+  /** The modules of custom protocols, by key. The log holds only the key, so every member needs the same keys. */
+  readonly protocols?: Readonly<Record<string, URL>>;
   /**
    * With `multi-paxos`: how many acceptors must accept a value. With fewer than a majority, writes wait for fewer disks
    * and elections need more members. Default: a majority.
@@ -126,6 +128,8 @@ export interface ClusterOptions extends NetworkOptions {
  */
 export interface CheckedOptions {
   readonly algorithm: string;
+  /** The URLs by key. */
+  readonly protocols?: ReadonlyMap<string, string>;
   readonly acceptQuorum: number | undefined;
   readonly members: readonly NodeId[];
   /** Undefined without addresses. */
@@ -155,6 +159,7 @@ export const clusterOptionNames: readonly string[] = [
   'groups',
   'stateMachine',
   'stateMachines',
+  'protocols',
   'version',
   'storage',
   'electionTimeoutMs',
@@ -182,7 +187,6 @@ export function checkOptions(
     if (!clusterOptionNames.includes(name)) throw optionUnknown(name, clusterOptionNames.join(', '));
   }
   const etcd = checkEtcdStorage(options);
-  const algorithm = checkAlgorithm(options.algorithm ?? 'raft');
   const network = checkNetwork(options);
   const members = network?.addresses.map(([node]) => node) ?? checkNodes('nodes', options.nodes ?? 3);
   const groups = checkGroups(options.groups ?? 1);
@@ -197,10 +201,17 @@ export function checkOptions(
       storage,
       'with addresses, a directory: a member has to remember its votes',
     );
+  const tuning = checkTuning(options, (etcd && etcdTuning) ?? (network && networkTuning) ?? defaultTuning);
+  const protocols = checkProtocols(options.protocols);
+  const algorithm = checkAlgorithm(options.algorithm ?? 'raft', {
+    protocols,
+    isNetworked: tuning.isNetworked === true,
+  });
   // Further numbered groups would have nothing to run.
   const hasMachine = options.stateMachine !== undefined || groups > 1;
   return {
     algorithm,
+    protocols,
     acceptQuorum: checkAcceptQuorum(options.acceptQuorum, { algorithm, members }),
     members,
     network,
@@ -210,7 +221,7 @@ export function checkOptions(
     version: options.version,
     storage,
     etcd,
-    tuning: checkTuning(options, (etcd && etcdTuning) ?? (network && networkTuning) ?? defaultTuning),
+    tuning,
     startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
     restart: checkRestart(options.restart),

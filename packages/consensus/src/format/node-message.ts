@@ -20,6 +20,8 @@ export interface NodeArgument {
   /** In a shared directory: the path at which the node listens for guests. */
   readonly guestSocket?: string | undefined;
   readonly stateMachine: string | undefined;
+  /** The modules of custom protocols, by key. */
+  readonly protocols?: ReadonlyMap<string, string> | undefined;
   /** The modules of named groups, by key. */
   readonly stateMachines?: ReadonlyMap<string, string>;
   /** The service actors that the app has spawned so far. */

@@ -1,7 +1,7 @@
 /** What the app wants to change about an epoch, checked and turned into the epoch that follows the current one. */
 import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
-import { checkAlgorithm } from '../algorithm.ts';
+import { type AlgorithmRules, checkAlgorithm } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import type { PresentEpoch } from '../client/leader-view.ts';
 import type { EpochChange } from '../format/message.ts';
@@ -10,7 +10,7 @@ import { majoritySize } from '../quorum/majority.ts';
 
 /** The change that `reconfigure` makes. Omitted fields keep their current values. */
 export interface EpochOrder {
-  /** `raft`, `multi-paxos`, or the URL of a module with a protocol. */
+  /** `raft`, `multi-paxos`, a key of the option `protocols`, or without addresses the URL of a module with a protocol. */
   readonly algorithm?: string | URL;
   /** See `ClusterOptions`. Changing the algorithm resets it to a majority. */
   readonly acceptQuorum?: number;
@@ -43,7 +43,11 @@ export function changeTo(
 }
 
 /** Rejects a change that is invalid in any epoch. @throws CodedError ERR_OPTION_INVALID */
-export function checkOrder(order: EpochOrder, allowed: readonly string[]): CheckedOrder {
+export function checkOrder(
+  order: EpochOrder,
+  allowed: readonly string[],
+  rules?: AlgorithmRules,
+): CheckedOrder {
   if (typeof order !== 'object' || order === null)
     throw optionInvalid('order', order, `an object with ${allowed.join(', ')}`);
   for (const name of Object.keys(order)) {
@@ -51,7 +55,7 @@ export function checkOrder(order: EpochOrder, allowed: readonly string[]): Check
   }
   const { algorithm, members, acceptQuorum } = order;
   return {
-    algorithm: algorithm === undefined ? undefined : checkAlgorithm(algorithm),
+    algorithm: algorithm === undefined ? undefined : checkAlgorithm(algorithm, rules),
     members: checkMembers(members),
     acceptQuorum,
   };

@@ -12,6 +12,7 @@ import {
   optionInvalid,
   type Timer,
 } from '@quorate/core';
+import type { AlgorithmRules } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../client/waiting-call.ts';
 import type { NextEpoch } from '../format/epoch.ts';
@@ -81,6 +82,8 @@ export interface NamedGroupsParts {
   /** Returns undefined if this process supplies all nodes, which is the default. */
   readonly memberModules?: () => MemberModules | undefined;
   readonly clock: Clock;
+  /** Default: the built-in names and URLs. */
+  readonly algorithms?: () => AlgorithmRules;
   /** Called when a group was found in the catalog, created or removed. */
   readonly onChange?: () => void;
 }
@@ -107,6 +110,11 @@ export class NamedGroups {
     this.#parts = parts;
     this.operations = new AdminOperations(parts.clock);
     this.placed = new PlacedGroups({ client: parts.client, named: this });
+  }
+
+  /** What a change of any group may name as its algorithm. */
+  get algorithms(): AlgorithmRules | undefined {
+    return this.#parts.algorithms?.();
   }
 
   /** Undefined for a group of the option `groups`. */

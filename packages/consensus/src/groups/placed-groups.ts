@@ -12,6 +12,7 @@ import {
   optionInvalid,
 } from '@quorate/core';
 import { eachOf } from '@quorate/core/internal';
+import type { AlgorithmRules } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import { unanswered } from '../client/waiting-call.ts';
 import { leastCounted } from '../format/epoch.ts';
@@ -36,6 +37,7 @@ export interface PlacedGroupsParts {
   readonly client: (group: number) => Client;
   readonly named: {
     readonly operations: AdminOperations;
+    readonly algorithms?: AlgorithmRules | undefined;
     nameOf(group: number): string | undefined;
     membersFor(operation: AdminOperation): Promise<readonly MemberStatus[]>;
   };
@@ -88,7 +90,7 @@ export class PlacedGroups {
   /** See `Group.reconfigure`. */
   async reconfigure(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
     const { named } = this.#parts;
-    const checked = checkOrder(order, orderNames);
+    const checked = checkOrder(order, orderNames, named.algorithms);
     const move = async (operation: AdminOperation): Promise<number> => {
       const members = await named.membersFor(operation);
       const names = members.map(({ name }) => name);

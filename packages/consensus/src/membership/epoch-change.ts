@@ -37,7 +37,7 @@ export interface MembershipParts {
   readonly warn: (message: string) => void;
   /** Required if the cluster may have named groups. */
   readonly named?:
-    | Pick<NamedGroups, 'operations' | 'requireAll' | 'nameOf' | 'placementOf' | 'placed'>
+    | Pick<NamedGroups, 'operations' | 'requireAll' | 'nameOf' | 'placementOf' | 'placed' | 'algorithms'>
     | undefined;
   readonly handOvers: HandOvers;
 }

@@ -63,7 +63,7 @@ export class EpochControl {
 
   /** See `Cluster.reconfigure`. */
   async reconfigure(order: EpochOrder, options: ChangeOptions): Promise<number> {
-    const checked = checkOrder(order, orderNames);
+    const checked = checkOrder(order, orderNames, this.#parts.named?.algorithms);
     return this.#inTurn(options, (operation) => reconfigureCluster(checked, this.#parts, operation));
   }
 
@@ -71,7 +71,7 @@ export class EpochControl {
   async reconfigureGroup(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
     const { named } = this.#parts;
     if (named?.placementOf(group) !== undefined) return named.placed.reconfigure(group, order, options);
-    const checked = checkOrder(order, groupOrderNames);
+    const checked = checkOrder(order, groupOrderNames, named?.algorithms);
     return this.#inTurn(options, async (operation) => {
       const changer = new EpochChanger(this.#parts, operation);
       const changeFor = (_: number, present: PresentForm) =>

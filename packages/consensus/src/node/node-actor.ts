@@ -17,7 +17,7 @@ import {
   startDiskThread,
   tracingFileSystem,
 } from '@quorate/storage';
-import { loadProtocol } from '../algorithm.ts';
+import { loadProtocol, protocolSource } from '../algorithm.ts';
 import type { DiskFaultMessage, MachineMessage, NodeArgument, SpawnMessage } from '../format/node-message.ts';
 import { asServiceActor } from '../groups/service-actor.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
@@ -62,9 +62,11 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     acceptReplayedState: argument.acceptReplayedState,
     epoch: argument.epoch,
     joins: argument.joins,
-    loadProtocol: (algorithm) => {
-      protocolCode.add(algorithm);
-      return loadProtocol(algorithm, loadOptions());
+    loadProtocol: async (algorithm) => {
+      const { protocols, tuning } = argument;
+      const source = protocolSource(algorithm, { protocols, isNetworked: tuning.isNetworked === true });
+      protocolCode.add(source);
+      return loadProtocol(source, loadOptions());
     },
     tuning: argument.tuning,
   }).catch((error: unknown) => {

@@ -47,6 +47,7 @@ export class NodeGroups implements GroupSource {
     this.#connection = new Connection({
       clock,
       client: (group) => clients.of(group),
+      algorithms: () => ({ protocols: undefined, isNetworked: tuning.isNetworked === true }),
       machines: {
         keys: () => [],
         // The app supplies the modules, and the opening waits until it has.

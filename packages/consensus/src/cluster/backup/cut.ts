@@ -7,6 +7,7 @@
  * new commands meanwhile only lets it succeed under load.
  */
 import { CodedError, hasCode, inTime, type NodeId } from '@quorate/core';
+import { isKey } from '../../algorithm.ts';
 import type { Client } from '../../client/client.ts';
 import {
   decodeTaken,
@@ -82,11 +83,19 @@ export async function takeCut(parts: CutParts, attempt: Attempt, operation: Admi
   );
 
   const groups = taken.flat().sort((one, other) => one.number - other.number);
+  if (parts.named.algorithms?.isNetworked === true) groups.forEach(requireNoUrl);
   const [first] = groups;
   if (first?.catalog.join() !== named.join()) throw tryAgain('a group was created or removed');
   const { members } = first.epoch;
   if (!members.every((node) => attempt.wasAsked(node))) throw tryAgain('a node has joined');
   return { groups, members };
+}
+
+/** A restore loads the protocol that a backup names. */
+function requireNoUrl({ node, number, epoch }: CutGroup): void {
+  if (isKey(epoch.algorithm)) return;
+  const line = `${node} names a URL as the algorithm of group ${number}, which a cluster on several machines never has`;
+  throw new CodedError('ERR_NOT_ALLOWED', line, { node, group: number });
 }
 
 async function namedGroups(

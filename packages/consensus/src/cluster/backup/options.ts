@@ -35,6 +35,8 @@ export interface RestoreOptions {
    * number issued by the original cluster or by an earlier restore of it. Default: derived from the wall clock.
    */
   readonly countFrom?: number;
+  /** Like the option of `Cluster.start`. It is needed if the algorithm of a group is a key. */
+  readonly protocols?: Readonly<Record<string, URL>>;
   /** Like `storage.takeOverLock`, for a lock left by an interrupted restore on another machine. */
   readonly takeOverLock?: boolean;
   readonly signal?: AbortSignal;

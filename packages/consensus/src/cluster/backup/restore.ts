@@ -18,6 +18,7 @@ import {
   SnapshotStore,
   WriteAheadLog,
 } from '@quorate/storage';
+import { checkProtocols } from '../../algorithm.ts';
 import { timeoutMsOf } from '../../client/waiting-call.ts';
 import { groupsMax } from '../../format/tuning.ts';
 import {
@@ -53,7 +54,7 @@ export interface RestoreSummary {
 
 type Read = (content: Content) => AsyncIterable<Uint8Array>;
 
-const optionNames = ['directory', 'countFrom', 'takeOverLock', 'signal', 'onProgress'];
+const optionNames = ['directory', 'countFrom', 'protocols', 'takeOverLock', 'signal', 'onProgress'];
 /** The cluster continues with segments of its own size. */
 const segmentBytes = 64 * 1024;
 
@@ -63,6 +64,7 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
   timeoutMsOf(options, optionNames);
   const directory = checkPath('directory', options.directory);
   const tell = checkProgressListener(options.onProgress);
+  const protocols = checkProtocols(options.protocols);
   const { signal, takeOverLock = false } = options;
   if (typeof takeOverLock !== 'boolean') throw optionInvalid('takeOverLock', takeOverLock, 'true or false');
   requireWanted(signal);
@@ -71,7 +73,7 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
   const manifest = await readManifest(fileSystem, source);
   const countFrom = countFromOf(manifest, systemClock.wallMs(), options.countFrom);
   const disks = new Map(manifest.members.map((node) => [node, randomBytes(16).toString('hex')]));
-  const groups = await restoredGroups(manifest, disks);
+  const groups = await restoredGroups(manifest, disks, protocols);
   const identity = identityOf(groups, countFrom);
   const nodes = [...disks].map(([node, diskId]) => ({
     node,

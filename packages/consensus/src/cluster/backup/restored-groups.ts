@@ -6,7 +6,7 @@
  */
 import type { NodeId } from '@quorate/core';
 import type { LogRecord, SnapshotPosition } from '@quorate/storage';
-import { loadProtocol } from '../../algorithm.ts';
+import { loadProtocol, protocolSource } from '../../algorithm.ts';
 import {
   beginOf,
   type Epoch,
@@ -16,7 +16,7 @@ import {
 } from '../../format/epoch.ts';
 import { requireKnownLevel } from '../../format/level.ts';
 import { encodePlaceGroup, encodeStop } from '../../format/payload.ts';
-import type { LogIndex } from '../../protocol.ts';
+import type { LogIndex, Protocol } from '../../protocol.ts';
 import type { BackupGroup, Manifest } from './manifest.ts';
 
 export interface RestoredGroup {
@@ -35,6 +35,7 @@ const reign = 1;
 export async function restoredGroups(
   { groups, members }: Manifest,
   disks: ReadonlyMap<NodeId, string>,
+  protocols: ReadonlyMap<string, string>,
 ): Promise<readonly RestoredGroup[]> {
   for (const { epoch } of groups) requireKnownLevel(epoch.level);
   const planned = groups.map((saved) => ({ saved, next: nextEpochOf(saved, members, disks) }));
@@ -43,8 +44,10 @@ export async function restoredGroups(
     isPlaced && name !== undefined ? [encodePlaceGroup({ name, number, epoch: next })] : [],
   );
   const restored: RestoredGroup[] = [];
-  for (const { saved, next } of planned)
-    restored.push(await endedBy(saved, next, saved.number === 0 ? placements : []));
+  for (const { saved, next } of planned) {
+    const protocol = await loadProtocol(protocolSource(next.algorithm, { protocols, isNetworked: false }));
+    restored.push(endedBy(saved, next, saved.number === 0 ? placements : [], protocol));
+  }
   return restored;
 }
 
@@ -65,11 +68,12 @@ function nextEpochOf(
   };
 }
 
-async function endedBy(
+function endedBy(
   saved: BackupGroup,
   next: NextEpoch,
   before: readonly Uint8Array[],
-): Promise<RestoredGroup> {
+  protocol: Protocol<unknown, unknown>,
+): RestoredGroup {
   const { number: group, index, foundingVersion } = saved;
   const ended = { group, epoch: saved.epoch.number };
   const entries = [...before, encodeStop(next, 'restored')].map((payload, at) => {
@@ -79,7 +83,7 @@ async function endedBy(
   const begin = beginOf(epoch);
   const snapshot = index === 0 ? undefined : { ...ended, index, reign };
   const previousEpochs = [{ epoch: ended.epoch, end: epoch.base }];
-  const hardState = foundingHardState(epoch, begin, await loadProtocol(epoch.algorithm));
+  const hardState = foundingHardState(epoch, begin, protocol);
   const records: LogRecord[] = [
     epochLogRecord(group, { epoch, votingRole: 'voter', previousEpochs, machineVersion: foundingVersion }),
     ...(snapshot === undefined ? [] : [{ type: 'snapshot', ...snapshot, replaces: 'log' } as const]),

@@ -26,7 +26,12 @@ export function beginsWithoutVote(
 export function nodeArgument(
   node: NodeId,
   identity: ClusterIdentity,
-  { stateMachine, storage, tuning }: Pick<CheckedOptions, 'stateMachine' | 'storage' | 'tuning'>,
+  {
+    stateMachine,
+    protocols,
+    storage,
+    tuning,
+  }: Pick<CheckedOptions, 'stateMachine' | 'protocols' | 'storage' | 'tuning'>,
   located: ReadonlyMap<number, FirstEpoch>,
 ): NodeArgument {
   const { clusterId, algorithm, acceptQuorum, groups, members, disks } = identity;
@@ -37,6 +42,7 @@ export function nodeArgument(
     directory: directory === undefined ? undefined : join(directory, node),
     traceFile: traceDirectory === undefined ? undefined : join(traceDirectory, `${node}.trace.jsonl`),
     stateMachine: stateMachine?.href,
+    protocols,
     diskId: disks?.[node],
     firstDiskId: new Map(Object.entries(identity.firstDisks ?? {})).get(node),
     groups,

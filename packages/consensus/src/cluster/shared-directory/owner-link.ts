@@ -184,7 +184,9 @@ function checkChange(change: Change): object {
     checkName('node', change.node);
     return change;
   }
-  const order = checkOrder(change.order, change.type === 'reconfigure' ? orderNames : groupOrderNames);
+  // Only the owner knows which algorithms its nodes have.
+  const rules = { protocols: undefined, isNetworked: false };
+  const order = checkOrder(change.order, change.type === 'reconfigure' ? orderNames : groupOrderNames, rules);
   if (!Number.isInteger(order.acceptQuorum ?? 1))
     throw optionInvalid('acceptQuorum', order.acceptQuorum, 'a whole number');
   return { ...change, order };
