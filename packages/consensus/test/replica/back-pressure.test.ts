@@ -34,7 +34,8 @@ async function stuckReplica() {
   let last = 1;
   const commit = (bytes: number): void => {
     last += 1;
-    pending.push({ type: 'committed', entries: [entry(last, new Uint8Array(bytes))] });
+    // A batch without valid commands has this size and no effect.
+    pending.push({ type: 'committed', entries: [entry(last, new Uint8Array(bytes).fill(1, 0, 1))] });
     replica.tick(true);
   };
   const tell = (message: ReplicaMessage, from: ActorRef): void =>
