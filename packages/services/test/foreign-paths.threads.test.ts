@@ -52,7 +52,15 @@ describe('with addresses', () => {
   async function linkAs(role: string, name: string): Promise<NodeRuntime> {
     const self = name as NodeId;
     const runtime = new NodeRuntime({ node: self, clock: systemClock, random: seededRandom(1) });
-    const greeting = { disk: 'd', life: name, synced: 0, address, silenceMs: 90_000, wallMs: Date.now() };
+    const greeting = {
+      disk: 'd',
+      life: name,
+      synced: 0,
+      syncedAtStart: 0,
+      address,
+      silenceMs: 90_000,
+      wallMs: Date.now(),
+    };
     let clusterId: string | undefined;
     // A member has to name its cluster, which the answer to any other hello tells.
     for (const asRole of ['founder', role])
