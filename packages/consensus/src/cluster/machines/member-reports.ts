@@ -2,13 +2,12 @@
  * What the members of a cluster with addresses say that they run. Each gets its state machines and service actors from
  * its own process, so they may differ.
  */
-import { CodedError, type NodeId } from '@quorate/core';
+import { CodedError, type NodeId, type NodeRuntime } from '@quorate/core';
 import type { NamedGroup, WantedGroup } from '../../format/group-catalog.ts';
 import { nodeActorName } from '../../format/names.ts';
 import type { ModulesMessage, ModulesReport, ServiceStep } from '../../format/node-message.ts';
 import type { MemberModules } from '../../groups/named-groups.ts';
 import { majoritySize } from '../../quorum/majority.ts';
-import type { App } from '../app.ts';
 import type { HostView } from '../host.ts';
 
 type Reports = ReadonlyMap<NodeId, ModulesReport>;
@@ -17,12 +16,12 @@ type Reports = ReadonlyMap<NodeId, ModulesReport>;
 const answerMs = 5_000;
 
 export class MemberReports implements MemberModules {
-  readonly #app: Pick<App, 'runtime'>;
+  readonly #runtime: Pick<NodeRuntime, 'ref'>;
   readonly #host: () => Pick<HostView, 'nodes' | 'identity'>;
   readonly #latest = new Map<NodeId, ModulesReport>();
 
-  constructor(app: Pick<App, 'runtime'>, host: () => Pick<HostView, 'nodes' | 'identity'>) {
-    this.#app = app;
+  constructor(runtime: Pick<NodeRuntime, 'ref'>, host: () => Pick<HostView, 'nodes' | 'identity'>) {
+    this.#runtime = runtime;
     this.#host = host;
   }
 
@@ -41,7 +40,7 @@ export class MemberReports implements MemberModules {
     const { nodes } = this.#host();
     const answers = new Map<NodeId, ModulesReport>();
     const ask = async (node: NodeId): Promise<void> => {
-      const report = await this.#app.runtime
+      const report = await this.#runtime
         .ref<ModulesMessage, ModulesReport>(`${node}/${nodeActorName}`)
         .ask({ type: 'report-modules', key: key ?? null }, { timeoutMs });
       answers.set(node, report);

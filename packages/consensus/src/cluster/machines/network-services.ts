@@ -2,7 +2,7 @@
  * The services of one process in a cluster with addresses. It supplies its own members, runs the controller while one
  * of them leads group 0, and finds out about the rest from the members.
  */
-import { CodedError, defineActor, hasCode, messageOf, type NodeId, onAbort, type Timer } from '@quorate/core';
+import { type NodeRuntime, CodedError, defineActor, hasCode, messageOf, type NodeId, onAbort, type Timer } from '@quorate/core';
 import { type CallOptions, callTimeoutMsMax } from '../../client/waiting-call.ts';
 import type { ReplicaStatus } from '../../format/message.ts';
 import { controllerActorName, nodeActorName } from '../../format/names.ts';
@@ -10,15 +10,31 @@ import type { ProblemsMessage, ServiceStep } from '../../format/node-message.ts'
 import { setNetworkRole } from '../../groups/network-role.ts';
 import type { ActorSource } from '../../groups/service-actor.ts';
 import type { HandOverStep } from '../../groups/service-hand-over.ts';
-import type { App } from '../app.ts';
+import type { Connection } from '../../groups/connection.ts';
+import type { GroupClients } from '../../groups/group-clients.ts';
+import type { AppModules } from '../app-modules.ts';
+import type { AppServices } from '../app-services.ts';
+import type { Controller } from '../controller.ts';
+import type { Emit } from '../monitoring/cluster-events.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
 import type { HostView, ProcessRole } from '../host.ts';
 import { watchRegistrations } from '../registrations.ts';
 import { MemberReports, missingModules } from './member-reports.ts';
 import { memberServices } from './member-services.ts';
 
+/** The parts of the `App` that this uses. */
+interface AppSide extends Pick<ActorSource, 'clock' | 'stopped'> {
+  readonly runtime: NodeRuntime;
+  readonly emit: Emit;
+  readonly clients: GroupClients;
+  readonly connection: Connection;
+  readonly modules: AppModules;
+  readonly services: AppServices;
+  readonly controller: Controller;
+}
+
 export interface NetworkServicesParts {
-  readonly app: App;
+  readonly app: AppSide;
   readonly cluster: ActorSource;
   readonly host: () => HostView;
   readonly role: ProcessRole;
@@ -39,7 +55,7 @@ export class NetworkServices {
   constructor(parts: NetworkServicesParts) {
     const { app, cluster, host, role } = parts;
     this.#parts = parts;
-    this.reports = new MemberReports(app, host);
+    this.reports = new MemberReports(app.runtime, host);
     setNetworkRole(cluster, {
       ...role,
       electionTimeoutMs: host().tuning.electionTimeoutMs[1],
