@@ -5,7 +5,7 @@
 import { checkName, loadModule, optionInvalid } from '@quorate/core';
 import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
 import { servedVersionsOf } from '../state/machine-versions.ts';
-import { asStateMachineDefinition } from '../state-machine.ts';
+import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 import type { Host } from './host.ts';
 import { checkModule } from './options.ts';
 import { announceRegistration } from './registrations.ts';
@@ -94,10 +94,14 @@ export class AppModules implements GroupMachines {
   }
 }
 
-/** Imports a state machine in the app's thread to learn the versions that it serves. @throws CodedError ERR_MODULE_INVALID */
+/** Imports a state machine in the app's thread. @throws CodedError ERR_MODULE_INVALID */
+export async function importMachine(module: string, withinMs: number): Promise<StateMachineDefinition> {
+  return asStateMachineDefinition((await loadModule(module, { withinMs }))['default'], module);
+}
+
+/** The versions that a state machine serves. @throws CodedError as {@link importMachine} */
 export async function importVersions(module: string, withinMs: number): Promise<readonly number[]> {
-  const loaded = await loadModule(module, { withinMs });
-  return servedVersionsOf(asStateMachineDefinition(loaded['default'], module));
+  return servedVersionsOf(await importMachine(module, withinMs));
 }
 
 function requireSameModule(

@@ -15,6 +15,8 @@ export interface NodeArgument {
   readonly diskId: string | undefined;
   /** For a founder of a cluster with addresses: the id that it has pledged for its disk. */
   readonly firstDiskId?: string | undefined;
+  /** For such a founder: the version at which the numbered groups begin. */
+  readonly firstVersion?: number | undefined;
   /** Set if the cluster has addresses. */
   readonly network?: NodeNetwork | undefined;
   /** In a shared directory: the path at which the node listens for guests. */

@@ -36,6 +36,8 @@ export interface ClusterIdentity {
   readonly here?: readonly NodeId[];
   /** Only with addresses: the disks with which the cluster was founded; empty in a directory that has joined later. */
   readonly firstDisks?: Readonly<Record<string, string>>;
+  /** Only in the directory of a founder with an address: the version at which the numbered groups began. */
+  readonly firstVersion?: number;
   /** Only with addresses: where the nodes were last known to be. The options take precedence. */
   readonly addresses?: Addresses;
 }
@@ -144,6 +146,9 @@ export async function readIdentity(fileSystem: FileSystem, path: string): Promis
       joining: list(text<NodeId>(128), nodesMax)(saved['joining'], 'joining'),
       ...(saved['disks'] === undefined ? {} : { disks: readDisks(saved['disks']) }),
       ...(saved['countFrom'] === undefined ? {} : { countFrom: integer(1)(saved['countFrom'], 'countFrom') }),
+      ...(saved['firstVersion'] !== undefined && {
+        firstVersion: integer()(saved['firstVersion'], 'firstVersion'),
+      }),
       ...(hasAddresses && {
         here: list(text<NodeId>(128), nodesMax)(saved['here'], 'here'),
         firstDisks: readDisks(saved['firstDisks']),

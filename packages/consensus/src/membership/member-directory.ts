@@ -40,6 +40,7 @@ const foundingSchema = fields<{ own: [NodeId, string][]; pledge: FoundingRecord 
       acceptQuorum: optional(integer(1, membersMax)),
       groups: integer(1, groupsMax),
       disks: list(text(64), membersMax),
+      version: optional(integer()),
     }),
   ),
 });

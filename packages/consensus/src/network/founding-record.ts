@@ -14,6 +14,8 @@ export interface FoundingTerms {
 export interface FoundingRecord extends FoundingTerms {
   /** In the order of the members. */
   readonly disks: readonly string[];
+  /** The version of the state machine at which the numbered groups begin. Default: that of each member's module. */
+  readonly version?: number | undefined;
 }
 
 /** A majority is not enough: with two processes of one name, two majorities need not share a disk. */
@@ -22,7 +24,8 @@ export function isFounded(pledges: number, members: number): boolean {
 }
 
 export function clusterIdOf(record: FoundingRecord): string {
-  return hashOf([termsHashOf(record), record.disks]);
+  const { disks, version } = record;
+  return hashOf([termsHashOf(record), disks, ...(version === undefined ? [] : [version])]);
 }
 
 export function termsHashOf({ members, algorithm, acceptQuorum, groups }: FoundingTerms): string {

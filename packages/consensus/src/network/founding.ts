@@ -15,11 +15,13 @@ import {
   isFounded,
   termsHashOf,
 } from './founding-record.ts';
-import { type FounderGreeting, termsTextLengthMax } from './greeting.ts';
+import { type FounderGreeting, termsTextLengthMax, versionsToldMax } from './greeting.ts';
 
 /** What a process knows while it founds. */
 export interface FoundingView {
   readonly terms: FoundingTerms;
+  /** Of this process's state machine, ascending; only 0 if it has none. Undefined if all members have the same module. */
+  readonly versions?: readonly number[] | undefined;
   /** The disks of the members in this process. They are durable. */
   readonly own: ReadonlyMap<NodeId, string>;
   /** It is durable. */
@@ -50,7 +52,7 @@ export function nextFoundingStep(view: FoundingView): FoundingStep {
   return isOwn ? { type: 'found', record: pledge } : { type: 'join', ...cluster };
 }
 
-function beforePledge({ terms, own, founders }: FoundingView): FoundingStep {
+function beforePledge({ terms, own, founders, versions }: FoundingView): FoundingStep {
   const others = terms.members.filter((node) => !own.has(node));
   const unheard = others.filter((node) => !founders.has(node));
   const conflicts = new Map<NodeId, string>();
@@ -62,7 +64,19 @@ function beforePledge({ terms, own, founders }: FoundingView): FoundingStep {
   if (unheard.length > 0) return { type: 'wait', unheard, conflicts };
   if (conflicts.size > 0) return failure(conflicts, 'Give all of them the same nodes, algorithm and groups');
   const disks = terms.members.map((node) => own.get(node) ?? founders.get(node)?.disk ?? '');
-  return { type: 'pledge', record: { ...terms, disks } };
+  if (versions === undefined) return { type: 'pledge', record: { ...terms, disks } };
+  // Members that applied one log under different versions would diverge.
+  const told = new Map(
+    terms.members.map((node) => [node, founders.get(node)?.versions ?? versions.slice(-versionsToldMax)]),
+  );
+  const version = versions.findLast((one) => [...told.values()].every((other) => other.includes(one)));
+  if (version !== undefined) return { type: 'pledge', record: { ...terms, disks, version } };
+  const lines = new Map([...told].map(([node, theirs]) => [node, `${node} has ${versionsTextOf(theirs)}`]));
+  return failure(lines, 'Give all of them the same stateMachine');
+}
+
+function versionsTextOf(versions: readonly number[]): string {
+  return versions.includes(0) ? 'no state machine' : `version ${versions.join(' and ')} of the state machine`;
 }
 
 function afterPledge({ own, founders }: FoundingView, record: FoundingRecord): FoundingStep {
@@ -96,7 +110,7 @@ function failure(conflicts: Conflicts, advice: string): FoundingStep {
 
 /** What the founder of this disk tells the others. */
 export function greetingOf(
-  { terms, pledge }: Pick<FoundingView, 'terms' | 'pledge'>,
+  { terms, pledge, versions }: Pick<FoundingView, 'terms' | 'pledge' | 'versions'>,
   disk: string,
 ): FounderGreeting {
   return {
@@ -104,6 +118,7 @@ export function greetingOf(
     terms: termsHashOf(terms),
     termsText: termsTextOf(terms).slice(0, termsTextLengthMax),
     pledge: pledge && clusterIdOf(pledge),
+    versions: versions?.slice(-versionsToldMax),
   };
 }
 

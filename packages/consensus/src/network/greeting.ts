@@ -1,5 +1,5 @@
 /** What members, founders and clients add to the hello of a connection, and how long they wait for a silent peer. */
-import { finite, optional, text } from '@quorate/core';
+import { finite, integer, list, optional, text } from '@quorate/core';
 import { addressSchema, type ClusterRoster, durationSchema, fields, rosterSchema } from '../format/roster.ts';
 
 /** From a member to another, in a hello and in its answer. */
@@ -30,9 +30,12 @@ export interface FounderGreeting {
   readonly termsText: string;
   /** The id of the cluster that it has pledged to found. */
   readonly pledge: string | undefined;
+  /** See `FoundingView.versions`. */
+  readonly versions?: readonly number[] | undefined;
 }
 
 export const termsTextLengthMax = 512;
+export const versionsToldMax = 32;
 
 const id = text(64);
 const memberFields = {
@@ -52,6 +55,7 @@ export const founderGreetingSchema = fields<FounderGreeting>({
   terms: id,
   termsText: text(termsTextLengthMax),
   pledge: optional(id),
+  versions: optional(list(integer(), versionsToldMax)),
 });
 
 /** A link to a member is closed after two of its longest election timeouts, but not within a second. */

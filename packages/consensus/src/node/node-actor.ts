@@ -48,6 +48,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     clusterId,
     diskId: argument.diskId,
     firstDiskId: argument.firstDiskId,
+    firstVersion: argument.firstVersion,
     network: network && { ...network, runtime: threadRuntime(), transport: tlsTransport(network.secrets) },
     fileSystem: disk,
     directory: argument.directory ?? `/${context.node}`,

@@ -42,6 +42,8 @@ export interface OpenNodeOptions {
   readonly diskId?: string | undefined;
   /** The id for a blank disk. Default: a random one. */
   readonly firstDiskId?: string | undefined;
+  /** The version at which the numbered groups begin on a blank disk. Default: that of `machine`. */
+  readonly firstVersion?: number | undefined;
   /** How many groups, 1 or more; they are numbered from 0. Default 1. */
   readonly groups?: number;
   /** Of these groups. Without one, group 0 holds only the catalog of the named groups. */
@@ -145,6 +147,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     nodeVersion,
     acceptReplayedState,
   };
+  const { firstVersion = machine.version } = options;
   const votingRole = joins === undefined ? 'voter' : 'learner';
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;
@@ -155,7 +158,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
           ...shared,
           group,
           machine,
-          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, machine.version, levelMax),
+          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, firstVersion, levelMax),
           isOneOfMany: groups > 1,
           onApplied: group === 0 ? () => named?.followCatalog() : undefined,
           memberStatuses: () => host?.peerWatch.memberStatuses(),

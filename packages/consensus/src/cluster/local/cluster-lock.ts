@@ -21,7 +21,10 @@ import {
   openClusterDirectory,
   withdrawIdentity,
 } from '../../membership/cluster-directory.ts';
+import { versionsOf } from '../../state/machine-versions.ts';
+import { noMachine } from '../../state/no-machine.ts';
 import type { App } from '../app.ts';
+import { importMachine } from '../app-modules.ts';
 import { foundOrJoin } from '../machines/founder.ts';
 import type { CheckedNetwork } from '../machines/network-options.ts';
 import type { CheckedOptions } from '../options.ts';
@@ -103,11 +106,17 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
 }
 
 function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, emit }: LockingApp) {
-  const { members, algorithm, acceptQuorum, groups } = options;
+  const { members, algorithm, acceptQuorum, groups, stateMachine } = options;
   return {
     ...{ runtime, network, timeoutMs: options.startTimeoutMs },
     transport: tlsTransport(network.secrets),
     terms: { members, algorithm, acceptQuorum, groups },
+    loadVersions: async () =>
+      versionsOf(
+        stateMachine === undefined
+          ? noMachine
+          : await importMachine(stateMachine.href, options.startTimeoutMs),
+      ),
     newDiskId: () => randomBytes(16).toString('hex'),
     warn: (message: string) => emit('warning', { message }),
   };

@@ -45,6 +45,7 @@ export function nodeArgument(
     protocols,
     diskId: disks?.[node],
     firstDiskId: new Map(Object.entries(identity.firstDisks ?? {})).get(node),
+    firstVersion: identity.firstVersion,
     groups,
     countFrom: identity.countFrom,
     // Always the first epoch, because groups may be in different ones: a group brings a node up from an earlier epoch,

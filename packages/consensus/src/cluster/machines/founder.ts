@@ -33,6 +33,8 @@ export interface FounderParts {
   readonly directory: string;
   readonly network: Omit<CheckedNetwork, 'secrets'>;
   readonly terms: FoundingTerms;
+  /** Loads `FoundingView.versions`. It is called only for a directory that is not part of a cluster yet. */
+  readonly loadVersions?: () => Promise<readonly number[]>;
   readonly newDiskId: () => string;
   readonly timeoutMs: number;
   readonly stopped: AbortSignal;
@@ -70,6 +72,7 @@ export class Founder {
   /** Why the latest attempt to reach each member has failed. */
   readonly #failures = new Map<NodeId, unknown>();
   #cluster: FoundingView['cluster'];
+  #versions: FoundingView['versions'];
   /** Only what is durable, because the greetings are made from it. */
   #state: Unfounded;
 
@@ -82,9 +85,10 @@ export class Founder {
   }
 
   async run(): Promise<ClusterIdentity> {
-    const { runtime, timeoutMs, fileSystem, directory } = this.#parts;
+    const { runtime, timeoutMs, fileSystem, directory, loadVersions } = this.#parts;
     const deadlineMs = runtime.clock.nowMs() + timeoutMs;
     try {
+      if (loadVersions !== undefined) this.#versions = await loadVersions();
       await this.#listen();
       this.#dial();
       const identity = await this.#decide(deadlineMs);
@@ -103,6 +107,7 @@ export class Founder {
       pledge,
       founders: this.#founders,
       cluster: this.#cluster,
+      versions: this.#versions,
     };
   }
 
@@ -131,7 +136,7 @@ export class Founder {
   #identityAfter(step: FoundingStep & { readonly type: 'found' | 'join' }): ClusterIdentity {
     const { here, addresses } = this.#parts.network;
     if (step.type === 'found') {
-      const { members, algorithm, acceptQuorum, groups, disks } = step.record;
+      const { members, algorithm, acceptQuorum, groups, disks, version } = step.record;
       const firstDisks = Object.fromEntries(members.map((node, at) => [node, disks[at] ?? '']));
       const form = {
         epoch: 1,
@@ -139,6 +144,7 @@ export class Founder {
         ...(acceptQuorum !== undefined && { acceptQuorum }),
         groups,
         members,
+        ...(version !== undefined && { firstVersion: version }),
       };
       return { clusterId: clusterIdOf(step.record), ...form, joining: [], here, firstDisks, addresses };
     }

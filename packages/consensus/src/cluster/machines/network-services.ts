@@ -2,22 +2,31 @@
  * The services of one process in a cluster with addresses. It supplies its own members, runs the controller while one
  * of them leads group 0, and finds out about the rest from the members.
  */
-import { type NodeRuntime, CodedError, defineActor, hasCode, messageOf, type NodeId, onAbort, type Timer } from '@quorate/core';
+import {
+  CodedError,
+  defineActor,
+  hasCode,
+  messageOf,
+  type NodeId,
+  type NodeRuntime,
+  onAbort,
+  type Timer,
+} from '@quorate/core';
 import { type CallOptions, callTimeoutMsMax } from '../../client/waiting-call.ts';
 import type { ReplicaStatus } from '../../format/message.ts';
 import { controllerActorName, nodeActorName } from '../../format/names.ts';
 import type { ProblemsMessage, ServiceStep } from '../../format/node-message.ts';
+import type { Connection } from '../../groups/connection.ts';
+import type { GroupClients } from '../../groups/group-clients.ts';
 import { setNetworkRole } from '../../groups/network-role.ts';
 import type { ActorSource } from '../../groups/service-actor.ts';
 import type { HandOverStep } from '../../groups/service-hand-over.ts';
-import type { Connection } from '../../groups/connection.ts';
-import type { GroupClients } from '../../groups/group-clients.ts';
 import type { AppModules } from '../app-modules.ts';
 import type { AppServices } from '../app-services.ts';
-import type { Controller } from '../controller.ts';
-import type { Emit } from '../monitoring/cluster-events.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
+import type { Controller } from '../controller.ts';
 import type { HostView, ProcessRole } from '../host.ts';
+import type { Emit } from '../monitoring/cluster-events.ts';
 import { watchRegistrations } from '../registrations.ts';
 import { MemberReports, missingModules } from './member-reports.ts';
 import { memberServices } from './member-services.ts';
