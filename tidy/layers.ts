@@ -94,6 +94,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       cluster: ['format', 'network', 'state', 'client', 'groups', 'membership', 'engine', 'algorithm.ts'],
     },
     exceptions: [
+      // This is the URL that a thread is told to load, not an import.
+      'cluster/backup/etcd-backup.ts -> engine/node/replay-actor.ts',
       // A restore writes the first snapshot of each node, before any node runs.
       'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
       // These are the URLs that a thread is told to load, not imports.

@@ -10,6 +10,8 @@ export { type NeededFile, registerNeededFiles } from './cluster/backup/needed-fi
 export type {
   BackupOptions,
   BackupProgress,
+  EtcdBackupOptions,
+  EtcdRestoreOptions,
   RestoreOptions,
   RestoreProgress,
 } from './cluster/backup/options.ts';
@@ -30,6 +32,7 @@ export type { ReadyOptions } from './cluster/monitoring/readiness.ts';
 export type { EtcdStorage } from './cluster/on-etcd/instance-options.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { RestartOptions } from './cluster/restart-options.ts';
+export type { EtcdOptions, EtcdTls } from './engine/etcd/etcd-options.ts';
 export type { InstanceStatus } from './engine/format/messages.ts';
 export { clockRateRatioMax } from './format/clock-bound.ts';
 export { type Consistency, consistencies, type MemberStatus } from './format/message.ts';

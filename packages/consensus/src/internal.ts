@@ -29,6 +29,7 @@ export { EtcdClient } from './engine/etcd/etcd-client.ts';
 export { checkEtcdOptions } from './engine/etcd/etcd-options.ts';
 export { openEtcdStore } from './engine/etcd/etcd-store.ts';
 export type { EngineMessage } from './engine/format/messages.ts';
+export { inspectPrefix, type PrefixReport } from './engine/inspect-prefix.ts';
 export { EngineNode } from './engine/node/engine-node.ts';
 export type { EngineReplica } from './engine/node/engine-replica.ts';
 export {

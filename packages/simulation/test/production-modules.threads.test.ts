@@ -129,6 +129,17 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/on-etcd/instance-options.js',
     'consensus/engine/node/engine-actor.js',
   ],
+  'backups and inspections of etcd: `etcd/moves.test.ts` runs those that need no thread on the twin': [
+    'consensus/cluster/backup/etcd-backup.js',
+    'consensus/cluster/backup/etcd-copy.js',
+    'consensus/cluster/backup/etcd-restore.js',
+    'consensus/engine/inspect-prefix.js',
+    'consensus/engine/move/fill-prefix.js',
+    'consensus/engine/move/frozen-store.js',
+    'consensus/engine/move/replay-groups.js',
+    'consensus/engine/move/retrying.js',
+    'consensus/engine/node/replay-actor.js',
+  ],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',

@@ -25,6 +25,11 @@ export function registerStateMachine(key: string, module: URL): void {
   announceRegistration();
 }
 
+/** Adds the modules of libraries to the app's own, which take precedence. */
+export function withRegistered(modules: ReadonlyMap<string, string>): Map<string, string> {
+  return new Map([...registered, ...modules]);
+}
+
 export class AppModules implements GroupMachines {
   readonly #host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>;
   readonly #supplied: Map<string, string>;
@@ -37,7 +42,7 @@ export class AppModules implements GroupMachines {
     host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>,
   ) {
     this.#host = host;
-    this.#supplied = new Map([...registered, ...modules]);
+    this.#supplied = withRegistered(modules);
   }
 
   /** The URLs by key. A key keeps its module for as long as the `Cluster` object lives. */

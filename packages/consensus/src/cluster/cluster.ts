@@ -40,8 +40,15 @@ import type {
 } from '../state-machine.ts';
 import { App } from './app.ts';
 import { backUp } from './backup/back-up.ts';
+import { backUpPrefix } from './backup/etcd-backup.ts';
+import { restoreToEtcd } from './backup/etcd-restore.ts';
 import type { BackupSummary } from './backup/manifest.ts';
-import type { BackupOptions, RestoreOptions } from './backup/options.ts';
+import type {
+  BackupOptions,
+  EtcdBackupOptions,
+  EtcdRestoreOptions,
+  RestoreOptions,
+} from './backup/options.ts';
 import { type RestoreSummary, restore } from './backup/restore.ts';
 import { type ConnectOptions, checkConnectOptions } from './connect-options.ts';
 import type { Host } from './host.ts';
@@ -218,6 +225,9 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * The new cluster has the members and groups of the old one, but its own identity. Its revisions and fencing tokens
    * continue from higher numbers.
    *
+   * With `etcd` in place of `directory`, it fills an empty prefix. If that fails, no instance starts there until a retry
+   * has succeeded.
+   *
    * @example
    * ```ts
    * await Cluster.restore('./backups/friday', { directory: './restored' });
@@ -226,13 +236,29 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * @throws CodedError
    * - `ERR_NOT_FOUND`: the folder holds no backup.
    * - `ERR_LOG_CORRUPT`: the backup is unfinished or damaged.
-   * - `ERR_FOREIGN_DATA`, `ERR_DIRECTORY_IN_USE`: the directory is not empty.
-   * - `ERR_OPTION_INVALID`: an option is invalid, or the clock is behind the time of the backup.
+   * - `ERR_FOREIGN_DATA`, `ERR_DIRECTORY_IN_USE`: the directory or the prefix is not empty.
+   * - `ERR_OPTION_INVALID`: an option is invalid, the clock is behind the time of the backup, or etcd cannot hold its data.
+   * - `ERR_NO_QUORUM`, `ERR_NOT_ALLOWED`: etcd is unreachable, or rejects the credentials.
    * - `ERR_MODULE_INVALID`: the protocol cannot be loaded.
    * - `ERR_ABORTED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
    */
-  static restore(folder: string, options: RestoreOptions): Promise<RestoreSummary> {
-    return restore(folder, options);
+  static restore(folder: string, options: RestoreOptions | EtcdRestoreOptions): Promise<RestoreSummary> {
+    const isEtcd = typeof options === 'object' && options !== null && 'etcd' in options;
+    return isEtcd ? restoreToEtcd(folder, options) : restore(folder, options);
+  }
+
+  /**
+   * Backs up the data under a prefix of etcd without a running instance. It also works if the prefix is closed, or if
+   * etcd was restored from a backup of its own.
+   *
+   * @example
+   * ```ts
+   * await Cluster.backup('./backups/friday', { etcd, stateMachine });
+   * ```
+   * @throws CodedError as `cluster.backup`, and `ERR_NOT_FOUND` if the prefix is empty
+   */
+  static backup(folder: string, options: EtcdBackupOptions): Promise<BackupSummary> {
+    return backUpPrefix(folder, options);
   }
 
   /** Aborted when the cluster stops. Its reason is a `CodedError` with the code `ERR_STOPPED`. */
@@ -553,6 +579,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * not exist. The cluster keeps serving, though its leaders hold new commands for up to a second. Resolves when the
    * backup is durable. A failed backup leaves the folder empty.
    *
+   * On etcd, a separate thread replays the log and no command is held. `close` first ends all writes permanently.
+   *
    * @example
    * ```ts
    * const { missingNodes } = await cluster.backup('./backups/friday');
@@ -566,6 +594,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * - `ERR_OPTION_INVALID`, `ERR_ABORTED`, `ERR_STOPPED`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
    */
   backup(folder: string, options: BackupOptions = {}): Promise<BackupSummary> {
+    if (this.#host instanceof EtcdHost) return this.#host.backUp(folder, options);
     const { clusterId, groups } = this.#host.identity;
     const parts = {
       ...this.#app.connection.reach(this.#app.runtime),

@@ -244,7 +244,7 @@ function checkGroups(groups: unknown): number {
   throw optionInvalid('groups', groups, `a whole number in 1..${groupsMax}`);
 }
 
-function checkModules(modules: unknown): ReadonlyMap<string, string> {
+export function checkModules(modules: unknown): ReadonlyMap<string, string> {
   if (Object.prototype.toString.call(modules) !== '[object Object]')
     throw optionInvalid('stateMachines', modules, 'an object with a URL for each key');
   return new Map(
@@ -332,7 +332,7 @@ function checkTimeout(option: string, timeoutMs: number, maxMs: number): number 
   throw optionInvalid(option, timeoutMs, `a whole number of milliseconds in 1000..${maxMs}`);
 }
 
-function checkFlag(option: string, value: boolean | undefined, byDefault: boolean): boolean {
+export function checkFlag(option: string, value: boolean | undefined, byDefault: boolean): boolean {
   const flag = value ?? byDefault;
   if (typeof flag === 'boolean') return flag;
   throw optionInvalid(option, flag, 'true or false');

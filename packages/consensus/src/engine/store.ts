@@ -92,6 +92,9 @@ export interface Store {
   close(): Promise<void>;
 }
 
+/** What it takes to read and write keys, without following them. */
+export type StoreRequests = Pick<Store, 'transact' | 'scan'>;
+
 /** The first key after all keys with this prefix. */
 export function endOf(prefix: string): string {
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);

@@ -1,5 +1,5 @@
 /** A backup from its beginning to its end: attempts of a cut and a copy, until one of them is whole. */
-import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId } from '@quorate/core';
+import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId, optionInvalid } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import { callTimeoutMsMax, timeoutMsOf } from '../../client/waiting-call.ts';
 import { holdMsMax } from '../../format/backup-message.ts';
@@ -23,7 +23,7 @@ export interface BackupParts extends CutParts {
   readonly memories?: () => Promise<MemorySources>;
 }
 
-const optionNames = ['timeoutMs', 'signal', 'onProgress'];
+const optionNames = ['timeoutMs', 'signal', 'onProgress', 'close'];
 /** Without a deadline. */
 const attemptsMax = 10;
 /** The pause after a failed attempt doubles from the first to the second, so that commands are held for a small share of the time. */
@@ -48,6 +48,12 @@ export async function backUp(
 ): Promise<BackupSummary> {
   const path = checkPath('folder', folder);
   timeoutMsOf(options, optionNames);
+  if (options.close !== undefined && options.close !== false)
+    throw optionInvalid(
+      'close',
+      options.close,
+      'only with storage.etcd; stop a cluster on a directory instead',
+    );
   const backup = new Backup(parts, options);
   const { timeoutMs = callTimeoutMsMax, signal } = options;
   // An operation that is abandoned rejects immediately, but the caller should hear of it only when the folder is empty again.

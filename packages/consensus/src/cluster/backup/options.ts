@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { callApart, optionInvalid } from '@quorate/core';
 import type { CallOptions } from '../../client/waiting-call.ts';
+import type { EtcdOptions } from '../../engine/etcd/etcd-options.ts';
 
 /** The progress of a backup. */
 export interface BackupProgress {
@@ -18,6 +19,19 @@ export interface BackupOptions extends CallOptions {
   /** The deadline of the whole backup, > 0 and at most 2^31. By default there is none, and at most ten attempts. */
   readonly timeoutMs?: number;
   readonly onProgress?: (progress: BackupProgress) => void;
+  /**
+   * Only on etcd: permanently ends all writes under the prefix, so that the backup has every acknowledged command. Use it
+   * to move the data elsewhere. Default false.
+   */
+  readonly close?: boolean;
+}
+
+/** The options of the static `Cluster.backup`, which needs no running instance. */
+export interface EtcdBackupOptions extends BackupOptions {
+  readonly etcd: EtcdOptions;
+  /** As for `Cluster.start`. The backup replays the log, so it needs the state machine of every group. */
+  readonly stateMachine?: URL;
+  readonly stateMachines?: Readonly<Record<string, URL>>;
 }
 
 /** The progress of a restore, in bytes written. */
@@ -41,6 +55,12 @@ export interface RestoreOptions {
   readonly takeOverLock?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: RestoreProgress) => void;
+}
+
+/** The options of `Cluster.restore` for a cluster on etcd. */
+export interface EtcdRestoreOptions extends Omit<RestoreOptions, 'directory' | 'takeOverLock'> {
+  /** Its prefix must be empty, or hold an unfinished restore. */
+  readonly etcd: EtcdOptions;
 }
 
 /** @returns the absolute path. @throws CodedError ERR_OPTION_INVALID */

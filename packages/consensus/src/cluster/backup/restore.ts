@@ -124,7 +124,7 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
   return { clusterId: identity.clusterId, countFrom, backup: summaryOf(manifest) };
 }
 
-function requireWanted(signal: AbortSignal | undefined): void {
+export function requireWanted(signal: AbortSignal | undefined): void {
   if (signal?.aborted !== true) return;
   throw new CodedError('ERR_ABORTED', 'nothing was restored: aborted', {}, { cause: abortReasonOf(signal) });
 }

@@ -8,6 +8,9 @@ import { nodeActorName } from '../../format/names.ts';
 import { localNodeName, notOnEtcd, operatedByEtcd } from '../../format/on-etcd.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { App } from '../app.ts';
+import { backUpEtcd } from '../backup/etcd-backup.ts';
+import type { BackupSummary } from '../backup/manifest.ts';
+import type { BackupOptions } from '../backup/options.ts';
 import { type MemorySources, ServiceMemories } from '../backup/service-memories.ts';
 import type { Change, Host, Service } from '../host.ts';
 import { type Asking, askNode } from '../local/ask-node.ts';
@@ -135,6 +138,17 @@ export class EtcdHost implements Host {
           )) as InstanceStatus[],
         () => unanswered('ERR_NO_QUORUM', 'the instances were not listed in time', clients.of(0).outages()),
       ),
+    );
+  }
+
+  /** See `Cluster.backup`. */
+  backUp(folder: string, options: BackupOptions): Promise<BackupSummary> {
+    const { etcd, modules: stateMachines } = this;
+    const instance = { clusterId: this.identity.clusterId, stopped: this.#stopped.signal };
+    return backUpEtcd(
+      { etcd, stateMachine: this.#options.stateMachine?.href, stateMachines, instance },
+      folder,
+      options,
     );
   }
 

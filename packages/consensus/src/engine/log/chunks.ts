@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { chunkKey, chunksOf, type Keys } from '../format/keys.ts';
 import { chunkBytes, type SnapshotInfo } from '../format/values.ts';
-import type { Operation, Store } from '../store.ts';
+import type { Operation, StoreRequests } from '../store.ts';
 
 /** Holds one chunk in memory at a time. @param write is called for each chunk, after the previous call has resolved */
 export async function writeChunks(
@@ -41,7 +41,7 @@ async function* inChunks(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
  * @returns bytes that can be read once, and are released meanwhile; undefined if a chunk is missing or changed
  */
 export async function readChunks(
-  store: Store,
+  store: StoreRequests,
   keys: Keys,
   { claim, sha256 }: SnapshotInfo,
 ): Promise<AsyncIterable<Uint8Array> | undefined> {

@@ -16,7 +16,7 @@ import {
   type Gate,
   type Identity,
 } from '../format/values.ts';
-import type { Guard, Store } from '../store.ts';
+import type { Guard, StoreRequests } from '../store.ts';
 
 export interface Prefix {
   /** Holds until the data is closed, removed or replaced. */
@@ -31,7 +31,7 @@ export interface Prefix {
  * @throws CodedError ERR_NOT_FOUND if there is none and no `founding`; ERR_FOREIGN_DATA; the errors of the store
  */
 export async function openPrefix(
-  store: Store,
+  store: StoreRequests,
   keys: Keys,
   founding?: Pick<Identity, 'id' | 'countFrom' | 'state'>,
 ): Promise<Prefix> {
@@ -50,7 +50,7 @@ export async function openPrefix(
 }
 
 /** A log whose `id` was deleted must not be adopted under a new one, which would lack its `countFrom`. */
-async function requireEmpty(store: Store, keys: Keys): Promise<void> {
+async function requireEmpty(store: StoreRequests, keys: Keys): Promise<void> {
   const { found } = await store.transact([], [{ get: keys.id }, { get: keys.gate }]);
   if (found.has(keys.id) || !found.has(keys.gate)) return;
   const line = `etcd has data under ${keys.root}, but ${keys.id} is missing: remove all of it, or use another prefix`;
@@ -70,7 +70,7 @@ export interface OpenedGroup {
  *   ERR_MODULE_INVALID; the errors of the store
  */
 export async function openGroup(
-  store: Store,
+  store: StoreRequests,
   keys: Keys,
   { id, identity }: Prefix,
   machine: StateMachineDefinition,
@@ -98,4 +98,11 @@ export async function openGroup(
 
 export function groupRemoved(): CodedError {
   return new CodedError('ERR_NOT_FOUND', 'the group was removed', {});
+}
+
+/** A restored etcd may lack acknowledged commands, and would issue their fencing tokens again. */
+export function requireOwnCluster(keys: Keys, { identity }: Prefix, etcdCluster: string): void {
+  if (identity.etcdCluster === etcdCluster) return;
+  const line = `the data under ${keys.root} was written in another etcd cluster (${identity.etcdCluster}, not ${etcdCluster}). If etcd was restored from a backup, back the data up and restore it into a new prefix`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { found: identity.etcdCluster, expected: etcdCluster });
 }

@@ -9,7 +9,7 @@ import {
   type Place,
   type SnapshotInfo,
 } from '../format/values.ts';
-import type { Guard, Outcome, Store, Stored } from '../store.ts';
+import type { Guard, Outcome, Stored, StoreRequests } from '../store.ts';
 import { readChunks } from './chunks.ts';
 import { groupRemoved } from './open-prefix.ts';
 
@@ -54,7 +54,7 @@ export function anchorOf({ key, revision }: Place): Guard[] {
  * - The errors of the store.
  */
 export async function readLog(
-  store: Store,
+  store: StoreRequests,
   keys: Keys,
   id: Guard,
   from: Place | undefined,
@@ -84,7 +84,7 @@ export async function readLog(
  * @throws CodedError ERR_CONFLICT if one was trimmed meanwhile, so that the log has to be read again
  */
 export async function* readRecords(
-  store: Store,
+  store: StoreRequests,
   places: readonly RecordPlace[],
 ): AsyncGenerator<readonly LogRecord[]> {
   for (let at = 0, wanted = pageRecordsMin; at < places.length; ) {
@@ -119,7 +119,7 @@ function gateIn({ found }: Outcome, keys: Keys, id: Guard): LogView['gate'] {
 
 /** The state from which the records continue; undefined if it takes a snapshot and none is intact. */
 async function readBase(
-  store: Store,
+  store: StoreRequests,
   keys: Keys,
   control: Outcome,
   from: Place | undefined,
@@ -144,7 +144,7 @@ async function readBase(
 
 /** Undefined unless the records are as many as `head` has counted. */
 async function listRecords(
-  store: Store,
+  store: StoreRequests,
   keys: Keys,
   control: Outcome,
   after: Place,
@@ -160,7 +160,11 @@ async function listRecords(
   return found.map((record, at) => ({ ...record, count: after.count + 1 + at }));
 }
 
-async function isUnchanged(store: Store, control: Outcome, keys: readonly string[]): Promise<boolean> {
+async function isUnchanged(
+  store: StoreRequests,
+  control: Outcome,
+  keys: readonly string[],
+): Promise<boolean> {
   const { found } = await store.transact(
     [],
     keys.map((get) => ({ get })),

@@ -14,13 +14,12 @@ import { noMachine } from '../../state/no-machine.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
 import { keysOf } from '../format/keys.ts';
 import { type EngineMessage, type OutageNotice, outageActorName } from '../format/messages.ts';
-import { openPrefix, type Prefix } from '../log/open-prefix.ts';
+import { openPrefix, type Prefix, requireOwnCluster } from '../log/open-prefix.ts';
 import { presenceMs, type Store } from '../store.ts';
 import { EngineGroups } from './engine-groups.ts';
 import { instancesOf, metricsOf, rolesOf } from './engine-reports.ts';
 import type { SharedSlotParts } from './group-slot.ts';
 import { Instances } from './instances.ts';
-import { requireOwnCluster } from './shared-log.ts';
 import { isTemporary, WatchedStore } from './watched-store.ts';
 
 export interface EngineNodeOptions extends Pick<SharedSlotParts, 'onOpened' | 'acceptReplayedState'> {

@@ -16,7 +16,7 @@ import {
   type Mark,
   type SnapshotInfo,
 } from '../format/values.ts';
-import type { Prefix } from '../log/open-prefix.ts';
+import { type Prefix, requireOwnCluster } from '../log/open-prefix.ts';
 import {
   anchorOf,
   type LoadedSnapshot,
@@ -371,11 +371,4 @@ export class SharedLog {
       this.#parts.replica.fail(error);
     }
   }
-}
-
-/** A restored etcd may lack acknowledged commands, and would issue their fencing tokens again. */
-export function requireOwnCluster(keys: Keys, { identity }: Prefix, etcdCluster: string): void {
-  if (identity.etcdCluster === etcdCluster) return;
-  const line = `the data under ${keys.root} was written in another etcd cluster (${identity.etcdCluster}, not ${etcdCluster}). If etcd was restored from a backup, back the data up and restore it into a new prefix`;
-  throw new CodedError('ERR_FOREIGN_DATA', line, { found: identity.etcdCluster, expected: etcdCluster });
 }

@@ -1,0 +1,121 @@
+/** Describes the data under a prefix for `quorate status` and `quorate inspect`. It changes nothing and loads no module. */
+import { type Clock, CodedError, hasCode } from '@quorate/core';
+import type { LogIndex } from '../protocol.ts';
+import { type Keys, keysOf } from './format/keys.ts';
+import { decodeGate, decodePresence, decodeRecord, decodeSnapshots, type Identity } from './format/values.ts';
+import { readChunks } from './log/chunks.ts';
+import { openPrefix, requireOwnCluster } from './log/open-prefix.ts';
+import { readLog, readRecords } from './log/read-log.ts';
+import { frozenAt } from './move/frozen-store.ts';
+import { retrying } from './move/retrying.ts';
+import type { Guard, StoreRequests } from './store.ts';
+
+export interface PrefixReport {
+  readonly kind: 'etcd';
+  readonly prefix: string;
+  readonly clusterId: string;
+  readonly state: Identity['state'];
+  /** `versions` are those of the state machine of group 0. */
+  readonly instances: readonly { readonly name: string; readonly versions: readonly number[] }[];
+  /** The names of groups are in the state of group 0, which is not loaded. */
+  readonly groups: readonly GroupInEtcd[];
+  readonly problems: readonly string[];
+}
+
+interface GroupInEtcd {
+  readonly number: number;
+  /** How many were ever appended. */
+  readonly records: number;
+  /** The newest first. `records` counts those that it includes. */
+  readonly snapshots: readonly { readonly records: number; readonly sizeBytes: number }[];
+}
+
+export interface InspectParts {
+  readonly store: StoreRequests;
+  readonly prefix: string;
+  readonly clock: Clock;
+  /** Whether to read all snapshots and the records that a start needs. */
+  readonly verifies: boolean;
+}
+
+/** @throws CodedError ERR_NOT_FOUND, ERR_FOREIGN_DATA; the errors of the store */
+export async function inspectPrefix(parts: InspectParts): Promise<PrefixReport> {
+  const { prefix, clock, verifies } = parts;
+  const keys = keysOf(prefix);
+  const { revision } = await retrying(clock, () => parts.store.transact([], [{ get: keys.id }]));
+  const store = frozenAt(parts.store, revision, clock);
+  const opened = await openPrefix(store, keys);
+  const { id: clusterId, state } = opened.identity;
+  const problems = state === 'restoring' ? ['a restore has not finished: wait for it, or run it again'] : [];
+  const noting = async (check: () => unknown): Promise<void> => {
+    try {
+      await check();
+    } catch (error) {
+      const codes = ['ERR_LOG_CORRUPT', 'ERR_FOREIGN_DATA', 'ERR_DISK_FULL'] as const;
+      if (!(error instanceof CodedError && codes.some((code) => hasCode(error, code)))) throw error;
+      problems.push(error.message);
+    }
+  };
+  await noting(() => requireOwnCluster(keys, opened, opened.etcdCluster));
+  await noting(() => requireSpace(parts, keys));
+  const groups: GroupInEtcd[] = [];
+  for (const number of await groupNumbers(store, keys)) {
+    await noting(async () => {
+      const own = keysOf(prefix, number);
+      const { found } = await store.transact(
+        [],
+        [{ get: own.gate }, { get: own.head }, { get: own.snapshot }],
+      );
+      const gate = found.get(own.gate);
+      if (gate !== undefined && decodeGate(gate).state === 'removed') return;
+      const saved = decodeSnapshots(found.get(own.snapshot));
+      const snapshots = saved.map(({ place, sizeBytes }) => ({ records: place.count, sizeBytes }));
+      groups.push({ number, records: found.get(own.head)?.version ?? 0, snapshots });
+      if (!verifies) return;
+      for (const info of saved)
+        if ((await readChunks(store, own, info)) === undefined)
+          problems.push(`the snapshot of group ${number} after record ${info.place.count} is damaged`);
+      await verifyRecords(store, own, opened.id);
+    });
+  }
+  return {
+    kind: 'etcd',
+    prefix,
+    clusterId,
+    state,
+    instances: await instancesIn(store, keys),
+    groups,
+    problems,
+  };
+}
+
+/** During etcd's alarm even a write whose guard cannot hold is rejected. A user that may only read cannot tell. */
+async function requireSpace({ store, clock }: InspectParts, { id }: Keys): Promise<void> {
+  const probe = () => store.transact([{ key: id, revision: 1 }], [{ put: id, value: new Uint8Array(0) }]);
+  await retrying(clock, probe).catch((error: unknown) => {
+    if (!hasCode(error, 'ERR_NOT_ALLOWED')) throw error;
+  });
+}
+
+async function groupNumbers(store: StoreRequests, { root }: Keys): Promise<number[]> {
+  const numbers = new Set<number>();
+  for await (const { key } of store.scan(root, { pageKeys: 4_096, keysOnly: true }))
+    numbers.add(Number.parseInt(key.slice(root.length), 10));
+  return [...numbers].filter(Number.isInteger).sort((one, other) => one - other);
+}
+
+async function verifyRecords(store: StoreRequests, keys: Keys, id: Guard): Promise<void> {
+  const { places } = await readLog(store, keys, id, undefined);
+  for await (const records of readRecords(store, places))
+    for (const record of records) decodeRecord(record, 0 as LogIndex);
+}
+
+async function instancesIn(store: StoreRequests, keys: Keys): Promise<PrefixReport['instances']> {
+  const instances = [];
+  for await (const stored of store.scan(keys.instances, { pageKeys: 256 })) {
+    const { name, groups } = decodePresence(stored);
+    // Version 0 stands for no state machine.
+    instances.push({ name, versions: (new Map(groups).get(0) ?? []).filter((version) => version > 0) });
+  }
+  return instances;
+}

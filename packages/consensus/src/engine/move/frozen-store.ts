@@ -1,0 +1,33 @@
+/** The store as it was at one revision. The instances can go on writing, saving and trimming while it is read. */
+import { type Clock, invariant } from '@quorate/core';
+import type { Stored, StoreRequests } from '../store.ts';
+import { retrying } from './retrying.ts';
+
+/** Its reads are retried. They fail with `ERR_COMPACTED` once etcd has dropped the revision. */
+export function frozenAt(store: StoreRequests, atRevision: number, clock: Clock): StoreRequests {
+  return {
+    async transact(guards, operations) {
+      const gets = operations.flatMap((one) => ('get' in one ? [{ get: one.get, atRevision }] : []));
+      invariant(guards.length === 0 && gets.length === operations.length, 'the past can only be read');
+      return { ...(await retrying(clock, () => store.transact([], gets))), revision: atRevision };
+    },
+    async *scan(prefix, options) {
+      const all: Stored[] = [];
+      // Each attempt finds the same keys, so one that gets further than the last has made progress.
+      for (let isDone = false; !isDone; ) {
+        isDone = await retrying(clock, async () => {
+          const before = all.length;
+          let at = 0;
+          try {
+            for await (const stored of store.scan(prefix, { ...options, atRevision })) all[at++] = stored;
+            return true;
+          } catch (error) {
+            if (all.length === before) throw error;
+            return false;
+          }
+        });
+      }
+      yield* all;
+    },
+  };
+}

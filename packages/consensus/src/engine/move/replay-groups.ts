@@ -1,0 +1,99 @@
+/** Rebuilds the state of every group as of one revision of etcd. It needs no running instance, and delays none. */
+import { type Clock, CodedError } from '@quorate/core';
+import type { NextEpoch } from '../../format/epoch.ts';
+import type { CatalogEntry } from '../../format/group-catalog.ts';
+import type { LogIndex } from '../../protocol.ts';
+import { noMachine } from '../../state/no-machine.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { StateMachineDefinition } from '../../state-machine.ts';
+import { type Keys, keysOf } from '../format/keys.ts';
+import { decodeMark, decodeRecord, logStart, type Mark } from '../format/values.ts';
+import { openGroup, openPrefix, type Prefix } from '../log/open-prefix.ts';
+import { readLog, readRecords } from '../log/read-log.ts';
+import type { StoreRequests } from '../store.ts';
+import { frozenAt } from './frozen-store.ts';
+
+export interface ReplayedGroup {
+  readonly number: number;
+  /** Undefined for group 0. */
+  readonly name: string | undefined;
+  readonly isPlaced: boolean;
+  readonly index: LogIndex;
+  readonly position: number;
+  readonly epoch: NextEpoch;
+  readonly foundingVersion: number;
+  /** To be read before the next group is asked for. */
+  readonly snapshot: AsyncIterable<Uint8Array>;
+}
+
+export interface ReplayParts {
+  readonly store: StoreRequests;
+  readonly prefix: string;
+  readonly revision: number;
+  readonly clock: Clock;
+  /** @param key of a named group's state machine; undefined for that of group 0. @returns undefined if there is none */
+  loadMachine(key: string | undefined): Promise<StateMachineDefinition | undefined>;
+}
+
+/**
+ * Yields the groups by ascending number.
+ * @throws CodedError ERR_COMPACTED, ERR_MODULE_INVALID, ERR_STATE_DIVERGED, and as `openGroup` and `readLog`
+ */
+export async function* replayGroups(parts: ReplayParts): AsyncGenerator<ReplayedGroup> {
+  const { clock } = parts;
+  const store = frozenAt(parts.store, parts.revision, clock);
+  const found = await openPrefix(store, keysOf(parts.prefix));
+  // In a closed prefix, opening a group writes nothing.
+  const prefix: Prefix = { ...found, identity: { ...found.identity, state: 'closed' } };
+  const entries: (CatalogEntry | undefined)[] = [undefined];
+  for (const entry of entries) {
+    const machine = await parts.loadMachine(entry?.key);
+    if (entry !== undefined && machine === undefined) {
+      const line = `group ${entry.name} needs the state machine ${entry.key}: add it to stateMachines, or import the library that registers it`;
+      throw new CodedError('ERR_MODULE_INVALID', line, { group: entry.name, key: entry.key });
+    }
+    const keys = keysOf(parts.prefix, entry?.number);
+    const { state, firstVersion } = await openGroup(store, keys, prefix, machine ?? noMachine, entry);
+    await replay(store, keys, prefix, state);
+    if (entry === undefined) entries.push(...state.catalog.entries());
+    yield {
+      number: entry?.number ?? 0,
+      name: entry?.name,
+      isPlaced: entry?.placement !== undefined,
+      index: state.appliedIndex,
+      position: state.position,
+      epoch: state.epoch,
+      foundingVersion: firstVersion,
+      snapshot: state.trials.take({ clock }),
+    };
+  }
+}
+
+async function replay(
+  store: StoreRequests,
+  keys: Keys,
+  { id }: Prefix,
+  state: ReplicatedState,
+): Promise<void> {
+  const { control, snapshot, places } = await readLog(store, keys, id, undefined);
+  const stored = control.found.get(keys.mark);
+  const mark = stored && decodeMark(stored);
+  if (snapshot !== undefined) await state.restore(snapshot.chunks);
+  requireAgreement(keys, mark, (snapshot?.place ?? logStart).count, state);
+  for await (const records of readRecords(store, places)) {
+    for (const record of records) {
+      for (const entry of decodeRecord(record, state.appliedIndex)) {
+        state.apply(entry);
+        if (state.isMigrating) await state.migrate();
+      }
+      requireAgreement(keys, mark, record.count, state);
+    }
+  }
+}
+
+/** A backup that is made with another app's state machine, or a changed one, must not look like a good one. */
+function requireAgreement(keys: Keys, mark: Mark | undefined, count: number, state: ReplicatedState): void {
+  if (mark?.count !== count || mark.hash === state.stateHash()) return;
+  const line = `replaying the log under ${keys.group} gives a different state from that of the instances: use the state machine that they run`;
+  throw new CodedError('ERR_STATE_DIVERGED', line, { key: keys.mark });
+}
