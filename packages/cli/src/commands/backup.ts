@@ -5,11 +5,14 @@ import type { Command } from 'commander';
 import { endingSignal } from '../ending-signal.ts';
 import { bytesText, counted, field } from '../layout.ts';
 import { type OutputFlags, print } from '../output.ts';
-import { type ClientFlags, clientCommand, withCluster } from './client-command.ts';
+import { type ClientFlags, clientCommand, targetOf, withCluster } from './client-command.ts';
 
 const backupHelp = `
 The backup is written on this machine, while the cluster keeps serving. Needs
 the full secret. A backup that fails or is interrupted leaves the folder empty.
+
+With storage.etcd, no instance has to run, but the file must name the app's
+state machines.
 
 Example:
   quorate backup ./backups/friday`;
@@ -18,6 +21,9 @@ const restoreHelp = `
 The directory holds all members of a new cluster, which has the data of the
 backup. Its revisions and fencing tokens continue from higher numbers.
 
+With --config in place of the directory, the backup is restored into the empty
+prefix that storage.etcd names in that file.
+
 Example:
   quorate restore ./backups/friday ./restored`;
 
@@ -25,9 +31,18 @@ export function addBackup(program: Command): void {
   clientCommand(program, 'backup')
     .description('Write a consistent backup of a running cluster.')
     .argument('<folder>', 'a folder that is empty or does not exist')
+    .option('--close', 'on etcd: first end all writes permanently')
     .addHelpText('after', backupHelp)
-    .action(async (folder: string, flags: ClientFlags) => {
-      const summary = await withCluster(flags, (cluster, limits) => cluster.backup(folder, limits));
+    .action(async (folder: string, flags: ClientFlags & { readonly close?: boolean }) => {
+      const close = flags.close === true ? { close: true } : {};
+      const summary = await withCluster(
+        flags,
+        (cluster, limits) => cluster.backup(folder, { ...limits, ...close }),
+        async (data, limits) => {
+          const { Cluster } = await import('@quorate/consensus');
+          return Cluster.backup(folder, { ...data, ...limits, ...close });
+        },
+      );
       print(flags, summary, [...field('Backup', resolve(folder)), ...summaryLines(summary)]);
     });
 }
@@ -37,14 +52,23 @@ export function addRestore(program: Command): void {
     .command('restore')
     .description('Create the directory of a new cluster from a backup.')
     .argument('<backup>', 'the folder of a backup')
-    .argument('<directory>', 'a directory that is empty or does not exist')
+    .argument('[directory]', 'a directory that is empty or does not exist')
+    .option('--config <file>', 'a configuration file with storage.etcd')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', restoreHelp)
-    .action(async (backup: string, directory: string, flags: OutputFlags) => {
-      const { Cluster } = await import('@quorate/consensus');
-      const summary = await Cluster.restore(backup, { directory, signal: endingSignal() });
-      print(flags, summary, [...field('Restored', resolve(directory)), ...summaryLines(summary.backup)]);
-    });
+    .action(
+      async (
+        backup: string,
+        directory: string | undefined,
+        flags: OutputFlags & { readonly config?: string },
+      ) => {
+        const target = await targetOf(directory, flags.config);
+        const { Cluster } = await import('@quorate/consensus');
+        const summary = await Cluster.restore(backup, { ...target, signal: endingSignal() });
+        const place = 'etcd' in target ? `${target.etcd.prefix} in etcd` : resolve(target.directory);
+        print(flags, summary, [...field('Restored', place), ...summaryLines(summary.backup)]);
+      },
+    );
 }
 
 function summaryLines({ timeMs, members, missingNodes, groups, files, bytes }: BackupSummary): string[] {

@@ -1,7 +1,10 @@
 /** What the commands that connect to a running cluster have in common. */
 import type { Cluster } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
 import { delayMsMax } from '@quorate/core/internal';
 import { type Command, InvalidArgumentError } from 'commander';
+import type { EtcdData } from '../config/cluster-options.ts';
+import { fileError } from '../config/text-file.ts';
 import { endingSignal } from '../ending-signal.ts';
 import type { OutputFlags } from '../output.ts';
 
@@ -25,14 +28,17 @@ export function clientCommand(program: Command, name: string): Command {
     .option('--json', 'print the result as JSON');
 }
 
-/** Connects to the cluster that the configuration file describes, and disconnects after `use`. */
+/** Connects to the cluster that the configuration file describes, and disconnects after `use`.
+ * @param onEtcd is called instead if the file has `storage.etcd`, where there is no cluster to connect to */
 export async function withCluster<Result>(
   { config, timeout }: ClientFlags,
   use: (cluster: Cluster, limits: Limits) => Promise<Result>,
+  onEtcd?: (data: EtcdData, limits: Limits) => Promise<Result>,
 ): Promise<Result> {
   const { readConfig } = await import('../config/config.ts');
-  const { connectOptionsOf } = await import('../config/cluster-options.ts');
-  const options = connectOptionsOf(readConfig(config), process.env);
+  const { connectOptionsOf, etcdDataOf } = await import('../config/cluster-options.ts');
+  const file = readConfig(config);
+  const options = etcdDataOf(file) ?? connectOptionsOf(file, process.env);
   // The services register their part in backups, in health reports and in changes of members.
   await import('@quorate/services');
   const { Cluster } = await import('@quorate/consensus');
@@ -42,12 +48,38 @@ export async function withCluster<Result>(
     timeout === undefined
       ? { signal }
       : { signal, timeoutMs: Math.max(1, Math.round(timeout - (performance.now() - startMs))) };
+  if ('etcd' in options) {
+    if (onEtcd !== undefined) return onEtcd(options, limits());
+    throw fileError(
+      config,
+      "this command is not available with storage.etcd: etcd's operator manages its members",
+    );
+  }
   const cluster = await Cluster.connect({ ...options, ...limits() });
   try {
     return await use(cluster, limits());
   } finally {
     await cluster.stop();
   }
+}
+
+/** For a command that takes either a directory or `--config` with `storage.etcd`. */
+export async function targetOf(
+  directory: string | undefined,
+  config: string | undefined,
+): Promise<{ readonly directory: string } | Pick<EtcdData, 'etcd'>> {
+  if (config === undefined) {
+    if (directory !== undefined) return { directory };
+    throw new CodedError('ERR_OPTION_INVALID', "missing required argument 'directory'");
+  }
+  const { readConfig } = await import('../config/config.ts');
+  const { etcdDataOf } = await import('../config/cluster-options.ts');
+  const data = etcdDataOf(readConfig(config));
+  if (data !== undefined && directory === undefined) return { etcd: data.etcd };
+  throw fileError(
+    config,
+    '--config takes the place of the directory; allowed: a file with storage.etcd, and no directory',
+  );
 }
 
 function parseTimeout(text: string): number {

@@ -1,8 +1,10 @@
 /** `quorate inspect`: shows what a directory holds. */
+import type { EtcdOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import type { Command } from 'commander';
 import { errorText, type OutputFlags, print } from '../output.ts';
 import { reportLines } from '../report-lines.ts';
+import { targetOf } from './client-command.ts';
 
 const help = `
 Reads all logs and snapshots, or a whole backup, and verifies their checksums.
@@ -22,16 +24,22 @@ export function addInspect(program: Command): void {
   program
     .command('inspect')
     .description('Show the contents of a data directory or backup, and check it for damage.')
-    .argument('<directory>', 'directory of a cluster, a node or a backup')
+    .argument('[directory]', 'directory of a cluster, a node or a backup')
+    .option('--config <file>', 'inspect the data in etcd that this file names')
     .option('--json', 'print the report as JSON')
     .addHelpText('after', help)
     .action(inspect);
 }
 
-async function inspect(directory: string, flags: OutputFlags): Promise<void> {
+async function inspect(
+  directory: string | undefined,
+  flags: OutputFlags & { readonly config?: string },
+): Promise<void> {
+  const target = await targetOf(directory, flags.config);
   const { inspectDirectory } = await import('@quorate/consensus');
   try {
-    const report = await inspectDirectory(directory);
+    if ('etcd' in target) return await inspectEtcd(target.etcd, flags);
+    const report = await inspectDirectory(target.directory);
     print(flags, report, reportLines(report));
     if (report.kind !== 'cluster' && report.kind !== 'backup') process.exitCode = 2;
     else if (report.problems.length > 0) process.exitCode = 1;
@@ -41,4 +49,12 @@ async function inspect(directory: string, flags: OutputFlags): Promise<void> {
     process.stderr.write(errorText(error.message));
     process.exitCode = 2;
   }
+}
+
+async function inspectEtcd(etcd: EtcdOptions, flags: OutputFlags): Promise<void> {
+  const { etcdReportLines, reportOnEtcd } = await import('../etcd-report.ts');
+  const report = await reportOnEtcd(etcd, { verifies: true });
+  const isIntact = report.problems.length === 0;
+  print(flags, report, [...etcdReportLines(report), ...(isIntact ? ['', 'No damage found.'] : [])]);
+  if (!isIntact) process.exitCode = 1;
 }

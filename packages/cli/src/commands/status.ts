@@ -1,13 +1,17 @@
 /** `quorate status`: the members of a running cluster, and its health. */
-import type { ClusterHealth, ClusterStatus } from '@quorate/consensus';
+import type { Cluster, ClusterHealth, ClusterStatus } from '@quorate/consensus';
 import type { Command } from 'commander';
+import type { EtcdData } from '../config/cluster-options.ts';
 import { field, table } from '../layout.ts';
 import { print } from '../output.ts';
-import { type ClientFlags, clientCommand, withCluster } from './client-command.ts';
+import { type ClientFlags, clientCommand, type Limits, withCluster } from './client-command.ts';
 
 const help = `
 Finds the cluster by the addresses in the file, or else by its directory. The
 client secret is enough; QUORATE_SECRET takes precedence over the file.
+
+With storage.etcd, it shows the state of the prefix and the running instances.
+A prefix that is closed, or an etcd whose quota is exceeded, is not ok.
 
 Exit code:
   0  the health is ok
@@ -22,20 +26,44 @@ Examples:
 const healthMsMax = 3_000;
 /** Connecting to a cluster without a quorum may use up `--timeout`, and then no node would have time to answer. */
 const healthMsMin = 500;
+/** The same as for connecting to members. */
+const etcdMsMax = 10_000;
 
 export function addStatus(program: Command): void {
   clientCommand(program, 'status')
     .description('Show the members of a running cluster, and its health.')
     .addHelpText('after', help)
     .action(async (flags: ClientFlags) => {
-      const report = await withCluster(flags, async (cluster, { timeoutMs = healthMsMax, signal }) => {
-        const withinMs = Math.max(healthMsMin, Math.min(timeoutMs, healthMsMax));
-        const health = await cluster.health({ timeoutMs: withinMs, signal });
-        return { health, ...cluster.status() };
-      });
-      print(flags, report, statusLines(report));
-      if (report.health.status !== 'ok') process.exitCode = 1;
+      const { report, lines, isOk } = await withCluster(flags, statusOfMembers, statusOnEtcd);
+      print(flags, report, lines);
+      if (!isOk) process.exitCode = 1;
     });
+}
+
+interface Status {
+  readonly report: unknown;
+  readonly lines: readonly string[];
+  readonly isOk: boolean;
+}
+
+async function statusOfMembers(
+  cluster: Cluster,
+  { timeoutMs = healthMsMax, signal }: Limits,
+): Promise<Status> {
+  const withinMs = Math.max(healthMsMin, Math.min(timeoutMs, healthMsMax));
+  const health = await cluster.health({ timeoutMs: withinMs, signal });
+  const report = { health, ...cluster.status() };
+  return { report, lines: statusLines(report), isOk: health.status === 'ok' };
+}
+
+async function statusOnEtcd({ etcd }: EtcdData, limits: Limits): Promise<Status> {
+  const { etcdReportLines, reportOnEtcd } = await import('../etcd-report.ts');
+  const report = await reportOnEtcd(etcd, { verifies: false, timeoutMs: etcdMsMax, ...limits });
+  return {
+    report,
+    lines: etcdReportLines(report),
+    isOk: report.state === 'open' && report.problems.length === 0,
+  };
 }
 
 export function statusLines(report: ClusterStatus & { readonly health: ClusterHealth }): string[] {

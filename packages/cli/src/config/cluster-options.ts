@@ -1,5 +1,5 @@
 /** Combines the configuration file with the environment, into the options of `Cluster.start` or `Cluster.connect`. */
-import type { ClusterOptions, ConnectOptions } from '@quorate/consensus';
+import type { ClusterOptions, ConnectOptions, EtcdBackupOptions } from '@quorate/consensus';
 import { checkConnectOptions, checkOptions } from '@quorate/consensus/internal';
 import { type Config, inFile, isObject } from './config.ts';
 import { readSecrets, secretsIn } from './secrets.ts';
@@ -20,7 +20,8 @@ export function startOptionsOf(config: Config, environment: Environment, hereFla
     if (config.secretFile !== undefined)
       throw fileError(path, 'secretFile has no effect; allowed: only with addresses in nodes');
     // Without addresses, the directory is the only way to reach the cluster.
-    added = { storage: { shared: true, ...storage }, ...(hereFlag !== undefined && { here: hereFlag }) };
+    const shared = 'etcd' in storage ? {} : { storage: { shared: true, ...storage } };
+    added = { ...shared, ...(hereFlag !== undefined && { here: hereFlag }) };
   }
   const all = { ...options, ...added } as unknown as ClusterOptions;
   inFile(path, () => checkOptions(all));
@@ -44,6 +45,17 @@ export function connectOptionsOf(config: Config, environment: Environment): Conn
   ) as ConnectOptions;
   inFile(config.path, () => checkConnectOptions(options));
   return options;
+}
+
+/** What the file says about the data in etcd. */
+export type EtcdData = Pick<EtcdBackupOptions, 'etcd' | 'stateMachine' | 'stateMachines'>;
+
+/** Undefined for any other storage. @throws CodedError ERR_OPTION_INVALID */
+export function etcdDataOf({ path, options }: Config): EtcdData | undefined {
+  const { storage, stateMachine, stateMachines } = options;
+  if (!isObject(storage) || !('etcd' in storage)) return undefined;
+  const { etcd } = inFile(path, () => checkOptions(options as unknown as ClusterOptions));
+  return { etcd, stateMachine, stateMachines } as EtcdData;
 }
 
 function hereOf({ path, options }: Config, environment: Environment, flag: string | undefined): unknown {

@@ -75,15 +75,19 @@ export function isObject(value: unknown): value is Fields {
 
 function withPaths(options: Fields, paths: Paths): Fields {
   const convert = (name: string, value: unknown): unknown => {
-    if (name === 'storage' && isObject(value))
-      return mapValues(value, (key, one) =>
-        /directory$/i.test(key) ? paths.file(`storage.${key}`, one) : one,
-      );
+    if (name === 'storage' && isObject(value)) return withFiles(name, value, paths);
     if (name === 'stateMachine') return paths.module(name, value);
     if (name === 'stateMachines' || name === 'protocols') return paths.modules(name, value);
     return name === 'algorithm' && /^\.{0,2}\//.test(String(value)) ? paths.module(name, value) : value;
   };
   return mapValues(options, convert);
+}
+
+const fileFields = /^storage\.(directory|traceDirectory|etcd\.(passwordFile|tls\.(ca|cert|key)))$/;
+
+function withFiles(field: string, value: unknown, paths: Paths): unknown {
+  if (fileFields.test(field)) return paths.file(field, value);
+  return isObject(value) ? mapValues(value, (key, one) => withFiles(`${field}.${key}`, one, paths)) : value;
 }
 
 /** Resolves the paths in a file against its folder. */

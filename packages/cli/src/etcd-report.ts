@@ -1,0 +1,49 @@
+/** What `status` and `inspect` show of the data in etcd. They start no instance, so they cannot create or upgrade it. */
+import type { EtcdOptions } from '@quorate/consensus';
+import { inspectPrefix, openEtcdStore, type PrefixReport } from '@quorate/consensus/internal';
+import { CodedError, inTime, systemClock } from '@quorate/core';
+import { delayMsMax, whenAborted } from '@quorate/core/internal';
+import { bytesText, field, table } from './layout.ts';
+
+export async function reportOnEtcd(
+  etcd: EtcdOptions,
+  options: { readonly verifies: boolean; readonly timeoutMs?: number; readonly signal?: AbortSignal },
+): Promise<PrefixReport> {
+  const { verifies, timeoutMs = delayMsMax, signal } = options;
+  const store = await openEtcdStore(etcd);
+  if (signal !== undefined) whenAborted(signal, () => void store.close());
+  const report = inspectPrefix({ store, prefix: etcd.prefix, clock: systemClock, verifies });
+  const late = (): never => {
+    const line = `etcd at ${etcd.endpoints.join(', ')} did not answer within ${timeoutMs} ms`;
+    throw new CodedError('ERR_NO_QUORUM', line, { endpoints: etcd.endpoints });
+  };
+  return inTime(systemClock, timeoutMs, report, late).finally(() => store.close());
+}
+
+export function etcdReportLines({
+  prefix,
+  clusterId,
+  state,
+  instances,
+  groups,
+  problems,
+}: PrefixReport): string[] {
+  const instanceRows = instances.map(({ name, versions }) => [name, versions.join(', ') || '-']);
+  const groupRows = groups.map(({ number, records, snapshots: [newest] }) => [
+    number,
+    records,
+    newest?.records ?? '-',
+    newest === undefined ? '-' : bytesText(newest.sizeBytes),
+  ]);
+  return [
+    ...field('Prefix', `${prefix} in etcd`),
+    ...field('Cluster', clusterId),
+    ...field('State', state),
+    ...field('Instances', String(instances.length)),
+    ...(instances.length === 0 ? [] : ['', ...table([['instance', 'versions'], ...instanceRows])]),
+    '',
+    ...table([['group', 'records', 'in snapshot', 'snapshot size'], ...groupRows]),
+    ...(problems.length === 0 ? [] : ['']),
+    ...problems.flatMap((problem) => field('Problem', problem)),
+  ];
+}
