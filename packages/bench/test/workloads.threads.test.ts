@@ -65,5 +65,10 @@ test('peers: an etcd that does not start is quoted, and Quorate runs', async () 
   const { exit, result } = await startBench<PeersResult>(`${peers} lock`, { PATH }).ended;
   expect(exit).toMatchObject({ status: 1, left: [], wide: [] });
   expect(exit.stderr).toContain('code 1: no room');
-  expect(result?.rows).toMatchObject([{ verified: true }, { system: 'etcd 0.1' }, { system: 'JetStream' }]);
+  expect(result?.rows).toMatchObject([
+    { verified: true },
+    { system: 'etcd 0.1' },
+    { system: 'Quorate on etcd' },
+    { system: 'JetStream' },
+  ]);
 });

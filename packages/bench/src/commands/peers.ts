@@ -23,6 +23,7 @@ import { measurePeers, type PeerWorkload, peerWorkloads } from '../peers/measure
 import { nats } from '../peers/nats.ts';
 import { members } from '../peers/peer.ts';
 import { quorateWith } from '../peers/quorate.ts';
+import { quorateOnEtcd } from '../peers/quorate-on-etcd.ts';
 import { type PeerConditions, type PeersResult, peerTables } from '../peers/result.ts';
 import { withProgress } from '../progress.ts';
 import { showMachine, showWarmUp } from '../report/figures.ts';
@@ -42,7 +43,7 @@ interface PeersFlags extends OperationFlags {
   readonly json?: string;
 }
 
-const others = { etcd, nats };
+const others = { etcd, 'on-etcd': quorateOnEtcd, nats };
 const otherNames = Object.keys(others) as (keyof typeof others)[];
 
 /** For the progress bar: about how long a cluster takes to start and to stop. */
@@ -50,6 +51,7 @@ const startMsUsual = 1_500;
 
 const difference = `Quorate's members are threads of this process, and its client batches calls.
 The other systems run as processes on loopback, with one request per call.
+Quorate on etcd batches calls in this process, and keeps its log in etcd.
 Quorate and etcd confirm reads with a quorum; JetStream's leader does not.`;
 
 const notes = `
@@ -60,8 +62,10 @@ ports of 127.0.0.1. The command never connects to an existing server.
 
 ${difference}
 
-etcd needs:       apt install etcd-server; npm install @grpc/grpc-js protobufjs
-JetStream needs:  apt install nats-server; npm install nats
+etcd and on-etcd need:
+  apt install etcd-server; npm install @grpc/grpc-js protobufjs
+JetStream needs:
+  apt install nats-server; npm install nats
 
 With --cas, JetStream up to 2.9.20 can fail the check (nats-server #4320).
 

@@ -1,7 +1,7 @@
 /** etcd as a peer, with one gRPC request for each call. */
 import { CodedError } from '@quorate/core';
 import { unhurried } from '../workloads/kind.ts';
-import { etcdClient, type MemberClient } from './etcd-client.ts';
+import { etcdClient } from './etcd-client.ts';
 import { etcdKv } from './etcd-kv.ts';
 import { etcdLocks } from './etcd-locks.ts';
 import { etcdVersion, withEtcdMembers } from './etcd-members.ts';
@@ -21,27 +21,29 @@ export const etcd: Peer = {
     return missing.length > 0 ? { install: missing.join('; ') } : { system: `etcd ${version}` };
   },
   withCluster: (directory, work) =>
-    withEtcdMembers(directory, async (urls) => {
-      const clients = await Promise.all(urls.map(etcdClient));
+    withEtcd(directory, async (leaderUrl) => {
+      const client = await etcdClient(leaderUrl);
       const ended = new AbortController();
       try {
-        const client = await clientOfLeader(clients);
         return await work({
           openKv: async () => etcdKv(client),
           openLocks: () => etcdLocks(client, ended.signal),
         });
       } finally {
         ended.abort();
-        for (const client of clients) client.close();
+        client.close();
       }
     }),
 };
 
-/** Quorate's client talks to the leader, so etcd's is spared the way over a follower too. */
-async function clientOfLeader(clients: readonly MemberClient[]): Promise<MemberClient> {
-  for (const client of clients) {
-    const { header, leader } = await client.call('Maintenance/Status', {}, unhurried.timeoutMs);
-    if (String(header.memberId) === String(leader)) return client;
-  }
-  throw new CodedError('ERR_NO_QUORUM', 'etcd has started, but no member leads');
+/** Quorate's client talks to the leader, so the clients of etcd are spared the way over a follower too. */
+export function withEtcd<T>(directory: string, work: (leaderUrl: string) => Promise<T>): Promise<T> {
+  return withEtcdMembers(directory, async (urls) => {
+    for (const url of urls) {
+      const { call, close } = await etcdClient(url);
+      const { header, leader } = await call('Maintenance/Status', {}, unhurried.timeoutMs).finally(close);
+      if (String(header.memberId) === String(leader)) return work(url);
+    }
+    throw new CodedError('ERR_NO_QUORUM', 'etcd has started, but no member leads');
+  });
 }

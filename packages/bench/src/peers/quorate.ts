@@ -6,7 +6,7 @@ import { algorithmName } from '../algorithm-names.ts';
 import { withStarted } from '../cleanup.ts';
 import { unhurried } from '../workloads/kind.ts';
 import { leaseTtlMs } from '../workloads/lock.ts';
-import { members, type Peer } from './peer.ts';
+import { members, type Peer, type PeerServices } from './peer.ts';
 
 export function quorateWith(algorithm: string): Peer {
   return {
@@ -17,11 +17,14 @@ export function quorateWith(algorithm: string): Peer {
       withStarted(
         Cluster.start({ algorithm, nodes: members, storage: { directory } }),
         (cluster) => cluster.stop(),
-        (cluster) =>
-          work({
-            openKv: () => Kv.open(cluster, unhurried),
-            openLocks: () => Locks.open(cluster, { ttlMs: leaseTtlMs, ...unhurried }),
-          }),
+        (cluster) => work(servicesOf(cluster)),
       ),
+  };
+}
+
+export function servicesOf(cluster: Cluster): PeerServices {
+  return {
+    openKv: () => Kv.open(cluster, unhurried),
+    openLocks: () => Locks.open(cluster, { ttlMs: leaseTtlMs, ...unhurried }),
   };
 }
