@@ -101,6 +101,20 @@ test('a bundle that holds it names the setting', async () => {
   await failsNamingTheSetting(app, await bundleWithVite(app, { noExternal: true }));
 });
 
+test('without the client of etcd, a start on etcd says what to install', async () => {
+  const source = `
+    import { once } from 'node:events';
+    import { createServer } from 'node:net';
+    import { Cluster } from 'quorate';
+    const server = createServer().listen(0, '127.0.0.1').unref();
+    await once(server, 'listening');
+    const etcd = { endpoints: ['http://127.0.0.1:' + server.address().port], prefix: '/shop' };
+    await Cluster.start({ storage: { etcd } }).catch(({ code, message }) => console.log(code, message));`;
+  expect(await app.node('--input-type=module', '--eval', source)).toEqual([
+    expect.stringMatching(/^ERR_MODULE_INVALID .*npm install @grpc\/grpc-js protobufjs/),
+  ]);
+});
+
 test.each([
   ['etcd', '@grpc/grpc-js protobufjs'],
   ['nats', 'nats'],

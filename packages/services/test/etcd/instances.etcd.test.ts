@@ -1,0 +1,140 @@
+/** Several instances on one real etcd: reads, snapshots, frozen processes, memory, and the loss of etcd's members. */
+import { Kv, Locks } from '@quorate/services';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually, patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { forkInstance, otherApp, startInstance, Writers } from './instances.ts';
+import { usedBytes } from './weighed.mjs';
+
+let etcd: RealEtcd;
+beforeAll(async () => {
+  etcd = await RealEtcd.start();
+});
+afterAll(() => etcd?.stop());
+
+/** Two instances with one prefix. The first talks to etcd's leader, and the second to a follower. */
+async function startPair(options = {}) {
+  const storage = etcd.newPrefix(await etcd.leader());
+  const reversed = { ...storage, endpoints: storage.endpoints.toReversed() };
+  return Promise.all([startInstance(storage, options), startInstance(reversed, options)]);
+}
+
+test('a read on one instance sees what was just acknowledged on another', async () => {
+  const [one, other] = await startPair();
+  // Large commands keep the reader's watch behind.
+  const load = new Writers([one], { fillBytes: 50_000 });
+  for (let round = 0; round < 40; round++) {
+    await one.propose(`probe ${round}`, patient);
+    expect(await other.query({ id: `probe ${round}` }, patient)).toBe(1);
+  }
+  await load.expectKeptIn(other);
+});
+
+test('a snapshot larger than a request to etcd is saved, trims the log, and starts a new instance', async () => {
+  const storage = etcd.newPrefix();
+  const first = await startInstance(storage, { snapshotEveryBytes: 2 ** 20 });
+  const ids = Array.from({ length: 8 }, (_, at) => `${at}`.repeat(300_000));
+  for (const id of ids) await first.propose(id, patient);
+  const early = await etcd.keysUnder(`${storage.prefix}/@/0/live/log/`);
+  const load = new Writers([first], { fillBytes: 100_000 });
+  await eventually(async () => {
+    const keys = await etcd.keysUnder(`${storage.prefix}/@/0/`);
+    expect(keys.filter((key) => early.includes(key))).toEqual([]);
+  });
+  await load.stop();
+  await first.stop();
+  const second = await startInstance(storage);
+  for (const id of ids) expect(await second.query({ id }, patient)).toBe(1);
+  await load.expectKeptIn(second);
+});
+
+test('an instance that sleeps through a trim and a compaction catches up', async () => {
+  const storage = etcd.newPrefix();
+  const [awake, sleeper] = await Promise.all([
+    startInstance(storage, { snapshotEveryBytes: 2 ** 18 }),
+    forkInstance(storage),
+  ]);
+  await sleeper.call('propose', 'before');
+  sleeper.signal('SIGSTOP');
+  const log = `${storage.prefix}/@/0/live/log/`;
+  // Otherwise its watch would deliver everything from the buffers of the connection.
+  await etcd.kill(0);
+  const load = new Writers([awake], { fillBytes: 10_000 });
+  await load.progress();
+  await etcd.restart();
+  const missed = await etcd.keysUnder(log);
+  await eventually(async () =>
+    expect((await etcd.keysUnder(log)).filter((key) => missed.includes(key))).toEqual([]),
+  );
+  await load.stop();
+  await etcd.compact();
+  sleeper.signal('SIGCONT');
+  expect(await sleeper.call('propose', 'after')).toMatchObject({ id: 'after' });
+  expect(await sleeper.call('query', 'all')).toEqual(await awake.query('all', patient));
+  await load.expectKeptIn(awake);
+});
+
+test('a frozen holder loses its lock, knows so when it wakes, and is fenced', async () => {
+  const storage = etcd.newPrefix();
+  const [cluster, holder] = await Promise.all([startInstance(storage), forkInstance(storage)]);
+  const [kv, locks] = await Promise.all([Kv.open(cluster, patient), Locks.open(cluster, patient)]);
+  const token = (await holder.call('acquire', 'invoices', 3_000)) as number;
+  holder.signal('SIGSTOP');
+  const lock = await locks.acquire('invoices', patient);
+  expect(lock.token).toBeGreaterThan(token);
+  await kv.put('invoice', 'new', { lock, ...patient });
+  const isHeld = holder.call('isHeld');
+  holder.signal('SIGCONT');
+  expect(await isHeld).toBe(false);
+  expect(await holder.call('putUnderLock', 'invoice', 'old')).toMatchObject({ code: 'ERR_LEASE_EXPIRED' });
+  expect(await kv.get('invoice', patient)).toMatchObject({ value: 'new' });
+});
+
+test('another app on the same prefix fails to start, and the first goes on', async () => {
+  const storage = etcd.newPrefix();
+  const first = await startInstance(storage);
+  await first.propose('one', patient);
+  await eventually(async () => {
+    const mark = await etcd.ctl('get', '--print-value-only', `${storage.prefix}/@/0/live/mark`);
+    expect(JSON.parse(mark).count).toBeGreaterThanOrEqual(2);
+  });
+  await expect(startInstance(storage, { stateMachine: otherApp })).rejects.toMatchObject({
+    code: 'ERR_STATE_DIVERGED',
+  });
+  await first.propose('two', patient);
+  expect(await (await startInstance(storage)).query('size', patient)).toBe(2);
+});
+
+test('memory and the keys in etcd do not grow with the log', async () => {
+  const storage = etcd.newPrefix();
+  const options = { stateMachine: new URL('./weighed.mjs', import.meta.url), snapshotEveryBytes: 2 ** 19 };
+  const [writer, reader] = await Promise.all([
+    startInstance(storage, options),
+    startInstance(storage, options),
+  ]);
+  const command = 'x'.repeat(200);
+  const weighAfter = async (commands: number): Promise<number[]> => {
+    for (let sent = 0; sent < commands; sent += 200)
+      await Promise.all(Array.from({ length: 200 }, () => writer.propose(command, patient)));
+    return [usedBytes(), await writer.query(null, patient), await reader.query(null, patient)] as number[];
+  };
+  const before = await weighAfter(20_000);
+  // These are 36 MB of log.
+  const after = await weighAfter(180_000);
+  for (const [at, bytes] of after.entries()) expect(bytes - (before[at] ?? 0)).toBeLessThan(4 * 2 ** 20);
+  expect((await etcd.keysUnder(storage.prefix)).length).toBeLessThan(300);
+});
+
+test("each command is applied once when etcd's leader is killed, and when it is frozen", async () => {
+  const instances = await startPair();
+  const writers = new Writers(instances);
+  await writers.progress();
+  await etcd.kill(await etcd.leader());
+  await writers.progress();
+  await etcd.restart();
+  const frozen = await etcd.leader();
+  etcd.signal(frozen, 'SIGSTOP');
+  await writers.progress().finally(() => etcd.signal(frozen, 'SIGCONT'));
+  await writers.progress();
+  for (const cluster of instances) await writers.expectKeptIn(cluster);
+  expect(writers.errors).toEqual([]);
+});
