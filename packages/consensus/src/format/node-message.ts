@@ -110,7 +110,8 @@ export interface NodeRoles {
 /** The answer to each question. */
 export interface NodeReports {
   readonly 'report-metrics': NodeMetrics;
-  readonly 'report-roles': NodeRoles;
+  /** A node that cannot use etcd answers with the reason, as the rest of a sentence that begins with its name. */
+  readonly 'report-roles': NodeRoles | string;
 }
 
 /** From the app's thread to a node. */

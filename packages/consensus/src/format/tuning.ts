@@ -17,7 +17,7 @@ export interface ReplicaTuning {
   readonly snapshotChunkBytes: number;
   /**
    * Whether the members have addresses. A lost link then hastens an election, although the leader may still run, so
-   * leaders hold no lease. Default false.
+   * leaders hold no lease. It is also set on etcd, whose log other machines write. Default false.
    */
   readonly isNetworked?: boolean;
   /** Whether etcd keeps the log. Clients then send smaller batches, which fit into its requests. Default false. */

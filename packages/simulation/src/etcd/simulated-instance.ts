@@ -302,6 +302,7 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
         name,
         nonce: () => random.below(2 ** 32).toString(36),
         clusterId: this.#clusterId,
+        usedGroups: this.#app.clients.groups(),
         machine: stateMachine,
         loadMachine: async (key) => stateMachines[key] ?? new Promise(() => undefined),
         tuning: this.#tuning,

@@ -27,6 +27,17 @@ test('removing a group deletes its keys, ends its calls on every instance, and f
     expect(await one.monitor.health({})).toEqual({ status: 'ok', problems: [] });
   }));
 
+test('an instance learns that a group was removed while its thread was down', () =>
+  simulateInstances(options, async (run) => {
+    const [one, other] = [await run.start(), await run.start()];
+    const group = await open(one);
+    one.store.isCutOff = true;
+    await other.removeGroup('orders');
+    await one.restartThread();
+    expect(await failureOf(group.query(null))).toMatch(/^ERR_NOT_FOUND/);
+    expect(await (await open(one)).propose('new')).toBe(1);
+  }));
+
 test('the next start deletes the keys of a group whose remover has died', () =>
   simulateInstances(options, async (run) => {
     const remover = await run.start();

@@ -30,7 +30,7 @@ test('calls of a new version wait until the last old instance has gone, and read
       /^ERR_UPGRADE_PENDING.*earlier release: instance-1$/,
     );
     await old.group.propose('a');
-    const listed = (await updated.instances()).sort((one, other) => one.name.localeCompare(other.name));
+    const listed = (await updated.instances()).toSorted((one, other) => one.name.localeCompare(other.name));
     expect(listed).toMatchObject([
       { name: 'instance-1', versions: [1], isSelf: false },
       { name: 'instance-2', versions: [1, 2], isSelf: true },

@@ -197,6 +197,7 @@ export class EtcdHost implements Host {
     const argument: EngineArgument = {
       etcd: this.etcd,
       clusterId: this.#clusterId,
+      usedGroups: this.#app.clients.groups(),
       stateMachine: stateMachine?.href,
       stateMachines: this.#modules.supplied,
       services: this.#services.spawned,

@@ -8,6 +8,8 @@ export interface EngineArgument
   readonly etcd: EtcdOptions;
   /** Undefined at the first start. */
   readonly clusterId: string | undefined;
+  /** The groups for which the app has a client. */
+  readonly usedGroups: readonly number[];
   readonly acceptReplayedState: boolean;
   /** How long the import of the state machine may take. */
   readonly loadWithinMs: number;

@@ -13,6 +13,8 @@ import { GroupSlot, type GroupSlotParts, type SharedSlotParts } from './group-sl
 
 export interface EngineGroupsParts extends SharedSlotParts {
   readonly prefix: Promise<Prefix>;
+  /** The groups for which the app had a client when the node started. */
+  readonly usedGroups: readonly number[];
   /** Of group 0. */
   readonly machine: StateMachineDefinition;
   /** The group stays closed for as long as the promise is pending. */
@@ -37,6 +39,7 @@ export class EngineGroups {
     this.#context = context;
     this.#parts = parts;
     this.first = this.#spawn({
+      group: 0,
       entry: undefined,
       machine: Promise.resolve(parts.machine),
       onFailure: parts.onFailure,
@@ -59,10 +62,13 @@ export class EngineGroups {
     for (const entry of catalog.entries()) {
       unlisted.delete(entry.number);
       if (!this.#named.has(entry.number))
-        this.#named.set(entry.number, this.#spawn({ entry, machine: this.#parts.loadMachine(entry.key) }));
+        this.#named.set(
+          entry.number,
+          this.#spawn({ group: entry.number, entry, machine: this.#parts.loadMachine(entry.key) }),
+        );
     }
     for (const group of unlisted) {
-      this.#named.get(group)?.remove();
+      (this.#named.get(group) ?? this.#standIn(group))?.remove();
       this.#named.delete(group);
     }
     this.#erase([...unlisted]).catch((error: unknown) => {
@@ -71,14 +77,20 @@ export class EngineGroups {
     });
   }
 
-  #spawn(own: Pick<GroupSlotParts, 'entry' | 'machine' | 'onCurrent' | 'onFailure'>): GroupSlot {
+  /** A client has to learn that its group was removed while the previous thread was down. */
+  #standIn(group: number): GroupSlot | undefined {
+    if (!this.#parts.usedGroups.includes(group)) return undefined;
+    return this.#spawn({ group, entry: undefined, machine: new Promise(() => undefined) });
+  }
+
+  #spawn(own: Pick<GroupSlotParts, 'group' | 'entry' | 'machine' | 'onCurrent' | 'onFailure'>): GroupSlot {
     const { onCurrent, onFailure, ...shared } = this.#parts;
     let slot: GroupSlot | undefined;
     const definition = defineActor<unknown, void>((context) => {
       slot = new GroupSlot(context, { ...shared, ...own });
       return slot.behavior();
     });
-    this.#context.spawn(replicaActorName(own.entry?.number ?? 0), definition, { mailbox: replicaMailbox });
+    this.#context.spawn(replicaActorName(own.group), definition, { mailbox: replicaMailbox });
     invariant(slot !== undefined, 'the factory of an actor has run when spawn returns');
     return slot;
   }

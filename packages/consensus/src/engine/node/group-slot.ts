@@ -30,7 +30,8 @@ export interface SharedSlotParts extends SharedReplicaParts {
 }
 
 export interface GroupSlotParts extends SharedSlotParts {
-  /** Undefined for group 0. */
+  readonly group: number;
+  /** Undefined for group 0, and for a group that was removed before its slot was made. */
   readonly entry: CatalogEntry | undefined;
   readonly prefix: Promise<Prefix>;
   readonly machine: Promise<StateMachineDefinition>;
@@ -52,7 +53,7 @@ export class GroupSlot {
   #isEnded = false;
 
   constructor(context: ActorContext, parts: GroupSlotParts) {
-    this.group = parts.entry?.number ?? 0;
+    this.group = parts.group;
     this.#context = context;
     this.#parts = parts;
     this.#open().catch((error: unknown) => this.#fail(error));

@@ -1,0 +1,28 @@
+// @module-tag slow
+/** On etcd, the contract goes red when one of the engine's guards is taken out. */
+import { expect, test } from 'vitest';
+import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
+import { type EngineBug, engineBugs } from '../../../simulation/test/on-etcd/engine-bugs.ts';
+import { linearizable } from './keys.ts';
+import { exclusion } from './locks.ts';
+import { runOnEtcd } from './on-etcd.ts';
+import type { ContractTest } from './test-cluster.ts';
+
+const seedsMax = 30;
+
+test.each<[EngineBug, ContractTest, RegExp]>([
+  ['a read does not wait for the records that etcd has counted', linearizable, /not linearizable/],
+  [
+    'a record counts although the watch has left out an earlier one',
+    linearizable,
+    /ERR_STATE_DIVERGED|not linearizable/,
+  ],
+  ['a mark is taken from behind a gap', exclusion, /ERR_STATE_DIVERGED/],
+  ['an instance counts lease time without a limit', exclusion, /beyond its slack|two hold the lock/],
+])('red when %s', async (bug, tested, red) => {
+  const runAll = async (): Promise<void> => {
+    for (let seed = 1; seed <= seedsMax; seed++) await runOnEtcd(tested, seed);
+  };
+  await takeOut([engineBugs[bug]]);
+  await expect(runAll().finally(putAllBack)).rejects.toThrow(red);
+});
