@@ -35,7 +35,7 @@ const reign = 1;
 export async function restoredGroups(
   { groups, members }: Manifest,
   disks: ReadonlyMap<NodeId, string>,
-  protocols: ReadonlyMap<string, string>,
+  protocols?: ReadonlyMap<string, string>,
 ): Promise<readonly RestoredGroup[]> {
   for (const { epoch } of groups) requireKnownLevel(epoch.level);
   const planned = groups.map((saved) => ({ saved, next: nextEpochOf(saved, members, disks) }));
