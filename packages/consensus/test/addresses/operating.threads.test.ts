@@ -64,6 +64,12 @@ test.concurrent(
     await expect(site.start('a')).rejects.toMatchObject({ code: 'ERR_LISTEN_FAILED' });
     other.close();
     const storage = { directory: join(site.folder, 'a') };
+    const listen = await spareAddress();
+    const hidden = await site.start('a', { listen });
+    const byList = site.connect({ nodes: [listen], secret: site.secret, timeoutMs: 5_000 });
+    await expect(byList).rejects.toThrow(/none at the address that the cluster has for it/);
+    await (await site.connect({ nodes: { a: listen }, secret: site.secret })).propose('by name', patient);
+    await hidden.stop();
     await expect(Cluster.start({ storage })).rejects.toThrow(
       /belongs to member a of a cluster with addresses/,
     );

@@ -107,7 +107,7 @@ export class LinkAcceptor {
 
   /** Warns of a dialler that was rejected before it could send a hello. */
   rejected(error: CodedError): void {
-    this.#warnings.warn('unauthenticated', `rejected a connection: ${error.message}`);
+    this.#warnings.warn(`unauthenticated ${error.details['why']}`, `rejected a connection: ${error.message}`);
   }
 
   /** Closes all connections, and those that are passed to `accept` later. */

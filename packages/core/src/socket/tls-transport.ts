@@ -85,7 +85,11 @@ function wrongSecret(cause: unknown): CodedError {
 class TlsListener {
   readonly #server: Server;
   readonly #options: ListenOptions;
-  readonly #chosen = new WeakMap<TLSSocket, SharedKey | undefined>();
+  /** The address is kept, because a socket has lost it by the time that it reports a failed handshake. */
+  readonly #chosen = new WeakMap<
+    Socket,
+    { readonly key: SharedKey | undefined; readonly from: string | undefined }
+  >();
   /** The unauthenticated connections by their two ends, oldest first. */
   readonly #pending = new Map<string, { readonly socket: Socket; polls: number }>();
   #poll: Timer | undefined;
@@ -97,7 +101,7 @@ class TlsListener {
       secureOptions: constants.SSL_OP_NO_TICKET,
       pskCallback: (socket, identity) => {
         const key = keys.find((one) => one.identity === identity);
-        this.#chosen.set(socket, key);
+        this.#chosen.set(socket, { key, from: socket.remoteAddress });
         return key?.psk ?? null;
       },
     });
@@ -176,7 +180,7 @@ class TlsListener {
   }
 
   #authenticated(socket: TLSSocket): void {
-    const key = this.#chosen.get(socket);
+    const key = this.#chosen.get(socket)?.key;
     if (key === undefined || !socket.isSessionReused())
       return this.#reject(socket, 'it has not proved a secret');
     this.#pending.delete(endsOf(socket));
@@ -185,10 +189,12 @@ class TlsListener {
   }
 
   #reject(socket: Socket, why: string): void {
-    const from = socket.remoteAddress ?? 'the other end';
+    const from = socket.remoteAddress ?? this.#chosen.get(socket)?.from ?? 'the other end';
     this.#pending.delete(endsOf(socket));
     socket.destroy();
-    this.#options.onRejected(new CodedError('ERR_NOT_ALLOWED', `${from} is not authenticated: ${why}`));
+    this.#options.onRejected(
+      new CodedError('ERR_NOT_ALLOWED', `${from} is not authenticated: ${why}`, { why }),
+    );
   }
 }
 

@@ -8,7 +8,7 @@ export type Access = 'full' | 'client';
 export interface ListenOptions {
   /** An authenticated dialler has connected. */
   onStream(stream: ByteStream, access: Access): void;
-  /** A dialler has failed to authenticate. */
+  /** A dialler has failed to authenticate. `details.why` is one of a few fixed sentences. */
   onRejected(error: CodedError): void;
   /** Ends the retries while the name of the host does not resolve. */
   readonly signal: AbortSignal;

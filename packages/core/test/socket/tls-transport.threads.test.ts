@@ -69,7 +69,9 @@ test('the key decides about the access, and a wrong one is rejected at both ends
   expect(admitted).toEqual(['full', 'client', 'full', 'client']);
   await expect(dial(address, newSecret())).rejects.toMatchObject({ code: 'ERR_NOT_ALLOWED' });
   await vi.waitUntil(() => rejections.length > 0, 30_000);
-  expect(rejections).toEqual([expect.stringContaining('is not authenticated: it has a different secret')]);
+  expect(rejections).toEqual([
+    expect.stringContaining('127.0.0.1 is not authenticated: it has a different secret'),
+  ]);
 });
 
 /** A self-signed X.509 certificate of version 1 (RFC 5280) with an Ed25519 key (RFC 8410). */

@@ -2,7 +2,7 @@
  * The nodes of a cluster with addresses, as one process sees them. Some may be nearby: in its own threads, or in the owner
  * of its shared directory. It is a client of all others, and never starts or stops them.
  */
-import { type CodedError, type NodeId, type NodeInspection, optionInvalid } from '@quorate/core';
+import { CodedError, type NodeId, type NodeInspection, optionInvalid } from '@quorate/core';
 import { clientPrefix, type Transport } from '@quorate/core/internal';
 import type { ReplicaStatus } from '../../format/message.ts';
 import { nodeActorName } from '../../format/names.ts';
@@ -91,6 +91,16 @@ export class NetworkHost implements Host {
     this.#parts.app.clients.of(0);
     this.#links.learn(learned);
     await this.#changes.until(() => this.#links.hasTriedAll, linksMs, signal);
+  }
+
+  /** @throws CodedError ERR_NO_QUORUM if no member can be reached at its own address in time */
+  async requireLink(withinMs: number, signal?: AbortSignal): Promise<void> {
+    const isLinked = (): boolean => this.#links.linked.length > 0;
+    await this.#changes.until(isLinked, withinMs, signal);
+    if (isLinked() || signal?.aborted === true) return;
+    const reasons = this.nodes.nodes.map((node) => [node, `${node} ${this.nodes.outageOf(node)}`]);
+    const line = `a member has answered, but none at the address that the cluster has for it: ${reasons.map(([, reason]) => reason).join('; ')}. Give nodes by name to use other addresses`;
+    throw new CodedError('ERR_NO_QUORUM', line, { reasons: Object.fromEntries(reasons) });
   }
 
   firstGroupReported(status: ReplicaStatus): void {

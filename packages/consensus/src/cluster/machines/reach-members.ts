@@ -36,6 +36,7 @@ export async function reachMembers(
   wanted: Pick<DiscoveryParts, 'seeds' | 'timeoutMs' | 'signal'> & { readonly secrets: readonly string[] },
 ): Promise<void> {
   const client = given ?? clientOf(app, wanted.secrets);
+  const deadlineMs = app.clock.nowMs() + wanted.timeoutMs;
   const { clusterId, roster } = await discover({ ...wanted, ...client, runtime: app.runtime });
   const { groups, epoch, algorithm, members, electionTimeoutMs, heartbeatMs } = roster;
   const named = wanted.seeds.flatMap(([node, address]) =>
@@ -51,6 +52,7 @@ export async function reachMembers(
   setHost(host);
   // An address from a list may be that of a load balancer, so from here on the members' own addresses are used.
   await host.connect(roster.addresses, wanted.signal);
+  await host.requireLink(deadlineMs - app.clock.nowMs(), wanted.signal);
 }
 
 function clientOf(app: App, secrets: readonly string[]) {
