@@ -195,12 +195,30 @@ test.concurrent(
 );
 
 test.concurrent(
-  'directories of format 5 open: founded, and pledged',
+  'a restarted member is ready only when its named groups have caught up',
   long,
   async ({ expect, onTestFinished }) => {
     const site = await Site.of(['a', 'b', 'c'], { onTestFinished });
+    const start = (here: string) => site.start(here, { stateMachines: { named: ledger } });
+    const [a, , first] = await Promise.all([start('a'), start('b'), start('c')]);
+    const group = await a.openGroup('named', { ...patient, stateMachine: 'named' });
+    await first.stop();
+    for (let at = 0; at < 20; at++)
+      await group.propose({ id: `${at}`, fill: new Uint8Array(2 ** 20) }, patient);
+    const c = await start('c');
+    await c.ready(patient);
+    const { nodes } = await c.metrics(patient);
+    expect(nodes['c']?.appliedCommands).toBe(20);
+  },
+);
+
+test.concurrent.for(['first', 'with-version'])(
+  'directories of format 5 open: founded, and pledged (%s)',
+  long,
+  async (name, { expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b', 'c'], { onTestFinished });
     // a and b have founded the cluster and hold its commands. c was stopped right after its pledge.
-    cpSync(join(import.meta.dirname, 'format-5'), site.folder, { recursive: true });
+    cpSync(join(import.meta.dirname, 'format-5', name), site.folder, { recursive: true });
     expect(await inspectDirectory(join(site.folder, 'a'))).toMatchObject({
       problems: [],
       nodes: [{ role: 'member' }],

@@ -1,5 +1,6 @@
 /** Gathers the metrics and the health of a cluster when the app asks for them: one message to each node. */
 import { abortReasonOf, CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
+import { eachOf } from '@quorate/core/internal';
 import type { Client } from '../../client/client.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import { nodeActorName } from '../../format/names.ts';
@@ -47,6 +48,7 @@ const waitMsMax = 60_000;
 const pauseMs = 50;
 /** As the nodes judge their own disks. */
 const hungTimeouts = 4;
+const groupsAtOnce = 64;
 
 export class ClusterMonitor {
   readonly #parts: ClusterMonitorParts;
@@ -124,7 +126,11 @@ export class ClusterMonitor {
         ]),
       );
       // The targets are fixed once, or nodes that follow a busy leader would never count as caught up.
-      if (index !== undefined) targets ??= committedIn(clients.started.values()).set(clients.of(0), index);
+      if (index !== undefined)
+        targets ??= (await this.#unlessEnded(options, () => this.#targets(deadlineMs))).set(
+          clients.of(0),
+          index,
+        );
       const { identity, here } = host();
       const findings = { nodes, members: identity.members, here, isConfirmed: index !== undefined };
       const found = { ...ofServices, ...reasonsNotReady({ ...findings, targets: targets ?? new Map() }) };
@@ -135,6 +141,27 @@ export class ClusterMonitor {
     } while (clock.nowMs() < deadlineMs);
     const line = `the cluster was not ready within ${options.timeoutMs} ms: ${Object.values(reasons).join('; ')}`;
     throw new CodedError('ERR_NO_QUORUM', line, { reasons });
+  }
+
+  /**
+   * For each group, an index that the own nodes have to reach. A member with an address may have missed much while the
+   * others went on, also in groups that this process has not opened, so there the leader of every group is asked.
+   */
+  async #targets(deadlineMs: number): Promise<Map<Client, number>> {
+    const { app, host } = this.#parts;
+    const { clients, clock } = app;
+    const { here, tuning, identity } = host();
+    if (app.network === undefined || here.length === 0) return committedIn(clients.started.values());
+    const withinMs = (): number =>
+      Math.max(1, Math.min(hungTimeouts * tuning.electionTimeoutMs[1], deadlineMs - clock.nowMs()));
+    const named = await inTime(clock, withinMs(), app.namedClients(), () => []);
+    const all = [...Array.from({ length: identity.groups }, (_, group) => clients.of(group)), ...named];
+    const confirmed = new Map<Client, number>();
+    // A group without a leader has no index to reach, and `health()` reports it.
+    await eachOf(all, groupsAtOnce, async (client) =>
+      confirmed.set(client, await client.barrier({ timeoutMs: withinMs() })),
+    );
+    return new Map([...committedIn(clients.started.values()), ...confirmed]);
   }
 
   async #look(timeoutMs: number): Promise<ClusterHealth> {
