@@ -228,7 +228,8 @@ export class MemberMesh {
     const rivalry = { self: this.#self, peer, namedDisk: this.#parts.namedDisk(peer) };
     if (linked === undefined || replaces(next, linked, rivalry)) return;
     if (next.life === linked.life) throw notNow('there is a link already');
-    if (!next.isDialled && !linked.isDialled) {
+    // Dial only if the address can decide. The loser redials at once when it is rejected, so the two would never pause.
+    if (!linked.isDialled && replaces({ ...next, isDialled: true }, linked, rivalry)) {
       this.#doubted.add(peer);
       this.#diallers.get(peer)?.dialNow();
     }

@@ -29,7 +29,8 @@ export interface MachinesOptions {
 }
 
 const settleMsMax = 60_000;
-/** Longer than a link may be silent, and than the back-off of a dialler. */
+const backOffMsMax = 1_000;
+/** Longer than a link may be silent. */
 const steadyMs = 2_500;
 /** How long the operator takes to react to founders that disagree. */
 const reactionMs = 200;
@@ -180,6 +181,9 @@ export class MachinesRun {
 
   /** Checks that the members of a healed cluster keep the links that they have. */
   async requireSteadyLinks(): Promise<void> {
+    // A dialler may still make one attempt that a fault has caused.
+    await this.sleep(backOffMsMax);
+    await this.runUntil(() => this.watch.unsettled() === undefined, 'the members did not settle');
     const links = this.watch.links();
     await this.sleep(steadyMs);
     if (links.some(({ isSound }) => !isSound))

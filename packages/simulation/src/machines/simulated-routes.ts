@@ -20,6 +20,8 @@ export function addressOf(member: string): string {
 
 export class SimulatedRoutes {
   readonly sockets: SimulatedSockets;
+  /** How often any thread has dialled. */
+  dials = 0;
   readonly #parts: SocketsParts;
   readonly #machineOf = new WeakMap<NodeClock, string>();
   /** By direction. */
@@ -82,6 +84,7 @@ export class SimulatedRoutes {
 
   async #connect(from: string, address: string, thread: NodeClock, signal: AbortSignal) {
     const { time } = this.#parts;
+    this.dials += 1;
     const detour = this.#detours.find(
       (one) => one.from === from && one.address === address && one.untilMs > time.nowMs,
     );

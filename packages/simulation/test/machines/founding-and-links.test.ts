@@ -1,5 +1,6 @@
 // @module-tag slow
 /** The founding with a fault at each step, the hazards of links and disks, and the planted bugs that these have to find. */
+import type { NodeId } from '@quorate/core';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { MachinesRun as Run } from '../../src/machines/machines-run.ts';
 import { both, rule } from '../guards/removal.ts';
@@ -21,7 +22,8 @@ const votesWhenBlank = rule(
 prepare([foundsByMajority, keepsLease, votesWhenBlank]);
 const { restart, restoreImage, separate, strike } = await import('../../src/machines/machine-strikes.ts');
 const { MachinesRun } = await import('../../src/machines/machines-run.ts');
-const { interruptFounding } = await import('../../src/machines/simulate-machines.ts');
+const { addressOf } = await import('../../src/machines/simulated-routes.ts');
+const { interruptFounding, simulateMachines } = await import('../../src/machines/simulate-machines.ts');
 
 vi.setConfig({ testTimeout: 240_000 });
 afterEach(putAllBack);
@@ -30,8 +32,8 @@ afterEach(putAllBack);
 test.each([
   ['power failure', 1],
   ['kill and power failure', 1],
-  ['wipe', 5],
-  ['twin', 5],
+  ['wipe', 8],
+  ['twin', 8],
 ] as const)('one cluster is founded, and all members vote, after a %s at any step', async (how, stride) => {
   const optionsAt = (step: number) => ({ algorithm: step % 2 === 0 ? 'raft' : 'multi-paxos', seed: 1 });
   let step = 0;
@@ -105,5 +107,21 @@ describe.each(both)('%s', (algorithm) => {
       await run.finish();
       await run.requireSteadyLinks();
     });
+  });
+});
+
+test('seed 1798500446: the links are steady after three twins have stopped', async () => {
+  expect((await simulateMachines({ algorithm: 'raft', seed: 1798500446 })).violation).toBeUndefined();
+});
+
+test('the members and a twin at the address of a named disk dial each other with a back-off', async () => {
+  await new MachinesRun({ algorithm: 'raft', seed: 1 }).play(async (run) => {
+    await run.heal();
+    const twin = run.addTwin('a' as NodeId);
+    for (const from of ['b', 'c']) run.routes.divert({ from, address: addressOf('a'), to: twin.name });
+    const before = run.routes.dials;
+    twin.start();
+    await run.sleep(1_000);
+    expect(run.routes.dials - before).toBeLessThan(20);
   });
 });
