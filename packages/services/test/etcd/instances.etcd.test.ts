@@ -2,7 +2,7 @@
 import { Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually, patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
-import { forkInstance, otherApp, startInstance, Writers } from './instances.ts';
+import { forkInstance, machine, otherApp, startInstance, Writers } from './instances.ts';
 import { usedBytes } from './weighed.mjs';
 
 let etcd: RealEtcd;
@@ -87,6 +87,29 @@ test('a frozen holder loses its lock, knows so when it wakes, and is fenced', as
   expect(await isHeld).toBe(false);
   expect(await holder.call('putUnderLock', 'invoice', 'old')).toMatchObject({ code: 'ERR_LEASE_EXPIRED' });
   expect(await kv.get('invoice', patient)).toMatchObject({ value: 'new' });
+});
+
+test('a thread that dies is restarted, and its calls, groups and actors continue', async () => {
+  const cluster = await startInstance(etcd.newPrefix());
+  const kv = await Kv.open(cluster, patient);
+  await kv.put('before', 1, patient);
+  const actors = await cluster.spawn('mortal', machine('mortal-actor'), patient);
+  const writers = new Writers([cluster]);
+  await writers.progress();
+  let ends = 0;
+  cluster.on('node-down', () => ends++);
+  // The second death shows that the actor was started again.
+  for (const count of [1, 2]) {
+    await eventually(() => {
+      if (ends < count) actors.at('local').tell(null);
+      expect(ends).toBeGreaterThanOrEqual(count);
+    });
+    await writers.progress();
+  }
+  expect(await kv.get('before', patient)).toMatchObject({ value: 1 });
+  await writers.expectKeptIn(cluster);
+  expect(writers.errors).toEqual([]);
+  expect((await cluster.instances(patient)).filter(({ isSelf }) => isSelf)).toHaveLength(1);
 });
 
 test('another app on the same prefix fails to start, and the first goes on', async () => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Snapshots in etcd, the trimming of the log, and the memory of an instance that is behind. */
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Rolling deploys on etcd. */
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
