@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { vi } from 'vitest';
+import { expect, vi } from 'vitest';
 import { etcdServer, etcdVersion, planEtcdMembers } from '../../../bench/dist/peers/etcd-members.js';
 import { type Member, type MemberPlan, startMember } from '../../../bench/dist/peers/member-processes.js';
 import type { EtcdOptions } from '../../src/engine/etcd/etcd-options.ts';
@@ -20,7 +20,11 @@ export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
 }
 
 interface MemberStatus {
-  readonly Status: { readonly header: { readonly member_id: number }; readonly leader?: number };
+  readonly Status: {
+    readonly header: { readonly member_id: number };
+    readonly leader?: number;
+    readonly dbSize: number;
+  };
 }
 
 export class RealEtcd implements AsyncDisposable {
@@ -85,8 +89,9 @@ export class RealEtcd implements AsyncDisposable {
   /** Needs all members to be running. */
   leader(): Promise<number> {
     return eventually(async () => {
-      const statuses: MemberStatus[] = JSON.parse(await this.ctl('endpoint', 'status', '--write-out=json'));
-      const at = statuses.findIndex(({ Status }) => Status.header.member_id === Status.leader);
+      const at = (await this.#statuses()).findIndex(
+        ({ Status }) => Status.header.member_id === Status.leader,
+      );
       if (at < 0) throw new Error('etcd has no leader');
       return at;
     });
@@ -96,15 +101,28 @@ export class RealEtcd implements AsyncDisposable {
     return (await this.ctl('get', '--prefix', '--keys-only', prefix)).split('\n').filter(Boolean);
   }
 
+  /** Waits until an instance has published the state hash after all records of group 0. */
+  async marked({ prefix }: EtcdOptions): Promise<void> {
+    await eventually(async () => {
+      const { kvs } = JSON.parse(await this.ctl('get', '--write-out=json', `${prefix}/@/0/live/head`));
+      const mark = await this.ctl('get', '--print-value-only', `${prefix}/@/0/live/mark`);
+      expect(JSON.parse(mark).count).toBe(kvs[0].version);
+    });
+  }
+
   async compact(): Promise<void> {
     const { header } = JSON.parse(await this.ctl('get', '/', '--write-out=json'));
     await this.ctl('compact', '--physical', String(header.revision));
   }
 
   /** What the guide tells an operator to do when the quota is exceeded. */
-  async freeSpace(): Promise<void> {
+  async freeSpace(belowBytes: number): Promise<void> {
     await this.compact();
-    await this.ctl('defrag');
+    // Only one member is known to have finished the compaction.
+    await eventually(async () => {
+      await this.ctl('defrag');
+      for (const { Status } of await this.#statuses()) expect(Status.dbSize).toBeLessThan(belowBytes);
+    });
     await this.ctl('alarm', 'disarm');
   }
 
@@ -151,6 +169,10 @@ export class RealEtcd implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  async #statuses(): Promise<MemberStatus[]> {
+    return JSON.parse(await this.ctl('endpoint', 'status', '--write-out=json'));
   }
 
   async #run(command: string, args: readonly string[]): Promise<string> {

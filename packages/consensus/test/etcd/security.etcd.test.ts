@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), 'quorate-certificates-'));
 const issue = authorityIn(folder);
 const [member, root, shop, anonymous] = [issue('member'), issue('root'), issue('shop'), issue('anonymous')];
 const stranger = authorityIn(folder)('shop');
-const tokenSeconds = 2;
+const tokenSeconds = 3;
 
 let etcd: RealEtcd;
 beforeAll(async () => {

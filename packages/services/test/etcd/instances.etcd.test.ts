@@ -116,10 +116,7 @@ test('another app on the same prefix fails to start, and the first goes on', asy
   const storage = etcd.newPrefix();
   const first = await startInstance(storage);
   await first.propose('one', patient);
-  await eventually(async () => {
-    const mark = await etcd.ctl('get', '--print-value-only', `${storage.prefix}/@/0/live/mark`);
-    expect(JSON.parse(mark).count).toBeGreaterThanOrEqual(2);
-  });
+  await etcd.marked(storage);
   await expect(startInstance(storage, { stateMachine: otherApp })).rejects.toMatchObject({
     code: 'ERR_STATE_DIVERGED',
   });
@@ -134,17 +131,17 @@ test('memory and the keys in etcd do not grow with the log', async () => {
     startInstance(storage, options),
     startInstance(storage, options),
   ]);
-  const command = 'x'.repeat(200);
+  const command = 'x'.repeat(400);
   const weighAfter = async (commands: number): Promise<number[]> => {
     for (let sent = 0; sent < commands; sent += 200)
       await Promise.all(Array.from({ length: 200 }, () => writer.propose(command, patient)));
     return [usedBytes(), await writer.query(null, patient), await reader.query(null, patient)] as number[];
   };
-  const before = await weighAfter(20_000);
+  const before = await weighAfter(10_000);
   // These are 36 MB of log.
-  const after = await weighAfter(180_000);
+  const after = await weighAfter(90_000);
   for (const [at, bytes] of after.entries()) expect(bytes - (before[at] ?? 0)).toBeLessThan(4 * 2 ** 20);
-  expect((await etcd.keysUnder(storage.prefix)).length).toBeLessThan(300);
+  await eventually(async () => expect((await etcd.keysUnder(`${storage.prefix}/`)).length).toBeLessThan(150));
 });
 
 test("each command is applied once when etcd's leader is killed, and when it is frozen", async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { AvailableKv, Files, Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
 import { machine, otherApp, startInstance, Writers } from './instances.ts';
 
 let server: RealEtcd;
@@ -89,10 +89,7 @@ test('a backup that cannot succeed leaves the folder empty and the prefix open',
   const [etcd, folder] = [server.newPrefix(), newFolder()];
   const cluster = await startInstance(etcd);
   await cluster.propose('one', patient);
-  await eventually(async () => {
-    const mark = await server.ctl('get', '--print-value-only', `${etcd.prefix}/@/0/live/mark`);
-    expect(JSON.parse(mark).count).toBeGreaterThanOrEqual(2);
-  });
+  await server.marked(etcd);
   const aborting = new AbortController();
   const onProgress = ({ phase }: { phase: string }): void => void (phase === 'groups' && aborting.abort());
   for (const [code, options] of [

@@ -1,15 +1,18 @@
 /** An etcd that is down, full, or restored from its own backup: what calls report, and what is kept. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster, type EtcdOptions } from '@quorate/consensus';
+import { openEtcdStore } from '@quorate/consensus/internal';
 import type { CodedError } from '@quorate/core';
 import { Locks } from '@quorate/services';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { eventually, patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
 import { machine, startInstance, Writers } from './instances.ts';
 
+const quotaBytes = 8 * 2 ** 20;
+
 let etcd: RealEtcd;
 beforeAll(async () => {
-  etcd = await RealEtcd.start(`--quota-backend-bytes=${8 * 2 ** 20}`, '--bcrypt-cost=4');
+  etcd = await RealEtcd.start(`--quota-backend-bytes=${quotaBytes}`, '--bcrypt-cost=4');
 });
 afterAll(() => etcd?.stop());
 
@@ -30,6 +33,13 @@ async function failureOf(call: Promise<unknown>): Promise<CodedError> {
   return error;
 }
 
+/** Overwrites one key until etcd is full, so that a compaction frees the space however far the log was trimmed. */
+async function fill(options: EtcdOptions): Promise<void> {
+  const store = await openEtcdStore(options);
+  onTestFinished(() => store.close());
+  for (;;) await store.transact([], [{ put: options.prefix, value: new Uint8Array(2 ** 19) }]);
+}
+
 test('without etcd, calls fail in time and name it, local reads work, and the instance resumes', async () => {
   const storage = etcd.newPrefix();
   const cluster = await startInstance(storage);
@@ -44,7 +54,7 @@ test('without etcd, calls fail in time and name it, local reads work, and the in
     expect(await failureOf(cluster.query('size', brief))).toMatchObject(namingEtcd('ERR_NO_QUORUM'));
     expect(await cluster.query({ id: 'before' }, { consistency: 'session', ...patient })).toBe(1);
     expect(await cluster.health()).not.toMatchObject({ status: 'ok' });
-    await expect(startInstance(storage, { startTimeoutMs: 3_000 })).rejects.toMatchObject(
+    await expect(Cluster.start({ storage: { etcd: storage }, startTimeoutMs: 3_000 })).rejects.toMatchObject(
       namingEtcd('ERR_NO_QUORUM'),
     );
   } finally {
@@ -56,8 +66,10 @@ test('without etcd, calls fail in time and name it, local reads work, and the in
 
 test('with a full quota, commands fail with ERR_DISK_FULL, reads work, and the instance resumes', async () => {
   const storage = etcd.newPrefix();
-  const cluster = await startInstance(storage, { snapshotEveryBytes: 2 ** 18 });
-  const writers = new Writers([cluster], { fillBytes: 20_000, ...brief });
+  const cluster = await startInstance(storage);
+  const writers = new Writers([cluster], brief);
+  await writers.progress();
+  await expect(fill(etcd.newPrefix())).rejects.toMatchObject({ code: 'ERR_DISK_FULL' });
   await eventually(() =>
     expect(writers.errors).toContainEqual(expect.objectContaining({ code: 'ERR_DISK_FULL' })),
   );
@@ -66,7 +78,7 @@ test('with a full quota, commands fail with ERR_DISK_FULL, reads work, and the i
   await writers.expectKeptIn(cluster);
   await writers.expectKeptIn(await startInstance(storage));
   await cluster.backup(join(etcd.folder, 'while-full'), patient);
-  await etcd.freeSpace();
+  await etcd.freeSpace(0.75 * quotaBytes);
   await eventually(() => cluster.propose('after', patient));
   expect(await cluster.query({ id: 'rejected' }, patient)).toBe(0);
   await writers.expectKeptIn(cluster);

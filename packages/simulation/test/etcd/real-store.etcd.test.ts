@@ -24,7 +24,7 @@ testStore(async (work) => {
       },
       pause: (ms) => setTimeout(ms),
       compact: () => etcd.compact(),
-      freeSpace: () => etcd.freeSpace(),
+      freeSpace: () => etcd.freeSpace(quotaBytes / 2),
       async whileDown(during) {
         await etcd.kill();
         await during().finally(() => etcd.restart());

@@ -190,13 +190,14 @@ export function testStore(withSubject: (work: (subject: Subject) => Promise<void
     const { revision } = await store.transact([], [put(`${prefix}a`, 'kept')]);
     await store.transact([], [put(`${prefix}b`)]);
     await compact();
+    // This read also makes the member apply the compaction, which a watch would not wait for.
+    expect((await read(store, `${prefix}a`))?.revision).toBe(revision);
     const watch = watched(store, prefix, revision);
     await until(() => watch.ends.length > 0);
     expect(watch).toMatchObject({
       puts: [],
       ends: [{ code: 'ERR_NO_QUORUM', message: expect.stringContaining('compacted') }],
     });
-    expect((await read(store, `${prefix}a`))?.revision).toBe(revision);
   });
 
   holds('turning to the next member ends each watch once', async ({ store, prefix, until }) => {
