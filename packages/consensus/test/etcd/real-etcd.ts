@@ -66,12 +66,12 @@ export class RealEtcd implements AsyncDisposable {
     };
   }
 
-  /** Starts the members that are not running, and waits until they serve. */
-  async restart(): Promise<void> {
+  /** Starts the members that are not running, and waits until they serve. @param flags override earlier ones */
+  async restart(...flags: string[]): Promise<void> {
     for (const [at, plan] of this.#plans.entries()) {
       const member = this.#members[at];
       if (member === undefined || member.failure() !== undefined)
-        this.#members[at] = startMember(etcdServer, plan);
+        this.#members[at] = startMember(etcdServer, { ...plan, args: [...plan.args, ...flags] });
     }
     await Promise.all(this.#members.map(({ ready }) => ready));
   }

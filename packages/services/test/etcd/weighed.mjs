@@ -22,7 +22,7 @@ export default defineStateMachine({ version: 1 }, () => {
     digest: () => count,
     snapshot: () => ({ count }),
     restore(saved) {
-      ({ count } = saved);
+      count = Reflect.get(Object(saved), 'count');
     },
   };
 });

@@ -1,8 +1,8 @@
 /** The real client keeps the promises of `Store` on a real etcd. `npm run test:etcd` runs it. */
 import { setTimeout } from 'node:timers/promises';
 import { openEtcdStore, type Store } from '@quorate/consensus/internal';
-import { afterAll, beforeAll } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { eventually, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
 import { quotaBytes, testStore } from './store-behaviour.ts';
 
 let etcd: RealEtcd;
@@ -33,4 +33,25 @@ testStore(async (work) => {
   } finally {
     await Promise.all(stores.map((store) => store.close()));
   }
+});
+
+// It is the last test, because it leaves etcd full. Concurrent writes, or a lowered quota, bring etcd into this state.
+test('reads work even if the database is larger than the quota', async () => {
+  const options = etcd.newPrefix();
+  const store = await openEtcdStore(options);
+  onTestFinished(() => store.close());
+  const write = (key: string) =>
+    eventually(() => store.transact([], [{ put: key, value: new Uint8Array(1) }]));
+  const [a, b] = [`${options.prefix}/a`, `${options.prefix}/b`];
+  const { revision: past } = await write(a);
+  const { revision, clusterId } = await write(b);
+  await etcd.kill();
+  await etcd.restart('--quota-backend-bytes=1');
+  const read = async (guarded: number, atRevision?: number) => {
+    const gets = [a, b].map((get) => ({ get, ...(atRevision && { atRevision }) }));
+    const outcome = await eventually(() => store.transact([{ key: b, revision: guarded }], gets));
+    return { ...outcome, found: [...outcome.found.keys()] };
+  };
+  expect(await read(revision)).toEqual({ succeeded: true, revision, clusterId, found: [a, b] });
+  expect(await read(0, past)).toEqual({ succeeded: false, revision, clusterId, found: [a] });
 });
