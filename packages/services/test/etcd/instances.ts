@@ -50,7 +50,9 @@ export class Writers {
       }
     };
     this.#loops = clusters.flatMap((cluster, at) => [...'abcd'].map((name) => loop(cluster, at, name)));
-    onTestFinished(() => void (this.#isStopped = true));
+    onTestFinished(() => {
+      this.#isStopped = true;
+    });
   }
 
   /** Resolves when each instance has had this many more commands acknowledged. */

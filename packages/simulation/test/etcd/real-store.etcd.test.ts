@@ -35,7 +35,7 @@ testStore(async (work) => {
   }
 });
 
-// It is the last test, because it leaves etcd full. Concurrent writes, or a lowered quota, bring etcd into this state.
+// It is the last test, because it leaves etcd full. In this state etcd 3.4.16 rejects every transaction; 3.4.23 does not.
 test('reads work even if the database is larger than the quota', async () => {
   const options = etcd.newPrefix();
   const store = await openEtcdStore(options);

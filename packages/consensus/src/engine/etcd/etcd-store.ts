@@ -130,8 +130,8 @@ class EtcdStore implements Store {
   }
 
   /**
-   * Once its database has reached the quota, etcd 3.4 rejects even transactions that only read. Plain reads still work,
-   * and at one revision they are just as atomic.
+   * Once its database has reached the quota, an older etcd such as 3.4.16 rejects even transactions that only read. Plain
+   * reads still work, and at one revision they are just as atomic.
    */
   async #readWithoutTransaction(
     guards: readonly Guard[],
