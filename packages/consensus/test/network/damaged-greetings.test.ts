@@ -50,20 +50,22 @@ const greeting = {
   wallMs: 0,
 };
 const fromB = { name: b, peer: a, clusterId: 'one' };
+/** The sources of core have another type of node names than its build. */
+const hello = (fields: object): Uint8Array => encodeHello(fields as Parameters<typeof encodeHello>[0]);
 const frames = {
-  member: encodeHello({ ...fromB, role: 'member', about: greeting }),
-  answer: encodeHello({
+  member: hello({ ...fromB, role: 'member', about: greeting }),
+  answer: hello({
     ...fromB,
     role: 'member',
     about: { ...greeting, roster: { ...cluster, addresses } },
   }),
-  founder: encodeHello({
+  founder: hello({
     ...fromB,
     role: 'founder',
     clusterId: undefined,
     about: { disk: 'of b', terms: 'hash', termsText: 'raft' },
   }),
-  client: encodeHello({ ...fromB, role: 'guest', name: 'app~client~1' as NodeId }),
+  client: hello({ ...fromB, role: 'guest', name: 'app~client~1' }),
   ping: encodeControlFrame(frameTypes.ping, 8),
   rejection: encodeRejection(needsFullSecret('this')),
 };
