@@ -1,4 +1,7 @@
 /** `quorate serve` on a directory, without addresses. */
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv } from '@quorate/services';
@@ -36,6 +39,15 @@ test('an app connects to the directory, the endpoints answer, and SIGTERM ends i
   }, patient);
   expect(await get(http, '/')).toEqual([404, 'not found; allowed: /live, /ready, /health, /metrics\n']);
   expect((await fetch(`http://${http}/live`, { method: 'POST' })).status).toBe(405);
+
+  // Idle connections cannot keep a probe out.
+  const idle = Array.from({ length: 300 }, () =>
+    connect(Number(http.split(':')[1]), '127.0.0.1').on('error', () => undefined),
+  );
+  await Promise.allSettled(idle.map((socket) => once(socket, 'connect')));
+  const probe = request(`http://${http}/live`, { agent: false }).end();
+  expect((await once(probe, 'response'))[0].resume().statusCode).toBe(200);
+  for (const socket of idle) socket.destroy();
 
   expect(await server.end('SIGTERM')).toMatchObject({ code: 0, stderr: '' });
   expect(server.log.at(-1)?.event).toBe('stopped');

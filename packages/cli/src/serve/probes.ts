@@ -1,6 +1,7 @@
 /** The HTTP endpoints of `quorate serve`, for supervisors, load balancers and Prometheus. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { Socket } from 'node:net';
 import { type Cluster, CodedError, prometheusText } from '@quorate/consensus';
 import { messageOf, printable } from '@quorate/core';
 
@@ -16,6 +17,8 @@ type Answer = readonly [status: number, type: string, body: string];
 
 /** Kubernetes gives a probe one second by default. */
 const timeoutMs = 800;
+const connectionsMax = 256;
+const idleMs = 10_000;
 
 const text = (status: number, line: string): Answer => [
   status,
@@ -60,7 +63,14 @@ export async function serveProbes(
       response.writeHead(status, { 'content-type': type, 'cache-control': 'no-store', ...allow }).end(body);
     });
   });
-  server.maxConnections = 256;
+  // The oldest connection gives way, so that idle ones cannot keep a supervisor's probe out.
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+    const [oldest] = sockets;
+    if (sockets.size > connectionsMax && oldest !== undefined) sockets.delete(oldest.destroy());
+  });
+  server.timeout = idleMs;
   try {
     await once(server.listen({ host, port }), 'listening');
   } catch (cause) {
