@@ -9,6 +9,7 @@ import { addSecret } from './commands/secret.ts';
 import { addServe } from './commands/serve.ts';
 import { addStatus } from './commands/status.ts';
 import { addTransfer } from './commands/transfer.ts';
+import { withoutSecrets } from './config/text-file.ts';
 import { columns } from './layout.ts';
 import { errorText } from './output.ts';
 
@@ -57,7 +58,7 @@ function newProgram(): Command {
     .addHelpText('after', help)
     .exitOverride()
     .configureHelp({ helpWidth: columns, subcommandTerm: (command) => command.name() })
-    .configureOutput({ outputError: (text, write) => write(errorText(oneLine(text))) });
+    .configureOutput({ outputError: (text, write) => write(errorText(withoutSecrets(oneLine(text)))) });
   for (const add of commands) add(program);
   return program;
 }

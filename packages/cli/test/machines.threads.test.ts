@@ -139,7 +139,7 @@ test('a member runs the actors and the tasks that its file names', async () => {
 test('secrets, help, and the exit code of wrong usage', async () => {
   const folder = new Folder();
   const { stdout: secret } = await folder.run('secret');
-  expect(secret).toMatch(/^[\w-]{43}\n$/);
+  expect(secret).toMatch(/^quorate-secret-[\w-]{43}\n$/);
   folder.write('secret', `\ufeff${secret.trim()}\r\n`);
   expect((await folder.run('secret --client secret')).stdout).toBe(`${clientSecretOf(secret.trim())}\n`);
 

@@ -85,10 +85,18 @@ export function hasCode(error: unknown, code: ErrorCode): boolean {
   return typeof error === 'object' && error !== null && (error as { code?: unknown }).code === code;
 }
 
+/** Hides the secrets that Quorate generates, and the values of JSON fields that are named like one. */
+function withoutSecrets(text: string): string {
+  return text
+    .replaceAll(/quorate-(?:secret|client)-[\w-]{43}/g, '(not shown)')
+    .replaceAll(/((?:secret|password)\\?":\s*)(?:\[[^\]]*\]|\\?"[^"]*")/gi, '$1(not shown)');
+}
+
 /** The error for an invalid option: names the option, the value, and what is allowed. */
 export function optionInvalid(option: string, value: unknown, allowed: string): CodedError {
   const isPlain = typeof value === 'string' || (typeof value === 'object' && value !== null);
-  const shown = isPlain ? JSON.stringify(value) : String(value);
+  const isSecret = /(secret|password)$/i.test(option) && typeof value === 'string' && value !== '';
+  const shown = isSecret ? '"(not shown)"' : withoutSecrets(isPlain ? JSON.stringify(value) : String(value));
   return new CodedError(
     'ERR_OPTION_INVALID',
     `option ${option}: ${shown} is not allowed; allowed: ${allowed}`,

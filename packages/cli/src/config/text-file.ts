@@ -15,9 +15,12 @@ export function fileError(path: string, problem: string): CodedError {
   return new CodedError('ERR_OPTION_INVALID', `${path}: ${problem}`, { path });
 }
 
-/** Hides words that are long enough to be a secret, which a user may have put where a path or an address belongs. */
+/** Hides what looks like a secret, which a user may have put where a path or an address belongs. */
 export function withoutSecrets(text: string): string {
-  return text.replaceAll(/[\w+=-]{32,}/g, '(not shown)');
+  const isHostName = (word: string): boolean => /^[a-z]{1,20}(-[a-z\d]{1,20})+$/.test(word);
+  return text.replaceAll(/[\dA-Za-z+/]{31,}=+|[\w+=-]{32,}/g, (word) =>
+    isHostName(word) ? word : '(not shown)',
+  );
 }
 
 /** Accepts UTF-8 and UTF-16, with or without a byte order mark. Lines end in `\n`. @throws CodedError ERR_OPTION_INVALID */

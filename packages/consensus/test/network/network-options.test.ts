@@ -45,6 +45,8 @@ test.each([
   [{ secret: 'enough characters' }, 'option secret is too short'],
   [{ secret: [secret, Buffer.from(secret)] }, 'option secret is not a string'],
   [{ secret: clientSecretOf(secret) }, 'option secret is a client secret'],
+  [{ nodes: { ...nodes, secret } }, 'nodes.secret: "(not shown)"'],
+  [{ here: clientSecretOf(secret) }, 'option here: "(not shown)"'],
   [{ nodes: 3, here: undefined }, 'option secret has no effect'],
 ])('start rejects %o', (changed, message) => {
   expect(errorOf(() => checkOptions({ ...valid, ...changed } as ClusterOptions)).message).toContain(message);
@@ -56,6 +58,8 @@ test.each([
   [{ nodes: [], secret }, 'option nodes'],
   [{ nodes: ['one.example'], secret }, 'host:port'],
   [{ nodes, secret, directory: '/data' }, 'option directory'],
+  [{ nodes: [{ address: 'one:1', secret }], secret } as never, '"secret":(not shown)'],
+  [JSON.stringify({ secret }) as never, '(not shown)'],
   [{}, 'or the options nodes and secret'],
 ])('connect rejects %o', (options, message) => {
   expect(errorOf(() => checkConnectOptions(options)).message).toContain(message);

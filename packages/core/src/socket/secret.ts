@@ -16,8 +16,9 @@ export interface SharedKey {
   readonly access: Access;
 }
 
+/** The prefix lets error messages, and scanners of repositories, recognize a secret in the wrong place. */
 export function newSecret(): string {
-  return randomBytes(32).toString('base64url');
+  return `quorate-secret-${randomBytes(32).toString('base64url')}`;
 }
 
 export function accessOf(secret: string): Access {
