@@ -504,6 +504,8 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * and their data stays on disk. No acknowledged command is lost or applied twice, and a crash at any point leaves
    * either the old epoch or the new one. If only some groups could be changed, retry the call; it skips those.
    *
+   * A member that has caught up on a new disk gets its vote back by any change.
+   *
    * With addresses, start each new member first, with the current members and itself in `nodes`. Members cannot be
    * removed there yet. The calling process needs the full secret, and the state machines of all named groups.
    *

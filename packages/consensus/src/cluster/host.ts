@@ -55,6 +55,8 @@ export interface HostView {
   readonly here: readonly NodeId[];
   /** The URLs of the state machines that the nodes have, by key. */
   readonly modules: ReadonlyMap<string, string>;
+  /** Whether this process has no directory, and so cannot give any node a module. Default false. */
+  readonly isOnlyClient?: boolean;
   /** Set if the nodes of this directory are members with addresses. */
   readonly network?: Pick<CheckedNetwork, 'addresses' | 'here' | 'secrets'> | undefined;
   /** Set if this process reaches members by their addresses. */

@@ -56,6 +56,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     isStarting: argument.isStarting,
     machine: stateMachine === undefined ? undefined : await loadMachine(stateMachine, loadOptions()),
     loadMachine: (key) => machines.load(key),
+    canRun: (key, version) => machines.canRun(key, version),
     machines,
     groups: argument.groups,
     countFrom: argument.countFrom,

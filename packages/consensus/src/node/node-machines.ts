@@ -13,6 +13,8 @@ export async function loadMachine(module: string, options?: LoadOptions): Promis
 export class NodeMachines {
   /** The URLs by key. */
   readonly #modules: Map<string, string>;
+  /** Of the modules that have been loaded, by key. */
+  readonly #versions = new Map<string, readonly number[]>();
   readonly #waiting = new Map<string, ((module: string) => void)[]>();
 
   constructor(modules: ReadonlyMap<string, string> | undefined) {
@@ -30,7 +32,18 @@ export class NodeMachines {
 
   /** Null if the key has no module, or one that cannot be loaded. */
   async versionsOf(key: string): Promise<readonly number[] | null> {
-    return this.#modules.has(key) ? this.load(key).then(versionsOf, () => null) : null;
+    if (!this.#modules.has(key)) return null;
+    const versions = await this.load(key).then(versionsOf, () => null);
+    this.#versions.set(key, versions ?? []);
+    return versions;
+  }
+
+  /** See `ReplicaExtras.canRun`. */
+  canRun(key: string, version: number): boolean | undefined {
+    if (!this.#modules.has(key)) return false;
+    const known = this.#versions.get(key);
+    if (known === undefined) void this.versionsOf(key);
+    return known?.includes(version);
   }
 
   async receive(message: MachineMessage): Promise<readonly number[] | undefined> {

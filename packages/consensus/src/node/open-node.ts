@@ -11,7 +11,6 @@ import {
   defineActor,
   invariant,
   type Log,
-  messageOf,
   type NodeId,
   nodeOf,
   parseAddress,
@@ -21,9 +20,11 @@ import { hasClientSecret, needsFullSecret } from '../format/access.ts';
 import { isBackupRequest } from '../format/backup-message.ts';
 import { type Epoch, type FirstEpoch, firstEpochRecord } from '../format/epoch.ts';
 import { nodeActorName, replicaActorName } from '../format/names.ts';
+import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import type { Protocol } from '../protocol.ts';
 import { type OpenedReplica, openReplica, replicaMailbox } from '../replica/open-replica.ts';
+import type { ReplicaExtras } from '../replica/parts.ts';
 import type { Saving } from '../replica/state-checks.ts';
 import { noMachine } from '../state/no-machine.ts';
 import type { SessionLimits } from '../state/session-table.ts';
@@ -53,6 +54,8 @@ export interface OpenNodeOptions {
    * without this option.
    */
   readonly loadMachine?: ((key: string) => Promise<StateMachineDefinition>) | undefined;
+  /** See `ReplicaExtras.canRun`. */
+  readonly canRun?: ReplicaExtras['canRun'];
   /** The epoch that a blank directory begins with; later starts find theirs in the epoch records. */
   readonly epoch: FirstEpoch;
   /**
@@ -161,6 +164,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
           firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, firstVersion, levelMax),
           isOneOfMany: groups > 1,
           onApplied: group === 0 ? () => named?.followCatalog() : undefined,
+          canRun: options.canRun,
           memberStatuses: () => host?.peerWatch.memberStatuses(),
         });
         opened.push(one);
@@ -296,6 +300,9 @@ function nodeBehavior(
   { host, backups, tuning }: { host: GroupHost; backups: BackupSource; tuning: ReplicaTuning },
   close: () => Promise<void>,
 ): Behavior<unknown, void> {
+  const rejected = new RejectedMessages(context.clock, (line, { message }) =>
+    context.log.warn(line, { error: message }),
+  );
   host.start();
   return {
     receive(wire, from) {
@@ -308,7 +315,7 @@ function nodeBehavior(
         host.peerWatch.receive(wire, from);
       } catch (error) {
         if (!(error instanceof CodedError)) throw error;
-        context.log.warn(`a message from ${from.address} was rejected`, { error: messageOf(error) });
+        rejected.note(from, error);
       }
       return undefined;
     },

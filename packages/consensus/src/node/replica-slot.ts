@@ -17,6 +17,7 @@ import {
 import { type EpochRecord, epochLogRecord, isEstablished, type NextEpoch } from '../format/epoch.ts';
 import type { GroupId } from '../format/group-catalog.ts';
 import type { ReplicaMessage, ReplicaStatus } from '../format/message.ts';
+import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { LogIndex, Reign } from '../protocol.ts';
 import { answerAsStopped, HandledRequests, StatusWatchers } from '../replica/clients.ts';
 import { decodeFrom } from '../replica/guests.ts';
@@ -76,6 +77,7 @@ export class ReplicaSlot {
   #waiting: { readonly wire: unknown; readonly from: ActorRef }[] = [];
   #invitation = { epoch: 0, untilMs: 0 };
   #reportedEpoch = 0;
+  #rejected: RejectedMessages | undefined;
   #timeoutsBehind = 0;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -143,7 +145,11 @@ export class ReplicaSlot {
       message = decodeFrom(from, wire);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      return this.#context.log.warn(`a message from ${from.address} was rejected`, { error: error.message });
+      const { clock, log } = this.#context;
+      this.#rejected ??= new RejectedMessages(clock, (line, { message }) =>
+        log.warn(line, { error: message }),
+      );
+      return this.#rejected.note(from, error);
     }
     this.#noteInvitation(invitesTo(message));
     if (this.#open !== undefined) this.#open.behavior.receive(wire, from);

@@ -2,10 +2,11 @@
 import { type ActorRef, CodedError, messageOf } from '@quorate/core';
 import { isFromGuest } from '@quorate/core/internal';
 import { hasClientSecret, needsFullSecret } from '../format/access.ts';
+import type { WantedGroup } from '../format/group-catalog.ts';
 import { type EpochChange, isClientRequest, type ReplicaMessage } from '../format/message.ts';
 import { decodeReplicaMessage } from '../format/message-codec.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
-import { type Asker, reject } from './clients.ts';
+import { type Asker, refuse, reject } from './clients.ts';
 
 /** @throws CodedError ERR_FRAME_INVALID; ERR_NOT_ALLOWED if a guest has sent a message of members */
 export function decodeFrom(from: ActorRef, wire: unknown): ReplicaMessage {
@@ -19,6 +20,27 @@ export function mayAdminister(asker: Asker, what: string): boolean {
   if (!hasClientSecret(asker.client)) return true;
   reject(asker, 'ERR_NOT_ALLOWED', needsFullSecret(what).message);
   return false;
+}
+
+/**
+ * Whether the client may create this group. If not, it has been told why. With the client secret it may create only what
+ * the leader can run, because a group that cannot run blocks backups and changes, and it could not remove the group.
+ */
+export function mayCreate(
+  asker: Asker,
+  { name, key, version }: WantedGroup,
+  canRun: ((key: string, version: number) => boolean | undefined) | undefined,
+): boolean {
+  const isRunnable = canRun === undefined || !hasClientSecret(asker.client) || canRun(key, version);
+  if (isRunnable === undefined)
+    refuse(asker, 'ERR_OVERLOADED', `the state machine ${key} is loading`, undefined);
+  else if (!isRunnable)
+    reject(
+      asker,
+      'ERR_MODULE_INVALID',
+      `group ${name} was not created: the leader lacks version ${version} of the state machine ${key}`,
+    );
+  return isRunnable === true;
 }
 
 /**

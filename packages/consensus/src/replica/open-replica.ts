@@ -171,6 +171,7 @@ export async function openReplica(
     watchers: options.watchers,
     handled: options.handled,
     memberStatuses: options.memberStatuses,
+    canRun: options.canRun,
     epochs: (self) =>
       new Epochs(
         {

@@ -32,6 +32,8 @@ export interface ReplicaExtras {
   readonly watchers?: StatusWatchers | undefined;
   /** For group 0: which members take part; undefined if this node does not, and so cannot tell. */
   readonly memberStatuses?: (() => readonly MemberStatus[] | undefined) | undefined;
+  /** For group 0: whether this node has the version of a state machine; undefined while it loads the module. Default: true. */
+  readonly canRun?: ((key: string, version: number) => boolean | undefined) | undefined;
 }
 
 export interface ReplicaOptions extends ReplicaExtras {
@@ -214,6 +216,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     reconfiguration,
     upgrade,
     gate,
+    canRun: options.canRun,
     waitingBytesMax: tuning.uncommittedBytesMax,
   });
   return {

@@ -33,7 +33,7 @@ import {
   stopKey,
   type WaitingClients,
 } from './clients.ts';
-import { mayAdminister } from './guests.ts';
+import { mayAdminister, mayCreate } from './guests.ts';
 import type { LeaseClock } from './lease-clock.ts';
 import type { CurrentOrder } from './order.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
@@ -53,6 +53,8 @@ export interface ProposalsParts {
   readonly gate: Pick<VersionGate, 'admits' | 'defers'>;
   /** Payload bytes that may wait to be proposed, and as many to be applied. */
   readonly waitingBytesMax: number;
+  /** See `ReplicaExtras`. */
+  readonly canRun?: ((key: string, version: number) => boolean | undefined) | undefined;
   /** The error for new entries while the storage accepts none. */
   readonly storageRefusal?: () => CodedError | undefined;
 }
@@ -246,7 +248,8 @@ export class Proposals {
   }
 
   /** As `#keyOf`. Many clients may ask for one name, and only one can wait for the entry, so the others ask again. */
-  #keyOfGroup(asker: Asker, { wanted: { name }, members }: CreateGroup): string | undefined {
+  #keyOfGroup(asker: Asker, { wanted, members }: CreateGroup): string | undefined {
+    const { name } = wanted;
     const { state, clients, epochs } = this.#parts;
     const allowed = epochs.run.epoch.members;
     const group = state.catalog.get(name);
@@ -260,7 +263,7 @@ export class Proposals {
         'ERR_OPTION_INVALID',
         optionInvalid('members', members, `some of ${allowed.join(', ')}`).message,
       );
-    else return key;
+    else if (mayCreate(asker, wanted, this.#parts.canRun)) return key;
     return undefined;
   }
 

@@ -15,6 +15,7 @@ import {
 } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { encodeStop } from '../format/payload.ts';
+import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { ProtocolStatus, Role } from '../protocol.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import { ClientDispatch } from './client-dispatch.ts';
@@ -44,9 +45,11 @@ export class Replica implements PartsReplica {
   #leads = false;
   #failure: { readonly code: ErrorCode; readonly message: string } | undefined;
   #isStopped = false;
+  readonly #rejected: RejectedMessages;
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
+    this.#rejected = new RejectedMessages(options.clock, options.warn);
     const parts = buildParts(options, this);
     this.#parts = parts;
     this.proposals = parts.proposals;
@@ -121,7 +124,7 @@ export class Replica implements PartsReplica {
       else answerAsStopped(message, from, this.#parts.watchers);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#options.warn(`a message from ${from.address} was rejected`, error);
+      this.#rejected.note(from, error);
     }
   }
 

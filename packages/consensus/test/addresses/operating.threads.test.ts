@@ -4,9 +4,11 @@ import { once } from 'node:events';
 import { cpSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, inspectDirectory } from '@quorate/consensus';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
-import { test } from 'vitest';
+import { test, vi } from 'vitest';
+import { MemberReports } from '../../dist/cluster/machines/member-reports.js';
 import { patient, portOf, Site, spareAddress, until } from './site.ts';
 
 const long = { timeout: 600_000 };
@@ -43,6 +45,26 @@ test.concurrent(
     // No member has pledged, so corrected options are enough.
     const [a] = await Promise.all([site.start('a', { here: ['a'] }), site.start('b'), site.start('c')]);
     expect(await a.propose('first', patient)).toEqual({ id: 'first', position: 1 });
+  },
+);
+
+test.concurrent(
+  'a founder that has gone is not pledged, and may return on another disk',
+  long,
+  async ({ expect, onTestFinished }) => {
+    const site = await Site.of(['a', 'b', 'c'], { onTestFinished });
+    const leaving = new AbortController();
+    const first = site.start('a');
+    const gone = site.start('b', { signal: leaving.signal }, 'lost').catch(() => undefined);
+    await site.logged(/^\[a\] waiting to found or join a cluster: c at [^;]*$/);
+    leaving.abort();
+    await gone;
+    // Twice the longest back-off of a's attempts, which have no event.
+    await sleep(2_500);
+    const third = site.start('c');
+    await site.logged(/^\[c\] waiting to found or join a cluster: b at [^;]*$/);
+    const [a] = await Promise.all([first, site.start('b'), third]);
+    expect(await a.propose('first', patient)).toMatchObject({ position: 1 });
   },
 );
 
@@ -95,6 +117,12 @@ test.concurrent(
     expect(client.here).toEqual([]);
     await client.propose('one', patient);
     expect(client.status().nodes).toMatchObject({ a: { address: nodes['a'] }, b: { address: nodes['b'] } });
+    // Nor can it leave a group behind that cannot run, even if it skips its own check.
+    const create = () => client.openGroup('unknown', { ...patient, stateMachine: ledger });
+    await expect(create()).rejects.toThrow('group unknown was not created: a lacks the module');
+    const unchecked = vi.spyOn(MemberReports.prototype, 'firstVersion').mockResolvedValueOnce(1);
+    await expect(create()).rejects.toThrow('the leader lacks version 1 of the state machine unknown');
+    unchecked.mockRestore();
     await both.openGroup('named', { ...patient, stateMachine: ledger });
     const placed = await client.openGroup('named', { ...patient, stateMachine: ledger });
     const denied = [

@@ -194,6 +194,8 @@ export class Founder {
         admit: (answer) => void this.#answered(peer, answer),
         onFailed: (error) => {
           this.#failures.set(peer, error);
+          // It may come back on another disk, and a pledge for the old one could never be fulfilled.
+          if (this.#founders.get(peer)?.pledge === undefined) this.#founders.delete(peer);
           if (isRejection(error)) this.#warnings.warn(peer, this.#whyUnheard(peer));
         },
       });

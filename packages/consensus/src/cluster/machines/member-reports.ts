@@ -17,10 +17,13 @@ const answerMs = 5_000;
 
 export class MemberReports implements MemberModules {
   readonly #runtime: Pick<NodeRuntime, 'ref'>;
-  readonly #host: () => Pick<HostView, 'nodes' | 'identity'>;
+  readonly #host: () => Pick<HostView, 'nodes' | 'identity' | 'isOnlyClient'>;
   readonly #latest = new Map<NodeId, ModulesReport>();
 
-  constructor(runtime: Pick<NodeRuntime, 'ref'>, host: () => Pick<HostView, 'nodes' | 'identity'>) {
+  constructor(
+    runtime: Pick<NodeRuntime, 'ref'>,
+    host: () => Pick<HostView, 'nodes' | 'identity' | 'isOnlyClient'>,
+  ) {
     this.#runtime = runtime;
     this.#host = host;
   }
@@ -61,7 +64,12 @@ export class MemberReports implements MemberModules {
     timeoutMs: number,
   ): Promise<number> {
     const members = placed ?? this.#host().identity.members;
-    const told = [...(await this.ask(Math.min(timeoutMs, answerMs), key))].flatMap(([node, { versions }]) =>
+    const reports = await this.ask(Math.min(timeoutMs, answerMs), key);
+    // A member supplies a module by opening its group, so the others may follow. A client cannot, and would leave a group
+    // behind that never runs, and that blocks backups and changes.
+    if (this.#host().isOnlyClient === true)
+      requireMajority({ name, key, members }, reports, 'was not created');
+    const told = [...reports].flatMap(([node, { versions }]) =>
       versions !== null && members.includes(node) ? [{ node, versions }] : [],
     );
     const candidates = (told[0]?.versions ?? [version]).filter((one) => one <= version);
@@ -76,10 +84,7 @@ export class MemberReports implements MemberModules {
     const reports = await this.ask();
     for (const { name, key, placement } of groups) {
       const members = placement?.members ?? this.#host().identity.members;
-      const nodes = members.filter((node) => lacks(reports.get(node), key));
-      if (members.length - nodes.length >= majoritySize(members.length)) continue;
-      const line = `group ${name} cannot run: ${nodes.map((node) => `${node} ${lacksModule(key)}`).join(', ')}`;
-      throw new CodedError('ERR_MODULE_INVALID', line, { name, key, nodes });
+      requireMajority({ name, key, members }, reports, 'cannot run');
     }
   }
 
@@ -106,6 +111,21 @@ export function missingModules(reports: Reports, groups: readonly NamedGroup[]):
       .map(({ key }) => key);
     return [...new Set(keys)].map((key) => `node ${node} ${lacksModule(key)}`);
   });
+}
+
+function requireMajority(
+  {
+    name,
+    key,
+    members,
+  }: { readonly name: string; readonly key: string; readonly members: readonly NodeId[] },
+  reports: Reports,
+  consequence: string,
+): void {
+  const nodes = members.filter((node) => lacks(reports.get(node), key));
+  if (members.length - nodes.length >= majoritySize(members.length)) return;
+  const line = `group ${name} ${consequence}: ${nodes.map((node) => `${node} ${lacksModule(key)}`).join(', ')}`;
+  throw new CodedError('ERR_MODULE_INVALID', line, { name, key, nodes });
 }
 
 function lacks(report: ModulesReport | undefined, key: string): boolean {

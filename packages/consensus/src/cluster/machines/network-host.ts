@@ -77,6 +77,10 @@ export class NetworkHost implements Host {
     return this.#own?.here ?? [];
   }
 
+  get isOnlyClient(): boolean {
+    return this.#own === undefined;
+  }
+
   get modules(): HostView['modules'] {
     return this.#own?.modules ?? new Map();
   }
