@@ -34,7 +34,7 @@ export interface EtcdChannel {
     heard: (response: WatchResponse) => void,
     ended: (why: string) => void,
   ): () => void;
-  /** Calls in flight continue until they are answered or time out. */
+  /** Calls that were sent continue until they are answered or time out. Then all sockets are destroyed. */
   close(): void;
 }
 
@@ -56,6 +56,9 @@ const channelOptions = {
   'grpc.max_receive_message_length': -1,
 };
 
+const scheme = 'quorate-etcd';
+const signalOption = 'quorate.signal';
+
 /** @throws CodedError ERR_MODULE_INVALID if a peer dependency is missing */
 export async function loadEtcdChannels(): Promise<EtcdChannels> {
   let grpc: typeof Grpc;
@@ -69,18 +72,62 @@ export async function loadEtcdChannels(): Promise<EtcdChannels> {
   }
   const { root } = protobuf.parse(etcdSchema);
   const calls = new Set<Grpc.ClientUnaryCall>();
+  registerAbortableResolver(grpc);
   return {
-    open: (endpoint, tls) => new GrpcChannel(grpc, root, calls, openClient(grpc, new URL(endpoint), tls)),
+    open: (endpoint, tls) => new GrpcChannel(grpc, root, calls, new URL(endpoint), tls),
     cancelCalls() {
       for (const call of calls) call.cancel();
     },
   };
 }
 
-function openClient(grpc: typeof Grpc, url: URL, tls: EtcdTls = {}): Grpc.Client {
+/**
+ * When a client is closed, gRPC leaves a socket open that is connecting, is in its TLS handshake, or gets no answer to its
+ * goodbye. It passes each resolved address to `net.connect`, so this resolver adds a signal that destroys the socket.
+ */
+function registerAbortableResolver({ experimental }: typeof Grpc): void {
+  experimental.registerResolver(
+    scheme,
+    class implements Grpc.experimental.Resolver {
+      readonly #dns: Grpc.experimental.Resolver;
+
+      constructor(
+        target: Grpc.experimental.GrpcUri,
+        listener: Grpc.experimental.ResolverListener,
+        options: Grpc.ChannelOptions,
+      ) {
+        const signal: unknown = options[signalOption];
+        const withSignal = ({ addresses }: Grpc.experimental.Endpoint): Grpc.experimental.Endpoint => ({
+          addresses: addresses.map((address) => ({ ...address, signal })),
+        });
+        this.#dns = experimental.createResolver(
+          { ...target, scheme: 'dns' },
+          (found, ...rest) =>
+            listener(found.ok ? { ok: true, value: found.value.map(withSignal) } : found, ...rest),
+          options,
+        );
+      }
+
+      static getDefaultAuthority(target: Grpc.experimental.GrpcUri): string {
+        return target.path;
+      }
+
+      updateResolution(): void {
+        this.#dns.updateResolution();
+      }
+
+      destroy(): void {
+        this.#dns.destroy();
+      }
+    },
+  );
+}
+
+function openClient(grpc: typeof Grpc, url: URL, signal: AbortSignal, tls: EtcdTls = {}): Grpc.Client {
+  const options = { ...channelOptions, [signalOption]: signal };
   const isSecure = url.protocol === 'https:';
-  const target = `dns:${url.hostname}:${url.port || (isSecure ? 443 : 80)}`;
-  if (!isSecure) return new grpc.Client(target, grpc.credentials.createInsecure(), channelOptions);
+  const target = `${scheme}:${url.hostname}:${url.port || (isSecure ? 443 : 80)}`;
+  if (!isSecure) return new grpc.Client(target, grpc.credentials.createInsecure(), options);
   const host = url.hostname.replace(/^\[|\]$/g, '');
   try {
     const [ca, key, cert] = [tls.ca, tls.key, tls.cert].map((path) => (path ? readFileSync(path) : null));
@@ -89,7 +136,7 @@ function openClient(grpc: typeof Grpc, url: URL, tls: EtcdTls = {}): Grpc.Client
     });
     // gRPC would send an IP address as the server name, which TLS forbids and Node warns about or rejects.
     const serverName = isIP(host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'etcd.invalid' };
-    return new grpc.Client(target, credentials, { ...channelOptions, ...serverName });
+    return new grpc.Client(target, credentials, { ...options, ...serverName });
   } catch (cause) {
     throw new Error(`cannot use the TLS files: ${messageOf(cause)}`, { cause });
   }
@@ -100,12 +147,21 @@ class GrpcChannel implements EtcdChannel {
   readonly #root: Protobuf.Root;
   readonly #calls: Set<Grpc.ClientUnaryCall>;
   readonly #client: Grpc.Client;
+  readonly #sockets = new AbortController();
+  #callsInFlight = 0;
+  #isClosed = false;
 
-  constructor(grpc: typeof Grpc, root: Protobuf.Root, calls: Set<Grpc.ClientUnaryCall>, client: Grpc.Client) {
+  constructor(
+    grpc: typeof Grpc,
+    root: Protobuf.Root,
+    calls: Set<Grpc.ClientUnaryCall>,
+    url: URL,
+    tls: EtcdTls | undefined,
+  ) {
     this.#grpc = grpc;
     this.#root = root;
     this.#calls = calls;
-    this.#client = client;
+    this.#client = openClient(grpc, url, this.#sockets.signal, tls);
   }
 
   call<Method extends EtcdMethod>(
@@ -122,11 +178,13 @@ class GrpcChannel implements EtcdChannel {
         (error, response) => {
           deadline.cancel();
           this.#calls.delete(call);
+          if (--this.#callsInFlight === 0 && this.#isClosed) this.#sockets.abort();
           if (error === null && response !== undefined) resolve(response);
           else reject(new Error(error === null ? 'no answer' : reasonOf(error)));
         },
       );
       this.#calls.add(call);
+      this.#callsInFlight += 1;
       // gRPC's own deadline follows the wall clock, and would blame etcd when this thread was busy.
       const deadline = atDeadline(systemClock, timeoutMs, () => {
         reject(new Error(`no answer within ${timeoutMs} ms`));
@@ -153,7 +211,11 @@ class GrpcChannel implements EtcdChannel {
   }
 
   close(): void {
+    const state = this.#client.getChannel().getConnectivityState(false);
+    this.#isClosed = true;
     this.#client.close();
+    // A socket that is still connecting cannot wait: gRPC would abandon it later, without a listener for its errors.
+    if (this.#callsInFlight === 0 || state !== this.#grpc.connectivityState.READY) this.#sockets.abort();
   }
 
   #describe<Method extends EtcdMethod>(
