@@ -85,18 +85,35 @@ export function hasCode(error: unknown, code: ErrorCode): boolean {
   return typeof error === 'object' && error !== null && (error as { code?: unknown }).code === code;
 }
 
-/** Hides the secrets that Quorate generates, and the values of JSON fields that are named like one. */
-function withoutSecrets(text: string): string {
-  return text
-    .replaceAll(/quorate-(?:secret|client)-[\w-]{43}/g, '(not shown)')
-    .replaceAll(/((?:secret|password)\\?":\s*)(?:\[[^\]]*\]|\\?"[^"]*")/gi, '$1(not shown)');
+const hidden = '(not shown)';
+/** What precedes a secret in text such as JSON, YAML or a connection string. */
+const secretField = /(?:secret|password)\\*["']?\s*[:=]/i;
+/** The user and the colon in `scheme://user:password@host`, with or without the scheme. */
+const urlUser = /^[^/:]*:(?!\/\/)|:\/\/[^/:]*:/;
+
+/**
+ * A replacer for `JSON.stringify` that hides fields named like a secret, and secrets in strings. A password may contain any
+ * character, so a string does not show where one ends, and all of its rest is hidden.
+ */
+function withoutSecrets(name: string, value: unknown): unknown {
+  if (/(?:secret|password)$/i.test(name) && (value ?? '') !== '') return hidden;
+  if (typeof value !== 'string') return value;
+  const matches = [secretField.exec(value), urlUser.exec(value.slice(0, value.lastIndexOf('@') + 1))];
+  const end = Math.min(...matches.map((match) => (match ? match.index + match[0].length : value.length)));
+  return end < value.length ? value.slice(0, end) + hidden : value;
+}
+
+function shownValue(option: string, value: unknown): string {
+  const safe = withoutSecrets(option, value);
+  const isPlain = typeof safe === 'string' || (typeof safe === 'object' && safe !== null);
+  const text = isPlain ? JSON.stringify(safe, withoutSecrets) : safe;
+  // The secrets that Quorate generates are recognized anywhere, even as the name of a field.
+  return String(text).replaceAll(/quorate-(?:secret|client)-[\w-]{43}/g, hidden);
 }
 
 /** The error for an invalid option: names the option, the value, and what is allowed. */
 export function optionInvalid(option: string, value: unknown, allowed: string): CodedError {
-  const isPlain = typeof value === 'string' || (typeof value === 'object' && value !== null);
-  const isSecret = /(secret|password)$/i.test(option) && typeof value === 'string' && value !== '';
-  const shown = isSecret ? '"(not shown)"' : withoutSecrets(isPlain ? JSON.stringify(value) : String(value));
+  const shown = shownValue(option, value);
   return new CodedError(
     'ERR_OPTION_INVALID',
     `option ${option}: ${shown} is not allowed; allowed: ${allowed}`,
@@ -112,7 +129,7 @@ export function optionInvalid(option: string, value: unknown, allowed: string): 
 export function optionUnknown(option: string, allowed: string): CodedError {
   return new CodedError('ERR_OPTION_INVALID', `unknown option ${option}; allowed: ${allowed}`, {
     option,
-    value: '(not shown)',
+    value: hidden,
     allowed,
   });
 }

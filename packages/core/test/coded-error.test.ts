@@ -56,3 +56,35 @@ test.each<[unknown, string]>([
   expect(error).toMatchObject({ code: 'ERR_OPTION_INVALID', message });
   expect(error.details).toMatchObject({ option: 'nodes', allowed: '1 to 9' });
 });
+
+const password = 'one"two]@three/\\';
+const login = { user: 'shop@example', password };
+test.each([
+  [{ etcd: login }, '{"etcd":{"user":"shop@example","password":"(not shown)"}}'],
+  [
+    { password: Buffer.from(password), Secret: [password] },
+    '{"password":"(not shown)","Secret":"(not shown)"}',
+  ],
+  [JSON.stringify({ password }), '"{\\"password\\":(not shown)"'],
+  [JSON.stringify(JSON.stringify({ etcd: login })), '(not shown)"'],
+  [`{ password: '${password}' }`, '"{ password:(not shown)"'],
+  [`host=etcd password=${password}`, '"host=etcd password=(not shown)"'],
+  [`etcd://shop:${password}@host`, '"etcd://shop:(not shown)"'],
+  [`http://host/,http://shop:${password}@host`, '"http://host/,http://shop:(not shown)"'],
+  [[`shop:${password}@host:2379`], '["shop:(not shown)"]'],
+  [{ url: new URL('https://shop:one@host') }, '{"url":"https://shop:(not shown)"}'],
+  ['http://host:2379/v3', '"http://host:2379/v3"'],
+  ['file:///app/node_modules/@scope/a.js', '"file:///app/node_modules/@scope/a.js"'],
+])('an invalid option shows %j without a password', (value, shown) => {
+  const { message, details } = optionInvalid('storage', value, 'a path');
+  expect(message).toContain(`${shown} is not allowed`);
+  expect(message + JSON.stringify(details)).not.toMatch(/one|two|three/);
+});
+
+// In quadratic time each of these would take minutes.
+test.each(['password":[', 'secret ', '://', 'a'])(
+  'a long value that repeats %s is searched quickly',
+  (part) => {
+    expect(optionInvalid('storage', `${part.repeat(300_000)}@`, 'a path').code).toBe('ERR_OPTION_INVALID');
+  },
+);

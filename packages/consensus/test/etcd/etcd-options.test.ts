@@ -1,6 +1,7 @@
 /** The checks of `storage.etcd`. */
 import { resolve } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, expectTypeOf, test } from 'vitest';
+import type { EtcdRestoreOptions } from '../../src/cluster/backup/options.ts';
 import { checkEtcdOptions } from '../../src/engine/etcd/etcd-options.ts';
 
 const plain = { endpoints: ['http://127.0.0.1:2379'], prefix: '/shop' };
@@ -41,6 +42,10 @@ test.each([
   ['.tls.key', { ...secure, tls: { cert: 'app.pem', key: '-----BEGIN PRIVATE KEY-----\nsecret' } }],
   ['.tls.ca', { ...secure, tls: { ca: Buffer.from('secret') } }],
   ['.user', { ...plain, password: 'secret' }],
+  ['.user', { ...plain, user: { name: 'shop', password: 'secret' } }],
+  ['.user', { ...plain, user: ['shop', 'secret'] }],
+  ['.endpoints', { ...plain, endpoints: [{ url: plain.endpoints[0], password: 'a"secret' }] }],
+  ['.endpoints', { ...plain, endpoints: ['root:secret@127.0.0.1:2379'] }],
   ['.password', { ...plain, user: 'shop' }],
   ['.password', { ...plain, user: 'shop', password: ['secret'] }],
   ['.password', { ...plain, user: 'shop', password: 'secret', passwordFile: 'word' }],
@@ -52,4 +57,8 @@ test.each([
       details: expect.objectContaining({ option: `storage.etcd${path}` }),
     }),
   );
+});
+
+test('the type of the options of a restore has exactly those that the call accepts', () => {
+  expectTypeOf<keyof EtcdRestoreOptions>().toEqualTypeOf<'etcd' | 'countFrom' | 'signal' | 'onProgress'>();
 });

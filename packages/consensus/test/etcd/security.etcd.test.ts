@@ -88,7 +88,7 @@ test('a wrong password is named, and a corrected passwordFile is read', async ()
   const passwordFile = join(folder, 'password');
   await expect(open({ tls: anonymous, user: 'shop', passwordFile })).rejects.toMatchObject({
     code: 'ERR_OPTION_INVALID',
-    message: expect.stringContaining(passwordFile),
+    message: expect.stringContaining('cannot read passwordFile: ENOENT'),
   });
   writeFileSync(passwordFile, 'wrong\n');
   const store = await open({ tls: anonymous, user: 'shop', passwordFile });

@@ -58,7 +58,7 @@ test.each([
   [{ nodes: [], secret }, 'option nodes'],
   [{ nodes: ['one.example'], secret }, 'host:port'],
   [{ nodes, secret, directory: '/data' }, 'option directory'],
-  [{ nodes: [{ address: 'one:1', secret }], secret } as never, '"secret":(not shown)'],
+  [{ nodes: [{ address: 'one:1', secret }], secret } as never, '"secret":"(not shown)"'],
   [JSON.stringify({ secret }) as never, '(not shown)'],
   [{}, 'or the options nodes and secret'],
 ])('connect rejects %o', (options, message) => {

@@ -58,7 +58,7 @@ export interface RestoreOptions {
 }
 
 /** The options of `Cluster.restore` for a cluster on etcd. */
-export interface EtcdRestoreOptions extends Omit<RestoreOptions, 'directory' | 'takeOverLock'> {
+export interface EtcdRestoreOptions extends Omit<RestoreOptions, 'directory' | 'protocols' | 'takeOverLock'> {
   /** Its prefix must be empty, or hold an unfinished restore. */
   readonly etcd: EtcdOptions;
 }

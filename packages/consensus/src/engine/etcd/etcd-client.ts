@@ -185,7 +185,8 @@ export class EtcdClient {
 function passwordOf({ password = '', passwordFile }: ClientOptions): string {
   try {
     return passwordFile === undefined ? password : readFileSync(passwordFile, 'utf8').replace(/\r?\n$/, '');
-  } catch (cause) {
-    throw new Error(`cannot read passwordFile: ${messageOf(cause)}`, { cause });
+  } catch (error) {
+    // The path is left out, because it may be the password itself.
+    throw new Error(`cannot read passwordFile: ${(error as NodeJS.ErrnoException).code}`);
   }
 }

@@ -74,7 +74,7 @@ function checkEndpoints(endpoints: unknown): string[] {
   const invalid = (value: unknown): Error =>
     optionInvalid(
       `${option}.endpoints`,
-      String(value).includes('@') ? hidden : value,
+      value,
       "a list of URLs with only a host and a port, such as ['https://one.example:2379']",
     );
   if (!Array.isArray(endpoints) || endpoints.length === 0) throw invalid(endpoints);
@@ -102,13 +102,17 @@ type Login = Pick<EtcdOptions, 'user' | 'password' | 'passwordFile'>;
 function checkLogin({ user, password, passwordFile }: Partial<Record<keyof Login, unknown>>): Login {
   if (user === undefined && password === undefined && passwordFile === undefined) return {};
   if (typeof user !== 'string' || user === '')
-    throw optionInvalid(`${option}.user`, user, 'the name of the etcd user that the password belongs to');
+    throw optionInvalid(
+      `${option}.user`,
+      user ? hidden : user,
+      'the name of the etcd user that the password belongs to',
+    );
   if (password === undefined && passwordFile !== undefined)
     return { user, passwordFile: checkPath('passwordFile', passwordFile) };
   if (typeof password === 'string' && password !== '' && passwordFile === undefined)
     return { user, password };
   const allowed = 'with `user`, either a `password` that is not empty or a `passwordFile`';
-  throw optionInvalid(`${option}.password`, password === undefined ? password : hidden, allowed);
+  throw optionInvalid(`${option}.password`, password, allowed);
 }
 
 function checkPath(name: string, path: unknown): string {
