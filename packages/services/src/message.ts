@@ -174,6 +174,8 @@ export type Query =
   | readonly ['getAll', keys: readonly string[]]
   | readonly ['list', prefix: string, after: string | null, ignoresLocks?: boolean, pageDivisor?: number]
   | readonly ['size']
+  /** Only on etcd, where the caller's own release answers. Null unless `layOut` would leave the answer as it is. */
+  | readonly ['layout']
   | readonly ['transaction', id: TransactionId]
   | readonly ['unfinished', after?: number]
   | readonly ['oldest']

@@ -40,6 +40,8 @@ export const callVersions: CallVersions = {
   getAll: 1,
   list: 1,
   size: 1,
+  // It is asked only on etcd, where it never leaves the process, so no earlier release can get it.
+  layout: 1,
   transaction: 1,
   unfinished: 1,
   oldest: 1,

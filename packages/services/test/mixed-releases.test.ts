@@ -14,13 +14,15 @@ import { codeOf } from './calm-cluster.ts';
 
 const patient = { timeoutMs: 30_000 };
 const brief = { timeoutMs: 2_000 };
-const asNames = (versions: CallVersions, version: number): string =>
+const asNames = (versions: Partial<CallVersions>, version: number): string =>
   Object.entries(versions)
     .flatMap(([name, since]) => (since === version ? [name] : []))
     .join(' ');
 
 test('a released version gets no further command or query', () => {
-  expect(asNames(callVersions, 1)).toBe(
+  // `layout` is asked only on etcd, where the caller's own process answers, so no other release can get it.
+  const { layout: _, ...sent } = callVersions;
+  expect(asNames(sent, 1)).toBe(
     `${Array.from({ length: 25 }, (_, kind) => kind).join(' ')} get getAll list size transaction unfinished oldest ` +
       'validate position changes grants hasRequest holders sequencer node children jobEvents queuedTasks endedJobs',
   );

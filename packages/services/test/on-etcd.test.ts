@@ -1,5 +1,6 @@
 /** What differs for the services on etcd. `contract/on-etcd.test.ts` has what does not. */
 import { basename } from 'node:path';
+import { defineServiceActor } from '@quorate/consensus';
 import { pause } from '@quorate/core/internal';
 import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
@@ -12,6 +13,7 @@ import {
   Files,
   Jobs,
   Kv,
+  Locks,
   serviceStateMachines,
   type TaskContext,
 } from '../src/index.ts';
@@ -34,6 +36,42 @@ test('what needs disks or peers is rejected at once, with the reason', () =>
     await expect(Files.open(instance)).rejects.toMatchObject(unavailable('Files'));
     await expect(AvailableKv.open(instance)).rejects.toMatchObject(unavailable('AvailableKv'));
     await expect(kv.rebalance()).rejects.toMatchObject(unavailable('rebalance'));
+  }));
+
+test('an actor cannot keep data that a backup or a restart would lose', () => {
+  const notes = defineServiceActor<null, void>(({ fileSystem, directory }) => ({
+    receive: () => fileSystem.makeDirectory(directory),
+  }));
+  return simulateInstances({ ...options, actors: { notes } }, async (run) => {
+    const instance = await run.start();
+    const module = new URL('notes.js', import.meta.url);
+    const memory = { async *save() {}, load: async () => undefined };
+    await expect(instance.spawn('notes', module, { memory })).rejects.toMatchObject(unavailable('memory'));
+    await expect(instance.spawn('notes', module, { handOver: async () => undefined })).rejects.toMatchObject(
+      unavailable('handOver'),
+    );
+    const actors = await instance.spawn('notes', module);
+    await expect(actors.at('local').ask(null, patient)).rejects.toMatchObject(unavailable('fileSystem'));
+  });
+});
+
+test.each([1, 2])('while the quota is exceeded, a new instance opens and reads %i shards', (shards) =>
+  simulateInstances(options, async (run) => {
+    await (await Kv.open(await run.start(), { shards })).put('key', 1);
+    run.etcd.data.hasAlarm = true;
+    const later = await run.start();
+    await Locks.open(later);
+    const kv = await Kv.open(later);
+    expect(await kv.get('key')).toMatchObject({ value: 1 });
+    await expect(kv.put('key', 2)).rejects.toMatchObject({ code: 'ERR_DISK_FULL' });
+  }),
+);
+
+test('while the quota is exceeded, a store without a layout does not open', () =>
+  simulateInstances(options, async (run) => {
+    await Locks.open(await run.start());
+    run.etcd.data.hasAlarm = true;
+    await expect(Kv.open(await run.start())).rejects.toMatchObject({ code: 'ERR_DISK_FULL' });
   }));
 
 test('a transaction above the limit of a command is rejected, and writes nothing', () =>

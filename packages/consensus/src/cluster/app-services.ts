@@ -12,7 +12,9 @@ import {
   valueLimits,
 } from '@quorate/core';
 import { type CallOptions, requireEncodable, timeoutMsOf } from '../client/waiting-call.ts';
+import { notOnEtcd } from '../format/on-etcd.ts';
 import { AdminOperations } from '../groups/admin-operation.ts';
+import type { GroupSource } from '../groups/group-source.ts';
 import type { SpawnServiceOptions } from '../groups/service-actor.ts';
 import { type ServiceActors, serviceActorsOf } from '../groups/service-actor.ts';
 import type { Host, Service } from './host.ts';
@@ -25,6 +27,7 @@ export interface AppServicesParts {
   readonly host: () => Pick<Host, 'spawn' | 'nodes'>;
   readonly voters: () => readonly NodeId[];
   readonly stopped: AbortSignal;
+  readonly cluster: Pick<GroupSource, 'isOnEtcd'>;
 }
 
 export class AppServices {
@@ -54,9 +57,10 @@ export class AppServices {
 
   /** See `Cluster.spawn`. */
   async spawn<M, R>(name: string, module: URL, options: SpawnServiceOptions): Promise<ServiceActors<M, R>> {
-    const { host, stopped } = this.#parts;
+    const { host, stopped, cluster } = this.#parts;
     const { href } = checkModule('module', module);
     const { argument, callOptions } = checkSpawn(name, options);
+    if (cluster.isOnEtcd === true) requireStateless(options);
     stopped.throwIfAborted();
     const message = { type: 'spawn-service', name, module: href, argument } as const;
     const known = this.#spawned.get(name);
@@ -89,6 +93,15 @@ export class AppServices {
       this.#operations.atOnce({ timeoutMs: spawnAgainMsMax }, (operation) => host.spawn(service, operation));
     await Promise.all([...this.#spawned.values()].map(again));
   }
+}
+
+/** Both options are for an actor with data of its own, which would end with its instance. */
+function requireStateless({ memory, handOver }: SpawnServiceOptions): void {
+  const advice = 'Keep the data in a state machine or in Kv';
+  if (memory !== undefined)
+    throw notOnEtcd('memory', `a backup has only what is in etcd, and not the data of an actor. ${advice}`);
+  if (handOver !== undefined)
+    throw notOnEtcd('handOver', `instances come and go without handing anything over. ${advice}`);
 }
 
 /** Checks a `spawn`, and copies its argument. Exported for simulators. @throws CodedError ERR_OPTION_INVALID */

@@ -61,7 +61,7 @@ export class App {
     this.clients = this.#newClients(nonce);
     this.modules = new AppModules(modules, host);
     const voters = () => votersOf(this.clients.of(0), host().identity.members);
-    this.services = new AppServices({ runtime, host, voters, stopped });
+    this.services = new AppServices({ runtime, host, voters, stopped, cluster });
     this.connection = new Connection({
       clock,
       client: (group) => this.clients.of(group),

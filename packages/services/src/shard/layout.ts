@@ -3,6 +3,7 @@
  * request fixes it permanently.
  */
 import type { GroupSource } from '@quorate/consensus';
+import { hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { checkWhole, invalid } from '../limits.ts';
@@ -74,9 +75,15 @@ async function newLayout(
 }
 
 async function layOut(root: ServiceGroup, wanted: Layout | null, call: Call): Promise<Layout | null> {
-  const layout = await call.step((options) =>
-    root.proposeUntilKnown<Layout | null>([commandKind.layOut, wanted], options),
-  );
+  const layout = await call
+    .step((options) => root.proposeUntilKnown<Layout | null>([commandKind.layOut, wanted], options))
+    .catch(async (error: unknown) => {
+      if (!root.isOnEtcd || !hasCode(error, 'ERR_DISK_FULL')) throw error;
+      // Existing data has to stay readable while etcd's quota is exceeded.
+      const found = await call.step((options) => root.query<[Layout | null] | null>(['layout'], options));
+      if (found === null || (found[0] === null && wanted !== null)) throw error;
+      return found[0];
+    });
   layouts.set(root, layouts.get(root) ?? layout);
   return layout;
 }

@@ -188,6 +188,9 @@ export class ServicesState {
       }
       case 'size':
         return this.#kv.size;
+      case 'layout':
+        if (this.#layout === undefined) return this.revision > 0 ? [unsharded] : null;
+        return [this.#layout];
       case 'validate':
         return this.#checkHeld(query[2]) ?? this.#checkReads(query[1]);
       case 'transaction':

@@ -77,6 +77,8 @@ interface Thread {
 export const simulatedPrefix = '/app';
 const linkMs = 0.02;
 const startMsMax = 300_000;
+/** As with the default `stopTimeoutMs`. */
+const finishWithinMs = 5_000;
 
 export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition> implements ActorSource {
   readonly name: string;
@@ -307,6 +309,7 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
         loadMachine: async (key) => stateMachines[key] ?? new Promise(() => undefined),
         tuning: this.#tuning,
         acceptReplayedState,
+        finishWithinMs,
         onOpened: (group, replica) => {
           thread.replicas.set(group, replica);
           onOpened(group, replica);

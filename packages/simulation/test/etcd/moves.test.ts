@@ -166,6 +166,35 @@ test('a backup that is killed once it has closed the prefix can be repeated', ()
     expect((await listsIn(run))[1]).toEqual(expect.arrayContaining(acknowledged.effects));
   }));
 
+test('while the quota is exceeded, a closing backup says what to do, and an ordinary one works', () =>
+  simulateInstances({ ...options, seed: 1 }, async (run) => {
+    const { backUp } = operatorOf(run);
+    await (await run.start()).group.propose('a', patient);
+    run.etcd.data.hasAlarm = true;
+    await expect(backUp('/closed', true)).rejects.toMatchObject({
+      code: 'ERR_DISK_FULL',
+      message: expect.stringContaining('back up without close'),
+    });
+    await backUp('/out', false);
+  }));
+
+test('after a restore, another app that writes the first command stops, and the first goes on', () =>
+  simulateInstances({ ...options, seed: 1, mayFail: true }, async (run) => {
+    const { backUp, restore } = operatorOf(run);
+    await (await run.start()).group.propose('a', patient);
+    await backUp('/out', false);
+    wipe(run);
+    await restore('/out');
+    const first = await run.start();
+    const other = await run.start({
+      stateMachine: { ...list, create: () => ({ ...list.create(), apply: () => 0 }) },
+    });
+    await other.group.propose('foreign', patient);
+    await run.sleep(5_000);
+    await expect(other.group.propose('next')).rejects.toMatchObject({ code: 'ERR_STATE_DIVERGED' });
+    expect(await first.group.query(null)).toEqual(['a', 'foreign']);
+  }));
+
 test('a restore that is killed after any write lets no instance start, and can be repeated', () =>
   simulateInstances({ ...options, seed: 1, mayFail: true }, async (run) => {
     const { connect, backUp, restore } = operatorOf(run);

@@ -147,7 +147,7 @@ test('with a random apply, one instance survives', () =>
   simulateInstances(mayFail, async (run) => {
     const stateMachine = saltedWith(() => run.random.next());
     const all = await Promise.all([1, 2, 3].map(() => run.start({ stateMachine })));
-    await Promise.all(all.map((instance) => write(instance, instance.name, 2)));
+    await Promise.allSettled(all.map((instance) => write(instance, instance.name, 2)));
     await run.sleep(3_000);
     const outcomes = await Promise.all(all.map(({ group }) => failureOf(group.propose('next'))));
     expect(outcomes.map((outcome) => outcome.split(':')[0]).sort()).toEqual([
@@ -172,8 +172,29 @@ test('another app on the prefix fails at its start, and the first goes on', () =
     expect(await first.group.propose('b')).toBe(3);
   }));
 
-test('a reader writes the mark if the writer has ended before it did', () =>
+test('another app fails at its start if the digest of its blank state differs', () =>
   simulateInstances(mayFail, async (run) => {
+    await (await run.start()).stop();
+    expect(await failureOf(run.start({ stateMachine: saltedWith(() => 7) }))).toMatch(/^ERR_STATE_DIVERGED/);
+    expect(await (await run.start()).group.propose('a')).toBe(1);
+  }));
+
+test('another app that writes the first command stops, and the first goes on and restarts', () =>
+  simulateInstances({ ...mayFail, stateMachine: saltedWith(() => 0) }, async (run) => {
+    const first = await run.start();
+    const other = await run.start({ stateMachine: saltedWith(() => 7) });
+    await other.group.propose('foreign');
+    await run.sleep(5_000);
+    expect(await failureOf(other.group.propose('next'))).toMatch(/^ERR_STATE_DIVERGED/);
+    expect(await first.group.propose('a')).toBe(2);
+    await first.stop();
+    expect(await read(await run.start())).toEqual(['foreign', 'a']);
+  }));
+
+test('a reader writes the mark if the writer has ended before it did', () =>
+  simulateInstances({ ...mayFail, stateMachine: saltedWith(() => 0) }, async (run) => {
+    // The first instance would mark the first command without delay.
+    await (await run.start()).stop();
     const [writer] = [await run.start(), await run.start()];
     await write(writer, 'a', 1);
     writer.kill();

@@ -135,7 +135,8 @@ test('a start fails if no snapshot is intact, or a record is missing', () =>
   simulateInstances({ ...options, mayFail: true }, async (run) => {
     const writer = await run.start();
     await write(writer, 'a', 30);
-    await writer.stop();
+    // An orderly stop would save a snapshot that has the newest record.
+    writer.kill();
     const newest = run.etcd.data.under(keys.log).sort((one, other) => other.revision - one.revision)[0];
     run.etcd.data.transact([], [{ remove: newest?.key ?? '' }]);
     expect(await failureOf(run.start())).toMatch(/^ERR_LOG_CORRUPT.*records are missing/);
@@ -226,5 +227,58 @@ test('an instance that applies slowly keeps a bounded part of the log in memory'
     // Beyond the limit there is at most one page of a join.
     expect(mostBytes).toBeGreaterThan(limits.uncommittedBytesMax);
     expect(mostBytes).toBeLessThanOrEqual(limits.uncommittedBytesMax + 64 * 1_024);
+  });
+});
+
+test.each([
+  ['with', ledgerWith({ ballastBytes: 1_000 })],
+  ['without', withoutDigest((ids) => ids)],
+])('instances that stop after one command trim the log, %s a digest', (_, stateMachine) =>
+  simulateInstances({ ...options, stateMachine }, async (run) => {
+    const ids: string[] = [];
+    for (let life = 0; life < 60; life++) {
+      const instance = await run.start();
+      ids.push(...(await write(instance, `${life}-`, 1)));
+      await instance.stop();
+      expect(run.etcd.data.get(keys.saving)?.value.byteLength ?? 0, 'a claim was left').toBe(0);
+    }
+    expect(run.etcd.data.under(keys.log).length).toBeLessThan(80);
+    expect(await read(await run.start())).toEqual(ids);
+  }),
+);
+
+test('an instance takes the claim of a killed saver at once if that is no longer present', () =>
+  simulateInstances(options, async (run) => {
+    const saver = await run.start();
+    atWrite(
+      run,
+      (key) => key === keys.saving,
+      1,
+      () => saver.kill(),
+    );
+    write(saver, 'a', 20).catch(() => undefined);
+    await run.until(() => run.etcd.data.under(keys.instances).length === 0);
+    expect(snapshotsIn(run)).toEqual([]);
+    await write(await run.start(), 'b', 1);
+    await run.sleep(500);
+    expect(snapshotsIn(run)).toHaveLength(1);
+  }));
+
+test('a stop does not wait for ever for a snapshot that does not end', () => {
+  const stateMachine: Ledger = {
+    ...ledger,
+    create: () => ({
+      ...ledger.create(),
+      async *snapshot() {
+        yield await new Promise<Uint8Array>(() => undefined);
+      },
+    }),
+  };
+  return simulateInstances({ ...options, stateMachine, drifts: false }, async (run) => {
+    const instance = await run.start();
+    await instance.group.propose('large'.padEnd(10_000), patient);
+    const beforeMs = run.time.nowMs;
+    await instance.stop();
+    expect(run.time.nowMs - beforeMs).toBeCloseTo(5_000, -2);
   });
 });

@@ -106,7 +106,11 @@ export class EtcdCopy {
       const { id, identity } = cut;
       const value = encodeJson({ ...identity, state: 'closed' });
       this.#mayHaveClosed = true;
-      await retrying(clock, () => store.transact([id], [{ put: id.key, value }]));
+      await retrying(clock, () => store.transact([id], [{ put: id.key, value }])).catch((error: unknown) => {
+        if (!(error instanceof CodedError) || error.code !== 'ERR_DISK_FULL') throw error;
+        const line = `closing the prefix is a write, which etcd rejects while its quota is exceeded. Clear the alarm first, or stop all instances and back up without close (${error.message})`;
+        throw new CodedError('ERR_DISK_FULL', line, error.details, { cause: error });
+      });
     }
   }
 

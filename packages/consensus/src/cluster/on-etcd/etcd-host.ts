@@ -193,7 +193,7 @@ export class EtcdHost implements Host {
   }
 
   async #spawnNode(): Promise<void> {
-    const { stateMachine, tuning, startTimeoutMs, acceptReplayedState } = this.#options;
+    const { stateMachine, tuning, startTimeoutMs, stopTimeoutMs, acceptReplayedState } = this.#options;
     const argument: EngineArgument = {
       etcd: this.etcd,
       clusterId: this.#clusterId,
@@ -203,6 +203,7 @@ export class EtcdHost implements Host {
       services: this.#services.spawned,
       tuning,
       acceptReplayedState: acceptReplayedState && this.#clusterId === undefined,
+      finishWithinMs: stopTimeoutMs / 2,
       // Below the limit of the start, so that a module that does not load is reported as the cause.
       loadWithinMs: 0.9 * startTimeoutMs,
     };

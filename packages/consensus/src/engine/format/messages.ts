@@ -11,6 +11,8 @@ export interface EngineArgument
   /** The groups for which the app has a client. */
   readonly usedGroups: readonly number[];
   readonly acceptReplayedState: boolean;
+  /** How long an orderly stop waits for a snapshot. */
+  readonly finishWithinMs: number;
   /** How long the import of the state machine may take. */
   readonly loadWithinMs: number;
 }

@@ -4,7 +4,6 @@
  */
 import { type ActorContext, type Behavior, CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { MemoryFileSystem } from '@quorate/storage';
 import { clientNodeName } from '../../format/names.ts';
 import type { ReportMessage } from '../../format/node-message.ts';
 import { localNodeName } from '../../format/on-etcd.ts';
@@ -20,9 +19,11 @@ import { EngineGroups } from './engine-groups.ts';
 import { instancesOf, metricsOf, rolesOf } from './engine-reports.ts';
 import type { SharedSlotParts } from './group-slot.ts';
 import { Instances } from './instances.ts';
+import { noDisk } from './no-disk.ts';
 import { isTemporary, WatchedStore } from './watched-store.ts';
 
-export interface EngineNodeOptions extends Pick<SharedSlotParts, 'onOpened' | 'acceptReplayedState'> {
+export interface EngineNodeOptions
+  extends Pick<SharedSlotParts, 'onOpened' | 'acceptReplayedState' | 'finishWithinMs'> {
   readonly store: Store;
   readonly prefix: string;
   /** For people: which process this is. */
@@ -95,7 +96,7 @@ export class EngineNode {
       retrying: (work) => this.#retrying(work),
     });
     this.services = new ServiceHost(context, {
-      fileSystem: new MemoryFileSystem(),
+      fileSystem: noDisk,
       directory: `/${localNodeName}`,
       isBackingUp: () => false,
       members: () => [localNodeName],

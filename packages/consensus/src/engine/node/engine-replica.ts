@@ -38,6 +38,8 @@ export interface SharedReplicaParts {
   readonly tuning: Pick<ReplicaTuning, 'snapshotEveryBytes' | 'uncommittedBytesMax'>;
   /** As the option of `Cluster.start`. */
   readonly acceptReplayedState: boolean;
+  /** How long an orderly stop waits for a snapshot. */
+  readonly finishWithinMs: number;
 }
 
 export interface EngineReplicaParts extends SharedReplicaParts, OpenedGroup {
@@ -79,6 +81,7 @@ export class EngineReplica {
   #joins = 0;
   #version: number;
   #isStopped = false;
+  #onStopped: (() => void) | undefined;
 
   constructor(parts: EngineReplicaParts) {
     const { clock, random, state, store, group, tuning, watchers } = parts;
@@ -194,8 +197,25 @@ export class EngineReplica {
     this.#upgrade.tick();
   }
 
+  /** Stops once a snapshot that is due has been saved. Otherwise instances with short lives would never trim the log. */
+  async finish(): Promise<void> {
+    const { clock, finishWithinMs } = this.#parts;
+    const deadline = clock.after(finishWithinMs, () => this.stop());
+    const stopped = new Promise<void>((resolve) => {
+      this.#onStopped = resolve;
+    });
+    // The first round may only complete the trial that the snapshot needs.
+    for (let round = 0; round < 2 && !this.#isStopped; round++) {
+      if (this.#mayWrite && this.#feed.isSettled) this.#reviewSnapshot();
+      await Promise.race([Promise.all([this.#saver.work, this.#marks.urgentWrite]), stopped]);
+    }
+    deadline.cancel();
+    this.stop();
+  }
+
   stop(): void {
     this.#isStopped = true;
+    this.#onStopped?.();
     this.#log.stop();
     this.#feed.stop();
     this.#saver.stop();
@@ -243,7 +263,9 @@ export class EngineReplica {
     this.#leaseClock.applied(reached.isOwn);
     this.#marks.reached(count);
     this.#saver.reached(reached);
-    if (this.#mayWrite) this.#reviewSnapshot();
+    if (!this.#mayWrite) return;
+    this.#marks.writeIfUrgent();
+    this.#reviewSnapshot();
   }
 
   handle(item: LogItem & { readonly type: 'mark' | 'joined' }): void {
@@ -268,6 +290,7 @@ export class EngineReplica {
     this.#joins += 1;
     this.#upgrade.joined(connection);
     this.#order.begin();
+    if (this.#mayWrite) this.#marks.writeIfUrgent();
     this.#parts.watchers.publish();
   }
 

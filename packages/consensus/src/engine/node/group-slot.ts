@@ -69,7 +69,7 @@ export class GroupSlot {
       receive: (wire, from) => this.#guarded(() => this.#receive(wire, from)),
       stopped: () => {
         this.#isEnded = true;
-        this.#replica?.stop();
+        return this.#replica?.finish();
       },
     };
   }

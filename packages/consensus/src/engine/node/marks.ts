@@ -2,7 +2,8 @@
  * Detects instances whose state differs from that of the others.
  *
  * The key `mark` holds the state hash after one record. An instance replaces only a mark that it agrees with, and stops at
- * one that it does not. There is no majority: the first mark wins.
+ * one that it does not. There is no majority: the first mark wins. So that it is the first app's, the first instance
+ * marks the state that it finds at once, and again as soon as any instance has added a command.
  */
 import { type Clock, CodedError } from '@quorate/core';
 import type { HashValue } from '../../format/message.ts';
@@ -18,7 +19,7 @@ import type { SharedLog } from './shared-log.ts';
 export interface MarksParts {
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly keys: Keys;
-  readonly state: Pick<ReplicatedState, 'stateHash'>;
+  readonly state: Pick<ReplicatedState, 'stateHash' | 'position'>;
   readonly log: Pick<SharedLog, 'write' | 'firstMarkCount'>;
   readonly feed: Pick<RecordFeed, 'reached'>;
   /** After this time without a record of its own, an instance stands in for the writer of the last one. */
@@ -35,14 +36,29 @@ export class Marks {
   /** Since when the state has been ahead of the mark, or since the last attempt to replace that. */
   #waitsSinceMs = 0;
   #isOverruled = false;
+  /** The position of the state at the last record. */
+  #position: number;
+  /** If this instance has written the first mark: its position, until a command follows. */
+  #foundedAt: number | undefined;
+  /** A mark with at least this count is written without delay. */
+  #urgentCount = 0;
+  #urgentWrite: Promise<void> | undefined;
 
   constructor(parts: MarksParts) {
     this.#parts = parts;
+    this.#position = parts.state.position;
+    this.#hashes.set(0, parts.state.stateHash());
+  }
+
+  /** Set while `writeIfUrgent` waits for etcd. It never rejects. */
+  get urgentWrite(): Promise<void> | undefined {
+    return this.#urgentWrite;
   }
 
   /** The state is that after `count` records. */
   reached(count: number): void {
     const { state, log, clock } = this.#parts;
+    this.#position = state.position;
     if (count === this.#agreed.count + 1) this.#waitsSinceMs = clock.nowMs();
     if (count >= log.firstMarkCount) this.#hashes.set(count, state.stateHash());
   }
@@ -72,8 +88,32 @@ export class Marks {
     return matches;
   }
 
+  /** To be called while the replica leads. Others wait for a second before they mark a command, so this comes first. */
+  writeIfUrgent(): void {
+    const { log, feed } = this.#parts;
+    const position = this.#position;
+    if (position > (this.#foundedAt ?? position)) {
+      this.#urgentCount = feed.reached.place.count;
+      this.#foundedAt = undefined;
+    }
+    const isFirst = this.#agreed.revision === 0;
+    if (this.#urgentWrite !== undefined || !(isFirst || this.#agreed.count < this.#urgentCount)) return;
+    const next = this.next();
+    if (next === undefined) return;
+    this.#urgentWrite = log
+      .write(next.guards, [next.put])
+      .then(({ succeeded }) => {
+        if (succeeded && isFirst) this.#foundedAt = position;
+      })
+      .catch(() => undefined)
+      .finally(() => {
+        this.#urgentWrite = undefined;
+      });
+  }
+
   /** To be called while the replica leads. */
   tick(): void {
+    this.writeIfUrgent();
     const { clock, log, feed, standInMs } = this.#parts;
     const { place, isOwn } = feed.reached;
     if (place.count <= this.#agreed.count && !this.#isOverruled) return;

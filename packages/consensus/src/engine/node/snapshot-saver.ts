@@ -35,7 +35,7 @@ export interface SnapshotSaverParts {
   readonly warn: (message: string) => void;
 }
 
-/** A claim that has not been written for this long is taken over. */
+/** A claim that has not been written for this long is taken over, even if its writer is still present. */
 const claimMsMax = 10_000;
 /** How long commands may wait for a state that comes in parts. */
 const drawMsMax = 30_000;
@@ -63,7 +63,7 @@ export class SnapshotSaver {
   #toldFailure: unknown;
   /** Set while a claim waits for the end of a record. */
   #atNextRecord: (() => void) | undefined;
-  #isBusy = false;
+  #work: Promise<void> | undefined;
   #isStopped = false;
 
   constructor(parts: SnapshotSaverParts) {
@@ -81,20 +81,25 @@ export class SnapshotSaver {
     this.#wantedCount = Math.max(this.#wantedCount, count);
   }
 
+  /** The save or the trial in progress. It never rejects. */
+  get work(): Promise<void> | undefined {
+    return this.#work;
+  }
+
   stop(): void {
     this.#isStopped = true;
   }
 
   /** Begins a snapshot or its trial if that is due. To be called between two records while the replica leads. */
   review(gate: Guard): void {
-    const { clock, state, log, feed, everyBytes, standInMs, writer } = this.#parts;
+    const { clock, keys, state, log, feed, everyBytes, standInMs, writer } = this.#parts;
     const nowMs = clock.nowMs();
     const dueBytes = Math.max(everyBytes, log.saved.newest?.sizeBytes ?? 0);
     const { afterCount, bytes } = this.#countUnsaved();
     const isDue =
       feed.reached.place.count > afterCount && (bytes >= dueBytes || this.#wantedCount > afterCount);
     this.#dueSinceMs = isDue ? (this.#dueSinceMs ?? nowMs) : undefined;
-    if (this.#hasFailedTrial() || this.#dueSinceMs === undefined || this.#isBusy) return;
+    if (this.#hasFailedTrial() || this.#dueSinceMs === undefined || this.#work !== undefined) return;
     if (nowMs < this.#notBeforeMs || (!feed.reached.isOwn && nowMs - this.#dueSinceMs < standInMs)) return;
     const trial = this.#trial?.version === state.version ? this.#trial : undefined;
     if (trial !== undefined && (trial.bytes >= dueBytes || bytes >= overdueFactor * dueBytes))
@@ -104,8 +109,10 @@ export class SnapshotSaver {
       return;
     }
     const { claim } = log;
-    if (claim.writer === '' || claim.writer === writer || nowMs - claim.seenAtMs > claimMsMax)
-      this.#begin(() => this.#save(gate));
+    const isFree = claim.writer === '' || claim.writer === writer || nowMs - claim.seenAtMs > claimMsMax;
+    // An instance may not live long enough to see a claim expire, so it also takes one whose writer has gone.
+    const hasGone = { key: keys.instances + claim.writer, revision: 0 };
+    this.#begin(() => this.#save(isFree ? [gate] : [gate, hasGone]));
   }
 
   /** The state was replaced by a snapshot, which ends a trial. */
@@ -141,8 +148,7 @@ export class SnapshotSaver {
 
   #begin(work: () => Promise<void>): void {
     const { clock, state, warn } = this.#parts;
-    this.#isBusy = true;
-    void work()
+    this.#work = work()
       .catch((error: unknown) => {
         const isExpected = error instanceof Overtaken || isTemporary(error) || this.#isStopped;
         state.trials.abandon();
@@ -151,7 +157,7 @@ export class SnapshotSaver {
         if (!isExpected && error !== state.trials.failure) warn(`no snapshot was saved: ${messageOf(error)}`);
       })
       .finally(() => {
-        this.#isBusy = false;
+        this.#work = undefined;
       });
   }
 
@@ -179,7 +185,7 @@ export class SnapshotSaver {
     };
   }
 
-  async #save(gate: Guard): Promise<void> {
+  async #save(guards: readonly Guard[]): Promise<void> {
     const { keys, log, feed, writer } = this.#parts;
     const { newest, revision: listed } = log.saved;
     const claimed = { put: keys.saving, value: Buffer.from(writer) };
@@ -189,7 +195,7 @@ export class SnapshotSaver {
       { key: keys.saving, revision: log.claim.revision },
       ...anchorOf(feed.reached.place),
     ];
-    const claim = await this.#step([gate, ...unchanged], [claimed, unfinished]);
+    const claim = await this.#step([...guards, ...unchanged], [claimed, unfinished]);
     let saving = { key: keys.saving, revision: claim };
     const { place, parts } = await this.#snapshot();
     const content = await writeChunks(keys, claim, parts, async (put) => {

@@ -1,0 +1,16 @@
+/** The `fileSystem` of a service actor on etcd. One in memory would confirm writes that end with the instance. */
+import type { FileSystem } from '@quorate/storage';
+import { notOnEtcd } from '../../format/on-etcd.ts';
+
+async function reject(): Promise<never> {
+  throw notOnEtcd('fileSystem', 'instances have no disks. Keep the data in a state machine or in Kv');
+}
+
+export const noDisk: FileSystem = {
+  open: reject,
+  list: reject,
+  makeDirectory: reject,
+  rename: reject,
+  remove: reject,
+  syncDirectory: reject,
+};
