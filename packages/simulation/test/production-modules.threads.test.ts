@@ -140,6 +140,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/engine/move/retrying.js',
     'consensus/engine/node/replay-actor.js',
   ],
+  'only an actor that asks for a disk on etcd calls it': ['consensus/engine/node/no-disk.js'],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',
