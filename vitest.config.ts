@@ -1,12 +1,13 @@
 /**
- * Three projects. `unit` and `isolated` read every package's sources, so nothing has to be built between an edit and
- * its test. `threads` starts real workers, which can only load JavaScript: it runs against `dist/`,
+ * Four projects. `unit` and `isolated` read every package's sources, so nothing has to be built between an edit and
+ * its test. `threads` and `waiting` start real workers, which can only load JavaScript: they run against `dist/`,
  * which `npm test` builds first. A test never mixes the two.
  *
  * The files of `unit` share their processes, because loading the sources takes longer than most of them.
  *
  * The first two compute and wait for nothing, so they take every core. The threads project measures time
- * on workers and disks of its own: it runs afterwards, one file at a time, with the machine to itself.
+ * on workers and disks of its own: it runs afterwards, one file at a time, with the machine to itself. The files
+ * of `waiting` mostly wait for elections and leases, and allow for a busy machine, so they run together.
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a few seconds says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
@@ -46,11 +47,17 @@ const needingIsolation = filesWhere((text) =>
   /take-out\.ts|uncaught-errors\.ts|\bvi\.|memoryUsage|expose.gc|mock\.timers|process\.(on|chdir)/.test(text),
 );
 
+const waitingFiles = [
+  'packages/consensus/test/addresses/*.threads.test.ts',
+  'packages/services/test/addresses/*.threads.test.ts',
+  'packages/services/test/processes/counting*.threads.test.ts',
+];
+
 const setupFiles = ['build/fixed-seed.js'];
 
 /** `--mode=ci` leaves these out to stay within its time. They test measurements, or repeat what other files check. */
 const tooLongForCi = [
-  'packages/bench/test/{failover,groups,shards,sharing,swap}.threads.test.ts',
+  'packages/bench/test/{check,failover,groups,own-protocol,shards,sharing,swap,sweep,workloads}.threads.test.ts',
   'packages/bench/test/limit/limit.threads.test.ts',
   'packages/simulation/test/{duelling-odds,planted-guards-alone}.test.ts',
 ];
@@ -84,6 +91,26 @@ function onSources(
   };
 }
 
+function onBuild(
+  name: string,
+  files: { include: string[]; exclude: string[]; maxWorkers: number; groupOrder: number },
+): TestProjectInlineConfiguration {
+  const { include, exclude, maxWorkers, groupOrder } = files;
+  return {
+    test: {
+      name,
+      include,
+      exclude: [...exclude, ...skipped],
+      setupFiles,
+      testTimeout: 120_000,
+      hookTimeout: 120_000,
+      pool: 'forks',
+      maxWorkers,
+      sequence: { groupOrder },
+    },
+  };
+}
+
 const selfContained = defineConfig({
   test: {
     tags: [{ name: 'slow', description: 'Takes longer than four seconds; `npm test` leaves it out.' }],
@@ -94,19 +121,13 @@ const selfContained = defineConfig({
         isolate: false,
       }),
       onSources('isolated', { include: needingIsolation, exclude: [], isolate: true }),
-      {
-        test: {
-          name: 'threads',
-          include: ['packages/*/test/**/*.threads.test.ts', '{examples,install}/**/*.threads.test.ts'],
-          exclude: skipped,
-          setupFiles,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
-          pool: 'forks',
-          maxWorkers: 1,
-          sequence: { groupOrder: 1 },
-        },
-      },
+      onBuild('threads', {
+        include: ['packages/*/test/**/*.threads.test.ts', '{examples,install}/**/*.threads.test.ts'],
+        exclude: waitingFiles,
+        maxWorkers: 1,
+        groupOrder: 1,
+      }),
+      onBuild('waiting', { include: waitingFiles, exclude: [], maxWorkers: 4, groupOrder: 2 }),
     ],
   },
 });

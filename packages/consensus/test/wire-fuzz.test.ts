@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Every message of replicas, clients and protocols, damaged by the thousand: what is decoded is a right message,
  * and everything else is refused with its code. How to run a million of each: `core/test/wire/fuzzing.ts`.

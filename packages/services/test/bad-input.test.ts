@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A bad argument is refused with a coded error before anything is sent: the client is cut off, and no time passes. */
 import { expect, test } from 'vitest';
 import { Kv, Locks, Names } from '../src/index.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A change of members has no deadline while the joining node makes progress. */
 import { algorithms, type ChangeProgress } from '@quorate/consensus';
 import { expect, test } from 'vitest';

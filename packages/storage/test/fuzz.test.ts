@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Decoders get damaged bytes and return a typed error or the right value, in limited memory and time.
  *

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** When many small commands make a snapshot due, and when its writing pauses for commands. */
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A sorted map does what a plain map and a sort do, and its ranges and snapshots stay as they were taken. */
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * What a replica finds on its disk or is sent by a peer as a whole, damaged by the thousand: snapshots of its state,
  * epoch records and hard states. Each is refused with its code, or read for something that could have been written. How to

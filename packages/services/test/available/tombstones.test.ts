@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tombstones are dropped, and what they deleted stays deleted. On simulated clusters. */
 
 import { type AvailableKv, availableActorName } from '@quorate/services';

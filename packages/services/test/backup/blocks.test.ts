@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A backup holds the blocks of every file that its state names, or is refused. On simulated clusters. */
 import { createHash } from 'node:crypto';
 import { type DiskEvent, MemoryFileSystem, tracingFileSystem } from '@quorate/storage';

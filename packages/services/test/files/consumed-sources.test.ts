@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A write from a source that has been consumed is rejected, because it would empty or truncate the file. */
 import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * After a blocked event loop, Node may deliver an answer before it runs the timers that are overdue. The orders that the
  * services promise must hold anyway, so these tests keep the timers of a client from firing at all.

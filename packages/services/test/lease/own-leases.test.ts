@@ -1,3 +1,4 @@
+// @module-tag slow
 /** For how long a client remembers a lease that it no longer renews. `close()` revokes all that it remembers. */
 import { expect, test } from 'vitest';
 import { Kv } from '../../src/index.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What each call of `Names` does. */
 import { expect, test } from 'vitest';
 import { Names } from '../../src/index.ts';

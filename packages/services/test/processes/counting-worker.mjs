@@ -58,7 +58,7 @@ while (!isStopping) {
     await locks.close(patient);
     locks = await Locks.open(cluster, { ...patient, ttlMs });
   }
-  await sleep(25);
+  await sleep(60);
 }
 
 await locks.close(patient);

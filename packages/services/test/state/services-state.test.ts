@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The state of the services is a function of its commands, on every replica and in every version. */
 import { createHash } from 'node:crypto';
 import { snapshotTables } from '@quorate/consensus';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A transaction whose function returns before its own work has ended is not committed in part. */
 import { expect, test } from 'vitest';
 import type { Kv, Transaction } from '../../src/index.ts';

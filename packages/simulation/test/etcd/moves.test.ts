@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Backups from etcd and restores into it, on the twin: under faults, and with a kill after each request. */
 import { defineStateMachine } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Index ranges behave like a plain set of numbers. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Epochs in the log: an append is complete or absent, and a forgotten epoch does not return. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { decodeSegment, type LogRecord, MemoryFileSystem, WriteAheadLog } from '../../src/index.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The log in normal operation, and on a disk that fails. */
 import { type CodedError, invariant, seededRandom, systemClock } from '@quorate/core';
 import { describe, expect, test, vi } from 'vitest';
