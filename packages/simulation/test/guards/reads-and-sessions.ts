@@ -71,7 +71,9 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard:
       'a lease is shorter than the time for which followers stick to their leader by as much as clocks may differ; it is as long',
-    removals: [rule('consensus/src/format/clock-bound.ts#leaseMsFor', () => (stickinessMs) => stickinessMs)],
+    removals: [
+      rule('consensus/src/format/clock-bound.ts#leaseMsOf', () => (tuning) => tuning.electionTimeoutMs[0]),
+    ],
     red: /not linearizable: .* saw 1 in key "x"/,
   },
   {
