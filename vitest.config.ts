@@ -7,7 +7,7 @@
  *
  * The first two compute and wait for nothing, so they take every core. The threads project measures time
  * on workers and disks of its own: it runs afterwards, one file at a time, with the machine to itself. The files
- * of `waiting` mostly wait for elections and leases, and allow for a busy machine, so they run together.
+ * of `waiting` mostly wait for elections and leases, and allow for a busy machine, so two run at a time.
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a few seconds says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
@@ -127,7 +127,7 @@ const selfContained = defineConfig({
         maxWorkers: 1,
         groupOrder: 1,
       }),
-      onBuild('waiting', { include: waitingFiles, exclude: [], maxWorkers: 4, groupOrder: 2 }),
+      onBuild('waiting', { include: waitingFiles, exclude: [], maxWorkers: 2, groupOrder: 2 }),
     ],
   },
 });

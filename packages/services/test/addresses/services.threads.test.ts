@@ -19,7 +19,7 @@ import {
   Locks,
   Names,
 } from '@quorate/services';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Child, Children, patient } from '../processes/child.ts';
 
 const machines = new URL('../../../consensus/test/cluster/machines/', import.meta.url);
@@ -105,7 +105,11 @@ afterAll(async () => {
 });
 
 test('a client uses files that no member has opened, and health names the member without the module', async () => {
-  await using files = await Files.open(client, { ...patient, blockBytes: 1_024 });
+  // With the client secret, a group is created only if the leader has its module, and c lacks it.
+  await using files = await vi.waitFor(async () => {
+    await admin.transferLeadership('a', patient);
+    return Files.open(client, { ...patient, blockBytes: 1_024 });
+  }, polling);
   await files.writeFile('/report', content, patient);
   expect(await files.readFile('/report', patient)).toEqual(content);
   await expect
