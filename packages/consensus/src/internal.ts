@@ -60,6 +60,7 @@ export { Connection } from './groups/connection.ts';
 export { epochsOf, GroupClients } from './groups/group-clients.ts';
 export { type GroupMachines, NamedGroups } from './groups/named-groups.ts';
 export { networkRoleOf } from './groups/network-role.ts';
+export { type OwnProcess, ownProcessOf, registerStopStep } from './groups/own-process.ts';
 export { serviceActorsOf } from './groups/service-actor.ts';
 export { type ClusterIdentity, openClusterDirectory } from './membership/cluster-directory.ts';
 export { ClusterRecord } from './membership/cluster-record.ts';

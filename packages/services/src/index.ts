@@ -17,12 +17,13 @@ export type { Entry } from './client/entry.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
 export {
   Jobs,
+  type JobsCloseOptions,
   type JobsOptions,
   type MapOptions,
   type RunOptions,
   type TaskOptions,
 } from './compute/jobs.ts';
-export { defineTask, type TaskContext, type TaskDefinition } from './compute/task.ts';
+export { defineTask, NonRetryableError, type TaskContext, type TaskDefinition } from './compute/task.ts';
 export type { WorkerOptions } from './compute/worker-settings.ts';
 export { blockActorName } from './files/block-message.ts';
 export type { CheckProgress, CheckReport, LackingBlock } from './files/check-report.ts';

@@ -22,9 +22,13 @@ export interface Failure {
   readonly message: string;
   readonly code: string | null;
   readonly stack: string | null;
+  /** JSON with the scalar properties, causes and inner errors. The state machine passes it on without reading it. */
+  readonly details?: string;
+  /** Set with the outcome `invalid` if the module is valid, and the task itself has ruled out a retry. */
+  readonly isOfTask?: true;
 }
 
-/** How an attempt ended. `invalid`: the module is no task, so no further attempt is made. */
+/** How an attempt ended. After `invalid` no further attempt is made: the module is no task, or see `isOfTask`. */
 export type Outcome =
   | readonly ['complete', result: StoredValue, puts: readonly Put[]]
   | readonly ['fail' | 'invalid', failure: Failure];
@@ -43,6 +47,8 @@ export type Assignment = readonly [
   input: StoredValue,
   /** How long the worker waits before it reports a failure, which delays the retry. */
   backOffMs: number,
+  /** Absent or 0 if the attempt may take any time. */
+  attemptTimeoutMs?: number,
 ];
 
 export interface Taken {

@@ -24,6 +24,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/local/cluster-lock.js',
     'consensus/cluster/monitoring/cluster-log.js',
     'consensus/cluster/cluster.js',
+    'consensus/groups/own-process.js',
     'consensus/cluster/connect-options.js',
     'consensus/cluster/options.js',
     'consensus/cluster/start.js',

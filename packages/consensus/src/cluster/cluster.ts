@@ -29,6 +29,7 @@ import type { ClusterStatus } from '../groups/cluster-status.ts';
 import type { EpochOrder } from '../groups/epoch-order.ts';
 import type { Group } from '../groups/group.ts';
 import type { OpenGroupOptions } from '../groups/named-groups.ts';
+import { beginStopSteps, setOwnProcess } from '../groups/own-process.ts';
 import type { ActorSource, ServiceActors, SpawnServiceOptions } from '../groups/service-actor.ts';
 import type {
   AnswerOf,
@@ -93,6 +94,7 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   #host!: Host;
   /** The version under which this process calls the numbered groups. */
   #version: number | undefined;
+  #draining: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
 
   private constructor({
@@ -116,6 +118,17 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
       emit: this.#emit.bind(this),
     });
     this.#app = app;
+    setOwnProcess({
+      clock: this.clock,
+      stopped: this.stopped,
+      nodes: () => host().here,
+      hasSharedNodes: () => host().sharedActors !== undefined,
+      actorsOf: (name) =>
+        app.services.spawned.has(name) || host().sharedActors?.includes(name) === true
+          ? app.services.actorsOf(name)
+          : undefined,
+      warn: (message) => this.#emit('warning', { message }),
+    });
     const versionOf = (group: number): number | undefined =>
       group < host().identity.groups ? this.#version : app.clients.versionOf(group);
     this.#monitor = new ClusterMonitor({ app, host, versionOf });
@@ -650,7 +663,11 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * In a shared directory, a guest only disconnects. When the owner stops, a guest takes over. A member with an address
    * first passes the groups that it leads to other members.
    *
-   * The call takes at most `stopTimeoutMs`. A thread that waits for a hung disk cannot be ended, and may still write
+   * If `Jobs` has been opened, the running tasks of this process are first aborted, get a second to clean up, and are
+   * handed back. Calls still work during that time. It lasts longer only without a quorum (three seconds), or while a
+   * task is in a synchronous call such as `execSync`.
+   *
+   * After that, the call takes at most `stopTimeoutMs`. A thread that waits for a hung disk cannot be ended, and may still write
    * when the disk responds. Until then the directory stays locked, and a `warning` names the node. A process that exits
    * in that time ends itself with SIGKILL, because Node would wait for the thread.
    *
@@ -660,12 +677,20 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    * ```
    */
   stop(): Promise<void> {
-    return this.#stopWith('the cluster has stopped');
+    return this.#drainAndStop('the cluster has stopped');
   }
 
   /** Like {@link stop}, for `await using`. The errors of later calls name this as the cause. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#stopWith(`the cluster has stopped: ${disposalNote('stop()')}`);
+    return this.#drainAndStop(`the cluster has stopped: ${disposalNote('stop()')}`);
+  }
+
+  #drainAndStop(line: string): Promise<void> {
+    if (this.#draining !== undefined) return this.#draining;
+    const steps = this.#stopping === undefined ? beginStopSteps(this) : [];
+    this.#draining =
+      steps.length === 0 ? this.#stopWith(line) : Promise.allSettled(steps).then(() => this.#stopWith(line));
+    return this.#draining;
   }
 
   #stopWith(line: string): Promise<void> {

@@ -66,6 +66,8 @@ export interface HostView {
 export interface Host extends HostView, HostCalls {
   /** Undefined unless real threads run the nodes in this process. */
   readonly faults?: FaultsParts | undefined;
+  /** In the owner of a shared directory: the names of the service actors, including those that guests have spawned. */
+  readonly sharedActors?: readonly string[] | undefined;
   /** Called when a replica has failed. */
   replicaFailed?(): void;
   /** Called with each status that a replica of group 0 reports. */

@@ -60,8 +60,13 @@ export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = Se
     this.close();
   }
 
-  close(): void {
+  /** Rejects new calls, and lets those in flight continue until {@link close}. */
+  stopAdmitting(): void {
     this.#closedError ??= new CodedError('ERR_STOPPED', `this ${this.#service} is closed`, {});
+  }
+
+  close(): void {
+    this.stopAdmitting();
     this.#closing.abort(this.#closedError);
   }
 }

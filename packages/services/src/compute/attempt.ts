@@ -1,15 +1,15 @@
 /** Runs the code of a task once, and keeps its puts for the command that completes it. */
 import { Readable } from 'node:stream';
 import { timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError, encodableText, messageOf } from '@quorate/core';
+import { CodedError, messageOf } from '@quorate/core';
 import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { ByteRange } from '../files/download.ts';
 import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
-import { type Failure, failureOf, type Outcome } from '../job-messages.ts';
+import { failureOf, type Outcome, type Put } from '../job-messages.ts';
 import { checkName, invalid } from '../limits.ts';
 import { checkPath } from '../state/path.ts';
 import { bytesOf, fromStored, type StoredValue, toStored } from '../value.ts';
-import { withRelativePaths } from './module-path.ts';
+import { failureOfThrown, finalOutcome, outcomeOfThrown } from './failure.ts';
 import type { TaskContext, TaskDefinition } from './task.ts';
 
 /** The worker, as an attempt sees it. */
@@ -60,15 +60,25 @@ export async function runAttempt(
     },
   };
   try {
-    const result = toStored(await task.run(fromStored(input), context));
+    const result = await task.run(fromStored(input), context);
     // The puts that follow such a read would be lost, while the earlier ones were written.
     if (awaitedReads.hasAny && puts.size > 0)
       return ['fail', failureOf('the task returned while readFile was in flight: await every read')];
-    return ['complete', result, [...puts]];
+    return completion(result, [...puts]);
   } catch (error) {
-    return ['fail', failureOfThrown(error)];
+    return outcomeOfThrown(error);
   } finally {
     hasEnded = true;
+  }
+}
+
+/** The task has done its work, so it must not run again only because its result cannot be stored. */
+function completion(result: unknown, puts: readonly Put[]): Outcome {
+  try {
+    return ['complete', toStored(result), puts];
+  } catch (error) {
+    const message = `the task succeeded, but its result cannot be stored: ${messageOf(error)}`;
+    return finalOutcome(failureOfThrown(new CodedError('ERR_OPTION_INVALID', message, { option: 'result' })));
   }
 }
 
@@ -100,18 +110,5 @@ function readingThrough(
         encoding: encodingOf(options),
       });
     },
-  };
-}
-
-/** Bounded, and fit for the log whatever was thrown. */
-export function failureOfThrown(thrown: unknown): Failure {
-  const { name, code, stack }: Partial<NodeJS.ErrnoException> = thrown instanceof Error ? thrown : {};
-  const textOf = (text: unknown, lengthMax: number): string | null =>
-    typeof text === 'string' ? encodableText(withRelativePaths(text), lengthMax) : null;
-  return {
-    name: textOf(name, 100) ?? 'Error',
-    message: textOf(messageOf(thrown), 1_000) ?? '',
-    code: textOf(code, 100),
-    stack: textOf(stack, 3_000),
   };
 }

@@ -10,7 +10,9 @@ import type { ServiceGroup } from '../client/service-group.ts';
 import { type Assignment, failureOf, type News, type Outcome, type Report } from '../job-messages.ts';
 import { firstBatch, itemBytes } from '../state/batch.ts';
 import { bytesOf, type StoredValue } from '../value.ts';
-import type { RunningAttempt, TaskRunner } from './task-runner.ts';
+import { finalOutcome } from './failure.ts';
+import type { AbortCause, RunningAttempt, TaskRunner } from './task-runner.ts';
+import { startTimed } from './timed-attempt.ts';
 
 /** So much work is taken ahead for each thread. */
 const aheadMs = 200;
@@ -29,11 +31,13 @@ export class HeldTasks {
   readonly #running = new Map<Assignment, RunningAttempt>();
   readonly #aborted = new WeakSet<Assignment>();
   /** Those that have failed, until that is reported. */
-  readonly #backingOff = new Map<Assignment, Timer>();
+  readonly #backingOff = new Map<Assignment, { readonly timer: Timer; readonly report: () => void }>();
   readonly #progress = new Map<Assignment, StoredValue>();
   readonly #reports: Report[] = [];
   /** Of the latest tasks. Until some have ended, they count as long. */
   #meanMs = waitsMsMax;
+  /** One for each call of `drain`. */
+  readonly #drainTimers: Timer[] = [];
 
   constructor(
     { clock, isOnEtcd }: Pick<ServiceGroup, 'clock' | 'isOnEtcd'>,
@@ -61,8 +65,13 @@ export class HeldTasks {
     return this.#waiting.length <= this.#ahead / 2;
   }
 
+  get isDraining(): boolean {
+    return this.#drainTimers.length > 0;
+  }
+
   /** How many more it should take. */
   get wanted(): number {
+    if (this.isDraining) return 0;
     return Math.max(0, this.#concurrency + this.#ahead - this.#running.size - this.#waiting.length);
   }
 
@@ -74,7 +83,8 @@ export class HeldTasks {
   add(assignments: readonly Assignment[]): void {
     const sinceMs = this.#clock.nowMs();
     for (const assignment of assignments) this.#waiting.push({ assignment, sinceMs });
-    this.#startWaiting();
+    if (this.isDraining) this.#releaseWaiting();
+    else this.#startWaiting();
   }
 
   takeReports(): Report[] {
@@ -86,7 +96,7 @@ export class HeldTasks {
     for (const assignment of this.#progress.keys()) this.#reportProgress(assignment);
     const [first] = this.#waiting;
     if (first === undefined || this.#clock.nowMs() - first.sinceMs < waitsMsMax) return;
-    for (const { assignment } of this.#waiting.splice(0)) this.#report(assignment, ['release']);
+    this.#releaseWaiting();
     this.#meanMs = waitsMsMax;
   }
 
@@ -94,16 +104,27 @@ export class HeldTasks {
   drop(jobs: readonly number[]): void {
     const dropped = new Set(jobs);
     this.#waiting = this.#waiting.filter(({ assignment }) => !dropped.has(assignment[0]));
-    for (const [assignment, attempt] of this.#running) {
-      if (!dropped.has(assignment[0]) || this.#aborted.has(assignment)) continue;
-      this.#aborted.add(assignment);
-      attempt.abort();
-    }
+    for (const assignment of this.#running.keys())
+      if (dropped.has(assignment[0])) this.#abort(assignment, 'cancel');
+  }
+
+  /**
+   * Starts no further task, and aborts those that still run after `drainMs`. Their outcomes are not reported, because a task
+   * may return early when it is aborted. Revoking the worker's lease hands them back without counting an attempt as lost.
+   */
+  drain(drainMs: number): void {
+    const abortAll = (): void => {
+      for (const assignment of this.#running.keys()) this.#abort(assignment, 'shutdown');
+    };
+    this.#drainTimers.push(this.#clock.after(drainMs, abortAll));
+    this.#releaseWaiting();
+    for (const { report } of this.#backingOff.values()) report();
   }
 
   async close(): Promise<void> {
     this.drop(this.jobs);
-    for (const timer of this.#backingOff.values()) timer.cancel();
+    for (const { timer } of this.#backingOff.values()) timer.cancel();
+    for (const timer of this.#drainTimers) timer.cancel();
     await Promise.all(Array.from(this.#running.values(), ({ outcome }) => outcome));
     await this.#runner.close();
   }
@@ -112,14 +133,26 @@ export class HeldTasks {
     return Math.min(aheadMax, this.#concurrency * Math.floor(aheadMs / this.#meanMs));
   }
 
+  #abort(assignment: Assignment, cause: AbortCause): void {
+    if (this.#aborted.has(assignment)) return;
+    this.#aborted.add(assignment);
+    this.#running.get(assignment)?.abort(cause);
+  }
+
+  #releaseWaiting(): void {
+    for (const { assignment } of this.#waiting.splice(0)) this.#report(assignment, ['release']);
+  }
+
   #startWaiting(): void {
     while (this.#running.size < this.#concurrency) {
       const next = this.#waiting.shift();
       if (next === undefined) return;
       const { assignment } = next;
-      const [, , , module, input] = assignment;
+      const [, , , module, input, , timeoutMs = 0] = assignment;
       const startedAtMs = this.#clock.nowMs();
-      const attempt = this.#runner.start(module, input, (value) => this.#progress.set(assignment, value));
+      const start = (onBegin?: () => void): RunningAttempt =>
+        this.#runner.start(module, input, (value) => this.#progress.set(assignment, value), onBegin);
+      const attempt = timeoutMs === 0 ? start() : startTimed(this.#clock, timeoutMs, start);
       this.#running.set(assignment, attempt);
       void attempt.outcome.then((outcome) => {
         this.#meanMs += (Math.min(this.#clock.nowMs() - startedAtMs, 2 * waitsMsMax) - this.#meanMs) / 4;
@@ -136,18 +169,22 @@ export class HeldTasks {
   #fitting(outcome: Outcome): Outcome {
     if (bytesOfNews(outcome) <= this.#outcomeBytesMax) return outcome;
     const allowed = `at most ${this.#outcomeBytesMax} bytes together, counting ${putBytes} more for each put`;
-    return ['fail', failureOf(`the result and the puts are too large for storage.etcd; allowed: ${allowed}`)];
+    return finalOutcome(
+      failureOf(`the result and the puts are too large for storage.etcd; allowed: ${allowed}`),
+    );
   }
 
   #reportOutcome(assignment: Assignment, outcome: Outcome): void {
     const [, , , , , backOffMs] = assignment;
-    if (outcome[0] !== 'fail' || backOffMs === 0) return this.#report(assignment, outcome);
-    const timer = this.#clock.after(backOffMs, () => {
+    if (outcome[0] !== 'fail' || backOffMs === 0 || this.isDraining) return this.#report(assignment, outcome);
+    const report = (): void => {
+      timer.cancel();
       this.#backingOff.delete(assignment);
       this.#report(assignment, outcome);
       this.#onChange();
-    });
-    this.#backingOff.set(assignment, timer);
+    };
+    const timer = this.#clock.after(backOffMs, report);
+    this.#backingOff.set(assignment, { timer, report });
   }
 
   #reportProgress(assignment: Assignment): void {
@@ -171,7 +208,7 @@ function bytesOfNews(news: News): number {
       );
     case 'fail':
     case 'invalid':
-      return Object.values<string | null>({ ...news[1] }).reduce((sum, text) => sum + bytesOf(text), 0);
+      return Object.values<StoredValue>({ ...news[1] }).reduce<number>((sum, text) => sum + bytesOf(text), 0);
     case 'progress':
       return bytesOf(news[1]);
     default:

@@ -2,9 +2,10 @@
 import { CodedError, callApart, hasCode, inTime } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
-import type { Failure, JobNews, JobTerms } from '../job-messages.ts';
+import type { JobNews, JobTerms } from '../job-messages.ts';
 import { type Command, commandKind } from '../message.ts';
 import { fromStored, type StoredValue } from '../value.ts';
+import { taskErrorOf } from './failure.ts';
 
 export type OnProgress = (value: unknown, index: number) => void;
 
@@ -61,13 +62,15 @@ export class JobClient {
       await this.#proposeInCall((job) => [commandKind.resumeJob, job]);
       return [];
     }
+    const { module } = this.#terms;
     const finished: Finished[] = [];
     for (const event of events) {
       const [position, index] = event;
       this.#read = position;
       if (event[2] === 'progress') callApart(onProgress, fromStored(event[3]), index);
       else if (event[2] === 'result') finished.push([index, event[3]]);
-      else if (event.length === 5) finished.push([index, this.#errorOf(event[2], event[3], index, event[4])]);
+      else if (event.length === 5)
+        finished.push([index, taskErrorOf(event[2], event[3], { module, index, attempts: event[4] })]);
     }
     return finished;
   }
@@ -111,18 +114,5 @@ export class JobClient {
         'the job was cancelled because this process stalled or was unreachable until its lease expired';
       throw new CodedError('ERR_LEASE_EXPIRED', line, { lease });
     }
-  }
-
-  #errorOf(type: 'fail' | 'invalid', failure: Failure, index: number, attempts: number): CodedError {
-    const { module } = this.#terms;
-    const { name, message, code, stack } = failure;
-    if (type === 'invalid') return new CodedError('ERR_MODULE_INVALID', message, { module });
-    const cause = Object.assign(
-      new Error(message),
-      { name, stack: stack ?? message },
-      code === null ? {} : { code },
-    );
-    const line = `${module} has failed after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}: ${message}`;
-    return new CodedError('ERR_TASK_FAILED', line, { module, index, attempts }, { cause });
   }
 }

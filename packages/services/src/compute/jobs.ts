@@ -3,19 +3,21 @@ import { createHash } from 'node:crypto';
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
 import { networkRoleOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
-import type { Call } from '../client/call.ts';
+import { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
-import type { ServiceGroup } from '../client/service-group.ts';
+import { callOptionsOf, type ServiceGroup } from '../client/service-group.ts';
 import type { JobTerms } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
 import { commandKind } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
 import { fromStored, toStored } from '../value.ts';
+import { OwnWorkers } from './draining.ts';
 import { type Finished, JobClient } from './job-client.ts';
 import { Mapping } from './mapping.ts';
 import { modulePathOf } from './module-path.ts';
 import { requireWorkers } from './require-workers.ts';
+import { Wakeup } from './wakeup.ts';
 import { type WorkerMessage, workersName } from './worker-actor.ts';
 import { settingsOf, type WorkerOptions } from './worker-settings.ts';
 
@@ -54,7 +56,18 @@ export interface MapOptions extends TaskOptions {
   readonly ordered?: boolean;
 }
 
+/** Options for {@link Jobs.close}. */
+export interface JobsCloseOptions extends CallOptions {
+  /** How long the running tasks of this process get to finish before they are aborted, up to one day. Default: 0. */
+  readonly drainMs?: number;
+}
+
+const drainMsMax = 86_400_000;
+/** After a drain, the callers of the tasks that have finished get this long to read their results. */
+const lastResultsMsMax = 1_000;
+
 const allowed = {
+  close: optionNames('drainMs'),
   open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root'),
   run: optionNames('retries', 'onProgress', 'id'),
   map: optionNames('retries', 'onProgress', 'ordered'),
@@ -91,13 +104,17 @@ export class Jobs implements AsyncDisposable {
   readonly #workers: ServiceActors<WorkerMessage>;
   readonly #concurrency: number;
   readonly #isNetworked: boolean;
+  readonly #ownWorkers: OwnWorkers | undefined;
+  readonly #callsEnded = new Wakeup();
+  #calls = 0;
+  #isReleased = false;
   #lease: LeaseKeeper | undefined;
   #granting: Promise<LeaseKeeper> | undefined;
   #lastJob = 0;
 
   /**
    * Opens the job service. The first call starts a worker on every node, and the workers run until the
-   * cluster stops. With addresses it starts them only on the members of this process, so a client starts none.
+   * cluster stops or {@link close} drains them. With addresses it starts them only on the members of this process, so a client starts none.
    *
    * @throws `ERR_OPTION_INVALID` if an option differs from the value that the first call set.
    *
@@ -131,6 +148,8 @@ export class Jobs implements AsyncDisposable {
     this.#workers = workers;
     this.#concurrency = concurrency;
     this.#isNetworked = isNetworked;
+    this.#ownWorkers = OwnWorkers.of(lifetime.group);
+    this.#ownWorkers?.use();
   }
 
   /**
@@ -162,6 +181,7 @@ export class Jobs implements AsyncDisposable {
     if (id !== undefined) checkName('id', id);
     const stored = toStored(input);
     using call = this.#lifetime.call(options);
+    using _counted = this.#countCall();
     if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
     const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, [module, stored]);
     const job = new JobClient(this.#lifetime, { ...owner, module, retries }, [stored], call);
@@ -207,11 +227,50 @@ export class Jobs implements AsyncDisposable {
   }
 
   /**
-   * Closes this object and cancels its jobs that have no `id`. The nodes' task threads exit as soon as they
-   * are idle.
+   * Closes this object and drains the workers of this process: they take no further tasks, and the running ones get
+   * `drainMs` to finish. The rest are aborted, get a second to clean up, and are handed back without using up a retry.
+   * Jobs of this object that have no `id` and have not finished by then are cancelled.
+   *
+   * Without `drainMs`, the workers keep running if others may depend on them: while another `Jobs` of this cluster is
+   * open, and in a shared directory. The next {@link Jobs.open} starts drained workers again.
+   *
+   * @example
+   * ```ts
+   * await jobs.close({ drainMs: 20_000 });
+   * await cluster.stop();
+   * ```
    */
-  async close(options: CallOptions = {}): Promise<void> {
-    timeoutMsOf(options);
+  async close(options: JobsCloseOptions = {}): Promise<void> {
+    timeoutMsOf(options, allowed.close);
+    const { drainMs } = options;
+    if (drainMs !== undefined) checkWhole('drainMs', drainMs, 0, drainMsMax);
+    const limits = callOptionsOf(options);
+    const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
+    this.#isReleased = true;
+    this.#lifetime.stopAdmitting();
+    const drained = isLast || drainMs !== undefined ? this.#drain(drainMs ?? 0, limits) : undefined;
+    if (drainMs) await drained?.catch(() => undefined);
+    await Promise.all([drained, this.#cancelCalls(limits)]);
+  }
+
+  /** Like {@link close}, but never rejects. Jobs that could not be cancelled end when their lease expires. */
+  [Symbol.asyncDispose](): Promise<void> {
+    this.#lifetime.dispose();
+    return this.close().catch(() => undefined);
+  }
+
+  /** The calls in flight continue meanwhile. */
+  async #drain(drainMs: number, options: CallOptions): Promise<void> {
+    const { clock, stopped } = this.#lifetime.group;
+    using call = new Call(clock, options);
+    call.lateError = () =>
+      new CodedError('ERR_ASK_TIMEOUT', 'timed out waiting for the running tasks to end', {});
+    await call.unlessAborted(async () => this.#ownWorkers?.drain(drainMs));
+    if (drainMs > 0 && this.#calls > 0 && !stopped.aborted)
+      await call.atMost(lastResultsMsMax, this.#callsEnded.changed());
+  }
+
+  async #cancelCalls(options: CallOptions): Promise<void> {
     this.#lifetime.close();
     if (this.#lifetime.group.stopped.aborted) return;
     // An ask, because a tell to a node that is down would be reported as a dead letter.
@@ -223,10 +282,13 @@ export class Jobs implements AsyncDisposable {
     await this.#lease?.revoke(options);
   }
 
-  /** Like {@link close}, but never rejects. Jobs that could not be cancelled end when their lease expires. */
-  [Symbol.asyncDispose](): Promise<void> {
-    this.#lifetime.dispose();
-    return this.close().catch(() => undefined);
+  #countCall(): Disposable {
+    this.#calls += 1;
+    return {
+      [Symbol.dispose]: () => {
+        if (--this.#calls === 0) this.#callsEnded.wake();
+      },
+    };
   }
 
   #admit(task: URL, options: TaskOptions, names: readonly string[]): Work {
@@ -244,6 +306,7 @@ export class Jobs implements AsyncDisposable {
   ): AsyncGenerator<Out> {
     const { ordered = true, onProgress } = options;
     using call = this.#lifetime.call(options);
+    using _counted = this.#countCall();
     if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
     const job = new JobClient(this.#lifetime, { ...(await this.#ownedByLease(call)), ...work }, [], call);
     const threads = this.#concurrency * this.#workers.nodes.length;

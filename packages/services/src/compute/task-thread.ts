@@ -4,10 +4,12 @@ import { CodedError, hasCode, loadModule, systemClock, type Timer } from '@quora
 import type { ByteRange } from '../files/download.ts';
 import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
-import { type AttemptHost, failureOfThrown, runAttempt } from './attempt.ts';
+import { type AttemptHost, runAttempt } from './attempt.ts';
 import { receiveBytes } from './byte-port.ts';
+import { failureOfThrown } from './failure.ts';
 import { loadTasksFrom, moduleUrlOf } from './module-path.ts';
 import { asTask, type TaskDefinition } from './task.ts';
+import { type AbortCause, loadingMsMax } from './task-runner.ts';
 
 export interface ThreadOrder {
   /** Tells the attempts of one pool apart. */
@@ -16,6 +18,8 @@ export interface ThreadOrder {
   readonly input: StoredValue;
   /** See `WorkerSettings`. */
   readonly root: string | undefined;
+  /** Whether the node has to know when the task begins. */
+  readonly isTimed: boolean;
 }
 
 export interface ThreadAnswer {
@@ -24,19 +28,31 @@ export interface ThreadAnswer {
   readonly progress: StoredValue | undefined;
 }
 
-/** `listen`: the attempt has looked at its signal, and any message on the port aborts that. */
+/** `listen`: the attempt has looked at its signal, and an `AbortCause` on the port aborts that. */
 export type ThreadMessage =
+  | { readonly type: 'begin' | 'end-thread'; readonly run: number }
   | { readonly type: 'progress'; readonly run: number; readonly value: StoredValue }
   | { readonly type: 'listen'; readonly run: number; readonly port: MessagePort }
   | { readonly type: 'read'; readonly path: string; readonly range: ByteRange; readonly port: MessagePort };
 
 /** A loop that reports progress in every iteration must not flood the node. */
 const progressEveryMs = 50;
-const loadingMsMax = 30_000;
+
+const abortMessages: Readonly<Record<AbortCause, string>> = {
+  cancel: 'the task was aborted',
+  timeout: 'the task was aborted because its attempt has timed out',
+  shutdown: 'the task was aborted because its worker is shutting down',
+};
 
 const loaded = new Map<string, TaskDefinition>();
 
-export default async function runOrder({ run, module, input, root }: ThreadOrder): Promise<ThreadAnswer> {
+export default async function runOrder({
+  run,
+  module,
+  input,
+  root,
+  isTimed,
+}: ThreadOrder): Promise<ThreadAnswer> {
   if (root !== undefined) loadTasksFrom(root);
   let task = loaded.get(module);
   try {
@@ -47,7 +63,13 @@ export default async function runOrder({ run, module, input, root }: ThreadOrder
   }
   loaded.set(module, task);
   using host = new NodeLink(run);
+  if (isTimed) tellNode({ type: 'begin', run });
   const outcome = await runAttempt(task, input, host);
+  if (host.abortCause === 'timeout') {
+    // Whatever the task was waiting for may still be open, and must not stay behind for the next task.
+    tellNode({ type: 'end-thread', run });
+    return new Promise(() => undefined);
+  }
   // A rejection that the task has not handled ends the thread in this turn, which must fail this attempt and not the next.
   await new Promise<void>((resolve) => systemClock.defer(resolve));
   return { outcome, progress: host.latestProgress };
@@ -55,6 +77,7 @@ export default async function runOrder({ run, module, input, root }: ThreadOrder
 
 class NodeLink implements AttemptHost, Disposable {
   latestProgress: StoredValue | undefined;
+  abortCause: AbortCause | undefined;
   readonly #run: number;
   /** Made when the task asks for it, because a port costs more than a small task. */
   #signal: AbortSignal | undefined;
@@ -70,7 +93,10 @@ class NodeLink implements AttemptHost, Disposable {
     if (this.#signal === undefined) {
       const aborting = new AbortController();
       const { port1, port2 } = this.#channel();
-      port1.once('message', () => aborting.abort(new CodedError('ERR_ABORTED', 'the task was aborted', {})));
+      port1.once('message', (cause: AbortCause) => {
+        this.abortCause = cause;
+        aborting.abort(new CodedError('ERR_ABORTED', abortMessages[cause], {}));
+      });
       tellNode({ type: 'listen', run: this.#run, port: port2 });
       this.#signal = aborting.signal;
     }

@@ -7,8 +7,8 @@ import { checkFunction } from '../limits.ts';
 /** The second argument of a task function. Each attempt gets its own context, which you can destructure. */
 export interface TaskContext {
   /**
-   * Aborts when the job is cancelled or the task has been reassigned to another node. The task's thread is
-   * terminated one second later.
+   * Aborts when the job is cancelled, the attempt has timed out, the worker shuts down, or the task has been
+   * reassigned to another node. The task's thread is terminated one second later.
    */
   readonly signal: AbortSignal;
   /**
@@ -35,6 +35,27 @@ export interface TaskContext {
    * latest.
    */
   createReadStream(path: string, options?: Pick<ReadStreamOptions, 'start' | 'end' | 'encoding'>): Readable;
+}
+
+const nonRetryableMark = Symbol.for('quorate.non-retryable');
+
+/**
+ * Throw this from a task to fail its job at once, without using the remaining retries.
+ *
+ * @example
+ * ```ts
+ * throw new NonRetryableError('the card was declined', { cause: error });
+ * ```
+ */
+export class NonRetryableError extends Error {
+  override name = 'NonRetryableError';
+}
+
+// A mark instead of `instanceof`, because a task may import another copy of this package than its worker does.
+Object.defineProperty(NonRetryableError.prototype, nonRetryableMark, { value: true });
+
+export function isNonRetryable(thrown: unknown): boolean {
+  return typeof thrown === 'object' && thrown !== null && nonRetryableMark in thrown;
 }
 
 const definitionMark = Symbol.for('quorate.task');

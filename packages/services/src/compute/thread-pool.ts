@@ -1,13 +1,13 @@
 /** Runs attempts in a piscina pool beside a node, each alone in its thread. `task-thread.ts` is the thread's side. */
 import { EventEmitter } from 'node:events';
-import { MessagePort } from 'node:worker_threads';
+import { MessagePort, type Worker } from 'node:worker_threads';
 import type { ServiceContext } from '@quorate/consensus';
 import { messageOf, type Timer } from '@quorate/core';
 import { Piscina } from 'piscina';
 import type { Outcome } from '../job-messages.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
-import { failureOfThrown } from './attempt.ts';
 import { sendBytes } from './byte-port.ts';
+import { failureOfThrown } from './failure.ts';
 import { requireInsideRoot } from './module-path.ts';
 import { NodeFiles } from './node-files.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
@@ -16,6 +16,8 @@ import type { WorkerSettings } from './worker-settings.ts';
 
 interface Run {
   readonly onProgress: (value: StoredValue) => void;
+  readonly onBegin: (() => void) | undefined;
+  readonly endThread: () => void;
   /** To the signal of the task, if it has looked at that. */
   port?: MessagePort;
   grace?: Timer;
@@ -24,6 +26,14 @@ interface Run {
 /** How long an aborted task can keep running before its thread is terminated. */
 const graceMs = 1_000;
 const idleThreadMs = 5_000;
+
+/** The modules of the tasks whose threads were terminated and have not exited. They can outlast their pool. */
+const ending = new Map<Worker, string>();
+
+/** A thread in a synchronous call such as `execSync` exits only when that call returns, and its node cannot exit before. */
+export function tasksWithEndingThreads(): string[] {
+  return [...ending.values()];
+}
 
 export class ThreadPool implements TaskRunner {
   readonly #context: ServiceContext;
@@ -39,26 +49,37 @@ export class ThreadPool implements TaskRunner {
     this.#files = new NodeFiles(context);
   }
 
-  start(module: string, input: StoredValue, onProgress: Run['onProgress']): RunningAttempt {
+  start(
+    module: string,
+    input: StoredValue,
+    onProgress: Run['onProgress'],
+    onBegin?: () => void,
+  ): RunningAttempt {
     try {
       // The caller has checked this too, but any client can write a path into the log.
       if (this.#context.isNetworked) requireInsideRoot(module);
     } catch (error) {
       return { outcome: Promise.resolve(['invalid', failureOfThrown(error)]), abort: () => undefined };
     }
-    const run: Run = { onProgress };
-    const ending = new EventEmitter();
-    const endThread = (): void => void ending.emit('abort');
+    const signal = new EventEmitter();
+    const endThread = (): void => this.#endThread(signal, module);
+    const run: Run = { onProgress, onBegin, endThread };
     return {
       // A view would take the whole message that it is part of to the thread.
       outcome: this.#run(
-        { run: ++this.#lastRun, module, input: ownCopyOf(input), root: this.#settings.root },
+        {
+          run: ++this.#lastRun,
+          module,
+          input: ownCopyOf(input),
+          root: this.#settings.root,
+          isTimed: onBegin !== undefined,
+        },
         run,
-        ending,
+        signal,
       ),
-      abort: () => {
+      abort: (cause) => {
         if (run.port === undefined) return endThread();
-        run.port.postMessage(null);
+        run.port.postMessage(cause);
         run.grace ??= this.#context.clock.after(graceMs, endThread);
       },
     };
@@ -68,6 +89,17 @@ export class ThreadPool implements TaskRunner {
     const pool = this.#pool;
     this.#pool = undefined;
     await pool?.destroy();
+  }
+
+  #endThread(signal: EventEmitter, module: string): void {
+    const before = this.#pool?.threads ?? [];
+    signal.emit('abort');
+    const after = new Set(this.#pool?.threads);
+    for (const thread of before.filter((one) => !after.has(one)))
+      ending.set(
+        thread.once('exit', () => ending.delete(thread)),
+        module,
+      );
   }
 
   async #run(order: ThreadOrder, run: Run, signal: EventEmitter): Promise<Outcome> {
@@ -111,6 +143,8 @@ export class ThreadPool implements TaskRunner {
   /** The code of a task can send anything here. */
   #receive(message: ThreadMessage | undefined): void {
     if (message?.type === 'progress') this.#runs.get(message.run)?.onProgress(message.value);
+    else if (message?.type === 'begin') this.#runs.get(message.run)?.onBegin?.();
+    else if (message?.type === 'end-thread') this.#runs.get(message.run)?.endThread();
     else if (message?.type === 'read' && message.port instanceof MessagePort)
       sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
     else if (message?.type === 'listen' && message.port instanceof MessagePort) {

@@ -62,6 +62,17 @@ export class Worker {
     this.#idleMsMax = 0;
   }
 
+  get isDraining(): boolean {
+    return this.#tasks.isDraining;
+  }
+
+  /** Takes no further tasks, and hands back those that have not finished after `drainMs`. Then `work` resolves. */
+  drain(drainMs: number): void {
+    this.endWhenIdle();
+    this.#tasks.drain(drainMs);
+    this.#wakeup.wake();
+  }
+
   async #exchangeUntilIdle(lease: number): Promise<void> {
     const [call, tasks, { clock }] = [this.#call, this.#tasks, this.#root];
     for (;;) {

@@ -78,7 +78,7 @@ export class Job {
     if (after >= this.#lastPosition) return [];
     const unread = [...this.events.values()].filter(([position]) => position > after);
     return firstBatch(unread, ([, , type, value]) =>
-      type === 'result' || type === 'progress' ? sizeOf(value) : 0,
+      type === 'result' || type === 'progress' ? sizeOf(value) : sizeOf((value as Failure).details),
     );
   }
 

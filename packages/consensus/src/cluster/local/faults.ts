@@ -229,7 +229,7 @@ export class ClusterFaults {
 }
 
 function threadHangs(node: string, limitMs: number): CodedError {
-  const line = `the thread of node ${node} has not ended within ${limitMs} ms: a call of its disk or its state machine hangs`;
+  const line = `the thread of node ${node} has not ended within ${limitMs} ms: a call of its disk, its state machine or one of its tasks hangs`;
   return new CodedError('ERR_DISK_FAILED', line, { node });
 }
 

@@ -178,6 +178,10 @@ export class LocalNodes implements Host {
     return this.#parts.options.tuning;
   }
 
+  get sharedActors(): readonly string[] | undefined {
+    return this.#parts.sharing && this.#services.spawned.map(({ name }) => name);
+  }
+
   get here(): readonly NodeId[] {
     return this.#stopped.signal.aborted ? [] : this.nodes.nodes;
   }

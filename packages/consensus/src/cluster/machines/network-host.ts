@@ -85,6 +85,10 @@ export class NetworkHost implements Host {
     return this.#own?.modules ?? new Map();
   }
 
+  get sharedActors(): Host['sharedActors'] {
+    return this.#own?.sharedActors;
+  }
+
   get faults(): Host['faults'] {
     const faults = this.#own?.faults;
     return faults && { ...faults, allNodes: () => this.nodes.nodes };

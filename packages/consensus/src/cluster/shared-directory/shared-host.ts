@@ -69,6 +69,10 @@ export class SharedHost implements Host {
     return this.#known.network;
   }
 
+  get sharedActors(): Host['sharedActors'] {
+    return this.#own?.sharedActors;
+  }
+
   get faults(): Host['faults'] {
     return this.#own?.faults;
   }

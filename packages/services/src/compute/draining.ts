@@ -1,0 +1,101 @@
+/** The orderly end of the workers of this process, for `jobs.close` and `cluster.stop`. */
+import type { GroupSource } from '@quorate/consensus';
+import { type OwnProcess, ownProcessOf, registerStopStep } from '@quorate/consensus/internal';
+import { pause } from '@quorate/core/internal';
+import { type WorkerMessage, type WorkerStatus, workersName } from './worker-actor.ts';
+
+/** For the cleanup of aborted tasks and the command that hands them back. Without a quorum their lease expires later. */
+const handBackMsMax = 3_000;
+const askEveryMs = 10;
+
+const uses = new WeakMap<OwnProcess, OwnWorkers>();
+
+registerStopStep((process) =>
+  process.actorsOf(workersName) === undefined || process.nodes().length === 0
+    ? undefined
+    : OwnWorkers.of(process)?.stop(),
+);
+
+/** The workers on the nodes of this process, which all its `Jobs` objects share. */
+export class OwnWorkers {
+  readonly #process: OwnProcess;
+  #users = 0;
+  #isDrained = false;
+  #isStopping = false;
+
+  static of(cluster: Pick<GroupSource, 'stopped'>): OwnWorkers | undefined {
+    const process = ownProcessOf(cluster);
+    if (process === undefined) return undefined;
+    const workers = uses.get(process) ?? new OwnWorkers(process);
+    uses.set(process, workers);
+    return workers;
+  }
+
+  private constructor(process: OwnProcess) {
+    this.#process = process;
+  }
+
+  /** A `Jobs` has been opened, so workers that were drained take tasks again. */
+  use(): void {
+    this.#users += 1;
+    if (!this.#isDrained || this.#isStopping) return;
+    this.#isDrained = false;
+    for (const node of this.#process.nodes()) void this.#ask(node, 'resume', handBackMsMax);
+  }
+
+  /** @returns whether no other `Jobs` can depend on these workers */
+  release(): boolean {
+    this.#users -= 1;
+    return this.#users === 0 && !this.#process.hasSharedNodes();
+  }
+
+  /** Resolves when the workers have handed back their tasks, or have had the time for it. Never rejects. */
+  async drain(drainMs: number): Promise<void> {
+    const { clock, stopped } = this.#process;
+    const untilMs = clock.nowMs() + drainMs + handBackMsMax;
+    this.#isDrained = true;
+    const drainNode = async (node: string): Promise<void> => {
+      let status = await this.#ask(node, ['drain', drainMs], handBackMsMax);
+      while (status?.isDraining === true && clock.nowMs() < untilMs) {
+        await pause(clock, askEveryMs, stopped);
+        status = await this.#ask(node, 'status', handBackMsMax);
+      }
+    };
+    await Promise.all(this.#process.nodes().map(drainNode));
+  }
+
+  /** A node's thread cannot exit before those of its tasks, and the cluster would take that for a hung disk. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    await this.drain(0);
+    await Promise.all(this.#process.nodes().map((node) => this.#threadsEnded(node)));
+  }
+
+  async #threadsEnded(node: string): Promise<void> {
+    const { clock, stopped, warn } = this.#process;
+    let warnAtMs = clock.nowMs() + handBackMsMax;
+    for (;;) {
+      const { ending = [] } = (await this.#ask(node, 'status', handBackMsMax / 3)) ?? {};
+      if (ending.length === 0) return;
+      if (clock.nowMs() >= warnAtMs) {
+        warnAtMs = Number.POSITIVE_INFINITY;
+        const tasks = [...new Set(ending)].join(', ');
+        warn(
+          `stop() is waiting for the task ${tasks} on node ${node}: its thread is in a synchronous call, such as ` +
+            'execSync, and cannot exit until that returns. Use an asynchronous call with the signal of the task',
+        );
+      }
+      await pause(clock, askEveryMs, stopped);
+    }
+  }
+
+  /** Undefined if the node is down or does not answer. */
+  async #ask(node: string, message: WorkerMessage, timeoutMs: number): Promise<WorkerStatus | undefined> {
+    const workers = this.#process.actorsOf<WorkerMessage, WorkerStatus | null>(workersName);
+    try {
+      return (await workers?.at(node).ask(message, { timeoutMs })) ?? undefined;
+    } catch {
+      return undefined;
+    }
+  }
+}

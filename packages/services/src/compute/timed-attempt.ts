@@ -1,0 +1,32 @@
+/** Enforces `attemptTimeoutMs`. The timer runs beside the task's thread, so it also ends a task that blocks that thread. */
+import type { Clock } from '@quorate/core';
+import { failureOf, type Outcome } from '../job-messages.ts';
+import { loadingMsMax, type RunningAttempt } from './task-runner.ts';
+
+/** The time counts from the call of the task's function, or a short limit would never suffice for a new thread. */
+export function startTimed(
+  clock: Clock,
+  timeoutMs: number,
+  start: (onBegin: () => void) => RunningAttempt,
+): RunningAttempt {
+  let state: 'loading' | 'running' | 'timed-out' = 'loading';
+  const expire = (): void => {
+    state = 'timed-out';
+    attempt.abort('timeout');
+  };
+  // A module can also block its thread while it loads.
+  let timer = clock.after(loadingMsMax + timeoutMs, expire);
+  const attempt = start(() => {
+    if (state !== 'loading') return;
+    state = 'running';
+    timer.cancel();
+    timer = clock.after(timeoutMs, expire);
+  });
+  const outcome = attempt.outcome.then((own): Outcome => {
+    timer.cancel();
+    if (state !== 'timed-out') return own;
+    const failure = failureOf(`the attempt timed out after ${timeoutMs} ms (attemptTimeoutMs)`);
+    return ['fail', { ...failure, name: 'TimeoutError' }];
+  });
+  return { outcome, abort: (cause) => attempt.abort(cause) };
+}
