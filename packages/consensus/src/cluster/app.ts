@@ -157,6 +157,7 @@ export class App {
           onStatus(group, status);
           if (group === 0) host().firstGroupReported?.(status);
           if (group === 0) this.#network?.firstGroupReported(status);
+          host().groupReported?.(status);
           if (status.failure !== undefined) host().replicaFailed?.();
         },
         onLeader: (leader) => {

@@ -61,6 +61,8 @@ export interface HostView {
   readonly network?: Pick<CheckedNetwork, 'addresses' | 'here' | 'secrets'> | undefined;
   /** Set if this process reaches members by their addresses. */
   readonly role?: ProcessRole | undefined;
+  /** With addresses: what an unfinished change of members has left, in sentences for `health()`. */
+  problems?(): readonly string[];
 }
 
 export interface Host extends HostView, HostCalls {
@@ -72,6 +74,8 @@ export interface Host extends HostView, HostCalls {
   replicaFailed?(): void;
   /** Called with each status that a replica of group 0 reports. */
   firstGroupReported?(status: ReplicaStatus): void;
+  /** Called with each status of any group. */
+  groupReported?(status: ReplicaStatus): void;
   /** Called with the addresses of all nodes, whenever a member has told them. */
   addressesLearned?(addresses: Addresses): void;
   /** Loads a state machine to learn the versions that it serves, its own last. @throws CodedError ERR_MODULE_INVALID */

@@ -132,6 +132,11 @@ export class NamedGroups {
     return this.#known(name)?.number;
   }
 
+  /** The numbers of the groups that have been seen in the catalog. */
+  get known(): readonly number[] {
+    return [...this.#byName.values()].map(({ number }) => number);
+  }
+
   /** Where the catalog last had a placed group; undefined for a group on all nodes. */
   placementOf(group: number): NextEpoch | undefined {
     return this.#byNumber.get(group)?.placement;

@@ -20,6 +20,7 @@ import type { EpochChange, MemberStatus } from '../format/message.ts';
 import type { AdminOperation, AdminOperations } from './admin-operation.ts';
 import { requestEpoch } from './catch-up.ts';
 import type { ChangeOptions } from './change-options.ts';
+import { confirmedEpoch, isForOtherEpoch, lookAgainMs } from './confirmed-epoch.ts';
 import {
   changeTo,
   checkOrder,
@@ -51,7 +52,9 @@ export interface ClusterChange {
   /** Whether the node is known to be down, which the other nodes may not have noticed yet. */
   readonly isDown: (node: NodeId) => boolean;
   /** Called before a leader is asked for these members. */
-  readonly onAsking: (members: readonly NodeId[]) => void;
+  readonly onAsking?: (members: readonly NodeId[]) => void;
+  /** Called between the planning of a move and its request. It rejects if the plan is out of date. */
+  readonly confirm?: () => Promise<void>;
 }
 
 type IsSilent = (node: NodeId) => boolean;
@@ -60,11 +63,11 @@ interface Move {
   readonly group: number;
   readonly nextAfter: (present: PresentForm, isSilent: IsSilent) => EpochForm;
   readonly isDown?: IsSilent;
+  readonly confirm?: (() => Promise<void>) | undefined;
 }
 
 /** A node may be silent for a moment because it is busy or has just started, so it is looked for several times. */
 const looksMax = 5;
-const lookAgainMs = 200;
 
 /** How many groups follow a change of the cluster at the same time. */
 const movesAtOnce = 16;
@@ -89,15 +92,20 @@ export class PlacedGroups {
 
   /** See `Group.reconfigure`. */
   async reconfigure(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
-    const { named } = this.#parts;
+    const { named, client } = this.#parts;
     const checked = checkOrder(order, orderNames, named.algorithms);
-    const move = async (operation: AdminOperation): Promise<number> => {
-      const members = await named.membersFor(operation);
-      const names = members.map(({ name }) => name);
+    const requireAmong = (names: readonly string[]): void => {
       if (checked.members?.some((node) => !names.includes(node)))
         throw optionInvalid('members', checked.members, `some of ${names.join(', ')}`);
+    };
+    const move = async (operation: AdminOperation): Promise<number> => {
+      requireAmong((await named.membersFor(operation)).map(({ name }) => name));
       await this.#awaitLeaders([group], operation);
-      return this.#move({ group, nextAfter: (present) => formOf(checked, present) }, operation);
+      // With addresses, another process may be removing one of these members right now.
+      const confirm = named.algorithms?.isNetworked
+        ? async () => requireAmong((await confirmedEpoch(client(0), '0', operation)).members)
+        : undefined;
+      return this.#move({ group, nextAfter: (present) => formOf(checked, present), confirm }, operation);
     };
     return named.operations.change(options, (operation) => {
       const earlier = this.#moved.get(group) ?? Promise.resolve();
@@ -122,11 +130,11 @@ export class PlacedGroups {
     const nextAfter = (present: PresentForm, isSilent: IsSilent): EpochForm => {
       const members = this.#membersWithin(cluster.members, present.members, isSilent);
       const next = formOf({ members, algorithm: cluster.algorithm, acceptQuorum: undefined }, present);
-      cluster.onAsking(members);
+      cluster.onAsking?.(members);
       return next;
     };
     const outcomes = await eachOf(groups, movesAtOnce, (group) =>
-      this.#move({ group, nextAfter, isDown: cluster.isDown }, operation),
+      this.#move({ group, nextAfter, isDown: cluster.isDown, confirm: cluster.confirm }, operation),
     );
     const failures = groups.flatMap((group, at) => {
       const outcome = outcomes[at];
@@ -227,12 +235,12 @@ export class PlacedGroups {
     for (let atLeast = 1; ; ) {
       await operation.wait(() => client.leaderIn(atLeast, operation.deadlineMs, operation.signal));
       const change = await this.#plan(move, operation);
+      if (move.confirm !== undefined) await move.confirm();
       try {
         return await requestEpoch(change, { client, name, operation });
       } catch (error) {
         // Another client has moved the group, perhaps long ago, so this move begins where that one has ended.
-        const code = error instanceof CodedError ? (error.details['code'] ?? error.code) : undefined;
-        if (code !== 'ERR_EPOCH_CHANGED') throw error;
+        if (!isForOtherEpoch(error)) throw error;
         atLeast = change.fromEpoch + 1;
       }
     }

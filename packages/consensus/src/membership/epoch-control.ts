@@ -22,8 +22,6 @@ export interface EpochControlParts extends Omit<MembershipParts, 'handOvers'> {
   readonly handOvers?:
     | ((operation: AdminOperation) => Promise<ReadonlyMap<string, HandOverStep>>)
     | undefined;
-  /** Brings the record up to date when it is an operation's turn. Default: the record is always up to date. */
-  readonly prepare?: ((operation: AdminOperation) => Promise<void>) | undefined;
 }
 
 /** A change of epoch, as a value that can be sent to the process with the nodes. */
@@ -36,12 +34,10 @@ export type Change =
 export class EpochControl {
   readonly #parts: MembershipParts;
   readonly #operations: AdminOperations;
-  readonly #prepare: EpochControlParts['prepare'];
 
   constructor(parts: EpochControlParts) {
     const handOvers = new HandOvers({ ...parts, steps: parts.handOvers ?? (async () => new Map()) });
     this.#parts = { ...parts, handOvers };
-    this.#prepare = parts.prepare;
     this.#operations = parts.named?.operations ?? new AdminOperations(parts.clock);
   }
 
@@ -64,7 +60,9 @@ export class EpochControl {
   /** See `Cluster.reconfigure`. */
   async reconfigure(order: EpochOrder, options: ChangeOptions): Promise<number> {
     const checked = checkOrder(order, orderNames, this.#parts.named?.algorithms);
-    return this.#inTurn(options, (operation) => reconfigureCluster(checked, this.#parts, operation));
+    return this.#operations.inTurn(options, (operation) =>
+      reconfigureCluster(checked, this.#parts, operation),
+    );
   }
 
   /** See `Group.reconfigure`. */
@@ -72,7 +70,7 @@ export class EpochControl {
     const { named } = this.#parts;
     if (named?.placementOf(group) !== undefined) return named.placed.reconfigure(group, order, options);
     const checked = checkOrder(order, groupOrderNames, named?.algorithms);
-    return this.#inTurn(options, async (operation) => {
+    return this.#operations.inTurn(options, async (operation) => {
       const changer = new EpochChanger(this.#parts, operation);
       const changeFor = (_: number, present: PresentForm) =>
         changer.changeTo(formOf(checked, present), { group, present });
@@ -85,12 +83,12 @@ export class EpochControl {
 
   /** See `Cluster.replace`. */
   replace(node: string, options: ChangeOptions): Promise<number> {
-    return this.#inTurn(options, (operation) => new Replacement(this.#parts, operation).run(node));
+    return this.#operations.inTurn(options, (operation) => new Replacement(this.#parts, operation).run(node));
   }
 
   /** Like {@link replace}, unless an operation that came first has readmitted the node. */
   replaceDead(node: NodeId, options: ChangeOptions): Promise<void> {
-    return this.#inTurn(options, async (operation) => {
+    return this.#operations.inTurn(options, async (operation) => {
       const isBack = this.#parts.lifecycle.isOpen(node) && !this.identity.joining.includes(node);
       if (!isBack) await new Replacement(this.#parts, operation).run(node);
     });
@@ -110,13 +108,5 @@ export class EpochControl {
     await this.#operations.cancelTurns(error);
     this.#parts.lifecycle.close();
     await this.#parts.record.close();
-  }
-
-  #inTurn<T>(options: ChangeOptions, task: (operation: AdminOperation) => Promise<T>): Promise<T> {
-    const prepare = this.#prepare;
-    return this.#operations.inTurn(
-      options,
-      prepare ? (operation) => prepare(operation).then(() => task(operation)) : task,
-    );
   }
 }

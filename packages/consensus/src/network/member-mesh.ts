@@ -144,8 +144,10 @@ export class MemberMesh {
     this.#addresses.delete(node);
   }
 
+  /** Two nodes that join or leave may be in one group while group 0 names neither, so such a node dials all that it knows. */
   #isExpected(node: NodeId): boolean {
-    return this.#configured.has(node) || this.#parts.cluster().members.includes(node);
+    const { members } = this.#parts.cluster();
+    return this.#configured.has(node) || members.includes(node) || !members.includes(this.#self);
   }
 
   #diallerOf(peer: NodeId): LinkDialler {

@@ -23,8 +23,11 @@ export class AvailableNode {
   readonly #store = new Store();
   readonly #writer: Writer;
   readonly #antiEntropy: AntiEntropy;
-  /** Whether each seal is in force. Removed ones are remembered, because a `seal` may arrive after its `unseal`. */
-  readonly #seals = new Map<string, boolean>();
+  /**
+   * What the node was when it got each seal. That of an outsider ends when the node is a member again, because its sender may
+   * have died. Lifted ones are remembered, because a `seal` may arrive after its `unseal`.
+   */
+  readonly #seals = new Map<string, 'member' | 'outsider' | 'lifted'>();
 
   constructor(context: ServiceContext<Request>) {
     this.#context = context;
@@ -73,10 +76,10 @@ export class AvailableNode {
       case 'begin':
         return this.#begin(request[1]);
       case 'seal':
-        if (!this.#seals.has(request[1])) this.#seals.set(request[1], true);
+        if (!this.#seals.has(request[1])) this.#seals.set(request[1], this.#isMember ? 'member' : 'outsider');
         return this.#status();
       case 'unseal':
-        this.#seals.set(request[1], false);
+        this.#seals.set(request[1], 'lifted');
         return this.#status();
       default:
         return answerTransfer(store, request);
@@ -97,8 +100,13 @@ export class AvailableNode {
    * vote with its disk takes them, because it may be the only node that is left.
    */
   #takesWrites(isVoter: boolean): boolean {
+    const seals = [...this.#seals.values()];
+    return !seals.includes('member') && (this.#isMember || (isVoter && !seals.includes('outsider')));
+  }
+
+  get #isMember(): boolean {
     const { node, peers } = this.#context;
-    return (isVoter || peers.nodes.includes(node)) && ![...this.#seals.values()].includes(true);
+    return peers.nodes.includes(node);
   }
 
   #status(): Answer<'status'> {

@@ -15,6 +15,10 @@ export class ClusterWatch {
   readonly #site: Site;
   readonly #machines: () => readonly MemberMachine[];
   #safety: SafetyWatch | undefined;
+  /** The newest epoch that any replica has entered, by group. */
+  readonly #newest = new Map<number, Epoch>();
+  /** The members that group 0 has had since a change of members last resolved. */
+  #membersSinceResolved: Set<string> | undefined;
 
   constructor(site: Site, machines: () => readonly MemberMachine[]) {
     this.#site = site;
@@ -37,20 +41,36 @@ export class ClusterWatch {
     this.#safety = undefined;
   }
 
+  get members(): readonly NodeId[] {
+    return this.#newest.get(0)?.members ?? this.#site.members;
+  }
+
+  votersInAnyGroup(): readonly NodeId[] {
+    return [...new Set([...this.#newest.values()].flatMap(({ members }) => members))];
+  }
+
+  /** From now on no group may go back to earlier members, because the operator may wipe those. */
+  changeResolved(): void {
+    this.#membersSinceResolved = new Set([this.members.join()]);
+  }
+
   /** To be called after every step. @returns what does not hold, or undefined */
   check(): string | undefined {
     let isTouched = false;
     for (const machine of this.#machines()) {
-      const violation = this.#checkClusterId(machine) ?? this.#checkVote(machine);
+      const violation =
+        this.#checkClusterId(machine) ?? this.#checkVote(machine) ?? this.#checkEpochs(machine);
       if (violation !== undefined) return violation;
       isTouched ||= machine.node.isTouched && machine.node.opened !== undefined;
     }
     return isTouched ? this.#safety?.check() : undefined;
   }
 
-  /** Whether some group has no vote of this member, although it runs. */
+  /** Whether some group has no vote of this member, although it runs and is named there. */
   lacksVote({ node }: MemberMachine): boolean {
-    return [...node.replicas].some(({ replica }) => replica.run.votingRole === 'learner');
+    return [...node.replicas].some(
+      ({ replica: { run } }) => run.votingRole === 'learner' && run.epoch.members.includes(node.name),
+    );
   }
 
   /** The end of each connection between two members that is on the machine with the smaller name. */
@@ -100,16 +120,49 @@ export class ClusterWatch {
     return undefined;
   }
 
-  /** All groups have to have the members and disks of group 0, and a named disk has to vote. */
+  #checkEpochs({ node }: MemberMachine): string | undefined {
+    if (!node.isTouched) return undefined;
+    for (const { group, replica } of node.replicas) {
+      const { epoch } = replica.run;
+      // A learner on a blank disk begins in an epoch that it has only been told of.
+      if (epoch.number <= (this.#newest.get(group)?.number ?? 0) || (epoch.number > 1 && epoch.base === 0))
+        continue;
+      const before = this.#newest.get(group)?.members.join();
+      const members = epoch.members.join();
+      this.#newest.set(group, epoch);
+      if (group === 0) this.#membersSinceResolved?.add(members);
+      else if (
+        !this.#isPlaced(group) &&
+        members !== before &&
+        this.#membersSinceResolved?.has(members) === false
+      )
+        return `group ${group} has moved to ${members} after a change to other members had resolved`;
+    }
+    return undefined;
+  }
+
+  #isPlaced(group: number): boolean {
+    return group >= this.#site.groups;
+  }
+
+  /**
+   * All groups have to have the members and disks of group 0, or some of them if they are placed. A named disk has to vote.
+   */
   #unfollowed({ node, name, diskId, process }: MemberMachine): string | undefined {
     const first = node.openedOf(0)?.replica.run.epoch;
     const votersOf = (epoch?: Epoch) =>
-      epoch?.members.map((one) => [one, this.#namedDisk(epoch, one)]).join();
+      epoch?.members.map((one) => `${one} ${this.#namedDisk(epoch, one)}`) ?? [];
     if (process?.identity?.epoch !== first?.number) return `cluster.json of ${name} does not follow group 0`;
     for (const { group, replica } of node.replicas) {
       const { epoch, votingRole } = replica.run;
-      if (votersOf(epoch) !== votersOf(first)) return `group ${group} on ${name} does not follow group 0`;
-      if (votingRole === 'learner' && this.#namedDisk(epoch, node.name) === diskId)
+      const isComplete = this.#isPlaced(group) || epoch.members.length === first?.members.length;
+      if (!isComplete || !votersOf(epoch).every((voter) => votersOf(first).includes(voter)))
+        return `group ${group} on ${name} does not follow group 0`;
+      if (
+        votingRole === 'learner' &&
+        epoch.members.includes(node.name) &&
+        this.#namedDisk(epoch, node.name) === diskId
+      )
         return `${name} has a named disk, but no vote in group ${group}`;
     }
     return undefined;

@@ -42,7 +42,7 @@ export class MachinesRun {
   readonly routes: SimulatedRoutes;
   readonly watch: ClusterWatch;
   /** One for each name, at its address. */
-  readonly members: readonly MemberMachine[];
+  readonly members: MemberMachine[];
   readonly client: ClientMachine;
   /** The names that have had a second disk. */
   readonly doubled = new Set<NodeId>();
@@ -52,7 +52,7 @@ export class MachinesRun {
   #twinsAdded = 0;
   readonly #parts: MachineParts;
   /** By group. */
-  readonly #calls: readonly CheckedCalls[];
+  readonly #calls = new Map<number, CheckedCalls>();
   #violation: string | undefined;
 
   constructor({ algorithm, seed, nodes = 3, groups = 1, keepTrace = false }: MachinesOptions) {
@@ -64,7 +64,7 @@ export class MachinesRun {
       ...{ time, trace, random, routes, algorithm, groups, members: memberNames(nodes) },
       tuning: { ...networkTuning, segmentBytes: 16 * 1024, snapshotEveryBytes: 3_000 },
       started: (process) => {
-        for (const calls of this.#calls) calls.start(process);
+        for (const calls of this.#calls.values()) calls.start(process);
       },
       failed: (machine, error) => this.#failed(machine, error),
     };
@@ -75,13 +75,7 @@ export class MachinesRun {
     this.members = parts.members.map((name) => new MemberMachine(parts, name));
     this.client = new ClientMachine(parts, 'client');
     this.watch = new ClusterWatch(parts, () => this.withDisks);
-    // Calls are rare, because they take most of the CPU time. `hurryCalls` makes them meet the faults.
-    const plan = { kinds: ['propose', 'read', 'lease'], pauseMsMax: 6_000 } as const;
-    const violated = (what: string): void => this.#violated(what);
-    this.#calls = Array.from(
-      { length: groups },
-      (_, group) => new CheckedCalls(violated, { ...plan, group }),
-    );
+    for (let group = 0; group < groups; group++) this.#callsTo(group);
   }
 
   get withDisks(): readonly MemberMachine[] {
@@ -93,7 +87,7 @@ export class MachinesRun {
   }
 
   get acknowledged(): number {
-    return this.#calls.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+    return [...this.#calls.values()].reduce((sum, { acknowledged }) => sum + acknowledged, 0);
   }
 
   /** A machine whose replica of group 0 believes that it leads. */
@@ -118,6 +112,28 @@ export class MachinesRun {
     return twin;
   }
 
+  /** Starts a machine with a new name, which joins without a vote. */
+  addSpare(name: NodeId): void {
+    const spare = new MemberMachine(this.#parts, name);
+    this.members.push(spare);
+    spare.start();
+  }
+
+  /** Creates a named group that is placed on the founders. All processes call it too. */
+  async addPlacedGroup(): Promise<void> {
+    const first = this.client.process?.app.clients.of(0);
+    invariant(first !== undefined, 'the client runs');
+    const wanted = { name: 'placed', key: 'ids', version: 1 };
+    const created = first.createGroup(wanted, { timeoutMs: settleMsMax }, this.#parts.members);
+    await this.#complete('the creation of a group', created);
+    const calls = this.#callsTo((await created).number);
+    for (const { process } of this.machines) if (process !== undefined) calls.start(process);
+  }
+
+  violated(what: string): void {
+    this.#violation ??= what;
+  }
+
   /** Ends the process, and gives the machine a blank disk. */
   wipe(machine: MemberMachine): void {
     machine.end('kill');
@@ -128,7 +144,7 @@ export class MachinesRun {
   }
 
   hurryCalls(withinMs: number): void {
-    for (const calls of this.#calls) calls.hurry(withinMs);
+    for (const calls of this.#calls.values()) calls.hurry(withinMs);
   }
 
   sleep(durationMs: number): Promise<void> {
@@ -154,7 +170,8 @@ export class MachinesRun {
   async serve(machines: readonly SimulatedMachine[]): Promise<void> {
     const sinceMs = this.time.nowMs;
     const isServed = ({ process }: SimulatedMachine): boolean =>
-      process !== undefined && this.#calls.every((calls) => calls.missing(process, sinceMs).length === 0);
+      process !== undefined &&
+      [...this.#calls.values()].every((calls) => calls.missing(process, sinceMs).length === 0);
     // A call that was in flight may be followed by a long pause.
     const hurry = (): void => {
       this.hurryCalls(5);
@@ -175,7 +192,10 @@ export class MachinesRun {
       await this.#complete(`replace('${node.name}')`, replace(process, node.name));
     const isWhole = (): boolean => !this.members.some((machine) => watch.lacksVote(machine));
     await this.runUntil(() => isWhole() && watch.unsettled() === undefined, 'the members did not all vote');
-    await this.#complete('the audit', Promise.all(this.#calls.map((calls) => calls.audit(process))));
+    await this.#complete(
+      'the audit',
+      Promise.all([...this.#calls.values()].map((calls) => calls.audit(process))),
+    );
     await this.runUntil(() => watch.haveAllApplied(), 'the replicas did not catch up');
   }
 
@@ -192,7 +212,7 @@ export class MachinesRun {
 
   async runUntil(isOver: () => boolean, otherwise: string): Promise<void> {
     await this.time.settle();
-    const groups = this.#calls.map((_, group) => group);
+    const groups = [...this.#calls.keys()];
     const violation = await runPhase(this.time, {
       isOver,
       otherwise,
@@ -212,13 +232,17 @@ export class MachinesRun {
       () => {
         isDone = true;
       },
-      (error: unknown) => this.#violated(`${what} failed: ${messageOf(error)}`),
+      (error: unknown) => this.violated(`${what} failed: ${messageOf(error)}`),
     );
     await this.runUntil(() => isDone, `${what} did not complete`);
   }
 
-  #violated(what: string): void {
-    this.#violation ??= what;
+  #callsTo(group: number): CheckedCalls {
+    // Calls are rare, because they take most of the CPU time. `hurryCalls` makes them meet the faults.
+    const plan = { group, kinds: ['propose', 'read', 'lease'], pauseMsMax: 6_000 } as const;
+    const calls = new CheckedCalls((what) => this.violated(what), plan);
+    this.#calls.set(group, calls);
+    return calls;
   }
 
   #failed(machine: SimulatedMachine, error: unknown): void {
@@ -226,7 +250,7 @@ export class MachinesRun {
     const hasIdentity = member?.process?.identity !== undefined;
     if (member?.isRestored === true && hasCode(error, 'ERR_LOG_CORRUPT')) this.rejected.add(member);
     else if (hasIdentity || !this.#explainsFailedStart(error))
-      this.#violated(`${machine.name} has failed: ${messageOf(error)}`);
+      this.violated(`${machine.name} has failed: ${messageOf(error)}`);
     else if (hasCode(error, 'ERR_FOREIGN_DATA') && member !== undefined && this.doubled.size > 0)
       this.time.after(reactionMs, () => this.#foundAgain());
   }

@@ -81,7 +81,12 @@ export abstract class NetworkProcess extends AppThread {
   protected abstract reach(): Promise<void>;
 
   protected get addresses(): (readonly [NodeId, string])[] {
-    return this.site.members.map((node) => [node, addressOf(node)]);
+    return this.listed.map((node) => [node, addressOf(node)]);
+  }
+
+  /** The names in its option `nodes`. */
+  protected get listed(): readonly NodeId[] {
+    return this.site.members;
   }
 
   protected get reaching() {
@@ -122,6 +127,11 @@ export class MemberProcess extends NetworkProcess {
     return [this.clock, this.#nodeThread];
   }
 
+  /** A machine that joins lists the founders and itself, and has to find the others. */
+  protected override get listed(): readonly NodeId[] {
+    return [...new Set([...this.site.members, this.#node.name])];
+  }
+
   /** Undefined until it has founded or joined a cluster. */
   get identity(): ClusterIdentity | undefined {
     return this.#record?.identity;
@@ -129,13 +139,13 @@ export class MemberProcess extends NetworkProcess {
 
   protected async reach(): Promise<void> {
     const { app, random, reaching } = this;
-    const { members, algorithm, groups } = this.site;
+    const { algorithm, groups } = this.site;
     const fileSystem = this.#node.disk.content.mount();
     const identity = await foundOrJoin({
       ...{ runtime: app.runtime, stopped: app.stopped, fileSystem, network: this.#network },
       transport: reaching.client.transport,
       directory: clusterDirectory,
-      terms: { members, algorithm, acceptQuorum: undefined, groups },
+      terms: { members: this.listed, algorithm, acceptQuorum: undefined, groups },
       newDiskId: () => `${this.name} ${random.below(2 ** 32)}`,
       timeoutMs: startTimeoutMs,
       warn: this.#warn,

@@ -3,6 +3,7 @@ import { messageOf, type Random, seededRandom } from '@quorate/core';
 import { oneOf } from '../cluster/fault-plan.ts';
 import { restoreImage, strike } from './machine-strikes.ts';
 import { type MachinesOptions, MachinesRun } from './machines-run.ts';
+import { playChanges } from './member-changes.ts';
 import type { MemberMachine } from './simulated-machine.ts';
 
 export interface MachinesResult {
@@ -20,18 +21,19 @@ export interface MachinesResult {
 
 const strikesAfterFounding = 6;
 
-/** Founds a cluster and runs it, under the faults of the seed. The seed also chooses the numbers of members and groups. */
+/**
+ * Founds a cluster and runs it, under the faults of the seed. The seed also chooses the numbers of members and groups. Every
+ * fourth seed adds, removes and replaces members.
+ */
 export async function simulateMachines(
   options: Omit<MachinesOptions, 'nodes' | 'groups'>,
 ): Promise<MachinesResult> {
   const { algorithm, seed } = options;
   const sizes = seededRandom(seed).fork('sizes');
-  const run = new MachinesRun({
-    nodes: sizes.chance(0.1) ? 5 : 3,
-    groups: sizes.chance(0.3) ? 2 : 1,
-    ...options,
-  });
-  const violation = await run.play(playSeed).then(() => undefined, messageOf);
+  const counts = { nodes: sizes.chance(0.1) ? 5 : 3, groups: sizes.chance(0.3) ? 2 : 1 };
+  const changesMembers = seed % 4 === 0;
+  const run = new MachinesRun({ ...(changesMembers ? { nodes: 3, groups: 2 } : counts), ...options });
+  const violation = await run.play(changesMembers ? playChanges : playSeed).then(() => undefined, messageOf);
   const { acknowledged, time, trace } = run;
   const { checksum } = trace;
   return { algorithm, seed, violation, acknowledged, virtualMs: time.nowMs, checksum, trace: trace.text() };

@@ -105,7 +105,7 @@ export class MemberMachine extends SimulatedMachine<MemberProcess> {
       wallSkewMs: random.next() * 2_000 - 1_000,
       directory: `${clusterDirectory}/${member}`,
       replica: {
-        ...{ tuning, groups, machine: idList },
+        ...{ tuning, groups, machine: idList, loadMachine: async () => idList },
         // The process tells the real ones at each start.
         ...{ clusterId: '', epoch: { number: 1, algorithm, acceptQuorum: undefined, members } },
         loadProtocol: (source) => loadSimulatedProtocol(time, source),

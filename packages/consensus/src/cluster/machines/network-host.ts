@@ -4,19 +4,22 @@
  */
 import { CodedError, type NodeId, type NodeInspection, optionInvalid } from '@quorate/core';
 import { clientPrefix, type Transport } from '@quorate/core/internal';
+import { needsFullSecret } from '../../format/access.ts';
 import type { ReplicaStatus } from '../../format/message.ts';
 import { nodeActorName } from '../../format/names.ts';
 import type { RosterMessage } from '../../format/node-message.ts';
 import { type Addresses, type ClusterRoster, rosterSchema } from '../../format/roster.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { ChangeOptions } from '../../groups/change-options.ts';
+import { checkOrder, groupOrderNames, orderNames } from '../../groups/epoch-order.ts';
 import type { App } from '../app.ts';
 import type { MemorySources } from '../backup/service-memories.ts';
 import { Changes } from '../changes.ts';
 import type { Change, Host, HostView, ProcessRole, Service } from '../host.ts';
+import { ChangeFinisher } from './change-finisher.ts';
 import { MemberLinks } from './member-links.ts';
 import { MemberView } from './member-view.ts';
-import { changeRemotely } from './remote-change.ts';
+import { RemoteChange, type RemoteChangeParts } from './remote-change.ts';
 
 export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> {
   readonly app: App;
@@ -42,6 +45,10 @@ export class NetworkHost implements Host {
   readonly #own: Host | undefined;
   readonly #links: MemberLinks;
   readonly #changes: Changes;
+  readonly #changing: RemoteChangeParts;
+  readonly #finisher: ChangeFinisher;
+  /** The nodes that have been asked for the address of a node that has joined one of their groups. */
+  readonly #asked = new Set<NodeId>();
   #identity: HostView['identity'];
   #prunedInEpoch = 0;
 
@@ -67,6 +74,8 @@ export class NetworkHost implements Host {
       },
     });
     this.nodes = new MemberView({ links: this.#links, nearby, members: () => this.#identity.members });
+    this.#changing = { app, host: this, findNodes: () => this.#findNodes() };
+    this.#finisher = new ChangeFinisher(this.#changing);
   }
 
   get identity(): HostView['identity'] {
@@ -120,6 +129,15 @@ export class NetworkHost implements Host {
     void this.#askForRoster(node);
   }
 
+  groupReported({ node, members }: ReplicaStatus): void {
+    this.#finisher.reported();
+    // A placed group moves to a new node before group 0 names it.
+    const isUnknown = members.some((member) => !this.#links.addresses.has(member));
+    if (!isUnknown || this.#asked.has(node)) return;
+    this.#asked.add(node);
+    void this.#askForRoster(node).then(() => this.#asked.delete(node));
+  }
+
   replicaFailed(): void {
     this.#own?.replicaFailed?.();
   }
@@ -142,12 +160,25 @@ export class NetworkHost implements Host {
     return this.#parts.app.network?.memories(own) ?? own;
   }
 
-  change(change: Change, options: ChangeOptions): Promise<number> {
-    return changeRemotely(change, options, {
-      ...this.#parts,
-      host: this,
-      findNodes: () => this.#findNodes(),
-    });
+  async change(change: Change, options: ChangeOptions): Promise<number> {
+    const { named } = this.#parts.app.connection;
+    // The members reject it too. This only saves the preparations.
+    if (this.role.hasClientSecret) throw needsFullSecret('a change of the cluster');
+    const inTurn = (run: (remote: RemoteChange) => Promise<number>): Promise<number> =>
+      named.operations.inTurn(options, (operation) => run(new RemoteChange(this.#changing, operation)));
+    if (change.type === 'replace') return inTurn((remote) => remote.replace(change.node));
+    if (change.type === 'reconfigure') {
+      const order = checkOrder(change.order, orderNames, named.algorithms);
+      return inTurn((remote) => remote.reconfigure(order));
+    }
+    const { group } = change;
+    if (named.placementOf(group) !== undefined) return named.placed.reconfigure(group, change.order, options);
+    const order = checkOrder(change.order, groupOrderNames, named.algorithms);
+    return inTurn((remote) => remote.reconfigureGroup(group, order));
+  }
+
+  problems(): readonly string[] {
+    return this.#finisher.problems();
   }
 
   async inspect(node: string): Promise<NodeInspection> {
@@ -162,11 +193,12 @@ export class NetworkHost implements Host {
   }
 
   /** A node that joins is known at first only to the members that it has dialled. */
-  async #findNodes(): Promise<void> {
+  async #findNodes(): Promise<readonly NodeId[]> {
     const open = this.nodes.nodes.filter((node) => this.nodes.isOpen(node));
     await Promise.all(open.map((node) => this.#askForRoster(node)));
     this.#links.retry();
     await this.#changes.until(() => this.#links.hasTriedAll, linksMs);
+    return [...this.#links.addresses.keys()];
   }
 
   /** Never rejects: another member tells the same at its next link. */

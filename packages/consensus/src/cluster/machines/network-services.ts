@@ -72,7 +72,7 @@ export class NetworkServices {
       membersRunning: (actor) => this.#membersRunning(actor),
     });
     const controller = defineActor<number, readonly string[]>(() => ({
-      receive: (timeoutMs) => app.controller.problems(timeoutMs),
+      receive: (timeoutMs) => this.#ownProblems(timeoutMs),
     }));
     app.runtime.spawn(controllerActorName, controller);
     onAbort(app.stopped, () => this.#catalogPause?.cancel());
@@ -122,7 +122,7 @@ export class NetworkServices {
   async problems(timeoutMs: number): Promise<readonly string[]> {
     const { app } = this.#parts;
     const { leader } = app.clients.of(0);
-    if (leader === undefined || this.isController) return app.controller.problems(timeoutMs);
+    if (leader === undefined || this.isController) return this.#ownProblems(timeoutMs);
     return app.runtime
       .ref<ProblemsMessage, readonly string[]>(`${leader}/${nodeActorName}`)
       .ask({ type: 'report-problems', timeoutMs }, { timeoutMs })
@@ -132,6 +132,11 @@ export class NetworkServices {
           ? [`the process of node ${leader}, which runs the background work, has not answered`]
           : [],
       );
+  }
+
+  async #ownProblems(timeoutMs: number): Promise<readonly string[]> {
+    const { app, host } = this.#parts;
+    return [...(host().problems?.() ?? []), ...(await app.controller.problems(timeoutMs))];
   }
 
   /** @returns a sentence for each own member whose service actors have not caught up */

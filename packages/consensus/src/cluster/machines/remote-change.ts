@@ -1,67 +1,176 @@
-/** Runs a change of algorithm or members from any process of a cluster with addresses, by what the members report. */
-import { type NodeId, optionInvalid } from '@quorate/core';
-import { clientPrefix } from '@quorate/core/internal';
-import { needsFullSecret } from '../../format/access.ts';
+/**
+ * A change of algorithm or members, run by any process of a cluster with addresses. It starts, stops and wipes nothing.
+ * Data and placed groups move first, then group 0, then the other groups. If the process dies, the controller finishes.
+ */
+import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
-import type { ChangeOptions } from '../../groups/change-options.ts';
-import { votersOf } from '../../groups/cluster-status.ts';
-import { checkMembers } from '../../groups/epoch-order.ts';
-import { ClusterRecord } from '../../membership/cluster-record.ts';
-import { EpochControl } from '../../membership/epoch-control.ts';
+import { type CheckedOrder, formOf } from '../../groups/epoch-order.ts';
+import { afterDecision } from '../../membership/epoch-change.ts';
+import { areSame, GroupFollower, rivalError } from '../../membership/group-follower.ts';
+import { HandOvers } from '../../membership/hand-over.ts';
 import type { App } from '../app.ts';
-import type { Change, HostView } from '../host.ts';
-import { RemoteNodes } from './remote-nodes.ts';
+import type { HostView } from '../host.ts';
 
 export interface RemoteChangeParts {
   readonly app: App;
-  readonly self: NodeId;
-  readonly host: HostView;
-  /** Asks the members which nodes run, and dials those. */
-  readonly findNodes: () => Promise<void>;
+  readonly host: Pick<HostView, 'identity' | 'nodes'>;
+  /** Asks the members which nodes run, and dials those. @returns all nodes whose address is known */
+  readonly findNodes: () => Promise<readonly NodeId[]>;
 }
 
-/** @returns the number of the new epoch */
-export async function changeRemotely(
-  change: Change,
-  options: ChangeOptions,
-  parts: RemoteChangeParts,
-): Promise<number> {
-  const { app, self, host, findNodes } = parts;
-  // The members reject it too. This only saves the preparations.
-  if (self.startsWith(clientPrefix)) throw needsFullSecret('a change of the cluster');
-  const wanted = change.type === 'reconfigure' ? checkMembers(change.order?.members) : undefined;
-  // Each process keeps its own `cluster.json` in step with its replicas, so this record is not stored.
-  const record = new ClusterRecord({ ...host.identity, joining: [] }, undefined);
-  const prepare = async (operation: AdminOperation): Promise<void> => {
-    await app.connection.named.membersFor(operation);
-    await operation.wait(findNodes);
-    const { members } = host.identity;
-    const leaving = members.filter((node) => wanted?.includes(node) === false);
-    if (leaving.length > 0)
-      throw optionInvalid(
-        'members',
-        wanted,
-        `with addresses, a list that keeps ${leaving.join(', ')}: members cannot be removed yet`,
+const asItIs: CheckedOrder = { algorithm: undefined, acceptQuorum: undefined, members: undefined };
+const wipeAdvice = 'start its process on an empty directory, then call replace() again';
+const joinAdvice = 'first start each new member, with all members in nodes';
+
+/** One admin operation. Its methods return the number of the new epoch. */
+export class RemoteChange {
+  readonly #parts: RemoteChangeParts;
+  readonly #operation: AdminOperation;
+  readonly #groups: GroupFollower;
+  readonly #handOvers: HandOvers;
+
+  constructor(parts: RemoteChangeParts, operation: AdminOperation) {
+    const { app, host } = parts;
+    const { clients, connection } = app;
+    this.#parts = parts;
+    this.#operation = operation;
+    this.#groups = new GroupFollower(
+      {
+        client: (group) => clients.of(group),
+        named: connection.named,
+        isOpen: (node) => host.nodes.isOpen(node),
+      },
+      operation,
+    );
+    this.#handOvers = new HandOvers({
+      steps: () => operation.wait(() => app.controlledHandOvers(operation.untilGivenUp())),
+      // A machine that cannot be reached may come back with its data, and only its operator can restart it.
+      lifecycle: {
+        isUp: () => true,
+        hasLostData: async () => false,
+        failureOf: () => undefined,
+        restart: async () => undefined,
+      },
+      warn: (message) => app.emit('warning', { message }),
+    });
+  }
+
+  /** See `Cluster.reconfigure`. */
+  async reconfigure(order: CheckedOrder): Promise<number> {
+    const groups = this.#groups;
+    const operation = this.#operation;
+    const before = await groups.confirmed(0);
+    const { members } = formOf(order, before);
+    const target = { ...order, members };
+    const joiners = members.filter((node) => !before.members.includes(node));
+    const leaving = before.members.filter((node) => !members.includes(node));
+    const known = await this.#requireRunning(joiners, joinAdvice);
+    const others = await this.#otherGroups();
+    const { named } = this.#parts.app.connection;
+    // Groups may run different algorithms. An order that is invalid for one of them is rejected before any group changes.
+    for (const group of others.filter((one) => named.placementOf(one) === undefined))
+      formOf(target, await groups.reported(group));
+
+    await this.#handOvers.copy({ leaving, members }, operation);
+    if (leaving.length > 0) await groups.movePlaced(others, target, before.members);
+    const epoch = await groups.change(0, (present) => {
+      if (areSame(present.members, before.members) || areSame(present.members, members))
+        return formOf(target, present);
+      throw rivalError(present.members);
+    });
+    operation.decided();
+
+    // An earlier removal may have been interrupted. If this call repeats it, its nodes count even if they are down.
+    const isRepeated = order.members !== undefined && joiners.length + leaving.length === 0;
+    const candidates = isRepeated ? known : leaving.length > 0 ? this.#parts.host.nodes.nodes : [];
+    const outsiders = [...new Set([...leaving, ...candidates])].filter((node) => !members.includes(node));
+    const hasMoved = joiners.length + outsiders.length > 0;
+    await afterDecision(epoch, async () => {
+      // Read again, because a group that was created until now has begun on the earlier members.
+      const all = await this.#otherGroups();
+      do await groups.follow(all, target);
+      while (hasMoved && !(await groups.fence(all, members)));
+      await this.#leave(outsiders, members);
+    });
+    if (hasMoved) await this.#handOvers.fill(members, operation);
+    return epoch;
+  }
+
+  /** See `Group.reconfigure`; for a group that is on all members. */
+  reconfigureGroup(group: number, order: CheckedOrder): Promise<number> {
+    return this.#groups.change(group, (present) => formOf(order, present));
+  }
+
+  /** The operator has wiped the member already, so this only gives the vote to the disk that it has now. */
+  async replace(name: string): Promise<number> {
+    const groups = this.#groups;
+    const node = name as NodeId;
+    const { members } = await groups.confirmed(0);
+    if (!members.includes(node)) throw optionInvalid('node', name, `a member: ${members.join(', ')}`);
+    await this.#requireRunning([node], wipeAdvice);
+    const { clients } = this.#parts.app;
+    if (
+      [0, ...(await this.#otherGroups())].some((one) => clients.of(one).statuses.get(node)?.role === 'failed')
+    )
+      throw new CodedError(
+        'ERR_NO_QUORUM',
+        `${node} has failed, and cannot be wiped from here: ${wipeAdvice}`,
+        {
+          node,
+        },
       );
-    const newcomers =
-      change.type === 'replace' ? [change.node] : (wanted ?? []).filter((node) => !members.includes(node));
-    await operation.wait(async () => app.network?.requireModules(newcomers, operation.untilGivenUp()));
-    const voters = votersOf(app.clients.of(0), members);
-    await record.change(() => ({
-      ...host.identity,
-      joining: members.filter((node) => !voters.includes(node)),
-    }));
-  };
-  const control = new EpochControl({
-    prepare,
-    record,
-    lifecycle: new RemoteNodes(host.nodes),
-    handOvers: (operation) => operation.wait(() => app.controlledHandOvers(operation.untilGivenUp())),
-    named: app.connection.named,
-    client: (group) => app.clients.of(group),
-    clock: app.clock,
-    electionTimeoutMs: host.tuning.electionTimeoutMs[1],
-    warn: (message) => app.emit('warning', { message }),
-  });
-  return control.change(change, options);
+    const epoch = await groups.change(
+      0,
+      (present) =>
+        areSame(present.members, members) ? present : Promise.reject(rivalError(present.members)),
+      node,
+    );
+    this.#operation.decided();
+    await afterDecision(epoch, async () =>
+      groups.follow(await this.#otherGroups(), { ...asItIs, members, replaced: node }),
+    );
+    await this.#handOvers.fill(members, this.#operation);
+    return epoch;
+  }
+
+  /** For the controller: brings these groups along with group 0, and moves the data off the nodes that have left. */
+  async finish(lagging: readonly number[], leavers: readonly NodeId[]): Promise<void> {
+    const { members } = await this.#groups.confirmed(0);
+    await this.#groups.follow(lagging, { ...asItIs, members });
+    await this.#leave(
+      leavers.filter((node) => !members.includes(node)),
+      members,
+    );
+    await this.#handOvers.fill(members, this.#operation);
+  }
+
+  /** The caller may stop the nodes afterwards, so no other change must have taken them back meanwhile. */
+  #leave(leaving: readonly NodeId[], members: readonly NodeId[]): Promise<void> {
+    return this.#handOvers.leave({ leaving, members }, this.#operation, () =>
+      this.#groups.requireMembers(members),
+    );
+  }
+
+  /** All groups but group 0. @throws CodedError ERR_MODULE_INVALID if one of them cannot run */
+  async #otherGroups(): Promise<readonly number[]> {
+    const { app, host } = this.#parts;
+    const numbered = Array.from({ length: host.identity.groups - 1 }, (_, at) => at + 1);
+    return [...numbered, ...(await app.connection.named.requireAll(this.#operation))];
+  }
+
+  /** @returns as `findNodes` @throws CodedError ERR_NO_QUORUM; ERR_MODULE_INVALID if one of them lacks a module */
+  async #requireRunning(nodes: readonly NodeId[], advice: string): Promise<readonly NodeId[]> {
+    const { app, host, findNodes } = this.#parts;
+    const operation = this.#operation;
+    const known = await operation.wait(findNodes);
+    const absent = nodes.filter((node) => !host.nodes.isOpen(node));
+    if (absent.length > 0) {
+      const outages = absent.map((node) => `${node} ${host.nodes.outageOf(node) ?? 'is starting'}`);
+      throw new CodedError('ERR_NO_QUORUM', `${outages.join('; ')}. Nothing was changed: ${advice}`, {
+        nodes: absent.join(', '),
+      });
+    }
+    await operation.wait(async () => app.network?.requireModules(nodes, operation.untilGivenUp()));
+    return known;
+  }
 }

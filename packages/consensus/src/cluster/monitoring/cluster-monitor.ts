@@ -161,7 +161,10 @@ export class ClusterMonitor {
     await eachOf(all, groupsAtOnce, async (client) =>
       confirmed.set(client, await client.barrier({ timeoutMs: withinMs() })),
     );
-    return new Map([...committedIn(clients.started.values()), ...confirmed]);
+    // The controller watches every group, also one whose module the app supplies only when this process is ready.
+    const keys = [undefined, ...app.modules.keys()];
+    const used = [...clients.started].filter(([group]) => keys.includes(app.connection.named.keyOf(group)));
+    return new Map([...committedIn(used.map(([, client]) => client)), ...confirmed]);
   }
 
   async #look(timeoutMs: number): Promise<ClusterHealth> {
