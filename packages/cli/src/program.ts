@@ -5,6 +5,7 @@ import { CodedError, printableLines } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { addBackup, addRestore } from './commands/backup.ts';
 import { addInspect } from './commands/inspect.ts';
+import { addMembers, addReplace } from './commands/members.ts';
 import { addSecret } from './commands/secret.ts';
 import { addServe } from './commands/serve.ts';
 import { addStatus } from './commands/status.ts';
@@ -14,7 +15,17 @@ import { columns } from './layout.ts';
 import { errorText } from './output.ts';
 
 /** Each imports the library only when it runs, so that `--help` and `secret` answer quickly. */
-const commands = [addServe, addSecret, addStatus, addTransfer, addBackup, addRestore, addInspect];
+const commands = [
+  addServe,
+  addSecret,
+  addStatus,
+  addMembers,
+  addReplace,
+  addTransfer,
+  addBackup,
+  addRestore,
+  addInspect,
+];
 
 const help = `
 Examples:

@@ -68,6 +68,33 @@ test('two members are founded and operated, and lose their quorum', async () => 
   expect(await (await Kv.open(restored, slowly)).get('kept', slowly)).toMatchObject({ value: 1 });
 }, 600_000);
 
+test('members are shown, exchanged and replaced', async () => {
+  const folder = new Folder();
+  const [a = '', b = '', c = ''] = await freeAddresses(3);
+  const env = { QUORATE_SECRET: newSecret() };
+  const serve = (here: string, nodes: object) => {
+    folder.write(`${here}.json`, { nodes, here, storage: { directory: here } });
+    return folder.start(`serve ${here}.json`, env);
+  };
+  folder.write('quorate.json', { nodes: { a, b, c } });
+  const first = serve('a', { a });
+  await first.logged(/^ready/);
+  expect(await folder.run('members', env)).toMatchObject({ code: 0, stdout: 'Members    a\n' });
+  const early = await folder.run('members b,c', env);
+  expect([early.code, unwrapped(early.stderr)]).toEqual([1, expect.stringContaining('Nothing was changed')]);
+  expect((await folder.run('members b,b', env)).code).toBe(2);
+  expect((await folder.run('replace b', env)).code).toBe(2);
+
+  await Promise.all(['b', 'c'].map((here) => serve(here, { a, b, c }).logged(/^ready/)));
+  expect(await folder.run('members b,c', env)).toEqual({
+    code: 0,
+    stdout: 'Members    b, c\nRemoved    a: can be stopped now\n',
+    stderr: expect.stringMatching(/^Catching up in group 0: \d+ of \d+$/m),
+  });
+  await first.end('SIGKILL');
+  expect(await folder.run('replace b', env)).toMatchObject({ code: 0, stdout: 'b votes again.\n' });
+}, 600_000);
+
 test('a member keeps waiting after startTimeoutMs, and a second one at its HTTP address fails', async () => {
   const folder = new Folder();
   const [a, b, http = ''] = await freeAddresses(3);

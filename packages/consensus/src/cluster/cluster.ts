@@ -519,8 +519,9 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
    *
    * A member that has caught up on a new disk gets its vote back by any change.
    *
-   * With addresses, start each new member first, with the current members and itself in `nodes`. Members cannot be
-   * removed there yet. The calling process needs the full secret, and the state machines of all named groups.
+   * With addresses, start each new member first, with the current and the new members in `nodes`, and stop a
+   * removed one only after the call has resolved. The calling process needs the full secret. Of two rival changes one
+   * fails with `ERR_EPOCH_CHANGED`.
    *
    * Placed groups take the new algorithm, and move only if one of their members leaves. They change first. If some
    * cannot, the error lists them in `details.names`, and the others keep their change.

@@ -287,10 +287,11 @@ test('a new member needs every module, and gets its data in a change that a clie
     .poll(() => failureOf(admin.reconfigure({ members }, patient)), polling)
     .toMatch(/^ERR_MODULE_INVALID: nothing was changed: node d lacks the module of the state machine lonely/);
   await admin.removeGroup('lonely', patient);
-  const phases = new Set<string>();
-  const onProgress = ({ phase, name }: { phase: string; name?: string }) =>
-    void phases.add(`${phase} ${name}`);
-  await admin.reconfigure({ members }, { ...patient, onProgress });
-  expect(phases).toContain('fill quorate-files');
+  await admin.reconfigure({ members }, patient);
+  // The change fills the new member, unless the controller's repair is quicker.
+  await using checking = await Files.open(admin, patient);
+  await expect
+    .poll(() => checking.check({ ...patient, repair: false }), polling)
+    .toMatchObject({ lacking: [], unreachable: [] });
   await d.ready(patient);
 });

@@ -1,0 +1,94 @@
+/** `quorate members` and `quorate replace`: change who votes in a running cluster. */
+import type { ChangeOptions, ChangeProgress, Cluster } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
+import type { Command } from 'commander';
+import { field, wrapped } from '../layout.ts';
+import { errorText, print } from '../output.ts';
+import { ProgressLine } from '../progress.ts';
+import { type ClientFlags, clientCommand, type Limits, withCluster } from './client-command.ts';
+
+interface ChangeFlags extends ClientFlags {
+  readonly force?: boolean;
+}
+
+const membersHelp = `
+Start each new member first, on an empty directory. Stop a removed member only
+after this command has succeeded. If it fails or is interrupted, keep all nodes
+running and repeat it. It fails after 30 s without progress. Needs the full
+secret.
+
+Examples:
+  quorate members
+  quorate members a,b,d`;
+
+const replaceHelp = `
+Start the member on an empty directory first. It catches up, and gets its vote
+and its share of the files. Needs the full secret.
+
+Example:
+  quorate replace c`;
+
+const phaseNames = {
+  copy: 'Copying',
+  'catch-up': 'Catching up in group',
+  leave: 'Handing over',
+  fill: 'Filling',
+} as const satisfies Record<ChangeProgress['phase'], string>;
+
+export function addMembers(program: Command): void {
+  clientCommand(program, 'members')
+    .description('Show the members, or add and remove some.')
+    .argument('[names]', 'all members after the change, separated by commas')
+    .option('--force', 'continue even if data of a removed member is lost')
+    .addHelpText('after', membersHelp)
+    .action(async (names: string | undefined, flags: ChangeFlags) => {
+      const result = await withCluster(flags, async (cluster, limits) => {
+        const before = (await cluster.members(limits)).map(({ name }) => name);
+        if (names === undefined) return { members: before, removed: [] };
+        const members = names.split(',').map((name) => name.trim());
+        await change(cluster, flags, limits, (options) => cluster.reconfigure({ members }, options));
+        const known = new Set([...before, ...Object.keys(cluster.status().nodes)]);
+        return { members: members.sort(), removed: [...known].filter((name) => !members.includes(name)) };
+      });
+      const { members, removed } = result;
+      const advice =
+        removed.length === 0 ? [] : field('Removed', `${removed.join(', ')}: can be stopped now`);
+      print(flags, result, [...field('Members', members.join(', ')), ...advice]);
+    });
+}
+
+export function addReplace(program: Command): void {
+  clientCommand(program, 'replace')
+    .description('Give a member its vote back after it has lost its disk.')
+    .argument('<node>', 'the member')
+    .addHelpText('after', replaceHelp)
+    .action(async (node: string, flags: ClientFlags) => {
+      await withCluster(flags, (cluster, limits) =>
+        change(cluster, flags, limits, (options) => cluster.replace(node, options)),
+      );
+      print(flags, { replaced: node }, wrapped(`${node} votes again.`));
+    });
+}
+
+/** Shows the progress and the warnings of a change, and words its errors for the command line. */
+async function change(
+  cluster: Cluster,
+  { force = false }: ChangeFlags,
+  limits: Limits,
+  run: (options: ChangeOptions) => Promise<number>,
+): Promise<void> {
+  using progress = new ProgressLine();
+  cluster.on('warning', ({ message }) => {
+    progress.clear();
+    process.stderr.write(errorText(`warning: ${message}`));
+  });
+  const onProgress = ({ phase, name, done, total }: ChangeProgress): void =>
+    progress.show(`${phaseNames[phase]} ${name}`, done, total);
+  await run({ ...limits, force, onProgress }).catch((error: unknown) => {
+    if (!(error instanceof CodedError)) throw error;
+    const line = error.message.replaceAll('force: true', '--force').replaceAll('call replace()', 'run this');
+    const advice =
+      error.code === 'ERR_OUTCOME_UNKNOWN' ? '. Keep all nodes running, and repeat this command' : '';
+    throw new CodedError(error.code, line + advice, error.details);
+  });
+}

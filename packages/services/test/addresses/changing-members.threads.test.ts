@@ -1,0 +1,75 @@
+// @module-tag slow
+/** Members with addresses are exchanged while shards, files with one copy and `AvailableKv` are written. */
+import { AvailableKv, Files, Kv } from '@quorate/services';
+import { expect, test } from 'vitest';
+import { patient, Site, spareAddress } from '../../../consensus/test/addresses/site.ts';
+
+const contentOf = (count: number): Buffer => Buffer.alloc(20_000, `${count} `);
+
+test('all members are exchanged under load, and can be stopped at once', {
+  timeout: 600_000,
+}, async (context) => {
+  const site = await Site.of(['a', 'b', 'c'], context);
+  const founders = await Promise.all(['a', 'b', 'c'].map((name) => site.start(name)));
+  // It knows only the founders, and has to find the new members when its shards move.
+  const client = await site.connect();
+  await using kv = await Kv.open(client, { ...patient, shards: 3, replicas: 3 });
+  await using files = await Files.open(client, { ...patient, replicas: 1 });
+  await using available = await AvailableKv.open(client, patient);
+  let written = 0;
+  let isWriting = true;
+  const write = async (): Promise<void> => {
+    const key = `/${written}`;
+    await kv.put(key, written, patient);
+    await files.writeFile(key, contentOf(written), patient);
+    await available.put(key, written, patient);
+    written += 1;
+  };
+  while (written < 5) await write();
+  const nodes = { ...site.nodes, d: await spareAddress(), e: await spareAddress(), f: await spareAddress() };
+  const members = ['d', 'e', 'f'];
+  await Promise.all(members.map((name) => site.start(name, { nodes })));
+  const writing = (async () => {
+    while (isWriting) await write();
+  })();
+
+  const phases = new Set<string>();
+  const onProgress = ({ phase }: { phase: string }): void => void phases.add(phase);
+  await founders[0]?.reconfigure({ members }, { ...patient, onProgress });
+  await Promise.all(founders.map((founder) => founder.stop()));
+  isWriting = false;
+  await writing;
+
+  expect([...phases].slice(0, 2)).toEqual(['copy', 'catch-up']);
+  for (let count = 0; count < written; count++) {
+    expect(await kv.get(`/${count}`, patient)).toMatchObject({ value: count });
+    expect(contentOf(count).equals(await files.readFile(`/${count}`, patient))).toBe(true);
+    await expect
+      .poll(() => available.get(`/${count}`, patient), { timeout: patient.timeoutMs })
+      .toMatchObject({ values: [count] });
+  }
+  await expect
+    .poll(() => client.health(), { timeout: patient.timeoutMs })
+    .toEqual({ status: 'ok', problems: [] });
+});
+
+test('a dead member with the last copy of a file is removed only by force', {
+  timeout: 600_000,
+}, async (context) => {
+  const site = await Site.of(['a', 'b', 'c'], context);
+  const [a, , c] = await Promise.all([site.start('a'), site.start('b'), site.start('c')]);
+  await using files = await Files.open(a, { ...patient, replicas: 1, blockBytes: 1_024 });
+  // With 60 different blocks, each member has some.
+  const content = Buffer.concat(Array.from({ length: 60 }, (_, count) => Buffer.alloc(1_024, count)));
+  await files.writeFile('/spread', content, patient);
+  await c.stop();
+  const members = ['a', 'b'];
+  await expect(a.reconfigure({ members }, patient)).rejects.toMatchObject({
+    code: 'ERR_DATA_LOST',
+    details: { paths: ['/spread'] },
+  });
+  expect(a.status().members).toEqual(['a', 'b', 'c']);
+  await a.reconfigure({ members }, { ...patient, force: true });
+  expect(a.status().members).toEqual(members);
+  await site.logged(/has not handed over the data of c, and the change is forced/);
+});
