@@ -1,13 +1,6 @@
 /** The app's values as the services send and keep them. */
-import {
-  CodedError,
-  decodeValue,
-  encodableText,
-  encodeWithin,
-  isTooLarge,
-  messageOf,
-  valueLimits,
-} from '@quorate/core';
+import { CodedError, decodeCopy, encodableText, isTooLarge, messageOf, valueLimits } from '@quorate/core';
+import { encodeNested, typedLimits } from '@quorate/core/internal';
 import { fitsIn } from './limits.ts';
 
 /**
@@ -24,7 +17,7 @@ export function toStored(value: unknown, bytesMax = valueBytesMax): StoredValue 
   if (typeof value === 'number' || typeof value === 'boolean') return value;
   if (typeof value === 'string') {
     if (!fitsIn(value, bytesMax)) refuseSize(`${Buffer.byteLength(value)}`, bytesMax);
-    // The encoder says what is wrong with a text that it cannot carry.
+    // The encoder keeps a byte order mark, and says what is wrong with a text that it cannot carry.
     return encodableText(value) === value ? value : encoded(value);
   }
   if (value instanceof Uint8Array)
@@ -34,7 +27,7 @@ export function toStored(value: unknown, bytesMax = valueBytesMax): StoredValue 
 }
 
 export function fromStored<T>(stored: StoredValue): T {
-  return (stored instanceof Uint8Array ? decodeValue(stored.slice()) : stored) as T;
+  return (stored instanceof Uint8Array ? decodeCopy(stored, typedLimits) : stored) as T;
 }
 
 /** For keeping: decoded bytes are a view, which would keep the whole message in memory. */
@@ -54,8 +47,8 @@ export function bytesOf(stored: StoredValue): number {
 
 function encoded(value: unknown, bytesMax = Number.POSITIVE_INFINITY): Uint8Array {
   try {
-    return encodeWithin(
-      { depthMax: valueLimits.depthMax, elementsMax: valueLimits.elementsMax, bytesMax },
+    return encodeNested(
+      { depthMax: valueLimits.depthMax, elementsMax: valueLimits.elementsMax, bytesMax, types: 'kept' },
       value,
     );
   } catch (cause) {

@@ -4,6 +4,7 @@
  * It finds the leader, retries requests until they are answered, and creates sessions. The cluster does not depend on
  * it: a client that dies leaves only its sessions behind, and they expire.
  */
+
 import {
   type ActorContext,
   type ActorRef,
@@ -14,6 +15,7 @@ import {
   optionInvalid,
 } from '@quorate/core';
 import { isFromGuest } from '@quorate/core/internal';
+import { firstRequestWithTypes } from '../format/earlier-releases.ts';
 import type { GroupId, NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { EpochChange, MemberStatus, ReplicaStatus } from '../format/message.ts';
 import { decodeClientMessage } from '../format/message-codec.ts';
@@ -72,7 +74,7 @@ export class Client {
       clock,
       view,
       replica,
-      firstRequestId: 1 + random.below(2 ** 32) * 2 ** 20,
+      firstRequestId: firstRequestWithTypes + 1 + (random.below(2 ** 32) >>> 1) * 2 ** 20,
       random,
       retryAfterMs,
       backOffMs: options.backOffMs,

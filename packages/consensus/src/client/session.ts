@@ -12,6 +12,7 @@ import { Queries, type QueryOptions, queryOptionNames, routeOf } from './queries
 import { type BatchCount, largeBatchCommands, type SessionLimitsOfClient } from './session-limits.ts';
 import { type RegistrationParts, SessionRegistration } from './session-registration.ts';
 import type { Traffic } from './traffic.ts';
+import { TypesCheck } from './types-check.ts';
 import {
   type CallOptions,
   callBytesMax,
@@ -80,6 +81,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#flushLater();
   };
   readonly #queries: Queries;
+  readonly #types: TypesCheck;
   #averageResultBytes = 16;
 
   /** @throws CodedError ERR_OPTION_INVALID for an invalid name */
@@ -99,6 +101,14 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       expire: (nowMs, progress) => this.#expireQueue(nowMs, progress),
     });
     this.#queries = new Queries(parts.requests, parts.limits.batchBytesMax, parts.traffic);
+    this.#types = new TypesCheck(parts.requests, {
+      calls: () => this.#queue,
+      send: () => {
+        this.#removeSettled();
+        this.#flushLater();
+      },
+      expire: (nowMs, progress) => this.#expireQueue(nowMs, progress),
+    });
   }
 
   /**
@@ -174,7 +184,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   // --- the queue --------------------------------------------------------------------------------
 
   #enqueue(call: WaitingCall): void {
-    this.#admit(call);
+    if (this.#admit(call)) this.#types.require();
     const { outstandingMax } = this.#parts.limits;
     if (this.#outstanding >= outstandingMax) {
       throw new CodedError(
@@ -191,10 +201,12 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#flushLater();
   }
 
-  #admit(call: WaitingCall): void {
+  /** @returns whether the call holds types */
+  #admit(call: WaitingCall): boolean {
     this.#registration.requireNotClosed();
-    requireEncodable(call.input);
+    const holdsTypes = requireEncodable(call.input);
     this.#watch(call);
+    return holdsTypes;
   }
 
   #watch(call: WaitingCall): void {
@@ -239,6 +251,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     const { batchCommandsMax, batchBytesMax } = this.#parts.limits;
     while (this.#queue.length > 0 && this.#mayAddToFlight()) {
       if (!this.#registration.isOpen(this.#inFlight.size > 0)) return this.#registration.open();
+      if (!this.#types.passes()) break;
       // The results come back in one message, so they limit the size of a batch, too.
       const answersMax = Math.max(1, Math.floor(batchBytesMax / this.#averageResultBytes));
       const most = Math.min(batchCommandsMax, answersMax, this.#queue.length);
@@ -271,6 +284,10 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#registration.expireUnsentClose(nowMs, unsent);
     if (nowMs < this.#queueDeadlineMs) return;
     this.#queueDeadlineMs = expire(this.#queue, nowMs, unsent);
+    this.#removeSettled();
+  }
+
+  #removeSettled(): void {
     const before = this.#queue.length;
     this.#queue = this.#queue.filter((call) => !call.isSettled);
     this.#settled(before - this.#queue.length);

@@ -18,7 +18,7 @@ import {
   type ValueLimits,
   valueLimits,
 } from '@quorate/core';
-import { optionUnknown } from '@quorate/core/internal';
+import { lastChecked, optionUnknown, typedLimits, withoutTypes, withTypes } from '@quorate/core/internal';
 import type { Carried, CarriedByPlace, Outcomes } from '../format/outcomes.ts';
 import type { RequestProgress } from './client-requests.ts';
 
@@ -57,7 +57,7 @@ export function timeoutMsOf(options: CallOptions, names = callOptionNames): numb
 
 export interface WaitingCall {
   /** The command or the query. */
-  readonly input: unknown;
+  input: unknown;
   deadlineMs: number;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
@@ -150,7 +150,9 @@ export function settleFirst(
   encoded: Uint8Array,
   { tooLarge, carried }: BesideOutcomes,
 ): number {
-  const [values, failures] = decodeValue(encoded) as Outcomes | readonly [count: number, failures: null];
+  const [values, failures] = decodeValue(encoded, typedLimits) as
+    | Outcomes
+    | readonly [count: number, failures: null];
   if (typeof values === 'number') {
     for (const call of calls.slice(0, values)) fail(call, tooLarge());
     return values;
@@ -233,13 +235,17 @@ function settle(call: WaitingCall): void {
 /** Largest encoded command or query: it has to fit one message with some room to spare. */
 export const callBytesMax = 16 * 2 ** 20;
 
-const inputLimits = { ...valueLimits, bytesMax: callBytesMax };
-const batchLimits = { ...limitsAround(1), bytesMax: callBytesMax };
+const inputLimits = withTypes({ ...valueLimits, bytesMax: callBytesMax });
+const batchLimits = withTypes({ ...limitsAround(1), bytesMax: callBytesMax });
 
-/** @throws CodedError ERR_OPTION_INVALID that says what MessagePack cannot encode in `input` and where, or that it is far too large */
-export function requireEncodable(input: unknown, limits: ValueLimits = inputLimits): void {
+/**
+ * @returns whether `input` holds types that an earlier release cannot decode
+ * @throws CodedError ERR_OPTION_INVALID that says what MessagePack cannot encode in `input` and where, or that it is far too large
+ */
+export function requireEncodable(input: unknown, limits: ValueLimits = inputLimits): boolean {
   try {
     checkEncodable(input ?? null, limits);
+    return lastChecked() === 'types';
   } catch (cause) {
     if (isTooLarge(cause)) throw tooLarge();
     throw new CodedError('ERR_OPTION_INVALID', `no MessagePack value: ${messageOf(cause)}`, {}, { cause });
@@ -255,6 +261,30 @@ export function isEncodable(call: WaitingCall): boolean {
     fail(call, error);
     return false;
   }
+}
+
+/**
+ * Handles the rejection of types. Where its cause is an earlier release, a Buffer goes as plain bytes, as it did in that
+ * release, and a call with any other type fails.
+ * @returns whether the call held types
+ */
+export function dropTypes(
+  call: WaitingCall,
+  { code, message }: Pick<CodedError, 'code' | 'message'>,
+): boolean {
+  if (!isEncodable(call) || !requireEncodable(call.input)) return false;
+  if (code !== 'ERR_FRAME_INVALID' && code !== 'ERR_UPGRADE_PENDING') {
+    fail(call, new CodedError(code, message, {}));
+    return true;
+  }
+  try {
+    call.input = withoutTypes(call.input);
+  } catch (cause) {
+    const why = code === 'ERR_FRAME_INVALID' ? 'a member runs an earlier release' : message;
+    const line = `${messageOf(cause)} until every member of the group supports level 3: ${why}`;
+    fail(call, new CodedError('ERR_UPGRADE_PENDING', line, {}, { cause }));
+  }
+  return true;
 }
 
 export function refuseSize(call: WaitingCall): void {

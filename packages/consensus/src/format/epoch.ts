@@ -309,13 +309,13 @@ export type FirstEpoch = Pick<NextEpoch, 'number' | 'algorithm' | 'acceptQuorum'
 
 /**
  * The record with which a replica begins on a blank log.
- * @param levelMax limits the level of a voter, unless `epoch` has one. A learner finds the level of its group in the log
+ * @param level of a voter, unless `epoch` has one. A learner finds the level of its group in the log
  */
 export function firstEpochRecord(
   epoch: FirstEpoch | Epoch,
   votingRole: VotingRole,
   machineVersion: number,
-  levelMax = foundingLevel,
+  level = foundingLevel,
 ): EpochRecord {
   return {
     epoch: {
@@ -324,7 +324,7 @@ export function firstEpochRecord(
       designatedLeader: undefined,
       machineVersion: undefined,
       hashNamesOpener: true,
-      level: votingRole === 'voter' ? Math.min(levelMax, foundingLevel) : firstLevel,
+      level: votingRole === 'voter' ? level : firstLevel,
       ...epoch,
     },
     votingRole,

@@ -3,6 +3,7 @@
  *
  * 1. The state hash covers the messages of errors.
  * 2. It covers that a command threw, and the code of the error, but not its message.
+ * 3. Commands, results and snapshots keep the types of their values, such as Date and Map, and a NaN has fixed bytes.
  *
  * The log alone decides the level under which an entry is applied. A blank state is at level 1, and an entry or a STOP
  * raises it. So old entries keep their hashes, and a replica that joins later needs to be told nothing. A level never
@@ -12,16 +13,21 @@ import { CodedError } from '@quorate/core';
 
 export const firstLevel = 1;
 /** The highest level that this release knows. */
-export const newestLevel = 2;
+export const newestLevel = 3;
 /**
- * The level at which a cluster begins. Members of different releases may found it together, so this stays the level that
- * all releases with addresses know, and the leader raises it from there.
+ * The level at which a cluster with addresses begins. Members of different releases may found it together, so this stays
+ * the level that all releases with addresses know, and the leader raises it from there. Any other begins at the newest.
  */
 export const foundingLevel = 2;
 
 /** The wording of an error can change with the version of Node, which must not change the state hash. */
 export function hashesErrorMessages(level: number): boolean {
   return level < 2;
+}
+
+/** Whether values may hold the extension types of the codec. */
+export function keepsTypes(level: number): boolean {
+  return level >= 3;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA for a level of a later release */

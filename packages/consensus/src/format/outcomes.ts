@@ -12,8 +12,10 @@ import {
   valueDepthMax,
   valueLimits,
 } from '@quorate/core';
+import { hasExtensionTypes, typedLimits, withTypes } from '@quorate/core/internal';
 import type { Epoch } from './epoch.ts';
 import type { NamedGroup } from './group-catalog.ts';
+import { keepsTypes, newestLevel } from './level.ts';
 import type { BatchHeader } from './payload.ts';
 
 /** What an error says beside its message: its `code`, and its `details` encoded. */
@@ -65,7 +67,9 @@ export type Outcomes = readonly [values: readonly unknown[], failures: readonly 
 /** Outcomes in one message, at most; those of several items aim at far less. */
 export const outcomesBytesMax = 32 * 2 ** 20;
 const partBytes = 4 * 2 ** 20;
-const resultLimits = { ...valueLimits, bytesMax: outcomesBytesMax };
+const plainLimits = { ...valueLimits, bytesMax: outcomesBytesMax };
+const limitsWithTypes = withTypes(plainLimits);
+const answerLimits = withTypes(limitsAround(2));
 
 /**
  * Runs each item separately: what one throws is its outcome, and the next continues.
@@ -103,7 +107,10 @@ export interface BatchResults {
    * so every version of this code has to produce the same bytes from the same log.
    */
   readonly encoded: Uint8Array;
-  /** What is hashed instead from level 2 on: the same, with the code of each error in place of its message. */
+  /**
+   * What is hashed instead from level 2 on: the same, with the code of each error in place of its message.
+   * A Buffer counts as plain bytes, because it is a `Uint8Array` on a replica that has restored a snapshot of level 2.
+   */
   readonly compared: Uint8Array;
   /** The results in several messages, where `encoded` holds only their number. */
   readonly parts: readonly ResultsPart[] | undefined;
@@ -160,18 +167,23 @@ export interface ResultsPart {
 }
 
 /** Applies each command. If MessagePack cannot encode a result, the command has failed, though it took effect. */
-export function applyAll(commands: readonly unknown[], apply: (command: unknown) => unknown): BatchResults {
+export function applyAll(
+  commands: readonly unknown[],
+  apply: (command: unknown) => unknown,
+  level = newestLevel,
+): BatchResults {
+  const limits = keepsTypes(level) ? limitsWithTypes : plainLimits;
   let bytesAtLeast = 0;
   const outcomes = runAll(commands, (command) => {
     const result = apply(command);
     if (typeof result !== 'object' || result === null) return result;
     try {
       // A copy: a machine may return an object that it keeps, and what is applied next must not change this result.
-      const encoded = encodeWithin(resultLimits, result);
+      const encoded = encodeWithin(limits, result);
       bytesAtLeast += encoded.byteLength;
-      return decodeValue(encoded);
+      return decodeValue(encoded, typedLimits);
     } catch (error) {
-      if (isTooLarge(error) && isEncodable(result)) {
+      if (isTooLarge(error) && isEncodable(result, limits)) {
         bytesAtLeast += error.details.bytes;
         return oversizedResult();
       }
@@ -181,21 +193,26 @@ export function applyAll(commands: readonly unknown[], apply: (command: unknown)
   });
   const [values, failures] = outcomes;
   const messages = failures?.map(([at, message]) => [at, message] as const) ?? null;
-  const together =
-    bytesAtLeast > outcomesBytesMax ? undefined : encodeTogether([values, messages], valueLimits);
+  const together = bytesAtLeast > outcomesBytesMax ? undefined : encodeTogether([values, messages], limits);
   if (together === undefined) {
     const count = tooLarge(values.length);
-    return { encoded: count, compared: count, parts: partsOf(outcomes), carried: undefined };
+    return {
+      encoded: count,
+      compared: count,
+      parts: partsOf(outcomes, { ...answerLimits, types: limits.types }),
+      carried: undefined,
+    };
   }
   const { encoded } = together;
-  const compared =
-    together.outcomes[1] === null ? encoded : encodeWithCodes(together.outcomes, failures ?? []);
+  const mayHoldBuffers = bytesAtLeast > 0 && hasExtensionTypes(encoded);
+  const isSame = together.outcomes[1] === null && !mayHoldBuffers;
+  const compared = isSame ? encoded : encodeCompared(together.outcomes, failures ?? [], limits);
   return { encoded, compared, parts: undefined, carried: encodeCarried(failures ?? []) };
 }
 
-function isEncodable(value: unknown): boolean {
+function isEncodable(value: unknown, { types }: ValueLimits): boolean {
   try {
-    checkEncodable(value);
+    checkEncodable(value, { ...valueLimits, types });
     return true;
   } catch {
     return false;
@@ -211,10 +228,16 @@ function oversizedResult(): Uint8Array {
 }
 
 /** @param thrown the failures that have a code, if any; a result that could not be encoded has none */
-function encodeWithCodes([values, failures]: Outcomes, thrown: readonly Failure[]): Uint8Array {
+function encodeCompared(
+  [values, failures]: Outcomes,
+  thrown: readonly Failure[],
+  { types }: ValueLimits,
+): Uint8Array {
   const codes = new Map(thrown.map(([at, , code]) => [at, code]));
-  const coded = failures?.map(([at]) => [at, codes.get(at) ?? null]);
-  return encodeBounded([values, coded], valueLimits) ?? tooLarge(values.length);
+  const coded = failures?.map(([at]) => [at, codes.get(at) ?? null]) ?? null;
+  return (
+    encodeBounded([values, coded], { ...valueLimits, types: types && 'compared' }) ?? tooLarge(values.length)
+  );
 }
 
 function encodeCarried(failures: readonly Failure[]): Uint8Array | undefined {
@@ -229,34 +252,34 @@ export function answerSome(queries: readonly unknown[], run: (query: unknown) =>
     bytes += roughBytes(answer, partBytes);
     return bytes > partBytes;
   });
-  const whole = encodeTogether(outcomes, limitsAround(2));
+  const whole = encodeTogether(outcomes, answerLimits);
   if (whole !== undefined) return whole.encoded;
   // The last one is too large beside the others. Perhaps it is not when it comes first.
   const others = section(outcomes, 0, Math.max(1, outcomes[0].length - 1));
-  return (partsFrom(0, others)[0] as ResultsPart).results;
+  return (partsFrom(0, others, answerLimits)[0] as ResultsPart).results;
 }
 
-function partsOf([values, failures]: Outcomes): readonly ResultsPart[] {
+function partsOf([values, failures]: Outcomes, limits: ValueLimits): readonly ResultsPart[] {
   const parts: ResultsPart[] = [];
   for (let from = 0; from < values.length; ) {
     const most = values.length - from;
     const end = from + fittingCount((at) => values[from + at], { most, bytesMax: partBytes });
-    parts.push(...partsFrom(from, section([values, failures], from, end)));
+    parts.push(...partsFrom(from, section([values, failures], from, end), limits));
     from = end;
   }
   return parts;
 }
 
 /** One part, or several where it is too large after all; an outcome that is too large alone is only counted. */
-function partsFrom(from: number, outcomes: Outcomes): readonly ResultsPart[] {
-  const results = encodeTogether(outcomes, limitsAround(2))?.encoded;
+function partsFrom(from: number, outcomes: Outcomes, limits: ValueLimits): readonly ResultsPart[] {
+  const results = encodeTogether(outcomes, limits)?.encoded;
   const count = outcomes[0].length;
   if (results !== undefined) return [{ from, results }];
   if (count === 1) return [{ from, results: tooLarge(1) }];
   const half = count >> 1;
   return [
-    ...partsFrom(from, section(outcomes, 0, half)),
-    ...partsFrom(from + half, section(outcomes, half, count)),
+    ...partsFrom(from, section(outcomes, 0, half), limits),
+    ...partsFrom(from + half, section(outcomes, half, count), limits),
   ];
 }
 
@@ -275,7 +298,7 @@ function encodeTogether(
 ): { readonly encoded: Uint8Array; readonly outcomes: Outcomes } | undefined {
   const whole = encodeBounded(outcomes, limits);
   if (whole !== undefined) return { encoded: whole, outcomes };
-  const encodable = withoutUnencodable(outcomes);
+  const encodable = withoutUnencodable(outcomes, limits);
   const encoded = encodable && encodeBounded(encodable, limits);
   return encodable && encoded && { encoded, outcomes: encodable };
 }
@@ -290,11 +313,11 @@ function encodeBounded(value: readonly unknown[], limits: ValueLimits): Uint8Arr
 }
 
 /** @returns undefined when each can be encoded alone */
-function withoutUnencodable([values, failures]: Outcomes): Outcomes | undefined {
+function withoutUnencodable([values, failures]: Outcomes, { types }: ValueLimits): Outcomes | undefined {
   const allFailures = [...(failures ?? [])];
   const kept = values.map((value, at) => {
     try {
-      checkEncodable(value);
+      checkEncodable(value, { ...valueLimits, types });
       return value;
     } catch (error) {
       allFailures.push([at, `the result is no MessagePack value: ${shortMessageOf(error)}`]);
@@ -356,11 +379,18 @@ export function roughBytes(value: unknown, enoughBytes: number, depth = 0): numb
   if (typeof value !== 'object' || value === null) return scalarBytes;
   if (value instanceof Uint8Array) return value.byteLength + 2;
   // No encoder goes deeper: it refuses this, or a cycle.
-  if (depth === valueDepthMax) return 0;
+  if (depth >= valueDepthMax) return 0;
   let bytes = 1;
   if (Array.isArray(value)) {
     for (let at = 0; at < value.length && bytes < enoughBytes; at++)
       bytes += roughBytes(value[at], enoughBytes, depth + 1);
+    return bytes;
+  }
+  if (value instanceof Map || value instanceof Set) {
+    for (const item of value) {
+      if (bytes >= enoughBytes) break;
+      bytes += roughBytes(item, enoughBytes, depth + 1);
+    }
     return bytes;
   }
   for (const key in value) {

@@ -40,8 +40,9 @@ import {
   optional,
   text,
   tuple,
+  type ValueLimits,
 } from '@quorate/core';
-import { checkEncoded } from '@quorate/core/internal';
+import { checkEncoded, hasExtensionTypes, typedLimits, withTypes } from '@quorate/core/internal';
 import { decodeNextEpoch, encodeNextEpoch, membersSchema, type NextEpoch } from './epoch.ts';
 import {
   decodePlaced,
@@ -53,7 +54,7 @@ import {
   type WantedGroup,
   withThirdField,
 } from './group-catalog.ts';
-import { firstLevel } from './level.ts';
+import { firstLevel, keepsTypes, newestLevel } from './level.ts';
 
 const kindBatch = 1;
 const kindOpen = 2;
@@ -106,8 +107,10 @@ export type Payload =
   /** A stamp or a level alone. */
   | { readonly type: 'wake' };
 
+const batchLimits = withTypes(limitsAround(1));
+
 export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): Uint8Array {
-  const payload = encodeBehind(batchHeaderBytes, limitsAround(1), commands);
+  const payload = encodeBehind(batchHeaderBytes, batchLimits, commands);
   const view = new DataView(payload.buffer);
   view.setUint8(0, kindBatch);
   view.setFloat64(1, header.session);
@@ -166,7 +169,7 @@ export function encodeRemoveGroup({ name, number }: GroupId): Uint8Array {
  * @throws CodedError if replicas could not decode it
  */
 export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
-  if (payload[0] === kindBatch) checkCommands(payload.subarray(batchHeaderBytes));
+  if (payload[0] === kindBatch) checkCommands(payload.subarray(batchHeaderBytes), epoch.level);
   if (payload[0] === kindOpen) {
     const { name, nonce } = readOpen(payload);
     return encodeOpen(name, nonce, epoch.hashNamesOpener);
@@ -176,8 +179,18 @@ export function completedIn(epoch: NextEpoch, payload: Uint8Array): Uint8Array {
   return encodeCreateGroup(wanted, epoch, members);
 }
 
-function checkCommands(commands: Uint8Array): void {
-  checkEncoded(commands);
+/** Whether a client's payload is a batch that needs level 3. */
+export function hasCommandsWithTypes(payload: Uint8Array): boolean {
+  return isBatch(payload) && hasExtensionTypes(payload.subarray(batchHeaderBytes));
+}
+
+/** Below level 3 a batch with types cannot be decoded, as in the releases that wrote those levels. */
+function limitsAt(level: number): ValueLimits | undefined {
+  return keepsTypes(level) ? typedLimits : undefined;
+}
+
+function checkCommands(commands: Uint8Array, level: number): void {
+  checkEncoded(commands, limitsAt(level));
   const head = commands[0] ?? 0;
   const isArray = (head & 0xf0) === 0x90 || head === 0xdc || head === 0xdd;
   if (!isArray) throw malformed('a batch carries an array of commands');
@@ -256,6 +269,11 @@ export function isBatch(payload: Uint8Array): boolean {
   return payload[0] === kindBatch;
 }
 
+/** Whether a client's payload opens a session. */
+export function isOpen(payload: Uint8Array): boolean {
+  return payload[0] === kindOpen;
+}
+
 function readBatchHeader(payload: Uint8Array): BatchHeader {
   if (payload.byteLength < batchHeaderBytes || payload[0] !== kindBatch)
     throw malformed('not a command batch');
@@ -294,10 +312,10 @@ export function payloadIdentity(
 }
 
 /** Decodes a whole payload, but for its stamp and its level. @throws CodedError ERR_FRAME_INVALID */
-export function decodePayload(payload: Uint8Array): Payload {
+export function decodePayload(payload: Uint8Array, level = newestLevel): Payload {
   const begin = prefixBytesOf(payload);
-  if (begin === 0) return decodeBare(payload);
-  return payload.byteLength === begin ? { type: 'wake' } : decodeBare(payload.subarray(begin));
+  if (begin === 0) return decodeBare(payload, level);
+  return payload.byteLength === begin ? { type: 'wake' } : decodeBare(payload.subarray(begin), level);
 }
 
 /**
@@ -313,7 +331,7 @@ export function decodeCommitted(
 ): Payload | undefined {
   if (payload.byteLength === 0) return undefined;
   try {
-    return decodePayload(payload);
+    return decodePayload(payload, level);
   } catch (cause) {
     const kind = payload[prefixBytesOf(payload)] ?? 0;
     const isOfFirstLevel = kind >= kindBatch && kind <= kindRemoveGroup;
@@ -331,12 +349,12 @@ function prefixBytesOf(payload: Uint8Array): number {
   return payload[stampEnd] === kindLevel ? stampEnd + levelBytes : stampEnd;
 }
 
-function decodeBare(payload: Uint8Array): Payload {
+function decodeBare(payload: Uint8Array, level: number): Payload {
   switch (payload[0]) {
     case kindBatch: {
       const header = readBatchHeader(payload);
       // A machine may keep and change the bytes in a command, while the log still sends the entry to other nodes.
-      const commands = decodeCopy(payload.subarray(batchHeaderBytes));
+      const commands = decodeCopy(payload.subarray(batchHeaderBytes), limitsAt(level));
       if (!Array.isArray(commands)) throw malformed('a batch carries an array of commands');
       return { type: 'batch', ...header, commands };
     }

@@ -3,6 +3,7 @@
  *
  * What concerns all groups is done once for the node: the disk, the ticks of the clock, and the failure detector.
  */
+
 import {
   type ActorContext,
   type Address,
@@ -19,6 +20,7 @@ import type { FileSystem, TornTail } from '@quorate/storage';
 import { hasClientSecret, needsFullSecret } from '../format/access.ts';
 import { isBackupRequest } from '../format/backup-message.ts';
 import { type Epoch, type FirstEpoch, firstEpochRecord } from '../format/epoch.ts';
+import { foundingLevel, newestLevel } from '../format/level.ts';
 import { nodeActorName, replicaActorName } from '../format/names.ts';
 import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
@@ -75,6 +77,8 @@ export interface OpenNodeOptions {
    * Default: the newest.
    */
   readonly levelMax?: number | undefined;
+  /** Whether the other members run in other processes, and so perhaps an earlier release. Default false. */
+  readonly hasRemoteMembers?: boolean | undefined;
   /** The version of Node, which marks record so that the error of a mismatch can name it. Default: none. */
   readonly nodeVersion?: string | undefined;
   /** As the option of `Cluster.start`. Default false. */
@@ -152,6 +156,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
   };
   const { firstVersion = machine.version } = options;
   const votingRole = joins === undefined ? 'voter' : 'learner';
+  const level = Math.min(levelMax ?? newestLevel, options.hasRemoteMembers ? foundingLevel : newestLevel);
   const opened: OpenedReplica[] = [];
   let named: NamedReplicas | undefined;
   try {
@@ -161,7 +166,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
           ...shared,
           group,
           machine,
-          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, firstVersion, levelMax),
+          firstRecord: firstEpochRecord(joins?.get(group) ?? epoch, votingRole, firstVersion, level),
           isOneOfMany: groups > 1,
           onApplied: group === 0 ? () => named?.followCatalog() : undefined,
           canRun: options.canRun,

@@ -48,6 +48,7 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
   const saving = new NodeSaving(context.clock, { isOnDisk, isStarting });
   const opened = await openNode(context, {
     ...options,
+    hasRemoteMembers: options.hasRemoteMembers ?? options.network !== undefined,
     saving: options.saving ?? saving,
     onOpened: (one) => {
       first ??= one;

@@ -1,5 +1,7 @@
 /** Passes each request of a client to the part of the replica that handles it, whatever orders the log. */
 import { type ActorRef, assertNever, type NodeId } from '@quorate/core';
+import { typesQuestion } from '../format/earlier-releases.ts';
+import { keepsTypes } from '../format/level.ts';
 import type { ClientRequest, MemberStatus } from '../format/message.ts';
 import { noQueries } from '../format/message-codec.ts';
 import { noMachineMessage } from '../state/no-machine.ts';
@@ -8,6 +10,7 @@ import { type Asker, answer, refuse, reject, type StatusWatchers } from './clien
 import type { CurrentOrder } from './order.ts';
 import type { Proposals } from './proposals.ts';
 import type { Reads } from './reads.ts';
+import type { Upgrade } from './upgrade.ts';
 import type { WaitingReads } from './waiting-reads.ts';
 
 export type ChangeRequest = ClientRequest & { readonly type: 'transfer' | 'reconfigure' };
@@ -21,6 +24,7 @@ interface ClientOptions {
 interface ClientHandlers {
   readonly epochs: CurrentOrder;
   readonly proposals: Pick<Proposals, 'receive'>;
+  readonly upgrade: Pick<Upgrade, 'levelObstacle'>;
   readonly reads: Reads;
   readonly waitingReads: WaitingReads;
   readonly watchers: StatusWatchers;
@@ -73,10 +77,31 @@ export class ClientDispatch {
   }
 
   #read(asker: Asker, message: ClientRequest & { type: 'read' }): void {
+    if (Buffer.compare(message.queries, typesQuestion) === 0) return this.#tellOfTypes(asker);
     // A read without queries only confirms the leader, which needs no state machine.
     if (this.#options.state.hasMachine || Buffer.compare(message.queries, noQueries) === 0)
       this.#parts.reads.read(asker, message);
     else reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
+  }
+
+  #tellOfTypes(asker: Asker): void {
+    const { epochs, upgrade } = this.#parts;
+    const { state } = this.#options;
+    const tell = (): void => {
+      if (keepsTypes(epochs.level))
+        return answer(asker, {
+          type: 'answers',
+          request: asker.request,
+          index: state.appliedIndex,
+          answers: state.query([]),
+        });
+      const obstacle = upgrade.levelObstacle;
+      if (obstacle !== undefined) reject(asker, 'ERR_UPGRADE_PENDING', obstacle);
+      else refuse(asker, 'ERR_UPGRADE_PENDING', 'the level of the group is about to be raised', undefined);
+    };
+    // A level never falls, so only a no depends on the state being current.
+    if (keepsTypes(epochs.level)) tell();
+    else if (this.#takesOrders(asker)) this.whenCertain(asker, tell);
   }
 
   #listGroups(asker: Asker): void {

@@ -4,6 +4,7 @@
  * All of this is in memory only. A client that gets no answer asks again, and the session table makes that harmless.
  */
 import { type ActorRef, assertNever, type ErrorCode, type NodeId, nodeOf } from '@quorate/core';
+import { firstRequestWithTypes, outcomesWithoutTypes } from '../format/earlier-releases.ts';
 import type { ClientMessage, ReplicaMessage, ReplicaStatus } from '../format/message.ts';
 import { encodeClientMessage } from '../format/message-codec.ts';
 import type { Applied } from '../format/outcomes.ts';
@@ -142,8 +143,13 @@ function keyOf(outcome: Exclude<Applied, { type: 'nothing' }>): string {
   }
 }
 
-export function answer({ client }: Asker, message: ClientMessage): void {
-  client.tell(encodeClientMessage(message));
+export function answer({ client, request }: Asker, message: ClientMessage): void {
+  client.tell(encodeClientMessage(request >= firstRequestWithTypes ? message : forEarlierRelease(message)));
+}
+
+function forEarlierRelease(message: ClientMessage): ClientMessage {
+  if (message.type === 'answers') return { ...message, answers: outcomesWithoutTypes(message.answers) };
+  return 'results' in message ? { ...message, results: outcomesWithoutTypes(message.results) } : message;
 }
 
 /** Rejects for now: the client may ask again, here or at `leader`. */

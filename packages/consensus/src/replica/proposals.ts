@@ -6,12 +6,15 @@
  */
 import { type Clock, type CodedError, invariant, messageOf, type NodeId, optionInvalid } from '@quorate/core';
 import type { Placed } from '../format/group-catalog.ts';
+import { keepsTypes } from '../format/level.ts';
 import {
   type CreateGroup,
   completedIn,
   encodeAtLevel,
   encodePlaceGroup,
+  hasCommandsWithTypes,
   isBatch,
+  isOpen,
   payloadBytesMax,
   payloadIdentity,
 } from '../format/payload.ts';
@@ -49,7 +52,7 @@ export interface ProposalsParts {
   readonly epochs: CurrentOrder;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
-  readonly upgrade: Pick<Upgrade, 'isHolding'>;
+  readonly upgrade: Pick<Upgrade, 'isHolding' | 'levelObstacle'>;
   readonly gate: Pick<VersionGate, 'admits' | 'defers'>;
   /** Payload bytes that may wait to be proposed, and as many to be applied. */
   readonly waitingBytesMax: number;
@@ -191,6 +194,8 @@ export class Proposals {
     if (this.#pauses > 0) return this.#hold(held);
     const key = this.#keyOf(asker, payload);
     if (key !== undefined && isBatch(payload) && !gate.admits(asker, version)) return;
+    if (key !== undefined && this.#awaitsTypes(payload))
+      return refuse(asker, 'ERR_UPGRADE_PENDING', 'the group is not at level 3 yet', undefined);
     // It is applied already, or is in this leader's log: in either case there is nothing to append.
     if (key === undefined || !clients.expect(key, asker)) return;
     const refusal = state.refusal ?? this.#parts.storageRefusal?.();
@@ -210,6 +215,17 @@ export class Proposals {
       return reject(asker, 'ERR_FRAME_INVALID', messageOf(error));
     }
     this.#propose(this.#parts.leaseClock.stamped(completed), { key, held, isStop: false });
+  }
+
+  /**
+   * A client sends commands with types only after some leader has reached level 3, but this one may be behind. The sessions
+   * of a new group wait for the level too, so that already the first result keeps its types.
+   */
+  #awaitsTypes(payload: Uint8Array): boolean {
+    const { state, epochs, upgrade } = this.#parts;
+    if (keepsTypes(epochs.level)) return false;
+    if (isOpen(payload)) return !state.hasCommands && upgrade.levelObstacle === undefined;
+    return hasCommandsWithTypes(payload);
   }
 
   /** The first entries of a new group name its level, so that it needs no entry of its own for that. */

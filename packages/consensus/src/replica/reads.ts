@@ -6,6 +6,7 @@
  * of their session, or for none.
  */
 import { assertNever, type Clock, decodeValue, type NodeId } from '@quorate/core';
+import { typedLimits } from '@quorate/core/internal';
 import { type Epoch, mayServeRead } from '../format/epoch.ts';
 import type { ReplicaMessage } from '../format/message.ts';
 import type { LogIndex } from '../protocol.ts';
@@ -209,7 +210,7 @@ export class Reads {
 
 function decodeQueries(encoded: Uint8Array): readonly unknown[] | undefined {
   try {
-    const queries = decodeValue(encoded);
+    const queries = decodeValue(encoded, typedLimits);
     return Array.isArray(queries) ? queries : undefined;
   } catch {
     return undefined;

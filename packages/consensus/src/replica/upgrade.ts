@@ -132,6 +132,21 @@ export class Upgrade {
     );
   }
 
+  /** What keeps the level from rising to the newest. Undefined while the members may still confirm it in time. */
+  get levelObstacle(): string | undefined {
+    const { node, clock, electionTimeoutMs } = this.#parts;
+    if (this.#levelMax < newestLevel) return `${node} runs an earlier release`;
+    const attempt = this.#attempt;
+    if (attempt === undefined) return undefined;
+    const hasWaited = clock.nowMs() - attempt.beganAtMs > electionTimeoutMs;
+    const lacking = attempt.run.epoch.members.flatMap((member) => {
+      const level = this.#supportedBy(member, attempt)?.level;
+      if (level === undefined) return hasWaited ? [`${member} has not confirmed its release`] : [];
+      return level < newestLevel ? [`${member} runs an earlier release`] : [];
+    });
+    return lacking.length === 0 ? undefined : lacking.join(', ');
+  }
+
   /** A member has told what it can run. */
   heard(member: NodeId, { versions, level }: Supported): void {
     this.#attempt?.answers.set(member, { versions, level, atMs: this.#parts.clock.nowMs() });

@@ -4,12 +4,18 @@
  * Each step goes through bytes, as a snapshot on the disk does. So `migrate` gets a copy, the old machine stays as it is
  * whatever fails, and a result that could not be saved is found here.
  */
-import { CodedError, decodeValue, encodableText, messageOf, placeOf, stateLimits } from '@quorate/core';
+import { CodedError, encodableText, messageOf, placeOf } from '@quorate/core';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import { createMachine } from './app-machine.ts';
 import { chainOf, definitionOf } from './machine-versions.ts';
 import { SharedStateDetector } from './shared-state.ts';
-import { readBy, SnapshotChunks, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
+import {
+  decodeSavedValue,
+  readBy,
+  SnapshotChunks,
+  type StateSnapshot,
+  takeSnapshotOf,
+} from './state-bytes.ts';
 import { type SliceClock, TimeSlices } from './time-slices.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;
@@ -21,6 +27,8 @@ export interface Migration {
   readonly to: number;
   /** In a restored cluster, the number above which every version has to count; else 0. */
   readonly countFrom: number;
+  /** Of the state. It decides whether a Buffer reaches `migrate` as a Buffer. */
+  readonly level: number;
   /** Whether nothing was applied to the old machine since the migration began. */
   readonly isUnchanged: () => boolean;
   /** Undefined while nothing else needs the thread. */
@@ -44,16 +52,16 @@ export async function migrated(machine: Machine, migration: Migration): Promise<
 async function migratedOnce(
   old: Machine,
   next: StateMachineDefinition,
-  { countFrom, isUnchanged, clock, remedy }: Migration,
+  { countFrom, level, isUnchanged, clock, remedy }: Migration,
 ): Promise<Machine> {
   const { version, previous, migrate = (saved) => saved } = next;
   let step = `snapshot() of version ${previous?.version}`;
   try {
-    const saved = await savedIn(takeSnapshotOf(old, isUnchanged), clock);
+    const saved = await savedIn(takeSnapshotOf(old, isUnchanged, level), clock);
     step = 'migrate()';
     const result: unknown = await migrate(saved);
     step = 'the result of migrate(), which must be a valid snapshot';
-    const body = takeSnapshotOf({ snapshot: () => result }, () => true);
+    const body = takeSnapshotOf({ snapshot: () => result }, () => true, level);
     step = `create() of version ${version}`;
     SharedStateDetector.of(next);
     const machine = createMachine(next);
@@ -78,9 +86,7 @@ async function migratedOnce(
 
 /** A snapshot as `restore` takes it. */
 async function savedIn(body: StateSnapshot, clock: SliceClock | undefined): Promise<unknown> {
-  return body.asBytes
-    ? inSlices(body, clock)
-    : decodeValue(await new SnapshotChunks(body).all(), stateLimits);
+  return body.asBytes ? inSlices(body, clock) : decodeSavedValue(await new SnapshotChunks(body).all());
 }
 
 async function* inSlices(

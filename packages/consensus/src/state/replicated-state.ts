@@ -4,18 +4,10 @@
  * It depends on the applied entries alone, so it is equal on all replicas that have applied the same ones. A snapshot holds
  * all of it. Only the origin, which says who computed the state, differs.
  */
-import {
-  assertNever,
-  CodedError,
-  decodeValue,
-  encodeValue,
-  invariant,
-  type NodeId,
-  stateLimits,
-} from '@quorate/core';
+import { assertNever, CodedError, encodeWithin, invariant, type NodeId, valueLimits } from '@quorate/core';
 import { type Epoch, endsEpoch, epochAfter } from '../format/epoch.ts';
 import { GroupCatalog } from '../format/group-catalog.ts';
-import { firstLevel, requireKnownLevel } from '../format/level.ts';
+import { firstLevel, keepsTypes, requireKnownLevel } from '../format/level.ts';
 import type { HashValue } from '../format/message.ts';
 import { type Applied, answerSome, applyAll } from '../format/outcomes.ts';
 import type { LeaseStamp } from '../format/payload.ts';
@@ -39,9 +31,11 @@ import { type SessionLimits, SessionTable } from './session-table.ts';
 import { SharedStateDetector } from './shared-state.ts';
 import { encodeHeader, failedTrialFormat, formatVersion, readHeader } from './snapshot-header.ts';
 import { SnapshotTrials } from './snapshot-trials.ts';
-import { joined, SnapshotChunks, type StateSnapshot } from './state-bytes.ts';
+import { decodeSavedValue, joined, SnapshotChunks, type StateSnapshot } from './state-bytes.ts';
 import { StateHash } from './state-hash.ts';
 import type { SliceClock } from './time-slices.ts';
+
+const digestLimits = { ...valueLimits, types: 'compared' } as const;
 
 export class ReplicatedState {
   readonly #definition: StateMachineDefinition;
@@ -128,7 +122,13 @@ export class ReplicatedState {
   async migrate(clock?: SliceClock): Promise<void> {
     const { version } = this;
     const remedy = `Version ${version} is committed and the data is intact: start a release with a fixed version ${version}`;
-    const migrated = await this.#machine.migrated({ to: version, countFrom: this.#countFrom, clock, remedy });
+    const migrated = await this.#machine.migrated({
+      to: version,
+      countFrom: this.#countFrom,
+      level: this.#epoch.level,
+      clock,
+      remedy,
+    });
     this.#trials = this.#trialsFor(version);
     this.#machine.adopt(migrated, version);
     this.#context.listener?.notifyAll();
@@ -149,12 +149,14 @@ export class ReplicatedState {
       const machine = await reached.#machine.migrated({
         to: next,
         countFrom: this.#countFrom,
+        level: this.#epoch.level,
         clock,
         remedy,
       });
       const copy = this.blankCopy(next);
       copy.#machine.adopt(machine, next);
       copy.#context.position = this.position;
+      copy.#epoch = { ...copy.#epoch, level: this.#epoch.level };
       await trySnapshotOf(copy);
       reached = copy;
     }
@@ -330,7 +332,8 @@ export class ReplicatedState {
    */
   stateHash(): HashValue {
     const { position, timeMs } = this.#context;
-    return this.#hash.valueWith(encodeValue([position, timeMs, this.#machine.digest]));
+    const limits = keepsTypes(this.#epoch.level) ? digestLimits : valueLimits;
+    return this.#hash.valueWith(encodeWithin(limits, [position, timeMs, this.#machine.digest]));
   }
 
   /**
@@ -368,7 +371,7 @@ export class ReplicatedState {
    * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
    */
   snapshot(): StateSnapshot {
-    const body = this.#machine.snapshot();
+    const body = this.#machine.snapshot(this.#epoch.level);
     const header = encodeHeader({
       format: this.#trials.hasFailed ? failedTrialFormat : formatVersion,
       version: this.#machine.version,
@@ -407,7 +410,7 @@ export class ReplicatedState {
     this.#savedVersion = version;
     this.#savedPosition = position;
     this.#machine.noteChange();
-    const saved = asBytes ? undefined : decodeValue(await reader.all(), stateLimits);
+    const saved = asBytes ? undefined : decodeSavedValue(await reader.all());
     if (asBytes) await this.#machine.restoreBytes(reader.rest());
     else if (holdsMachine) await this.#machine.restoreValue(saved);
     this.#sessions.restore(header.sessions);
@@ -498,10 +501,14 @@ export class ReplicatedState {
           encoded: results,
           compared,
           ...beside
-        } = applyAll(commands, (command) => {
-          this.#context.advance(stampMs);
-          return this.#machine.apply(command, this.#context);
-        });
+        } = applyAll(
+          commands,
+          (command) => {
+            this.#context.advance(stampMs);
+            return this.#machine.apply(command, this.#context);
+          },
+          this.#epoch.level,
+        );
         this.#sessions.record(header, results, this.#context.timeMs, beside);
         return { type: 'batch', header, results, compared, ...beside };
       }

@@ -1,7 +1,7 @@
 /** Restores a snapshot into a second instance of the state machine while the snapshot is being read, and compares the two. */
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError, decodeValue, encodeValue, hasCode, messageOf, stateLimits } from '@quorate/core';
-import { bodyOf } from './state-bytes.ts';
+import { CodedError, encodeValue, hasCode, messageOf } from '@quorate/core';
+import { bodyOf, decodeSavedValue } from './state-bytes.ts';
 import type { TimeSlices } from './time-slices.ts';
 import type { TriedState } from './tried-state.ts';
 
@@ -55,7 +55,7 @@ export async function* restoringInto(
   if (Buffer.compare(again, saved) === 0) return;
   // The order of an object's keys may differ.
   await slices.pause();
-  if (!isDeepStrictEqual(decodeValue(again, stateLimits), decodeValue(saved, stateLimits)))
+  if (!isDeepStrictEqual(decodeSavedValue(again), decodeSavedValue(saved)))
     throw trialFailed(differs('snapshot'));
 }
 

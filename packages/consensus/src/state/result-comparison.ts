@@ -4,6 +4,7 @@
  */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { type CodedError, decodeValue } from '@quorate/core';
+import { typedLimits } from '@quorate/core/internal';
 import type { Applied, Outcomes } from '../format/outcomes.ts';
 import { decodePayload } from '../format/payload.ts';
 import type { Entry } from '../protocol.ts';
@@ -130,7 +131,7 @@ function firstDifference(entry: Entry, position: number, live: Results, copy: Re
 
 /** The result of each command, or what it threw. Empty for results that were too large to keep. */
 function outcomesIn(results: Uint8Array): readonly unknown[] {
-  const [values, failures] = decodeValue(results) as Outcomes;
+  const [values, failures] = decodeValue(results, typedLimits) as Outcomes;
   const outcomes = Array.isArray(values) ? [...values] : [];
   for (const [at, threw] of failures ?? []) outcomes[at] = { threw };
   return outcomes;

@@ -144,10 +144,10 @@ export class RunningMachine {
   }
 
   /** @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID */
-  snapshot(): StateSnapshot {
+  snapshot(level: number): StateSnapshot {
     const { refusal } = this;
     if (refusal !== undefined) throw refusal;
-    return takeSnapshotOf(this.#machine, this.#watchChanges());
+    return takeSnapshotOf(this.#machine, this.#watchChanges(), level);
   }
 
   /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
@@ -183,7 +183,7 @@ export class RunningMachine {
    * @returns a migrated copy for `adopt`; this machine is not changed
    * @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA
    */
-  migrated(migration: Pick<Migration, 'to' | 'countFrom' | 'clock' | 'remedy'>): Promise<Machine> {
+  migrated(migration: Pick<Migration, 'to' | 'countFrom' | 'level' | 'clock' | 'remedy'>): Promise<Machine> {
     return migrated(this.#machine, {
       ...migration,
       definition: this.#definition,

@@ -4,10 +4,10 @@
  * A second instance of such a machine is the same state, so a trial would overwrite the live one. To find out without
  * harm, one instance is created before any other and never used: if its state changes, the state is shared.
  */
-import { decodeValue, encodeValue, stateLimits } from '@quorate/core';
+import { encodeValue } from '@quorate/core';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import { createMachine, digestOf, thrownBy } from './app-machine.ts';
-import { encodeSavedValue, readBy, takeSnapshotOf } from './state-bytes.ts';
+import { decodeSavedValue, encodeSavedValue, readBy, takeSnapshotOf } from './state-bytes.ts';
 
 /** The state may be blank again when a snapshot is due, as a queue often is, so the first commands are watched too. */
 const watchedBatches = 3;
@@ -80,7 +80,7 @@ export class SharedStateDetector {
     if (!(await this.isShared())) return;
     const { saved, form } = await this.#blank;
     try {
-      if (form === 'value') await this.#unused.restore(decodeValue(new Uint8Array(saved), stateLimits));
+      if (form === 'value') await this.#unused.restore(decodeSavedValue(new Uint8Array(saved)));
       if (form === 'bytes') await readBy((bytes) => this.#unused.restore(bytes), streamOf(saved));
     } catch (error) {
       throw thrownBy('restore', error);

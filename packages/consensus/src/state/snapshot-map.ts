@@ -5,8 +5,14 @@
  * entries, that blocks a leader's thread long enough for it to be deposed. This map is encoded in chunks, and commands
  * are applied between them. If a command changes an entry that has not been encoded yet, the old value is set aside.
  */
-import { CodedError, decodeValue, stateLimits } from '@quorate/core';
-import { encodeSavedValue, fixed, SnapshotChunks } from './state-bytes.ts';
+import { CodedError } from '@quorate/core';
+import {
+  decodeSavedValue,
+  encoderOfThisSnapshot,
+  fixed,
+  type SavedValueEncoder,
+  SnapshotChunks,
+} from './state-bytes.ts';
 
 /** A snapshot that is being drawn. */
 interface Walk<Key, Value> {
@@ -112,7 +118,7 @@ export class SnapshotMap<Key extends string | number, Value> {
     const end = this.#keys.length;
     const walk = { keys: this.#keys, values: this.#values, end, next: 0, before: new Map() };
     this.#walks.add(new WeakRef(walk));
-    return fixed(draw(walk, size));
+    return fixed(draw(walk, size, encoderOfThisSnapshot()));
   }
 
   /**
@@ -128,7 +134,7 @@ export class SnapshotMap<Key extends string | number, Value> {
     const size = new DataView((await chunks.take(8)).buffer).getFloat64(0);
     while (this.size < size) {
       const lengthBytes = new DataView((await chunks.take(4)).buffer).getUint32(0);
-      const pairs = decodeValue(await chunks.take(lengthBytes), stateLimits);
+      const pairs = decodeSavedValue(await chunks.take(lengthBytes));
       if (!Array.isArray(pairs) || pairs.length % 2 !== 0)
         throw invalid('one of its parts is not a list of entries');
       for (let at = 0; at < pairs.length; at += 2) this.set(pairs[at], pairs[at + 1]);
@@ -155,14 +161,18 @@ export class SnapshotMap<Key extends string | number, Value> {
   }
 }
 
-async function* draw<Key, Value>(walk: Walk<Key, Value>, size: number): AsyncGenerator<Uint8Array> {
+async function* draw<Key, Value>(
+  walk: Walk<Key, Value>,
+  size: number,
+  encode: SavedValueEncoder,
+): AsyncGenerator<Uint8Array> {
   const header = new Uint8Array(8);
   new DataView(header.buffer).setFloat64(0, size);
   yield header;
   let pairsWanted = pairsAtFirst;
   while (walk.next < walk.end) {
     const pairs = takePairs(walk, pairsWanted);
-    const encoded = encodePairs(pairs);
+    const encoded = encodePairs(pairs, encode);
     const chunk = new Uint8Array(4 + encoded.byteLength);
     new DataView(chunk.buffer).setUint32(0, encoded.byteLength);
     chunk.set(encoded, 4);
@@ -186,11 +196,11 @@ function takePairs<Key, Value>(walk: Walk<Key, Value>, pairsWanted: number): rea
 }
 
 /** @throws CodedError ERR_VALUE_INVALID, with the key whose value cannot be saved */
-function encodePairs(pairs: readonly unknown[]): Uint8Array {
+function encodePairs(pairs: readonly unknown[], encode: SavedValueEncoder): Uint8Array {
   try {
-    return encodeSavedValue(pairs);
+    return encode(pairs);
   } catch (error) {
-    for (let at = 0; at < pairs.length; at += 2) encodeSavedValue(pairs[at + 1], `[${String(pairs[at])}]`);
+    for (let at = 0; at < pairs.length; at += 2) encode(pairs[at + 1], `[${String(pairs[at])}]`);
     throw error;
   }
 }

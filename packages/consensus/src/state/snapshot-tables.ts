@@ -5,9 +5,15 @@
  * | length u32 | MessagePack [name of the table, rows] | … | 0 u32 |
  * ```
  */
-import { anything, CodedError, decodeValue, list, stateLimits, text, tuple } from '@quorate/core';
+import { anything, CodedError, list, text, tuple } from '@quorate/core';
 import { roughBytes } from '../format/outcomes.ts';
-import { encodeSavedValue, fixed, SnapshotChunks } from './state-bytes.ts';
+import {
+  decodeSavedValue,
+  encoderOfThisSnapshot,
+  fixed,
+  type SavedValueEncoder,
+  SnapshotChunks,
+} from './state-bytes.ts';
 
 /** About so many bytes are encoded at a time: about a millisecond of a thread. */
 const chunkBytes = 32 * 1024;
@@ -40,7 +46,8 @@ export function snapshotTables(
   tables: Readonly<Record<string, Iterable<unknown>>>,
 ): AsyncIterable<Uint8Array> {
   // A map stands for its range of this moment only if its iterator is made now.
-  return fixed(chunksOf(Object.entries(tables).map(([name, rows]) => [name, rows[Symbol.iterator]()])));
+  const begun = Object.entries(tables).map(([name, rows]) => [name, rows[Symbol.iterator]()] as const);
+  return fixed(chunksOf(begun, encoderOfThisSnapshot()));
 }
 
 /**
@@ -63,7 +70,7 @@ export async function restoreTables(
   for (;;) {
     const lengthBytes = new DataView((await chunks.take(4)).buffer).getUint32(0);
     if (lengthBytes === 0) return;
-    const [table, rows] = chunkSchema(decodeValue(await chunks.take(lengthBytes), stateLimits), 'snapshot');
+    const [table, rows] = chunkSchema(decodeSavedValue(await chunks.take(lengthBytes)), 'snapshot');
     const restoreRow = Object.hasOwn(tables, table) ? tables[table] : undefined;
     if (restoreRow === undefined) {
       const line = `the snapshot has a table ${JSON.stringify(table)}; this state machine has ${Object.keys(tables).join(', ')}`;
@@ -75,10 +82,11 @@ export async function restoreTables(
 
 async function* chunksOf(
   tables: readonly (readonly [string, Iterator<unknown>])[],
+  encode: SavedValueEncoder,
 ): AsyncGenerator<Uint8Array> {
   for (const [name, remaining] of tables) {
     for (let rows = takeRows(remaining); rows.length > 0; rows = takeRows(remaining)) {
-      const encoded = encodeSavedValue([name, rows], `.${name}`);
+      const encoded = encode([name, rows], `.${name}`);
       const length = new Uint8Array(4);
       new DataView(length.buffer).setUint32(0, encoded.byteLength);
       yield length;

@@ -4,7 +4,10 @@
  * The bytes have to describe one moment, and `restore()` has to get back exactly what was saved. A state for which that
  * does not hold is rejected with the place that is wrong, and nothing is saved.
  */
-import { CodedError, encodeWithin, hasCode, stateLimits } from '@quorate/core';
+import { types } from 'node:util';
+import { CodedError, decodeValue, encodeWithin, hasCode, stateLimits, type ValueLimits } from '@quorate/core';
+import { kindOf, withTypes } from '@quorate/core/internal';
+import { keepsTypes, newestLevel } from '../format/level.ts';
 import type { SnapshotBytes, StateMachine } from '../state-machine.ts';
 import { thrownBy } from './app-machine.ts';
 
@@ -26,11 +29,16 @@ type Machine = Pick<StateMachine<unknown, unknown, unknown, unknown>, 'snapshot'
  * @param isUnchanged whether nothing was applied since this call
  * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID; reading the parts throws the same
  */
-export function takeSnapshotOf(machine: Machine, isUnchanged: () => boolean): StateSnapshot {
-  const saved = called(() => machine.snapshot());
+export function takeSnapshotOf(
+  machine: Machine,
+  isUnchanged: () => boolean,
+  level = newestLevel,
+): StateSnapshot {
+  const encode = keepsTypes(level) ? encodeSavedValue : encodeForEarlierReleases;
+  const saved = called(() => machine.snapshot(), encode);
   if (saved === undefined) throw notSaved('', 'nothing was returned; return {} for no state');
   if (!isSnapshotBytes(saved)) {
-    const encoded = slices(encodeSavedValue(saved));
+    const encoded = slices(encode(saved));
     return { asBytes: false, isFixed: true, [Symbol.asyncIterator]: () => encoded };
   }
   if (fixedStreams.has(saved)) {
@@ -42,12 +50,24 @@ export function takeSnapshotOf(machine: Machine, isUnchanged: () => boolean): St
   return { asBytes: true, isFixed: false, [Symbol.asyncIterator]: () => drawn };
 }
 
+export type SavedValueEncoder = (value: unknown, place?: string) => Uint8Array;
+
+let encoderInCall: SavedValueEncoder = encodeSavedValue;
+
+/** For the collections that encode themselves during the app's `snapshot()`, which does not know the level of the state. */
+export function encoderOfThisSnapshot(): SavedValueEncoder {
+  return encoderInCall;
+}
+
 /** An error that the machine throws is reported with the method and the place. */
-function called<T>(snapshot: () => T): T {
+function called<T>(snapshot: () => T, encode: SavedValueEncoder): T {
+  encoderInCall = encode;
   try {
     return snapshot();
   } catch (error) {
     throw thrownBy('snapshot', error);
+  } finally {
+    encoderInCall = encodeSavedValue;
   }
 }
 
@@ -59,15 +79,38 @@ export function fixed(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Arr
   return stream;
 }
 
+const limitsWithTypes = withTypes(stateLimits);
+
+/** Byte arrays in the result are views of `bytes`. @throws CodedError ERR_FRAME_INVALID */
+export function decodeSavedValue(bytes: Uint8Array): unknown {
+  return decodeValue(bytes, limitsWithTypes);
+}
+
+/**
+ * Below level 3, a state that earlier releases can save gets the bytes that they give it, so a Buffer becomes plain bytes.
+ * Any other state keeps its types: no earlier release can run that state machine, and a blank state is still at level 1.
+ */
+function encodeForEarlierReleases(value: unknown, place = ''): Uint8Array {
+  try {
+    return encodeUnchanged(stateLimits, value, place);
+  } catch {
+    return encodeSavedValue(value, place);
+  }
+}
+
 /**
  * A value in bytes that bring it back as it was.
  * @param place where in the state it is
  * @throws CodedError ERR_VALUE_INVALID, with the place
  */
 export function encodeSavedValue(value: unknown, place = ''): Uint8Array {
+  return encodeUnchanged(limitsWithTypes, value, place);
+}
+
+function encodeUnchanged(limits: ValueLimits, value: unknown, place: string): Uint8Array {
   let encoded: Uint8Array;
   try {
-    encoded = encodeWithin(stateLimits, value);
+    encoded = encodeWithin(limits, value);
   } catch (error) {
     if (!(error instanceof CodedError) || !hasCode(error, 'ERR_VALUE_INVALID')) throw error;
     const { path, what } = error.details;
@@ -99,11 +142,12 @@ function findLoss(value: unknown): Loss | undefined {
 }
 
 function lossIn(value: unknown): Loss | undefined {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined;
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return undefined;
   const unseen = closeLooks-- > 0 ? unseenIn(value) : undefined;
   if (unseen !== undefined) return unseen;
   if (Array.isArray(value)) return lossInArray(value);
   if (Object.getPrototypeOf(value) === null) return { path: '', what: 'an object without a prototype' };
+  if (kindOf(value) !== 'object') return lossInInstance(value);
   for (const key of Object.keys(value)) {
     const loss = lossIn((value as Readonly<Record<string, unknown>>)[key]);
     if (loss !== undefined) return { path: `.${key}${loss.path}`, what: loss.what };
@@ -111,8 +155,22 @@ function lossIn(value: unknown): Loss | undefined {
   return undefined;
 }
 
+/** @param value a Date, Map or Set */
+function lossInInstance(value: object): Loss | undefined {
+  const [field] = Object.keys(value);
+  if (field !== undefined) return { path: `.${field}`, what: 'a field of a Date, Map or Set' };
+  const kind = kindOf(value);
+  if (kind === 'date') return undefined;
+  for (const method of kind === 'map' ? (['keys', 'values'] as const) : (['values'] as const)) {
+    const loss = lossInArray([...(value as Set<unknown>)[method]()]);
+    if (loss !== undefined) return { path: `.${method}()${loss.path}`, what: loss.what };
+  }
+  return undefined;
+}
+
 function lossInArray(value: readonly unknown[]): Loss | undefined {
-  if (Object.getPrototypeOf(value) !== Array.prototype)
+  // `Array.prototype` is itself an array in every realm, and the prototype of a subclass is none.
+  if (!Array.isArray(Object.getPrototypeOf(value)))
     return { path: '', what: 'an instance of a subclass of Array' };
   for (let at = 0; at < value.length; at++) {
     const element = value[at];
@@ -149,20 +207,13 @@ function notSaved(path: string, what: string): CodedError {
   return new CodedError(
     'ERR_VALUE_INVALID',
     `snapshot()${path} of the state machine cannot be saved: ${what}. Allowed are null, booleans, numbers, strings, ` +
-      'Uint8Arrays, and arrays and plain objects of these; or a stream of Uint8Arrays',
+      'bigints, Dates, Uint8Arrays, and arrays, Maps, Sets and plain objects of these; or a stream of Uint8Arrays',
     { path, what },
   );
 }
 
-/** Whether a machine gave bytes, and not a value to encode. @throws CodedError for a Map, a Set or a promise */
+/** Whether a machine gave bytes, and not a value to encode. @throws CodedError for a promise */
 function isSnapshotBytes(saved: unknown): saved is SnapshotBytes {
-  if (saved instanceof Map || saved instanceof Set) {
-    throw new CodedError(
-      'ERR_MODULE_INVALID',
-      'snapshot() returned a Map or Set; return an array of its entries',
-      {},
-    );
-  }
   if (saved instanceof Promise) {
     // An unhandled rejection would end the thread.
     saved.catch(() => undefined);
@@ -174,6 +225,7 @@ function isSnapshotBytes(saved: unknown): saved is SnapshotBytes {
   }
   if (typeof saved !== 'object' || saved === null || Array.isArray(saved) || ArrayBuffer.isView(saved))
     return false;
+  if (types.isMap(saved) || types.isSet(saved)) return false;
   return Symbol.iterator in saved || Symbol.asyncIterator in saved;
 }
 
@@ -211,8 +263,7 @@ async function* draw(
   let isOver = false;
   try {
     for (let next = await first, at = 0; next.done !== true; next = await partOf(parts), at++) {
-      if (!(next.value instanceof Uint8Array))
-        throw notSaved('', `part ${at} of its stream is not a Uint8Array`);
+      if (!types.isUint8Array(next.value)) throw notSaved('', `part ${at} of its stream is not a Uint8Array`);
       requireUnchanged(isUnchanged);
       // A copy: the machine may keep writing into its own bytes.
       yield new Uint8Array(next.value);

@@ -77,7 +77,7 @@ function setUp() {
         stopsRefused += 1;
       },
     },
-    upgrade: { isHolding: false },
+    upgrade: { isHolding: false, levelObstacle: 'b runs an earlier release' },
     gate: { admits: () => true, defers: () => false },
     waitingBytesMax: 100,
   });

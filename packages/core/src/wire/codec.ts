@@ -4,13 +4,19 @@
  * It uses MessagePack by msgpackr without its extensions (no records, shared structures, dates, sets, regular
  * expressions or big integers). So all nodes and versions can read the bytes, and untrusted bytes can only become
  * plain data.
+ *
+ * Where the limits allow types, a value that has any goes through `typed-writer.ts` and `typed-reader.ts` instead. A
+ * plain value has the same bytes and the same cost either way.
  */
 import { Packr } from '#msgpackr';
 import { CodedError } from '../coded-error.ts';
-import { checkEncodable } from './encodable.ts';
+import { checkEncodable, lastChecked } from './encodable.ts';
+import { BytesWithTypes } from './extensions.ts';
 import { smallBytesMax } from './large-bytes.ts';
-import { carriedLimits, type ValueLimits, valueLimits } from './limits.ts';
+import { carriedLimits, typedLimits, type ValueLimits, valueLimits } from './limits.ts';
 import { scan } from './scan.ts';
+import { readTyped } from './typed-reader.ts';
+import { writeTyped } from './typed-writer.ts';
 
 const packr = new Packr({
   useRecords: false,
@@ -53,6 +59,12 @@ export function encodeWithin(limits: ValueLimits, value: unknown): Uint8Array {
   return new Uint8Array(packBorrowed(value, limits));
 }
 
+/** Like {@link encodeWithin}, for bytes that will travel inside another value: see {@link BytesWithTypes}. */
+export function encodeNested(limits: ValueLimits, value: unknown): Uint8Array {
+  const packed = packBorrowed(value, limits);
+  return lastChecked() === 'types' ? new BytesWithTypes(packed) : new Uint8Array(packed);
+}
+
 /** Like {@link encodeWithin}, behind `headerBytes` zeros for the caller to fill. */
 export function encodeBehind(headerBytes: number, limits: ValueLimits, value: unknown): Uint8Array {
   const packed = packBorrowed(value, limits);
@@ -68,6 +80,7 @@ export function encodeBehind(headerBytes: number, limits: ValueLimits, value: un
  */
 export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits): Uint8Array {
   const length = checkEncodable(value, limits);
+  if (lastChecked() !== 'plain') return writeTyped(value, length, limits);
   // msgpackr gives the inner value a new buffer, and the outer value has to continue in its own.
   if (isPacking) return packr.pack(value);
   isPacking = true;
@@ -108,19 +121,28 @@ function beginFreshPool(): void {
  * @throws CodedError `ERR_FRAME_INVALID` for bytes that {@link encodeValue} cannot have produced
  */
 export function decodeValue(bytes: Uint8Array, limits: ValueLimits = carriedLimits): unknown {
-  scan(bytes, limits);
-  return unpack(viewOf(bytes));
+  return scan(bytes, limits) === 'types' ? readTyped(bytes, limits) : unpack(viewOf(bytes));
 }
 
-/** Checks `bytes` as {@link decodeValue} does, without allocating anything. @throws CodedError `ERR_FRAME_INVALID` */
-export function checkEncoded(bytes: Uint8Array): void {
-  scan(bytes, carriedLimits);
+/** Checks `bytes` as {@link decodeValue} does, and allocates nothing for a plain value. @throws CodedError `ERR_FRAME_INVALID` */
+export function checkEncoded(bytes: Uint8Array, limits: ValueLimits = carriedLimits): void {
+  if (scan(bytes, limits) === 'types') readTyped(bytes, limits);
+}
+
+/** Whether an encoded value has an extension type, which earlier releases cannot decode. False for malformed plain bytes. */
+export function hasExtensionTypes(bytes: Uint8Array): boolean {
+  try {
+    return scan(bytes, typedLimits) === 'types';
+  } catch {
+    return false;
+  }
 }
 
 /** Like {@link decodeValue}, but the result shares no memory with `bytes`. */
-export function decodeCopy(bytes: Uint8Array): unknown {
-  const holdsBytes = scan(bytes, carriedLimits);
-  return unpack(holdsBytes ? new Uint8Array(bytes) : viewOf(bytes));
+export function decodeCopy(bytes: Uint8Array, limits: ValueLimits = carriedLimits): unknown {
+  const found = scan(bytes, limits);
+  if (found === 'types') return readTyped(new Uint8Array(bytes), limits);
+  return unpack(found === 'bytes' ? new Uint8Array(bytes) : viewOf(bytes));
 }
 
 function viewOf(bytes: Uint8Array): Uint8Array {

@@ -4,12 +4,19 @@
  * An encoder alone would turn a function into nothing, a class instance into a plain object, and a big integer into
  * something that the receiver rejects together with the rest of the frame. Here only the one value fails, and the stack
  * shows its sender.
+ *
+ * Without `types` in the limits, what is rejected and the wording of the error must stay as released: logs of level 1 and
+ * 2 hold hashes of both.
  */
 import { CodedError, hasCode } from '../coded-error.ts';
+import { BytesWithTypes, isMarkedText, kindOf } from './extensions.ts';
 import { type ValueLimits, valueLimits } from './limits.ts';
 
-/** In longer strings than this, in bytes, the decoder drops a leading byte order mark. */
-const markKeptBytes = 64;
+/**
+ * `types`: an earlier release could not decode the value. `irregular`: it could, but msgpackr must not encode it, because it
+ * holds a NaN or bytes of another realm.
+ */
+export type Encoding = 'plain' | 'irregular' | 'types';
 
 /**
  * The state of the current check: how many more values it allows, how deep they may be, and the length of the strings
@@ -20,10 +27,19 @@ let depthMax = 0;
 let length = 0;
 /** Each value takes a byte besides its length, so the encoding is too large once `length - budget` exceeds this. */
 let room = 0;
+let types: ValueLimits['types'];
+let encoding: Encoding = 'plain';
+
+let lastEncoding: Encoding = 'plain';
+
+/** What the value needs that {@link checkEncodable} has just accepted. It is kept here so that a check allocates nothing. */
+export function lastChecked(): Encoding {
+  return lastEncoding;
+}
 
 /**
  * Accepts null, undefined, booleans, numbers, well-formed strings, `Uint8Array`s, and arrays and plain objects of
- * these. (-0 arrives as 0, and a `Buffer` as a `Uint8Array`.)
+ * these. -0 arrives as 0, and a `Buffer` as a `Uint8Array`. See {@link ValueLimits.types} for more types.
  * @returns the length of its strings, keys and bytes together
  * @throws CodedError `ERR_VALUE_INVALID`, naming the place and what was found there
  */
@@ -32,7 +48,11 @@ export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits
   const outerDepthMax = depthMax;
   const outerLength = length;
   const outerRoom = room;
+  const outerTypes = types;
+  const outerEncoding = encoding;
   const { bytesMax = Number.POSITIVE_INFINITY } = limits;
+  types = limits.types;
+  encoding = 'plain';
   length = 0;
   room = bytesMax - limits.elementsMax;
   budget = limits.elementsMax;
@@ -47,9 +67,13 @@ export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits
       });
     }
     if (offence === undefined) return length;
-    const { what, path } = offence;
-    throw new CodedError('ERR_VALUE_INVALID', `value${path}: ${what} cannot be encoded`, { what, path });
+    const { what, path, advice } = offence;
+    const line = `value${path}: ${what} cannot be encoded${advice === undefined ? '' : `; ${advice}`}`;
+    throw new CodedError('ERR_VALUE_INVALID', line, { what, path });
   } finally {
+    lastEncoding = encoding;
+    types = outerTypes;
+    encoding = outerEncoding;
     budget = outerBudget;
     depthMax = outerDepthMax;
     length = outerLength;
@@ -71,12 +95,13 @@ export function isTooLarge(
 export function encodableText(text: string, lengthMax = Number.POSITIVE_INFINITY): string {
   const cut = text.length > lengthMax ? text.slice(0, lengthMax) : text;
   const wellFormed = (cut as string & { toWellFormed(): string }).toWellFormed();
-  return offenceInText(wellFormed) === undefined ? wellFormed : wellFormed.replace(/^\uFEFF+/, '');
+  return isMarkedText(wellFormed) ? wellFormed.replace(/^\uFEFF+/, '') : wellFormed;
 }
 
 interface Offence {
   readonly what: string;
   readonly path: string;
+  readonly advice?: string;
 }
 
 function offenceIn(value: unknown, depth: number): Offence | undefined {
@@ -84,6 +109,8 @@ function offenceIn(value: unknown, depth: number): Offence | undefined {
   if (length - budget > room) return { what: 'more bytes than are allowed', path: '' };
   switch (typeof value) {
     case 'number':
+      if (Number.isNaN(value)) noteIrregular();
+      return undefined;
     case 'boolean':
     case 'undefined':
       return undefined;
@@ -93,26 +120,36 @@ function offenceIn(value: unknown, depth: number): Offence | undefined {
     case 'object':
       return value === null ? undefined : offenceInObject(value, depth);
     default:
-      return { what: `a ${typeof value}`, path: '' };
+      if (typeof value !== 'bigint' || types === undefined) return { what: `a ${typeof value}`, path: '' };
+      encoding = 'types';
+      length += value.toString(16).length >> 1;
+      return undefined;
   }
+}
+
+function noteIrregular(): void {
+  if (types !== undefined && encoding === 'plain') encoding = 'irregular';
 }
 
 function offenceInObject(value: object, depth: number): Offence | undefined {
   if (value instanceof Uint8Array) {
     length += value.length;
+    if (types === 'kept' && (value instanceof Buffer || value instanceof BytesWithTypes)) encoding = 'types';
     return undefined;
   }
-  if (depth >= depthMax) return { what: `nesting deeper than ${depthMax} (or a cycle)`, path: '' };
+  if (depth >= depthMax && !isLeaf(value))
+    return { what: `nesting deeper than ${depthMax} (or a cycle)`, path: '' };
   if (Array.isArray(value)) {
     for (let at = 0; at < value.length; at++) {
       const offence = offenceIn(value[at], depth + 1);
-      if (offence !== undefined) return { what: offence.what, path: `[${at}]${offence.path}` };
+      if (offence !== undefined) return { ...offence, path: `[${at}]${offence.path}` };
     }
     return undefined;
   }
   const prototype = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) {
-    return { what: `an instance of ${prototype.constructor?.name ?? 'a class'}`, path: '' };
+    if (types === undefined) return { what: instanceOf(value), path: '' };
+    if (kindOf(value) !== 'object') return offenceInInstance(value, depth);
   }
   const keys = Object.keys(value);
   budget -= keys.length;
@@ -121,17 +158,67 @@ function offenceInObject(value: object, depth: number): Offence | undefined {
     length += key.length;
     const field = (value as Record<string, unknown>)[key];
     const offence = offenceInText(key) ?? offenceIn(field, depth + 1);
-    if (offence !== undefined) return { what: offence.what, path: `.${key}${offence.path}` };
+    if (offence !== undefined) return { ...offence, path: `.${key}${offence.path}` };
   }
   return undefined;
+}
+
+function isLeaf(value: object): boolean {
+  const kind = types === undefined ? undefined : kindOf(value);
+  return kind === 'date' || kind === 'bytes';
+}
+
+function offenceInInstance(value: object, depth: number): Offence | undefined {
+  switch (kindOf(value)) {
+    case 'bytes':
+      length += (value as Uint8Array).length;
+      if (types === 'kept' && Buffer.isBuffer(value)) encoding = 'types';
+      else noteIrregular();
+      return undefined;
+    case 'date':
+      encoding = 'types';
+      if (!Number.isNaN((value as Date).getTime())) return undefined;
+      return { what: 'an invalid Date', path: '', advice: 'use a valid Date or null' };
+    case 'map': {
+      const map = value as Map<unknown, unknown>;
+      return offenceInItems(map.keys(), 'keys', depth) ?? offenceInItems(map.values(), 'values', depth);
+    }
+    case 'set':
+      return offenceInItems((value as Set<unknown>).values(), 'values', depth);
+    default:
+      return { what: instanceOf(value), path: '', advice: `use ${replacementOf(value)} instead` };
+  }
+}
+
+function offenceInItems(items: Iterable<unknown>, method: string, depth: number): Offence | undefined {
+  encoding = 'types';
+  let at = 0;
+  for (const item of items) {
+    const offence = offenceIn(item, depth + 1);
+    if (offence !== undefined) return { ...offence, path: `.${method}()[${at}]${offence.path}` };
+    at += 1;
+  }
+  return undefined;
+}
+
+function instanceOf(value: object): string {
+  return `an instance of ${Object.getPrototypeOf(value).constructor?.name ?? 'a class'}`;
+}
+
+function replacementOf(value: object): string {
+  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return 'a Uint8Array, a Buffer or an array';
+  if (value instanceof URL || value instanceof RegExp) return 'a string';
+  if (value instanceof Promise) return 'its awaited result';
+  if (value instanceof Map || value instanceof Set || value instanceof Date) return 'its base class';
+  return 'a plain object with its fields';
 }
 
 function offenceInText(value: string): Offence | undefined {
   if (!(value as string & { isWellFormed(): boolean }).isWellFormed()) {
     return { what: 'a string with half a surrogate pair', path: '' };
   }
-  if (value.length * 3 > markKeptBytes && value.charCodeAt(0) === 0xfeff) {
-    return { what: 'a long string that starts with a byte order mark', path: '' };
-  }
+  if (!isMarkedText(value)) return undefined;
+  if (types === undefined) return { what: 'a long string that starts with a byte order mark', path: '' };
+  encoding = 'types';
   return undefined;
 }

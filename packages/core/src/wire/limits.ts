@@ -16,6 +16,11 @@ export interface ValueLimits {
    * takes little memory, and its encoding very much. Callers still check the exact size, which only the encoding gives.
    */
   readonly bytesMax?: number;
+  /**
+   * With `kept`, a `Date`, `Map`, `Set`, `bigint` or `Buffer` comes back as what it was, and every NaN has the same bytes.
+   * `compared` is the same, except that a `Buffer` has the bytes of a `Uint8Array`. Default: only plain data is allowed.
+   */
+  readonly types?: 'kept' | 'compared' | undefined;
 }
 
 /** The general limit for the number of values. */
@@ -43,6 +48,14 @@ export const carriedLimits = limitsAround(levelsAroundMax);
  * each level, and a thread's stack has room for about a thousand.
  */
 export const stateLimits: ValueLimits = { depthMax: 500, elementsMax };
+
+/** The same limits for a value that keeps its types. */
+export function withTypes(limits: ValueLimits): ValueLimits {
+  return { ...limits, types: 'kept' };
+}
+
+/** For decoding what may hold values of the app with their types. */
+export const typedLimits = withTypes(carriedLimits);
 
 /** The deepest of all limits. */
 export const depthMax = stateLimits.depthMax;

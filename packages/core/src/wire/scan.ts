@@ -19,11 +19,12 @@ const isMap = new Uint8Array(depthMax + 2);
 const prototypeKey = new TextEncoder().encode('__proto__');
 
 /**
- * Checks that `bytes` hold exactly one complete value within `limits`.
- * @returns whether there is a byte array in it
+ * Checks that `bytes` hold exactly one complete value within `limits`. If these allow types, it stops at the first
+ * extension type, and `readTyped` has to check the value instead.
+ * @returns `bytes` if there is a byte array in it, `types` if it has stopped
  * @throws CodedError `ERR_FRAME_INVALID`, with what is wrong and the offset
  */
-export function scan(bytes: Uint8Array, limits: ValueLimits): boolean {
+export function scan(bytes: Uint8Array, limits: ValueLimits): 'plain' | 'bytes' | 'types' {
   let holdsBytes = false;
   let at = 0;
   let depth = 0;
@@ -36,7 +37,7 @@ export function scan(bytes: Uint8Array, limits: ValueLimits): boolean {
       if (depth === 0) {
         if (at > end) throw invalid('bytes end inside a value', end);
         if (at < end) throw invalid('bytes after the value', at);
-        return holdsBytes;
+        return holdsBytes ? 'bytes' : 'plain';
       }
       depth--;
     }
@@ -45,6 +46,7 @@ export function scan(bytes: Uint8Array, limits: ValueLimits): boolean {
     const left = missing[depth] as number;
     missing[depth] = left - 1;
     const head = bytes[at] as number;
+    if (head >= 0xc7 && limits.types !== undefined && isTypeHead(head)) return 'types';
     if (isMap[depth] === 1 && (left & 1) === 0) checkKey(bytes, at, head);
     const count = itemsOf(bytes, at, head);
     if (count < 0) {
@@ -59,6 +61,11 @@ export function scan(bytes: Uint8Array, limits: ValueLimits): boolean {
     missing[depth] = count;
     isMap[depth] = head < 0x90 || head > 0xdd ? 1 : 0;
   }
+}
+
+/** The heads with which `typed-writer.ts` begins an extension type other than `undefined`. */
+function isTypeHead(head: number): boolean {
+  return head <= 0xc9 || head === 0xd6 || head === 0xd7;
 }
 
 /** For a plain value minus its length in bytes with the head, for a container how many values it holds. */
@@ -128,6 +135,6 @@ function checkKey(bytes: Uint8Array, at: number, head: number): void {
   }
 }
 
-function invalid(what: string, at: number): CodedError {
+export function invalid(what: string, at: number): CodedError {
   return new CodedError('ERR_FRAME_INVALID', `encoded value: ${what}, at byte ${at}`, { what, at });
 }

@@ -80,7 +80,9 @@ export function blocksOf({ blocks }: Manifest): Block[] {
 }
 
 export function encodeManifest({ size, mtimeMs, replicas, blocks }: Manifest): StoredValue {
-  return toStored([size, mtimeMs, replicas, blocks]);
+  // Not as a Buffer, which earlier releases cannot decode.
+  const rows = new Uint8Array(blocks.buffer, blocks.byteOffset, blocks.length);
+  return toStored([size, mtimeMs, replicas, rows]);
 }
 
 export function decodeManifest(stored: StoredValue): Manifest {

@@ -137,6 +137,7 @@ export class EngineReplica {
       { node, state, memberStatuses: () => [{ name: node, silentForMs: 0 }] },
       {
         epochs,
+        upgrade,
         proposals: { receive: (...given) => this.#propose(...given) },
         reads: this.reads,
         waitingReads,

@@ -46,6 +46,7 @@ export class GateUpgrade {
   #failure: { readonly version: number; readonly message: string } | undefined;
   #obstacle: { readonly line: string; readonly warnAtMs: number } | undefined;
   #commonLevel = 0;
+  #levelObstacle: string | undefined;
   #lookAtMs = 0;
   #isBusy = false;
 
@@ -73,6 +74,11 @@ export class GateUpgrade {
   get level(): number {
     const { epoch, appliedIndex } = this.#parts.state;
     return Math.max(epoch.level, this.#commonLevel, appliedIndex === 0 ? this.#foundingLevel : 0);
+  }
+
+  /** What keeps the level from rising to the newest. Undefined before the first look at the instances. */
+  get levelObstacle(): string | undefined {
+    return this.#levelObstacle;
   }
 
   joined(connection: Connection): void {
@@ -120,6 +126,9 @@ export class GateUpgrade {
     const { group, state, log, instances, writer } = this.#parts;
     const living = await instances.list();
     this.#commonLevel = Math.min(newestLevel, ...living.map(({ level }) => level));
+    const earlier = living.flatMap(({ name, level }) => (level < newestLevel ? [name] : []));
+    this.#levelObstacle =
+      earlier.length === 0 ? undefined : `an earlier release runs on ${earlier.join(', ')}`;
     if (!isVersionDue || !connection.isOpen) return;
     const lacking = (version: number): string[] =>
       living.flatMap(({ name, groups }) => {
