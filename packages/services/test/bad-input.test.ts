@@ -38,9 +38,9 @@ const kinds: readonly (readonly [what: string, bad: readonly unknown[], ...uses:
   [
     'values',
     [
-      new Map(),
+      new WeakMap(),
       () => 1,
-      1n,
+      new Date(Number.NaN),
       cyclic,
       '\ud800',
       'ü'.repeat(2 ** 19 + 1),

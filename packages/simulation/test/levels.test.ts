@@ -13,14 +13,14 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await run.start({}, [a, b]);
     await run.add(1, 1);
     await run.pass(500);
-    expect(levelsOf(run)).toEqual([2, 2, undefined]);
+    expect(levelsOf(run)).toEqual([3, 3, undefined]);
   });
 
   test('members of different releases found a group at a level that all of them have', async () => {
     const run = restartableCluster(algorithm);
-    await run.start({ levelMax: 3 }, [a, b]);
+    await run.start({ hasRemoteMembers: true }, [a, b]);
     await run.add(1, 1);
-    await run.start({}, [c]);
+    await run.start({ hasRemoteMembers: true, levelMax: 2 }, [c]);
     await run.pass(2_000);
     expect([run.failures.size, levelsOf(run), run.sums()]).toEqual([0, [2, 2, 2], [1, 1, 1]]);
   });
@@ -59,14 +59,14 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     expect(levelsOf(run)).toEqual([1, 1, undefined]);
     await run.start({}, [c]);
     await run.pass(2_000);
-    expect(levelsOf(run)).toEqual([2, 2, 2]);
+    expect(levelsOf(run)).toEqual([3, 3, 3]);
 
     await run.add(3, 1);
     await run.pass(1_100);
     run.kill();
     await run.start({});
     const epochs = names.map((node) => run.cluster.node(node).opened?.replica.run.epoch);
-    expect(epochs).toMatchObject(names.map(() => ({ number: 1, level: 2 })));
+    expect(epochs).toMatchObject(names.map(() => ({ number: 1, level: 3 })));
     expect([run.failures.size, run.sums()]).toEqual([0, [9, 9, 9]]);
   });
 });

@@ -142,6 +142,12 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/engine/node/replay-actor.js',
   ],
   'only an actor that asks for a disk on etcd calls it': ['consensus/engine/node/no-disk.js'],
+  'for values with types such as a Date: the commands of this test are plain': [
+    'core/wire/typed-reader.js',
+    'core/wire/typed-writer.js',
+    'core/wire/without-types.js',
+    'consensus/format/earlier-releases.js',
+  ],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',

@@ -11,7 +11,10 @@ import { VirtualTime } from '../src/cluster/virtual-time.ts';
 export const names = ['a', 'b', 'c'] as NodeId[];
 export const [a, b, c] = names as [NodeId, NodeId, NodeId];
 
-export interface Code extends Pick<OpenNodeOptions, 'levelMax' | 'nodeVersion' | 'acceptReplayedState'> {
+export interface Code
+  extends Pick<OpenNodeOptions, 'levelMax' | 'hasRemoteMembers' | 'nodeVersion' | 'acceptReplayedState'> {
+  /** Whether a command is returned instead of being added, and `date` returns a Date. Default false. */
+  readonly echoes?: boolean;
   /** What a command adds. */
   readonly adds?: (command: number, on: { readonly node: NodeId; readonly position: number }) => number;
   /** Where the sum shows; default: in the results. */
@@ -20,11 +23,15 @@ export interface Code extends Pick<OpenNodeOptions, 'levelMax' | 'nodeVersion' |
   readonly digestOffset?: (node: NodeId) => number;
 }
 
-function machineOf({ adds = (command) => command, shows = 'results', digestOffset }: Code, node: NodeId) {
+function machineOf(
+  { adds = (command) => command, shows = 'results', digestOffset, echoes }: Code,
+  node: NodeId,
+) {
   return defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => {
     let sum = 0;
     return {
       apply(command, { position }) {
+        if (echoes) return command === 'date' ? new Date(0) : command;
         sum += adds(command as number, { node, position });
         return shows === 'results' ? sum : null;
       },
@@ -95,8 +102,8 @@ export function restartableCluster(algorithm: string, setup: Setup = {}) {
       code = given;
       failures.clear();
       for (const node of nodes) cluster.begin(node);
-      const { levelMax, nodeVersion, acceptReplayedState } = given;
-      const told = { diskId: undefined, levelMax, nodeVersion, acceptReplayedState };
+      const { levelMax, hasRemoteMembers, nodeVersion, acceptReplayedState } = given;
+      const told = { diskId: undefined, levelMax, hasRemoteMembers, nodeVersion, acceptReplayedState };
       await finish(Promise.allSettled(nodes.map((node) => cluster.node(node).open(told))));
     },
     kill(nodes = names): void {

@@ -39,6 +39,6 @@ test('a result of apply that holds one buffer many times is only counted', () =>
 });
 
 test('an oversized result that cannot be encoded is a failure, as in the logs of earlier releases', () => {
-  const { compared } = applyAll([[new Uint8Array(33 * 2 ** 20), 1, new Map()]], (result) => result);
+  const { compared } = applyAll([[new Uint8Array(33 * 2 ** 20), 1, new Map()]], (result) => result, 2);
   expect(decodeValue(compared)).toEqual([[null], [[0, null]]]);
 });

@@ -97,7 +97,7 @@ test.each<[string, (saved: unknown) => unknown, object, RegExp]>([
   ['gives nothing', () => undefined, {}, /result of migrate\(\).* nothing was returned/],
   [
     'gives what cannot be saved',
-    () => ({ at: new Set() }),
+    () => ({ at: new WeakSet() }),
     {},
     /result of migrate\(\).*\.at .*cannot be saved/,
   ],

@@ -287,7 +287,7 @@ calmTest('a task that passes a limit fails, and is told which', async ({ open, t
     [/4194304 bytes/, ({ put }) => range(4).map((at) => put(`${at}`, megabyte))],
     [/at most 1024 bytes/, ({ progress }) => progress(megabyte)],
     [/at most 1048576 bytes/, () => `${megabyte}x`],
-    [/cannot be encoded as MessagePack/, () => new Map()],
+    [/cannot be encoded as MessagePack/, () => new WeakMap()],
     [/attempt: \uFFFD/, () => Promise.reject('\uD800')],
   ];
   for (const [message, code] of cases) {
