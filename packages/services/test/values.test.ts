@@ -6,8 +6,8 @@ import { both, rule } from '../../simulation/test/guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../../simulation/test/guards/take-out.ts';
 
 const dropsBuffers = rule(
-  'core/src/wire/typed-writer.ts#writeTyped',
-  (write) => (value, length, limits) => write(value, length, { ...(limits as object), types: 'compared' }),
+  'services/src/value.ts#toStored',
+  (toStored) => (value) => toStored(Buffer.isBuffer(value) ? new Uint8Array(value) : value),
 );
 prepare([dropsBuffers]);
 const { simulateCluster } = await import('@quorate/simulation');
