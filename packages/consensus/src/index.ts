@@ -22,7 +22,7 @@ export { type ControlledService, registerService } from './cluster/controller.ts
 export { inspectDirectory } from './cluster/inspection/inspect-directory.ts';
 export type { DirectoryReport } from './cluster/inspection/report.ts';
 export type { ClusterFaults, LinkFault } from './cluster/local/faults.ts';
-export type { NetworkOptions } from './cluster/machines/network-options.ts';
+export type { NetworkOptions, TlsOptions } from './cluster/machines/network-options.ts';
 export type { ClusterEvents } from './cluster/monitoring/cluster-events.ts';
 export type { ClusterHealth } from './cluster/monitoring/cluster-health.ts';
 export type { ClusterLogger } from './cluster/monitoring/cluster-log.ts';

@@ -115,7 +115,11 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   ],
   'TLS, its secrets and their options: a simulated transport takes their place': [
     'consensus/cluster/machines/network-options.js',
+    'core/socket/certificate-files.js',
+    'core/socket/certificates.js',
     'core/socket/secret.js',
+    'core/socket/shared-lookup.js',
+    'core/socket/tls-listener.js',
     'core/socket/tls-transport.js',
   ],
   'the client of a real etcd: a twin takes its place': [

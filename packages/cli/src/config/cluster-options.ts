@@ -30,7 +30,7 @@ export function startOptionsOf(config: Config, environment: Environment, hereFla
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function connectOptionsOf(config: Config, environment: Environment): ConnectOptions {
-  const { nodes, storage } = config.options;
+  const { nodes, storage, tls } = config.options;
   const hasAddresses =
     isObject(nodes) || (Array.isArray(nodes) && nodes.some((one) => String(one).includes(':')));
   if (!hasAddresses && !isObject(storage))
@@ -40,7 +40,7 @@ export function connectOptionsOf(config: Config, environment: Environment): Conn
     );
   const options = (
     hasAddresses
-      ? { nodes, secret: secretOf(config, environment) }
+      ? { nodes, tls, secret: secretOf(config, environment) }
       : { directory: (storage as { readonly directory?: unknown }).directory }
   ) as ConnectOptions;
   inFile(config.path, () => checkConnectOptions(options));
@@ -74,10 +74,10 @@ function secretOf({ path, options, secretFile }: Config, environment: Environmen
   const given = variable(environment, 'QUORATE_SECRET');
   if (given !== undefined) return secretsIn(given, 'QUORATE_SECRET');
   if (secretFile !== undefined) return readSecrets(secretFile);
-  if (options['secret'] !== undefined) return options['secret'];
+  if (options['secret'] !== undefined || options['tls'] !== undefined) return options['secret'];
   throw fileError(
     path,
-    'the secret is missing; set secretFile or QUORATE_SECRET. `quorate secret` prints a new one',
+    'the secret is missing; set secretFile or QUORATE_SECRET. `quorate secret` prints a new one. Or set tls to use certificates',
   );
 }
 

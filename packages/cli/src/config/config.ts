@@ -75,7 +75,7 @@ export function isObject(value: unknown): value is Fields {
 
 function withPaths(options: Fields, paths: Paths): Fields {
   const convert = (name: string, value: unknown): unknown => {
-    if (name === 'storage' && isObject(value)) return withFiles(name, value, paths);
+    if ((name === 'storage' || name === 'tls') && isObject(value)) return withFiles(name, value, paths);
     if (name === 'stateMachine') return paths.module(name, value);
     if (name === 'stateMachines' || name === 'protocols') return paths.modules(name, value);
     return name === 'algorithm' && /^\.{0,2}\//.test(String(value)) ? paths.module(name, value) : value;
@@ -83,7 +83,8 @@ function withPaths(options: Fields, paths: Paths): Fields {
   return mapValues(options, convert);
 }
 
-const fileFields = /^storage\.(directory|traceDirectory|etcd\.(passwordFile|tls\.(ca|cert|key)))$/;
+const fileFields =
+  /^(storage\.(directory|traceDirectory|etcd\.passwordFile)|(storage\.etcd\.)?tls\.(ca|cert|key))$/;
 
 function withFiles(field: string, value: unknown, paths: Paths): unknown {
   if (fileFields.test(field)) return paths.file(field, value);

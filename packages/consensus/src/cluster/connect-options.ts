@@ -2,13 +2,19 @@
 import { resolve } from 'node:path';
 import { optionInvalid } from '@quorate/core';
 import { timeoutMsOf } from '../client/waiting-call.ts';
-import { addressesMax } from '../format/roster.ts';
+import { addressesMax, type Credentials } from '../format/roster.ts';
 import { checkCallerVersion } from '../groups/caller-version.ts';
 import type { Seed } from './machines/discovery.ts';
-import { checkAddress, checkAddresses, checkSecrets, hasAddresses } from './machines/network-options.ts';
+import {
+  checkAddress,
+  checkAddresses,
+  checkCredentials,
+  hasAddresses,
+  type TlsOptions,
+} from './machines/network-options.ts';
 import { type ClusterLogger, checkLogger } from './monitoring/cluster-log.ts';
 
-/** The options of {@link Cluster.connect}. It needs either `directory`, or `nodes` and `secret`. */
+/** The options of {@link Cluster.connect}. It needs either `directory`, or `nodes` with `secret` or `tls`. */
 export interface ConnectOptions {
   /** The directory of a cluster that runs on this machine with `storage.shared`. */
   readonly directory?: string;
@@ -16,6 +22,8 @@ export interface ConnectOptions {
   readonly nodes?: Readonly<Record<string, string>> | readonly string[];
   /** The client secret, or the full secret for a process that administers the cluster. Of a list, the first is used. */
   readonly secret?: string | readonly string[] | undefined;
+  /** Certificates, in place of `secret` or beside it. A member's certificate lets the process administer the cluster. */
+  readonly tls?: TlsOptions | undefined;
   /** The version of the state machine under which this process calls. Default: the one in force when it connects. */
   readonly version?: number;
   /** How long to wait for the cluster, which may be starting. Default 10,000. */
@@ -26,7 +34,7 @@ export interface ConnectOptions {
   readonly log?: ClusterLogger;
 }
 
-const optionNames = ['directory', 'nodes', 'secret', 'version', 'timeoutMs', 'signal', 'log'];
+const optionNames = ['directory', 'nodes', 'secret', 'tls', 'version', 'timeoutMs', 'signal', 'log'];
 const timeoutMsDefault = 10_000;
 
 /** @throws CodedError ERR_OPTION_INVALID */
@@ -34,7 +42,7 @@ export function checkConnectOptions(options: ConnectOptions) {
   timeoutMsOf(options, optionNames);
   const { version, timeoutMs = timeoutMsDefault, signal } = options;
   const target =
-    options.nodes === undefined && options.secret === undefined
+    options.nodes === undefined && options.secret === undefined && options.tls === undefined
       ? checkDirectory(options)
       : checkMembers(options);
   checkCallerVersion(version);
@@ -47,13 +55,11 @@ function checkDirectory({ directory }: ConnectOptions): { readonly directory: st
   throw optionInvalid('directory', directory, allowed);
 }
 
-function checkMembers({ directory, nodes, secret }: ConnectOptions): {
-  readonly seeds: readonly Seed[];
-  readonly secrets: readonly string[];
-} {
+function checkMembers(options: ConnectOptions): Credentials & { readonly seeds: readonly Seed[] } {
+  const { directory, nodes } = options;
   if (directory !== undefined)
-    throw optionInvalid('directory', directory, 'no value together with nodes and secret');
-  return { seeds: checkSeeds(nodes), secrets: checkSecrets(secret) };
+    throw optionInvalid('directory', directory, 'no value together with nodes, secret or tls');
+  return { seeds: checkSeeds(nodes), ...checkCredentials(options, []) };
 }
 
 function checkSeeds(nodes: unknown): readonly Seed[] {

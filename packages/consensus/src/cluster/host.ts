@@ -58,7 +58,7 @@ export interface HostView {
   /** Whether this process has no directory, and so cannot give any node a module. Default false. */
   readonly isOnlyClient?: boolean;
   /** Set if the nodes of this directory are members with addresses. */
-  readonly network?: Pick<CheckedNetwork, 'addresses' | 'here' | 'secrets'> | undefined;
+  readonly network?: Pick<CheckedNetwork, 'addresses' | 'here' | 'secrets' | 'tls'> | undefined;
   /** Set if this process reaches members by their addresses. */
   readonly role?: ProcessRole | undefined;
   /** With addresses: what an unfinished change of members has left, in sentences for `health()`. */

@@ -10,6 +10,6 @@ export function hasClientSecret(from: ActorRef): boolean {
 export function needsFullSecret(what: string): CodedError {
   return new CodedError(
     'ERR_NOT_ALLOWED',
-    `${what} needs the full secret, and this process has the client secret`,
+    `${what} needs the full secret or a member's certificate, and this process has the rights of a client`,
   );
 }

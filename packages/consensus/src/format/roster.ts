@@ -11,18 +11,23 @@ import {
   text,
   tuple,
 } from '@quorate/core';
-import { parseTcpAddress } from '@quorate/core/internal';
+import { type CertificatePaths, parseTcpAddress } from '@quorate/core/internal';
 import { clientNodeName } from './names.ts';
 import { groupsMax } from './tuning.ts';
 
 /** Pairs rather than an object, because a member may be called `constructor`. */
 export type Addresses = readonly (readonly [node: NodeId, address: string])[];
 
+/** How a process proves its rights. It has at least one of the two. */
+export interface Credentials {
+  readonly secrets: readonly string[];
+  readonly tls?: CertificatePaths | undefined;
+}
+
 /** What a node needs to reach the other members. */
-export interface NodeNetwork {
+export interface NodeNetwork extends Credentials {
   /** The address to bind. */
   readonly listen: string;
-  readonly secrets: readonly string[];
   /** From the options. They take precedence over addresses that were learned. */
   readonly addresses: Addresses;
   readonly learned: Addresses;

@@ -8,7 +8,13 @@ import {
   messageOf,
   outliveUnhandledRejections,
 } from '@quorate/core';
-import { acceptGuests, threadRuntime, tlsTransport } from '@quorate/core/internal';
+import {
+  acceptGuests,
+  CertificateFiles,
+  type Transport,
+  threadRuntime,
+  tlsTransport,
+} from '@quorate/core/internal';
 import {
   type DiskThread,
   type FileSystem,
@@ -19,6 +25,7 @@ import {
 } from '@quorate/storage';
 import { loadProtocol, protocolSource } from '../algorithm.ts';
 import type { DiskFaultMessage, MachineMessage, NodeArgument, SpawnMessage } from '../format/node-message.ts';
+import type { Credentials } from '../format/roster.ts';
 import { asServiceActor } from '../groups/service-actor.ts';
 import { traceNowMs, traceWriter } from './disk-trace.ts';
 import { loadMachine, NodeMachines } from './node-machines.ts';
@@ -49,7 +56,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     diskId: argument.diskId,
     firstDiskId: argument.firstDiskId,
     firstVersion: argument.firstVersion,
-    network: network && { ...network, runtime: threadRuntime(), transport: tlsTransport(network.secrets) },
+    network: network && { ...network, runtime: threadRuntime(), transport: transportOf(network) },
     fileSystem: disk,
     directory: argument.directory ?? `/${context.node}`,
     isOnDisk: argument.directory !== undefined,
@@ -98,6 +105,12 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     },
   };
 });
+
+/** The files are watched until the thread ends. The app's thread watches them too, and gives the warnings. */
+function transportOf({ secrets, tls }: Credentials): Transport {
+  const watch = { signal: new AbortController().signal, warn: () => undefined };
+  return tlsTransport(secrets, tls && new CertificateFiles(tls, watch));
+}
 
 function baseFileSystem({ directory, traceFile }: NodeArgument): FileSystem {
   if (directory === undefined) return new MemoryFileSystem();

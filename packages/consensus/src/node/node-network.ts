@@ -7,7 +7,7 @@ import { MemberMesh } from '../network/member-mesh.ts';
 import type { OpenedNode } from './open-node.ts';
 
 /** The option `network` of `runNode`. */
-export interface NodeNetworkOptions extends Omit<NodeNetwork, 'secrets'> {
+export interface NodeNetworkOptions extends Omit<NodeNetwork, 'secrets' | 'tls'> {
   readonly runtime: NodeRuntime;
   readonly transport: Transport;
 }

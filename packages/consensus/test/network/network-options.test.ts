@@ -47,6 +47,11 @@ test.each([
   [{ secret: clientSecretOf(secret) }, 'option secret is a client secret'],
   [{ nodes: { ...nodes, secret } }, 'nodes.secret: "(not shown)"'],
   [{ here: clientSecretOf(secret) }, 'option here: "(not shown)"'],
+  [{ tls: true }, 'option tls is not an object'],
+  [{ tls: { ca: 'ca.pem', cert: 'cert.pem' } }, 'option tls.key is missing'],
+  [{ tls: { ca: 'ca.pem', cert: 'cert.pem', key: `-----BEGIN\n${secret}` } }, 'option tls.key is not a path'],
+  [{ tls: { ca: secret, cert: 'cert.pem', key: 'key.pem' } }, 'option tls.ca cannot be read (ENOENT)'],
+  [{ tls: { passphrase: secret } }, 'tls.passphrase'],
   [{ nodes: 3, here: undefined }, 'option secret has no effect'],
 ])('start rejects %o', (changed, message) => {
   expect(errorOf(() => checkOptions({ ...valid, ...changed } as ClusterOptions)).message).toContain(message);

@@ -127,7 +127,7 @@ export function checkGuest({ role, name }: Hello, access: Access): void {
   if (isClient)
     throw new CodedError(
       'ERR_NOT_ALLOWED',
-      `${name} has the client secret, and may connect only as a client`,
+      `${name} has the client secret or a client's certificate, and may connect only as a client`,
     );
   const line = `${name} may not connect as ${role}; allowed: a guest whose name begins with ${guestPrefix}`;
   throw new CodedError('ERR_NOT_ALLOWED', printable(line));

@@ -5,6 +5,7 @@ import { callApart } from '../call-apart.ts';
 import type { Timer } from '../clock.ts';
 import { CodedError } from '../coded-error.ts';
 import { atDeadline } from '../deadline.ts';
+import { frameTypeOf, frameTypes } from '../wire/frame.ts';
 import type { ByteStream } from './byte-stream.ts';
 import {
   bufferedBytesMaxDefault,
@@ -18,6 +19,7 @@ import {
   checkDestination,
   checkGuest,
   decodeHello,
+  decodeRejection,
   encodeHello,
   type Hello,
   handshakesMax,
@@ -93,6 +95,7 @@ export class LinkAcceptor {
       silenceMs,
       firstFrameBytesMax: helloBytesMax,
       onFirstFrame: (frame) => {
+        if (frameTypeOf(frame) === frameTypes.rejection) return this.#wasRejected(connection, frame);
         const admitted = this.#admit(connection, frame, access);
         peer = admitted?.terms && admitted.peer;
         if (admitted !== undefined) this.#answer(connection, admitted);
@@ -116,6 +119,13 @@ export class LinkAcceptor {
     const cause = closedBecause('the node no longer accepts guests');
     for (const connection of [...this.#handshakes.keys(), ...this.#guests.values(), ...this.#members])
       connection.close(cause);
+  }
+
+  /** A dialler that does not accept this node's certificate says why, in place of its hello. */
+  #wasRejected(connection: Connection, frame: Uint8Array): void {
+    const { message } = decodeRejection(frame);
+    this.#warnings.warn('rejected', `a dialling process has rejected this member: ${message}`);
+    connection.close(closedBecause(message));
   }
 
   /** Returns undefined if it has sent a rejection. */

@@ -96,3 +96,8 @@ export class SocketStream implements ByteStream {
     events?.onClosed(this.#reason);
   }
 }
+
+/** The codes for a failed TLS handshake differ between versions of Node, but those of the operating system do not. */
+export function isOfNetwork({ code = '' }: NodeJS.ErrnoException): boolean {
+  return /^E(?!RR_|PROTO$)[A-Z_]+$/.test(code) || code === 'ERR_SOCKET_CONNECTION_TIMEOUT';
+}

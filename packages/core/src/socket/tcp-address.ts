@@ -1,5 +1,6 @@
 /** The address of a TCP socket, written as `host:port` or `[ipv6]:port`. */
 import { isIPv6 } from 'node:net';
+import { invariant } from '../invariant.ts';
 
 export interface TcpAddress {
   readonly host: string;
@@ -17,4 +18,10 @@ export function parseTcpAddress(address: unknown): TcpAddress | undefined {
   const [, ipv6, name, port] = pattern.exec(address) ?? [];
   const host = ipv6 !== undefined && isIPv6(ipv6) ? ipv6 : name;
   return host === undefined || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
+}
+
+export function placeOf(address: string): TcpAddress {
+  const place = parseTcpAddress(address);
+  invariant(place !== undefined, 'an address is checked before it is used');
+  return place;
 }

@@ -2,7 +2,7 @@
 import type { CodedError } from '../coded-error.ts';
 import type { ByteStream } from './byte-stream.ts';
 
-/** What the dialler of a stream has proved to hold: the full secret, or the client secret. */
+/** What the dialler of a stream has proved to hold: the secret or certificate of a member, or that of a client. */
 export type Access = 'full' | 'client';
 
 export interface ListenOptions {

@@ -5,7 +5,6 @@
  * `QUORATE_FUZZ_MUTATIONS=10000 npx vitest run tls-transport` damages so many handshakes at each stage.
  */
 import { execFile } from 'node:child_process';
-import { generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -17,6 +16,7 @@ import { seededRandom } from '@quorate/core';
 import { type Access, clientSecretOf, newSecret, tlsTransport } from '@quorate/core/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { mutated } from '../wire/fuzzing.ts';
+import { Authority } from './authority.ts';
 
 const secret = newSecret();
 const { signal } = new AbortController();
@@ -74,29 +74,12 @@ test('the key decides about the access, and a wrong one is rejected at both ends
   ]);
 });
 
-/** A self-signed X.509 certificate of version 1 (RFC 5280) with an Ed25519 key (RFC 8410). */
-function selfSigned(): { readonly key: string; readonly cert: string } {
-  const der = (tag: number, ...parts: Uint8Array[]): Buffer => {
-    const body = Buffer.concat(parts);
-    return Buffer.concat([Buffer.from([tag, ...(body.length < 128 ? [] : [0x81]), body.length]), body]);
-  };
-  const { publicKey, privateKey } = generateKeyPairSync('ed25519');
-  const algorithm = der(0x30, der(6, Buffer.from([43, 101, 112])));
-  const name = der(0x30, der(0x31, der(0x30, der(6, Buffer.from([85, 4, 3])), der(12, Buffer.from('test')))));
-  const validity = der(0x30, der(23, Buffer.from('200101000000Z')), der(24, Buffer.from('99991231235959Z')));
-  const subjectKey = publicKey.export({ type: 'spki', format: 'der' });
-  const signed = der(0x30, der(2, Buffer.from([1])), algorithm, name, validity, name, subjectKey);
-  const whole = der(0x30, signed, algorithm, der(3, Buffer.from([0]), sign(null, signed, privateKey)));
-  const key = privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
-  return { key, cert: new X509Certificate(whole).toString() };
-}
-
 test('a server with a trusted certificate and without the key is not taken for a member', async () => {
-  const { key, cert } = selfSigned();
+  const { ca, key, cert } = new Authority('public').issue('server');
   const port = await portOf(createTlsServer({ key, cert }, (socket) => void closed(socket)));
   const folder = mkdtempSync(join(tmpdir(), 'quorate-tls-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'ca.pem'), cert);
+  writeFileSync(join(folder, 'ca.pem'), ca);
   const program = `
     import { once } from 'node:events';
     import { connect } from 'node:tls';

@@ -13,7 +13,7 @@ import {
   type NodeId,
   systemClock,
 } from '@quorate/core';
-import { tlsTransport, whenAborted } from '@quorate/core/internal';
+import { CertificateFiles, tlsTransport, whenAborted } from '@quorate/core/internal';
 import { DiskReserve, lockDirectory, nodeFileSystem } from '@quorate/storage';
 import {
   type ClusterIdentity,
@@ -74,7 +74,12 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
         ? await openClusterDirectory(fileSystem, directory, wanted)
         : {
             identity: await untilAborted(options.signal, app.stopped, (stopped) =>
-              foundOrJoin({ ...founderOf(options, network, app), fileSystem, directory, stopped }),
+              foundOrJoin({
+                ...founderOf(options, network, { ...app, stopped }),
+                fileSystem,
+                directory,
+                stopped,
+              }),
             ),
             isNew: false,
           };
@@ -105,11 +110,13 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
   }
 }
 
-function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, emit }: LockingApp) {
+function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, emit, stopped }: LockingApp) {
+  const warn = (message: string): void => emit('warning', { message });
+  const files = network.tls && new CertificateFiles(network.tls, { signal: stopped, warn });
   const { members, algorithm, acceptQuorum, groups, stateMachine } = options;
   return {
     ...{ runtime, network, timeoutMs: options.startTimeoutMs },
-    transport: tlsTransport(network.secrets),
+    transport: tlsTransport(network.secrets, files),
     terms: { members, algorithm, acceptQuorum, groups },
     loadVersions: async () =>
       versionsOf(
@@ -118,22 +125,26 @@ function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, 
           : await importMachine(stateMachine.href, options.startTimeoutMs),
       ),
     newDiskId: () => randomBytes(16).toString('hex'),
-    warn: (message: string) => emit('warning', { message }),
+    warn,
   };
 }
 
-/** Gives `work` a signal that also aborts with the app's `signal`, which may not be a native one. */
+/** Gives `work` a signal that also aborts with the app's `signal`, which may not be a native one, and when it ends. */
 async function untilAborted<Result>(
   signal: AbortSignal | undefined,
   stopped: AbortSignal,
   work: (ended: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  if (signal === undefined) return work(stopped);
   const aborted = new AbortController();
-  const stopListening = whenAborted(signal, () =>
-    aborted.abort(new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) })),
-  );
-  return work(AbortSignal.any([stopped, aborted.signal])).finally(stopListening);
+  const stopListening =
+    signal &&
+    whenAborted(signal, () =>
+      aborted.abort(new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) })),
+    );
+  return work(AbortSignal.any([stopped, aborted.signal])).finally(() => {
+    stopListening?.();
+    aborted.abort();
+  });
 }
 
 /** A reserve holds no data, so it is safe to shrink one without the lock. */

@@ -31,7 +31,7 @@ export interface FounderParts {
   readonly fileSystem: FileSystem;
   /** It has to be locked. */
   readonly directory: string;
-  readonly network: Omit<CheckedNetwork, 'secrets'>;
+  readonly network: Omit<CheckedNetwork, 'secrets' | 'tls'>;
   readonly terms: FoundingTerms;
   /** Loads `FoundingView.versions`. It is called only for a directory that is not part of a cluster yet. */
   readonly loadVersions?: () => Promise<readonly number[]>;

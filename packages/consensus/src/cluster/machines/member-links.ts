@@ -13,6 +13,8 @@ export interface MemberLinksParts {
   readonly clusterId: string;
   /** From the options. They take precedence over the addresses that members tell. */
   readonly addresses: Addresses;
+  /** Addresses from the options that name no member. They are asked for the addresses while no majority is reachable. */
+  readonly seeds?: readonly string[];
   /** The members that are reached without the network. */
   readonly nearby: readonly NodeId[];
   /** A member has answered, or a link has ended, or an attempt has failed. */
@@ -34,6 +36,7 @@ export class MemberLinks {
   readonly #addresses: Map<NodeId, string>;
   readonly #remotes = new Map<NodeId, Remote>();
   readonly #warnings: RareWarnings;
+  #seedDiallers: readonly LinkDialler[] = [];
   #isClosed = false;
 
   constructor(parts: MemberLinksParts) {
@@ -102,6 +105,26 @@ export class MemberLinks {
     this.#isClosed = true;
     for (const { dialler } of this.#remotes.values()) dialler.close();
     this.#remotes.clear();
+    this.#askSeeds();
+  }
+
+  /** The members may all have moved, and a seed such as the name of a load balancer may lead to their new addresses. */
+  #askSeeds(): void {
+    const { app, transport, self, clusterId, seeds = [], onChange } = this.#parts;
+    if (this.#isClosed || 2 * this.linked.length > this.#remotes.size) {
+      for (const dialler of this.#seedDiallers) dialler.close();
+      this.#seedDiallers = [];
+    } else if (this.#seedDiallers.length === 0) {
+      this.#seedDiallers = seeds.map(
+        (address) =>
+          new LinkDialler({
+            // Under the same name, the member would replace the link that this process may have to it.
+            ...{ runtime: app.runtime, self: `${self}~seed` as NodeId, peer: undefined, clusterId },
+            connect: (signal) => transport.connect(address, signal),
+            admit: ({ about }) => void onChange(memberAnswerSchema(about, 'hello').roster),
+          }),
+      );
+    }
   }
 
   #dial(node: NodeId): void {
@@ -117,6 +140,7 @@ export class MemberLinks {
       onLinked: () => {
         remote.isLinked = true;
         app.clients.nodeUp(node);
+        this.#askSeeds();
         onChange(roster);
         if (remote.isLost) app.emit('node-reachable', { node });
         remote.isLost = false;
@@ -130,6 +154,7 @@ export class MemberLinks {
       onFailed: (error) => {
         remote.reason = messageOf(error);
         if (isRejection(error)) this.#warnings.warn(node, `node ${node} ${this.outageOf(node)}`);
+        this.#askSeeds();
         onChange();
       },
     });

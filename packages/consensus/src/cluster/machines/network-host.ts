@@ -28,6 +28,8 @@ export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> 
   readonly self: NodeId;
   /** From the options. */
   readonly addresses: Addresses;
+  /** See `MemberLinksParts.seeds`. */
+  readonly seeds?: readonly string[];
   /** Undefined for a process that is only a client. */
   readonly nearby: { readonly host: Host; readonly nodes: readonly NodeId[] } | undefined;
   /** Imports a state machine in the app's thread, for a process without nodes. */

@@ -1,8 +1,33 @@
 /** The options that give members addresses, and their checks. No error shows a secret. */
+import { resolve } from 'node:path';
 import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
-import { accessOf, parseTcpAddress, secretLengthMin } from '@quorate/core/internal';
+import {
+  accessOf,
+  type CertificatePaths,
+  optionUnknown,
+  parseTcpAddress,
+  placeOf,
+  readCertificates,
+  secretLengthMin,
+} from '@quorate/core/internal';
 import { checkNodes } from '../../format/names.ts';
-import { type Addresses, isMemberName } from '../../format/roster.ts';
+import { type Addresses, type Credentials, isMemberName } from '../../format/roster.ts';
+
+/**
+ * The paths of PEM files with which a process authenticates itself and the others. The files are reloaded within a second
+ * or two when they change.
+ */
+export interface TlsOptions {
+  /** The root certificates to trust. Use an authority that issues certificates for this cluster only. */
+  readonly ca: string;
+  /**
+   * The certificate of this process, followed by any intermediate ones. A member's has the extended key usages
+   * `serverAuth` and `clientAuth`, and is valid for the host of its address. A client's has only `clientAuth`.
+   */
+  readonly cert: string;
+  /** The private key of the certificate, not encrypted. */
+  readonly key: string;
+}
 
 /** The options of {@link Cluster.start} for members on several machines. They need `nodes` with addresses. */
 export interface NetworkOptions {
@@ -15,17 +40,18 @@ export interface NetworkOptions {
    * ignored. With a list, the first is used to connect and all are accepted, so that a secret can be rotated.
    */
   readonly secret?: string | readonly string[] | undefined;
+  /** Certificates in place of `secret`. With both, either is accepted, so that a cluster can move from one to the other. */
+  readonly tls?: TlsOptions | undefined;
 }
 
-export interface CheckedNetwork {
+export interface CheckedNetwork extends Credentials {
   /** Sorted by name. */
   readonly addresses: Addresses;
   readonly here: readonly NodeId[];
   readonly listen: string | undefined;
-  readonly secrets: readonly string[];
 }
 
-export const networkOptionNames = ['here', 'listen', 'secret'] as const;
+export const networkOptionNames = ['here', 'listen', 'secret', 'tls'] as const;
 
 const addressForm = "'host:port' or '[ipv6]:port', with a port in 1..65535";
 const secretsMax = 8;
@@ -53,10 +79,45 @@ export function checkNetwork(
     throw optionInvalid('listen', listen, addressForm);
   if (listen !== undefined && here.length > 1)
     throw optionInvalid('listen', listen, 'no value, because here names several members');
-  const secrets = checkSecrets(options.secret);
-  if (secrets.some((secret) => accessOf(secret) === 'client'))
+  const hosts = addresses.filter(([node]) => here.includes(node)).map(([, address]) => placeOf(address).host);
+  return { addresses, here, listen, ...checkCredentials(options, hosts) };
+}
+
+/**
+ * Reads the files of `tls`, so that a mistake in them fails the start.
+ * @param hosts of the members that this process runs. @throws CodedError ERR_OPTION_INVALID
+ */
+export function checkCredentials(
+  options: Pick<NetworkOptions, 'secret' | 'tls'>,
+  hosts: readonly string[],
+): Credentials {
+  const secrets =
+    options.secret === undefined && options.tls !== undefined ? [] : checkSecrets(options.secret);
+  if (hosts.length > 0 && secrets.some((secret) => accessOf(secret) === 'client'))
     throw withoutValue('secret', 'is a client secret', 'the full secret, which a member needs');
-  return { addresses, here, listen, secrets };
+  if (options.tls === undefined) return { secrets };
+  const tls = checkPaths(options.tls, hosts);
+  const { access } = readCertificates(tls);
+  if (secrets[0] === undefined || accessOf(secrets[0]) === access) return { secrets, tls };
+  const allowed = "the full secret with a member's certificate, or the client secret with a client's";
+  throw withoutValue('secret', 'gives other rights than tls.cert', allowed);
+}
+
+function checkPaths(tls: unknown, hosts: readonly string[]): CertificatePaths {
+  const allowed = '{ ca, cert, key } with the paths of PEM files';
+  if (typeof tls !== 'object' || tls === null) throw withoutValue('tls', 'is not an object', allowed);
+  const { ca, cert, key, ...others } = tls as Readonly<Record<string, unknown>>;
+  const [other] = Object.keys(others);
+  if (other !== undefined) throw optionUnknown(`tls.${other}`, 'ca, cert, key');
+  const path = (name: string, value: unknown): string => {
+    if (typeof value === 'string' && /^[^\0\n]+$/.test(value)) return resolve(value);
+    throw withoutValue(
+      `tls.${name}`,
+      value === undefined ? 'is missing' : 'is not a path',
+      'the path of a PEM file',
+    );
+  };
+  return { ca: path('ca', ca), cert: path('cert', cert), key: path('key', key), hosts };
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */
@@ -94,10 +155,11 @@ function checkHere(here: unknown, addresses: Addresses): readonly NodeId[] {
 }
 
 /** Trimming also removes the byte order mark and the line end of a file. @throws CodedError ERR_OPTION_INVALID */
-export function checkSecrets(secret: unknown): readonly string[] {
+function checkSecrets(secret: unknown): readonly string[] {
   const allowed = `a string of ${secretLengthMin} to ${secretLengthMax} characters, as \`quorate secret\` prints it, or a list of up to ${secretsMax}`;
   const given: readonly unknown[] = Array.isArray(secret) ? secret : [secret];
-  if (secret === undefined || given.length === 0) throw withoutValue('secret', 'is missing', allowed);
+  if (secret === undefined || given.length === 0)
+    throw withoutValue('secret', 'is missing', `${allowed}; or the option tls instead`);
   if (given.length > secretsMax) throw withoutValue('secret', 'has too many entries', allowed);
   return given.map((one) => {
     if (typeof one !== 'string') throw withoutValue('secret', 'is not a string', allowed);

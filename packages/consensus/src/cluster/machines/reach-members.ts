@@ -1,7 +1,8 @@
 /** Connects the app's thread to the members of a cluster with addresses, over TLS. */
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '@quorate/core';
-import { accessOf, clientPrefix, guestPrefix, tlsTransport } from '@quorate/core/internal';
+import { accessOf, CertificateFiles, clientPrefix, guestPrefix, tlsTransport } from '@quorate/core/internal';
+import type { Credentials } from '../../format/roster.ts';
 import type { App } from '../app.ts';
 import { importVersions } from '../app-modules.ts';
 import type { Host } from '../host.ts';
@@ -22,7 +23,7 @@ export async function reachOthers({ app, setHost, client }: Reaching, nearby: Ho
   const { network, identity, tuning } = nearby;
   if (network === undefined) return;
   const host = new NetworkHost({
-    ...(client ?? clientOf(app, network.secrets)),
+    ...(client ?? clientOf(app, network)),
     ...{ identity, tuning, addresses: network.addresses },
     nearby: { host: nearby, nodes: network.here },
   });
@@ -33,9 +34,9 @@ export async function reachOthers({ app, setHost, client }: Reaching, nearby: Ho
 /** For a process without a directory. @throws CodedError as `discover` */
 export async function reachMembers(
   { app, setHost, client: given }: Reaching,
-  wanted: Pick<DiscoveryParts, 'seeds' | 'timeoutMs' | 'signal'> & { readonly secrets: readonly string[] },
+  wanted: Pick<DiscoveryParts, 'seeds' | 'timeoutMs' | 'signal'> & Credentials,
 ): Promise<void> {
-  const client = given ?? clientOf(app, wanted.secrets);
+  const client = given ?? clientOf(app, wanted);
   const deadlineMs = app.clock.nowMs() + wanted.timeoutMs;
   const { clusterId, roster } = await discover({ ...wanted, ...client, runtime: app.runtime });
   const { groups, epoch, algorithm, members, electionTimeoutMs, heartbeatMs } = roster;
@@ -47,19 +48,23 @@ export async function reachMembers(
     identity: { clusterId, groups, epoch, algorithm, members },
     tuning: { electionTimeoutMs, heartbeatMs },
     addresses: named,
+    seeds: wanted.seeds.flatMap(([node, address]) => (node === undefined ? [address] : [])),
     nearby: undefined,
   });
   setHost(host);
-  // An address from a list may be that of a load balancer, so from here on the members' own addresses are used.
+  // An address from a list may be that of a load balancer, so calls go to the members' own addresses.
   await host.connect(roster.addresses, wanted.signal);
   await host.requireLink(deadlineMs - app.clock.nowMs(), wanted.signal);
 }
 
-function clientOf(app: App, secrets: readonly string[]) {
-  const prefix = accessOf(secrets[0] ?? '') === 'client' ? clientPrefix : guestPrefix;
+function clientOf(app: App, { secrets, tls }: Credentials) {
+  const warn = (message: string): void => app.emit('warning', { message });
+  const files = tls && new CertificateFiles(tls, { signal: app.stopped, warn });
+  const prefix =
+    (files?.current.access ?? accessOf(secrets[0] ?? '')) === 'client' ? clientPrefix : guestPrefix;
   return {
     app,
-    transport: tlsTransport(secrets),
+    transport: tlsTransport(secrets, files),
     self: `${prefix}${randomBytes(12).toString('hex')}` as NodeId,
     loadVersions: (module: string) => importVersions(module, loadMsMax),
   };

@@ -18,6 +18,7 @@ const unavailable: Readonly<Record<string, string>> = {
   here: 'instances do not connect to each other',
   listen: 'instances do not connect to each other',
   secret: 'instances do not connect to each other',
+  tls: 'instances do not connect to each other; use storage.etcd.tls for etcd',
   segmentBytes: 'an instance has no log files',
   groups: 'use named groups, which openGroup creates',
 };

@@ -1,0 +1,164 @@
+/** X.509 certificates as credentials: what one allows, whether a set of files is usable, and why a peer's is rejected. */
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
+import { CodedError, messageOf } from '../coded-error.ts';
+import { printable } from '../printable.ts';
+import type { Access } from './transport.ts';
+
+/** Node's pre-shared keys work only with suites that hash by SHA-256. */
+export const tlsProtocol = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256:PSK' } as const;
+
+export const certificateFileNames = ['ca', 'cert', 'key'] as const;
+
+/** The contents of the three files. */
+export type Pems = Readonly<Record<(typeof certificateFileNames)[number], string>>;
+
+export interface Certificates {
+  readonly pems: Pems;
+  readonly context: SecureContext;
+  readonly access: Access;
+  /** From the own certificate towards its root, as far as the files lead. */
+  readonly chain: readonly [X509Certificate, ...X509Certificate[]];
+  /** Whether the chain ends at a root in `ca`. A client's need not, because it may have an authority of its own. */
+  readonly isTrusted: boolean;
+}
+
+/** Why a peer's certificate is rejected. `why` is one of a few fixed words, and the sentence is for both ends. */
+export interface CertificateProblem {
+  readonly why: string;
+  readonly sentence: string;
+}
+
+const serverAuth = '1.3.6.1.5.5.7.3.1';
+const clientAuth = '1.3.6.1.5.5.7.3.2';
+const usageRule = "a member's needs serverAuth and clientAuth, and a client's only clientAuth";
+const nameLengthMax = 200;
+
+/**
+ * @param hosts of the members that use these certificates; none for a process that only connects
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function parseCertificates(pems: Pems, hosts: readonly string[]): Certificates {
+  const authorities = certificatesIn(pems, 'ca');
+  const [own, ...intermediates] = certificatesIn(pems, 'cert');
+  if (!own.checkPrivateKey(privateKeyIn(pems)))
+    throw unusable('key', 'does not belong to the first certificate in tls.cert');
+  const access = accessOfCertificate(own);
+  if (access === undefined || (access === 'client' && hosts.length > 0))
+    throw unusable('cert', `has the wrong extended key usage: ${usageRule}`);
+  const other = hosts.find((host) => !fitsHost(own, host));
+  if (other !== undefined) throw unusable('cert', notFor(own, other));
+  const chain: [X509Certificate, ...X509Certificate[]] = [own];
+  let last = own;
+  for (;;) {
+    const issuer = [...authorities, ...intermediates]
+      .sort((one, another) => Number(isValidNow(another)) - Number(isValidNow(one)))
+      .find((one) => !chain.includes(one) && last.checkIssued(one) && last.verify(one.publicKey));
+    if (issuer === undefined) break;
+    chain.push(issuer);
+    last = issuer;
+    if (isRootIn(authorities, last)) break;
+  }
+  return { pems, context: contextOf(pems), access, chain, isTrusted: isRootIn(authorities, last) };
+}
+
+/** Decides about the certificate of the other end. @param host the one that was dialled; undefined for a listener */
+export function judgePeer(socket: TLSSocket, host: string | undefined): Access | CertificateProblem {
+  const peer = socket.getPeerX509Certificate();
+  if (peer === undefined)
+    return { why: 'missing', sentence: 'it has neither a known secret nor a certificate' };
+  const problem = (why: string, what: string): CertificateProblem => ({
+    why,
+    sentence: `the certificate ${nameOf(peer)} ${what}`,
+  });
+  const code = socket.authorized ? undefined : String(socket.authorizationError);
+  if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID')
+    return problem('time', outsideValidity(peer) ?? 'has an authority that has expired or is not valid yet');
+  if (code !== undefined && code !== 'INVALID_PURPOSE') {
+    const whose = host === undefined ? 'the member' : 'the dialling process';
+    const issuer = quoted(peer.issuer);
+    return problem('foreign', `is issued by ${issuer}, which tls.ca of ${whose} does not trust (${code})`);
+  }
+  const access = accessOfCertificate(peer);
+  if (code !== undefined || access === undefined || (host !== undefined && access !== 'full'))
+    return problem('usage', `has the wrong key usage: ${usageRule}`);
+  return host === undefined || fitsHost(peer, host) ? access : problem('host', notFor(peer, host));
+}
+
+/** @returns the end of a sentence, or undefined while the certificate is valid */
+export function outsideValidity({ validFrom, validTo }: X509Certificate): string | undefined {
+  if (Date.now() > Date.parse(validTo)) return `expired at ${new Date(validTo).toISOString()}`;
+  if (Date.now() < Date.parse(validFrom)) return `is not valid before ${new Date(validFrom).toISOString()}`;
+  return undefined;
+}
+
+export function nameOf({ subject, subjectAltName }: X509Certificate): string {
+  return quoted(subject || subjectAltName);
+}
+
+export function unusable(file: keyof Pems, what: string): CodedError {
+  return new CodedError('ERR_OPTION_INVALID', `the file of option tls.${file} ${what}`, {
+    option: `tls.${file}`,
+  });
+}
+
+function isValidNow(certificate: X509Certificate): boolean {
+  return outsideValidity(certificate) === undefined;
+}
+
+function isRootIn(authorities: readonly X509Certificate[], certificate: X509Certificate): boolean {
+  const { subject, issuer, raw } = certificate;
+  return subject === issuer && authorities.some((one) => one.raw.equals(raw));
+}
+
+/** OpenSSL accepts a certificate without extended key usages for any purpose. Here it allows nothing. */
+function accessOfCertificate({ keyUsage: extendedUsages }: X509Certificate): Access | undefined {
+  if (extendedUsages?.includes(clientAuth) !== true) return undefined;
+  return extendedUsages.includes(serverAuth) ? 'full' : 'client';
+}
+
+function fitsHost(certificate: X509Certificate, host: string): boolean {
+  if (isIP(host) !== 0) return certificate.checkIP(host.replace(/%.*/, '')) !== undefined;
+  return certificate.checkHost(host.replace(/\.$/, ''), { subject: 'never' }) !== undefined;
+}
+
+function notFor({ subjectAltName }: X509Certificate, host: string): string {
+  return `is not valid for ${host}: its subject alternative names are ${quoted(subjectAltName)}`;
+}
+
+/** The text may come from a peer that is not authenticated. */
+function quoted(name: string | undefined): string {
+  return `"${printable((name ?? '').replaceAll('\n', ', ').slice(0, nameLengthMax))}"`;
+}
+
+/** OpenSSL silently stops at a damaged certificate of `ca`, so each one is parsed here. */
+function certificatesIn(pems: Pems, file: 'ca' | 'cert'): [X509Certificate, ...X509Certificate[]] {
+  const blocks = pems[file].split(/(?=-----BEGIN )/).filter((block) => block.startsWith('-----BEGIN CERT'));
+  const [first, ...others] = blocks.map((block) => {
+    try {
+      return new X509Certificate(block);
+    } catch {
+      throw unusable(file, 'has an incomplete or damaged certificate');
+    }
+  });
+  if (first === undefined) throw unusable(file, 'has no certificate in PEM format');
+  return [first, ...others];
+}
+
+function privateKeyIn({ key }: Pems): KeyObject {
+  try {
+    // Without a passphrase, OpenSSL would ask for one on the terminal.
+    return createPrivateKey({ key, passphrase: '' });
+  } catch {
+    throw unusable('key', 'has no complete, unencrypted private key in PEM format');
+  }
+}
+
+function contextOf(pems: Pems): SecureContext {
+  try {
+    return createSecureContext({ ...tlsProtocol, ...pems });
+  } catch (error) {
+    throw unusable('cert', `cannot be used for TLS (${messageOf(error)})`);
+  }
+}
