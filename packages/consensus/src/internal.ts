@@ -52,6 +52,7 @@ export type { ClientMessage, ReplicaMessage, ReplicaStatus } from './format/mess
 export { decodeClientMessage, decodeReplicaMessage, encodeReplicaMessage } from './format/message-codec.ts';
 export { nodeActorName, replicaActorName } from './format/names.ts';
 export { etcdCommandBytesMax, etcdLeaseSlackMs, localNodeName, notOnEtcd } from './format/on-etcd.ts';
+export type { WallStamp } from './format/payload.ts';
 export { decodePayload } from './format/payload.ts';
 export { etcdTuning, networkTuning } from './format/tuning.ts';
 export { checkCallerVersion, requireServed } from './groups/caller-version.ts';
@@ -71,4 +72,5 @@ export { type RunNodeOptions, type RunningNode, runNode } from './node/run-node.
 export { ServiceHost } from './node/service-host.ts';
 export type { OpenedReplica } from './replica/open-replica.ts';
 export { servedVersionsOf } from './state/machine-versions.ts';
+export { type WallTimeUser, wallSkewMsMax, wallTimeKey } from './state/wall-time.ts';
 export type { AnyDefinition } from './state-machine.ts';

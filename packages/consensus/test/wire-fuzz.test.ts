@@ -126,6 +126,8 @@ const replicaMessages: Samples<ReplicaMessage> = {
   ],
   transfer: [{ request: 5, to: 'b' }],
   reconfigure: [{ request: 6, withinMs: 5_000, change }],
+  'ask-clock': [{ group: 0, askedAtMs: 12.5, errorMs: -4_000 }],
+  clock: [{ group: 0, askedAtMs: 12.5, wallMs: 1_800_000_000_000 }],
   'ask-versions': [{ group: 0 }],
   'ask-state': [{ group: 0, epoch: 1, above: 7 }],
   versions: [{ group: 0, versions: [1, 2], level: 2 }],

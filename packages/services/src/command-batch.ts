@@ -19,6 +19,7 @@ import {
   type Write,
 } from './message.ts';
 import { type StoredValue, sizeOf } from './value.ts';
+import { callVersions, firstVersion } from './versions.ts';
 
 const batchedKinds = [
   commandKind.put,
@@ -30,6 +31,8 @@ const batchedKinds = [
   commandKind.decide,
   commandKind.finish,
   commandKind.forget,
+  commandKind.putExpiring,
+  commandKind.increment,
 ] as const;
 
 export type BatchedCommand = Extract<Command, { readonly 0: (typeof batchedKinds)[number] }>;
@@ -42,6 +45,13 @@ export function canBeBatched(command: Command): command is BatchedCommand {
   return (batchedKinds as readonly number[]).includes(command[0]);
 }
 
+/** Whether only a `secondBatch` can hold the command. */
+export function needsSecondBatch(command: BatchedCommand): boolean {
+  if (callVersions[command[0]] > firstVersion) return true;
+  if (command[0] !== commandKind.commit && command[0] !== commandKind.prepare) return false;
+  return (command[0] === commandKind.commit ? command[2] : command[4]).some((write) => write.length > 3);
+}
+
 /** Appends a command to the fields. @returns about how many bytes its keys and values have */
 export function writeCommand(command: BatchedCommand, fields: unknown[]): number {
   fields.push(command[0]);
@@ -49,6 +59,12 @@ export function writeCommand(command: BatchedCommand, fields: unknown[]): number
     case commandKind.put:
       fields.push(command[1], command[2]);
       return command[1].length + sizeOf(command[2]) + writeConditions(command[3], fields);
+    case commandKind.putExpiring:
+      fields.push(command[1], command[2], command[4]);
+      return command[1].length + sizeOf(command[2]) + writeConditions(command[3], fields);
+    case commandKind.increment:
+      fields.push(command[1], command[2], command[3]);
+      return command[1].length;
     case commandKind.delete:
       fields.push(command[1]);
       return command[1].length + writeConditions(command[2], fields);
@@ -81,18 +97,26 @@ export function writeCommand(command: BatchedCommand, fields: unknown[]): number
   }
 }
 
-/** The same as a `putAll`, which is shorter and has one result for all. Undefined unless all are puts without conditions. */
+/**
+ * The same as a `putAll` or `putAllExpiring`, which is shorter and has one result for all. Undefined unless all are puts
+ * without conditions, and with the same `ttlMs` or none.
+ */
 export function asPutAll(
   fields: readonly unknown[],
-): Extract<Command, { readonly 0: typeof commandKind.putAll }> | undefined {
+): Extract<Command, { readonly 0: (typeof commandKind)['putAll' | 'putAllExpiring'] }> | undefined {
+  const expires = fields[0] === commandKind.putExpiring;
+  const [kind, length] = expires ? [commandKind.putExpiring, 5] : [commandKind.put, 4];
   const keys: string[] = [];
   const values: StoredValue[] = [];
-  for (let at = 0; at < fields.length; at += 4) {
-    if (fields[at] !== commandKind.put || fields[at + 3] !== null) return undefined;
+  for (let at = 0; at < fields.length; at += length) {
+    if (fields[at] !== kind || fields[at + length - 1] !== null || fields[at + 3] !== fields[3])
+      return undefined;
     keys.push(fields[at + 1] as string);
     values.push(fields[at + 2] as StoredValue);
   }
-  return [commandKind.putAll, keys, values];
+  return expires
+    ? [commandKind.putAllExpiring, keys, values, fields[3] as number]
+    : [commandKind.putAll, keys, values];
 }
 
 /**
@@ -103,6 +127,10 @@ export function resultInBatch(command: BatchedCommand, result: unknown): unknown
   if (typeof result !== 'object' || isRefusal(result)) return result ?? null;
   if (command[0] === commandKind.prepare) return (result as TransactionId)[1];
   return command[0] === commandKind.decide && command[2] ? (result as Decision)[0] : result;
+}
+
+function notBatched(kind: unknown): Error {
+  return optionInvalid('command', kind, 'a command that a batch can hold');
 }
 
 function writeConditions(conditions: Conditions = noConditions, fields: unknown[]): number {
@@ -138,10 +166,13 @@ function writeWrites(writes: readonly Write[], fields: unknown[]): number {
 /** Gives the commands one by one, so that each is garbage before the next is made. */
 export class BatchReader {
   readonly #fields: readonly unknown[];
+  readonly #isSecond: boolean;
   #at = 0;
 
-  constructor(fields: readonly unknown[]) {
+  /** @param isSecond whether they are those of a `secondBatch` */
+  constructor(fields: readonly unknown[], isSecond = false) {
     this.#fields = fields;
+    this.#isSecond = isSecond;
   }
 
   get hasMore(): boolean {
@@ -150,7 +181,17 @@ export class BatchReader {
 
   command(): BatchedCommand {
     const kind = this.#field<BatchedCommand[0]>();
+    if (!this.#isSecond && typeof kind === 'number' && callVersions[kind] > firstVersion)
+      throw notBatched(kind);
     switch (kind) {
+      case commandKind.putExpiring: {
+        const key = this.#field<string>();
+        const value = this.#field<StoredValue>();
+        const ttlMs = this.#field<number>();
+        return [kind, key, value, this.#conditions(), ttlMs];
+      }
+      case commandKind.increment:
+        return [kind, this.#field<string>(), this.#field<number>(), this.#field<number | null>()];
       case commandKind.put:
         return [kind, this.#field<string>(), this.#field<StoredValue>(), this.#conditions()];
       case commandKind.delete:
@@ -170,7 +211,7 @@ export class BatchReader {
       case commandKind.forget:
         return [kind, this.#id()];
       default:
-        throw optionInvalid('command', kind satisfies never, 'a command that a batch can hold');
+        throw notBatched(kind satisfies never);
     }
   }
 
@@ -215,6 +256,7 @@ export class BatchReader {
     const key = this.#field<string>();
     if (length === 1) return [key];
     const value = this.#field<StoredValue>();
+    if (length === 4 && this.#isSecond) return [key, value, this.#field<number>(), this.#field<number>()];
     return length === 2 ? [key, value] : [key, value, this.#field<number>()];
   }
 

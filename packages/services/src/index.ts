@@ -13,7 +13,8 @@ export {
   type Versioned,
 } from './available/available-kv.ts';
 export type { GuardOptions, LockToken } from './client/conditions.ts';
-export type { Entry } from './client/entry.ts';
+export type { Entry, KeyEntry } from './client/entry.ts';
+export type { RangeOptions } from './client/key-range.ts';
 export { serviceStateMachines, servicesGroupName } from './client/service-group.ts';
 export {
   Jobs,
@@ -43,8 +44,11 @@ export type {
 } from './files/options.ts';
 export {
   type DeleteOptions,
+  type DeletePrefixOptions,
+  type IncrementOptions,
   Kv,
   type KvOptions,
+  type ListOptions,
   type PutOptions,
   type ReadOptions,
   type RebalanceOptions,

@@ -4,6 +4,9 @@ import { CodedError, encodableText, optionInvalid } from '@quorate/core';
 /** Of a key, a path or the name of a lock, in UTF-8. */
 export const nameBytesMax = 1_024;
 
+/** Of an expiring key: ten years. */
+export const ttlMsMax = 3_653 * 24 * 3_600_000;
+
 /**
  * The error for an invalid argument of any type and size.
  * @param problem Starts the message in place of the argument, for cases in which its value is not what is wrong.

@@ -1,5 +1,6 @@
 /** The state machine of the services, as the module that each node loads. */
 import { defineStateMachine, registerNeededFiles, type StateMachineDefinition } from '@quorate/consensus';
+import { type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
 import type { Command, HistoryLimits, Query } from './message.ts';
@@ -23,8 +24,15 @@ export function defineServices(
       ? {}
       : { previous: defineServices(limits, versions, version - 1), servesPrevious: 'all' as const };
   return defineStateMachine<Command, Query, unknown>({ version, ...earlier }, () => {
-    let state = new ServicesState(limits);
+    let state = new ServicesState(limits, version);
+    const wallTime: WallTimeUser = {
+      advance: (stamp, context, isWake) => state.advanceWallTime(stamp, context, isWake),
+      wakeAtMs: () => state.wallWakeAtMs(),
+      takeValidUntilMs: () => state.takeValidUntilMs(),
+    };
     return {
+      // Releases that have only the first version cannot decode an entry with wall time.
+      ...(version > firstVersion && { [wallTimeKey]: wallTime }),
       apply(command, context) {
         const kind = command[0];
         // The same error as in a release that lacks the command, so that both keep the same state and hash.
@@ -39,7 +47,7 @@ export function defineServices(
       countFrom: (floor) => state.countFrom(floor),
       snapshot: () => state.snapshot(),
       restore(saved) {
-        state = new ServicesState(limits);
+        state = new ServicesState(limits, version);
         return state.restore(saved);
       },
     };

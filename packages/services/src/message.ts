@@ -35,6 +35,11 @@ export const commandKind = {
   batch: 22,
   suspendJobs: 23,
   resumeJob: 24,
+  secondBatch: 30,
+  putExpiring: 31,
+  putAllExpiring: 32,
+  increment: 33,
+  deletePrefix: 34,
 } as const;
 
 type Kind = typeof commandKind;
@@ -61,7 +66,7 @@ export interface ReadSet {
 
 /**
  * Asserts how many keys with the prefix lie in (`after`, `through`], and that none is newer than `revision`.
- * Null means unbounded.
+ * Null means unbounded. With `isHalfOpen`, which needs version 2, the keys lie in [`after`, `through`) instead.
  */
 export type ReadRange = readonly [
   prefix: string,
@@ -69,10 +74,27 @@ export type ReadRange = readonly [
   through: string | null,
   count: number,
   revision: number,
+  isHalfOpen?: true,
 ];
 
-/** Without a value it deletes. */
-export type Write = readonly [key: string, value?: StoredValue, lease?: number];
+/**
+ * Without a value it deletes. `expiry` needs version 2, and comes with the lease 0. It is the `ttlMs` in a command, and the
+ * `expiresAtMs` once the command has been applied.
+ */
+export type Write = readonly [key: string, value?: StoredValue, lease?: number, expiry?: number];
+
+/** The keys with the prefix in [`from`, `to`). Null means unbounded. */
+export type KeyScan = readonly [
+  prefix: string,
+  from: string | null,
+  to: string | null,
+  isReverse: boolean,
+  keysOnly: boolean,
+  limit: number | null,
+];
+
+/** How many keys a step has counted or deleted, and the key after which the next step continues; null after the last. */
+export type Tally = readonly [count: number, through: string | null];
 
 /** Of a transaction over several shards: its home shard, and the revision at which that has prepared it. */
 export type TransactionId = readonly [home: number, number: number];
@@ -162,6 +184,13 @@ export type Command =
   | readonly [Kind['resumeJob'], job: number]
   /** A worker reports on its attempts, and takes up to `count` further tasks. */
   | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number]
+  | readonly [Kind['putExpiring'], key: string, value: StoredValue, conditions: Conditions, ttlMs: number]
+  | readonly [Kind['putAllExpiring'], keys: readonly string[], values: readonly StoredValue[], ttlMs: number]
+  /** `ttlMs` applies if the key does not exist. */
+  | readonly [Kind['increment'], key: string, by: number, ttlMs: number | null]
+  | readonly [Kind['deletePrefix'], prefix: string, after: string | null]
+  /** As `batch`, and it may also hold the commands and fields of version 2. */
+  | readonly [Kind['secondBatch'], fields: readonly unknown[]]
   /** Commands as `command-batch.ts` writes them. Each is applied as if it came alone, and has a place in the result. */
   | readonly [Kind['batch'], fields: readonly unknown[]];
 
@@ -172,7 +201,17 @@ export type Query =
   /** With `locksThrough`, it passes over the locks of transactions that were prepared after that revision. */
   | readonly ['get', key: string, locksThrough?: number | null]
   | readonly ['getAll', keys: readonly string[]]
-  | readonly ['list', prefix: string, after: string | null, ignoresLocks?: boolean, pageDivisor?: number]
+  /** With `mayStopShort`, the page may have a `through`. Version 1 has no expiring keys, so it can ignore the field. */
+  | readonly [
+      'list',
+      prefix: string,
+      after: string | null,
+      ignoresLocks?: boolean,
+      pageDivisor?: number,
+      mayStopShort?: boolean,
+    ]
+  | readonly ['scan', scan: KeyScan, ignoresLocks: boolean, pageDivisor: number]
+  | readonly ['count', prefix: string, after: string | null, ignoresLocks: boolean]
   | readonly ['size']
   /** Only on etcd, where the caller's own release answers. Null unless `layOut` would leave the answer as it is. */
   | readonly ['layout']
@@ -193,10 +232,15 @@ export type Query =
   | readonly ['queuedTasks']
   | readonly ['endedJobs', jobs: readonly number[]];
 
-export type EntryRow = readonly [key: string, revision: number, value: StoredValue];
+export type EntryRow = readonly [key: string, revision: number, value: StoredValue, expiresAtMs?: number];
 
 /** A revision of 0: no such key. Null: it has to be asked for alone, because it is locked or the answer is full. */
-export type EntryColumns = readonly [revisions: readonly (number | null)[], values: readonly StoredValue[]];
+export type EntryColumns = readonly [
+  revisions: readonly (number | null)[],
+  values: readonly StoredValue[],
+  /** Only if one of the keys expires; 0 for the others. */
+  expiries?: readonly number[],
+];
 
 /** Requests and their tokens, in the order of these. */
 export type GrantRows = readonly [numbers: readonly number[], tokens: readonly number[]];
@@ -206,6 +250,8 @@ export interface Page<Row> {
   readonly rows: readonly Row[];
   readonly hasMore: boolean;
   readonly revision: number;
+  /** Set if the page ends among expired keys, perhaps without any row: the key after which the next page begins. */
+  readonly through?: string;
 }
 
 /** Without a value it is a deletion. */

@@ -4,7 +4,7 @@ import type { StateMachineDefinition } from '@quorate/consensus';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { describe, expect, test } from 'vitest';
 import { ServiceGroup } from '../src/client/service-group.ts';
-import { canBeBatched } from '../src/command-batch.ts';
+import { canBeBatched, needsSecondBatch } from '../src/command-batch.ts';
 import { Kv, servicesGroupName } from '../src/index.ts';
 import { defineServices } from '../src/machine.ts';
 import { type Command, commandKind } from '../src/message.ts';
@@ -29,7 +29,10 @@ test('a released version gets no further command or query', () => {
 });
 
 test('a batch holds only commands of the first version, since its version is not that of its contents', () => {
-  const batched = Object.values(commandKind).filter((kind) => canBeBatched([kind] as unknown as Command));
+  const batched = Object.values(commandKind).filter((kind) => {
+    const command = [kind, [], [], [], []] as unknown as Command;
+    return canBeBatched(command) && !needsSecondBatch(command);
+  });
   expect(new Set(batched.map((kind) => callVersions[kind]))).toEqual(new Set([firstVersion]));
 });
 

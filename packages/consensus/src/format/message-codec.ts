@@ -11,6 +11,7 @@ import {
   encodableText,
   encodeValue,
   errorCodes,
+  finite,
   flag,
   integer,
   list,
@@ -75,6 +76,8 @@ const kinds = {
   placed: 31,
   'read-version': 43,
   version: 44,
+  'ask-clock': 50,
+  clock: 51,
 } as const satisfies Record<ReplicaMessage['type'] | ClientMessage['type'], number>;
 
 export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
@@ -128,6 +131,10 @@ export function encodeReplicaMessage(message: ReplicaMessage): unknown[] {
       return [kind, message.transfer, message.nextOffset];
     case 'propose':
       return [kind, message.request, message.payload, message.version ?? null];
+    case 'ask-clock':
+      return [kind, message.group, message.askedAtMs, message.errorMs ?? null];
+    case 'clock':
+      return [kind, message.group, message.askedAtMs, message.wallMs];
     case 'ask-versions':
       return [kind, message.group];
     case 'versions':
@@ -252,6 +259,8 @@ const fields = {
   offer: tuple(count, count, count, count, count, reign, flag, index, reign, count),
   chunk: tuple(count, count, count, blob),
   progress: tuple(count, count, integer(-1)),
+  askClock: tuple(count, count, finite, optional(finite)),
+  clock: tuple(count, count, finite, finite),
   askVersions: tuple(count, count),
   versions: tuple(count, count, list(count, 1 << 16), count),
   propose: tuple(count, count, blob, optional(count)),
@@ -373,6 +382,14 @@ export function decodeReplicaMessage(wire: unknown): ReplicaMessage {
     case kinds.propose: {
       const [, request, payload, version] = fields.propose(wire, at);
       return { type: 'propose', request, payload, version };
+    }
+    case kinds['ask-clock']: {
+      const [, group, askedAtMs, errorMs] = fields.askClock(wire, at);
+      return { type: 'ask-clock', group, askedAtMs, errorMs };
+    }
+    case kinds.clock: {
+      const [, group, askedAtMs, wallMs] = fields.clock(wire, at);
+      return { type: 'clock', group, askedAtMs, wallMs };
     }
     case kinds['ask-versions']: {
       const [, group] = fields.askVersions(wire, at);

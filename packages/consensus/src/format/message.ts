@@ -115,6 +115,17 @@ export type ReplicaMessage =
       readonly versions: readonly number[];
       readonly level: number;
     }
+  /**
+   * Only in a group whose state machine has wall time. `askedAtMs` is by the monotonic clock of the asker, and `errorMs` is
+   * how far the asker found the receiver's wall clock ahead of the agreed time.
+   */
+  | {
+      readonly type: 'ask-clock';
+      readonly group: number;
+      readonly askedAtMs: number;
+      readonly errorMs: number | undefined;
+    }
+  | { readonly type: 'clock'; readonly group: number; readonly askedAtMs: number; readonly wallMs: number }
   | {
       readonly type: 'propose';
       readonly request: number;

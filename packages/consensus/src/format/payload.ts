@@ -66,8 +66,11 @@ const kindCreateGroup = 7;
 const kindPlaceGroup = 8;
 const kindRemoveGroup = 9;
 const kindLevel = 10;
+/** As `kindStamped`, followed by a `WallStamp`: a float, and 1 if it is agreed. See `state/wall-time.ts`. */
+const kindWallStamped = 11;
 const levelBytes = 2;
 const stampBytes = 1 + 2 * 8;
+const wallStampBytes = stampBytes + 8 + 1;
 const batchHeaderBytes = 1 + 3 * 8;
 
 /**
@@ -216,13 +219,18 @@ function readRemoveGroup(payload: Uint8Array): GroupId {
   return { name, number };
 }
 
-export function encodeStamped({ reign, timeMs }: LeaseStamp, payload: Uint8Array): Uint8Array {
-  const stamped = new Uint8Array(stampBytes + payload.byteLength);
+export function encodeStamped({ reign, timeMs, wall }: LeaseStamp, payload: Uint8Array): Uint8Array {
+  const begin = wall === undefined ? stampBytes : wallStampBytes;
+  const stamped = new Uint8Array(begin + payload.byteLength);
   const view = new DataView(stamped.buffer);
-  view.setUint8(0, kindStamped);
+  view.setUint8(0, wall === undefined ? kindStamped : kindWallStamped);
   view.setFloat64(1, reign);
   view.setFloat64(9, timeMs);
-  stamped.set(payload, stampBytes);
+  if (wall !== undefined) {
+    view.setFloat64(stampBytes, wall.ms);
+    view.setUint8(stampBytes + 8, Number(wall.isAgreed));
+  }
+  stamped.set(payload, begin);
   return stamped;
 }
 
@@ -236,16 +244,25 @@ export function encodeAtLevel(level: number, payload: Uint8Array = new Uint8Arra
 
 /** Undefined for a payload that names no level. */
 export function levelOf(payload: Uint8Array): number | undefined {
-  const at = payload[0] === kindStamped ? stampBytes : 0;
+  const at = stampBytesOf(payload);
   return payload[at] === kindLevel ? payload[at + 1] : undefined;
 }
 
 /** Undefined for a payload without a valid stamp. */
 export function stampOf(payload: Uint8Array): LeaseStamp | undefined {
-  if (payload[0] !== kindStamped || payload.byteLength < stampBytes) return undefined;
-  const view = new DataView(payload.buffer, payload.byteOffset, stampBytes);
+  const bytes = stampBytesOf(payload);
+  if (bytes === 0 || payload.byteLength < bytes) return undefined;
+  const view = new DataView(payload.buffer, payload.byteOffset, bytes);
   const stamp = { reign: view.getFloat64(1), timeMs: view.getFloat64(9) };
-  return Number.isSafeInteger(stamp.reign) && Number.isSafeInteger(stamp.timeMs) ? stamp : undefined;
+  if (!Number.isSafeInteger(stamp.reign) || !Number.isSafeInteger(stamp.timeMs)) return undefined;
+  if (bytes === stampBytes) return stamp;
+  const wall = { ms: view.getFloat64(stampBytes), isAgreed: view.getUint8(stampBytes + 8) === 1 };
+  return Number.isSafeInteger(wall.ms) ? { reign: stamp.reign, timeMs: stamp.timeMs, wall } : undefined;
+}
+
+function stampBytesOf(payload: Uint8Array): number {
+  if (payload[0] === kindWallStamped) return wallStampBytes;
+  return payload[0] === kindStamped ? stampBytes : 0;
 }
 
 /**
@@ -253,7 +270,7 @@ export function stampOf(payload: Uint8Array): LeaseStamp | undefined {
  * group, and take far more memory as entries than their few bytes.
  */
 export function weightOf(payload: Uint8Array): number {
-  return payload[0] === kindStamped ? Math.max(payload.byteLength, 512) : payload.byteLength;
+  return stampBytesOf(payload) > 0 ? Math.max(payload.byteLength, 512) : payload.byteLength;
 }
 
 function withKind(kind: number, value: unknown): Uint8Array {
@@ -345,7 +362,7 @@ export function decodeCommitted(
 
 /** The bytes of the stamp and the level in front of a payload. */
 function prefixBytesOf(payload: Uint8Array): number {
-  const stampEnd = stampOf(payload) === undefined ? 0 : stampBytes;
+  const stampEnd = stampOf(payload) === undefined ? 0 : stampBytesOf(payload);
   return payload[stampEnd] === kindLevel ? stampEnd + levelBytes : stampEnd;
 }
 
@@ -403,4 +420,13 @@ export interface LeaseStamp {
   readonly reign: number;
   /** Whole milliseconds; 0 while that leader does not count yet. */
   readonly timeMs: number;
+  /** Only for a state machine with wall time. */
+  readonly wall?: WallStamp | undefined;
+}
+
+export interface WallStamp {
+  /** Whole milliseconds since 1970. */
+  readonly ms: number;
+  /** Whether a majority of the clocks agreed on it. If not, deadlines may count from it, but none has passed by it. */
+  readonly isAgreed: boolean;
 }

@@ -28,6 +28,7 @@ import type { Protocol } from '../protocol.ts';
 import { type OpenedReplica, openReplica, replicaMailbox } from '../replica/open-replica.ts';
 import type { ReplicaExtras } from '../replica/parts.ts';
 import type { Saving } from '../replica/state-checks.ts';
+import { ClockComparison } from '../replica/wall-time/clock-comparison.ts';
 import { noMachine } from '../state/no-machine.ts';
 import type { SessionLimits } from '../state/session-table.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
@@ -153,6 +154,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     levelMax,
     nodeVersion,
     acceptReplayedState,
+    clockComparison: new ClockComparison(clock, (message) => context.log.warn(message)),
   };
   const { firstVersion = machine.version } = options;
   const votingRole = joins === undefined ? 'voter' : 'learner';

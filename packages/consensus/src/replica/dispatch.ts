@@ -10,7 +10,7 @@ import type { PartsReplica, ReplicaOptions, ReplicaParts } from './parts.ts';
 type PeerOptions = Pick<ReplicaOptions, 'group' | 'tuning'>;
 type PeerHandlers = Pick<
   ReplicaParts,
-  'applyQueue' | 'checks' | 'epochs' | 'exchange' | 'proposals' | 'reads' | 'repair' | 'upgrade'
+  'applyQueue' | 'checks' | 'clocks' | 'epochs' | 'exchange' | 'proposals' | 'reads' | 'repair' | 'upgrade'
 >;
 type PeerReplica = Pick<PartsReplica, 'send' | 'fail'>;
 
@@ -50,6 +50,10 @@ export class PeerDispatch {
         return parts.reads.peerHasRead(message);
       case 'state-hash':
         return this.#compare(from, message);
+      case 'ask-clock':
+        return parts.clocks.asked(from, message);
+      case 'clock':
+        return parts.clocks.answered(from, message);
       case 'ask-versions':
         return this.#replica.send(from, { type: 'versions', group, ...parts.upgrade.supported });
       case 'versions':

@@ -8,12 +8,14 @@ import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import type { EpochRun } from './epoch-run.ts';
 import type { Epochs } from './epochs.ts';
+import type { WallClock } from './wall-time/wall-clock.ts';
 
 export interface LeaseClockParts {
   readonly clock: Pick<Clock, 'nowMs' | 'after'>;
   readonly state: Pick<ReplicatedState, 'hasLeaseTime' | 'leaseTimeMs' | 'leaseReign' | 'wakeAtMs'>;
   readonly epochs: Pick<Epochs, 'run' | 'isMoving'>;
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
+  readonly wallClock: Pick<WallClock, 'stamp'>;
   readonly replica: { readonly proposals: { proposeWake(): void } };
 }
 
@@ -53,13 +55,13 @@ export class LeaseClock {
 
   /** The payload as this leader proposes it now. */
   stamped(payload: Uint8Array): Uint8Array {
-    const { state, epochs, clock } = this.#parts;
+    const { state, epochs, clock, wallClock } = this.#parts;
     if (!state.hasLeaseTime) return payload;
     const count = this.#read();
     const timeMs = Math.floor(count?.leaseTimeMs ?? 0);
     if (count !== undefined) count.stampedMs = timeMs;
     this.#stampedAtMs = clock.nowMs();
-    return encodeStamped({ reign: epochs.run.status().reign, timeMs }, payload);
+    return encodeStamped({ reign: epochs.run.status().reign, timeMs, wall: wallClock.stamp() }, payload);
   }
 
   /** Sets the timer for the next entry of its own. To be called when the state or the role has changed. */

@@ -56,6 +56,7 @@ export interface SharedReplicaOptions {
   readonly nodeVersion?: string | undefined;
   readonly acceptReplayedState?: boolean | undefined;
   readonly saving: Saving | undefined;
+  readonly clockComparison?: ReplicaExtras['clockComparison'];
   /** Called when the replica stops permanently, or is left out at its start, because of `error`. */
   readonly failed: (error: unknown) => void;
 }
@@ -172,6 +173,7 @@ export async function openReplica(
     handled: options.handled,
     memberStatuses: options.memberStatuses,
     canRun: options.canRun,
+    clockComparison: options.clockComparison,
     epochs: (self) =>
       new Epochs(
         {

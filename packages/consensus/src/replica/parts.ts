@@ -20,9 +20,14 @@ import { type Doubt, StateRepair } from './state-repair.ts';
 import { Upgrade } from './upgrade.ts';
 import { VersionGate } from './version-gate.ts';
 import { WaitingReads } from './waiting-reads.ts';
+import { ClockComparison } from './wall-time/clock-comparison.ts';
+import { MemberClocks } from './wall-time/member-clocks.ts';
+import { WallClock } from './wall-time/wall-clock.ts';
 
 /** What only some replicas are given. */
 export interface ReplicaExtras {
+  /** Shared by the replicas of a node. */
+  readonly clockComparison?: ClockComparison | undefined;
   /** Called when entries or a snapshot were applied. */
   readonly onApplied?: (() => void) | undefined;
   /** Whether the group is placed on only some of the nodes. */
@@ -77,6 +82,8 @@ export interface ReplicaParts {
   readonly watchers: StatusWatchers;
   readonly logTime: LogTime;
   readonly leaseClock: LeaseClock;
+  readonly clocks: MemberClocks;
+  readonly wallClock: WallClock;
   readonly waitingReads: WaitingReads;
   readonly checks: StateChecks;
   readonly keeper: SnapshotKeeper;
@@ -174,7 +181,16 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     replica,
     warn,
   });
-  const leaseClock = new LeaseClock({ clock, state, epochs, applyQueue, replica });
+  const comparison = options.clockComparison ?? new ClockComparison(clock, warn);
+  const clocks = new MemberClocks({ node, group, clock, comparison, epochs, send });
+  const wallClock = new WallClock({
+    clock,
+    state,
+    source: clocks,
+    mayWake: () => !epochs.isMoving && epochs.run.status().role === 'leader',
+    wake: () => replica.proposals.proposeWake(),
+  });
+  const leaseClock = new LeaseClock({ clock, state, epochs, applyQueue, wallClock, replica });
   const waitingReads = new WaitingReads({ clock, state, applyQueue });
   state.listenToTopics(waitingReads);
   const upgrade = new Upgrade({ ...options, epochs, applyQueue, replica });
@@ -182,6 +198,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
   const reads = new Reads({
     gate,
     waitingReads,
+    wallClock,
     isElsewhere: () => replica.isElsewhere,
     firstRead: 1 + random.below(2 ** 32) * 2 ** 20,
     node,
@@ -225,6 +242,8 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     watchers,
     logTime,
     leaseClock,
+    clocks,
+    wallClock,
     waitingReads,
     checks,
     keeper,

@@ -16,6 +16,7 @@ import { type Asker, answer, isFrom, refuse, reject } from './clients.ts';
 import type { CurrentOrder } from './order.ts';
 import type { VersionGate } from './version-gate.ts';
 import type { WaitingReads } from './waiting-reads.ts';
+import type { WallClock } from './wall-time/wall-clock.ts';
 
 export interface ReadsParts {
   readonly node: NodeId;
@@ -28,6 +29,7 @@ export interface ReadsParts {
   readonly isElsewhere?: () => boolean;
   readonly gate: Pick<VersionGate, 'admits'>;
   readonly waitingReads: Pick<WaitingReads, 'ask'>;
+  readonly wallClock: Pick<WallClock, 'outdates'>;
   readonly send: (to: NodeId, message: ReplicaMessage) => void;
   /** A read that is not confirmed by then is rejected: the message that would have confirmed it may be lost. */
   readonly retryAfterMs: number;
@@ -66,6 +68,7 @@ export class Reads {
       waits,
       version,
       mayUseLease: consistency === 'lease',
+      isWeak: consistency === 'eventual' || consistency === 'session',
     } as const;
     switch (consistency) {
       case 'eventual':
@@ -182,8 +185,23 @@ export class Reads {
       // A read without queries only confirms the leader, under any version.
       else if (queries.length > 0 && !gate.admits(asker, read.version)) continue;
       else if (read.waits === true) waitingReads.ask(asker, queries[0]);
-      else answer(asker, { type: 'answers', request: asker.request, index, answers: state.query(queries) });
+      else this.#answer(read, index);
     }
+  }
+
+  /** An answer that wall time has outdated, such as a key that has expired, is computed again after the next entry. */
+  #answer(read: ClientRead, index: LogIndex): void {
+    const { clock, state, wallClock } = this.#parts;
+    const { asker } = read;
+    const wallTime = read.isWeak === true ? undefined : state.wallTime;
+    wallTime?.takeValidUntilMs();
+    const answers = state.query(read.queries);
+    if (wallTime !== undefined) {
+      const { servedAtMs = clock.nowMs() } = read;
+      if (wallClock.outdates(wallTime.takeValidUntilMs(), servedAtMs))
+        return this.#reads.serveFrom({ ...read, servedAtMs }, (index + 1) as LogIndex, servedAtMs);
+    }
+    answer(asker, { type: 'answers', request: asker.request, index, answers });
   }
 
   #askForIndex(read: number, { isLocal, consistency }: Read): void {
@@ -227,6 +245,10 @@ export interface ClientRead {
   /** Of the client's state machine. */
   readonly version?: number | undefined;
   readonly mayUseLease: boolean;
+  /** It accepts a past state. */
+  readonly isWeak?: boolean;
+  /** When its answer was first found to be outdated. */
+  readonly servedAtMs?: number;
 }
 
 /** A follower's question from which index on it may answer its own client. `read`: its number there. */

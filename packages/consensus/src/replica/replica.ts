@@ -262,6 +262,7 @@ export class Replica implements PartsReplica {
     this.exchange.stopSending();
     this.#parts.keeper.stop();
     this.#parts.leaseClock.stop();
+    this.#parts.wallClock.stop();
     this.applyQueue.stop();
   }
 
@@ -279,6 +280,7 @@ export class Replica implements PartsReplica {
     if (!leads && !this.#parts.epochs.isMoving) this.reads.refuseAll();
     this.#leads = leads;
     this.#parts.leaseClock.review();
+    this.#parts.wallClock.review();
     if (leader !== undefined) {
       this.#parts.transfer.ended(leader);
       this.proposals.release();
@@ -323,6 +325,7 @@ export class Replica implements PartsReplica {
   entered(run: EpochRun): void {
     this.#leads = run.status().role === 'leader';
     this.#parts.leaseClock.review();
+    this.#parts.wallClock.review();
     this.reads.entered();
     this.proposals.release();
     this.publish();
@@ -342,6 +345,7 @@ export class Replica implements PartsReplica {
     this.#parts.checks.applied();
     this.#parts.logTime.reached(this.#options.state.timeMs);
     this.#parts.leaseClock.review();
+    this.#parts.wallClock.review();
     this.reads.serve();
     if (this.isElsewhere) this.#parts.waitingReads.refuseAll();
     else this.#parts.waitingReads.serve();

@@ -34,6 +34,7 @@ import { SnapshotTrials } from './snapshot-trials.ts';
 import { decodeSavedValue, joined, SnapshotChunks, type StateSnapshot } from './state-bytes.ts';
 import { StateHash } from './state-hash.ts';
 import type { SliceClock } from './time-slices.ts';
+import type { WallTimeUser } from './wall-time.ts';
 
 const digestLimits = { ...valueLimits, types: 'compared' } as const;
 
@@ -57,6 +58,7 @@ export class ReplicatedState {
   #epoch: Epoch;
   /** See `countFrom`. */
   #countFrom = 0;
+  #wakes = 0;
 
   /**
    * @param founding the group's first epoch
@@ -221,6 +223,16 @@ export class ReplicatedState {
     return this.#leaseTime.timeMs;
   }
 
+  /** Undefined unless the machine uses wall time. */
+  get wallTime(): Omit<WallTimeUser, 'advance'> | undefined {
+    return this.#machine.wallTime;
+  }
+
+  /** How many entries without commands this replica has applied since it started. It is not replicated. */
+  get wakes(): number {
+    return this.#wakes;
+  }
+
   /** See `LeaseTime.reign`. */
   get leaseReign(): number {
     return this.#leaseTime.reign;
@@ -319,7 +331,7 @@ export class ReplicatedState {
     this.#machine.noteChange();
     if (level > this.#epoch.level) this.#epoch = { ...this.#epoch, level };
     const stamp = stampOf(entry.payload);
-    if (stamp !== undefined) this.#applyStamp(stamp);
+    if (stamp !== undefined) this.#applyStamp(stamp, entry, payload?.type === 'wake');
     const applied: Applied = payload === undefined ? { type: 'nothing' } : this.#applyPayload(payload, entry);
     this.#hash.applied(applied, this.#epoch.level);
     this.#trials.applied(entry, applied);
@@ -442,9 +454,16 @@ export class ReplicatedState {
     );
   }
 
-  #applyStamp(stamp: LeaseStamp): void {
+  #applyStamp(stamp: LeaseStamp, entry: Entry, isWake: boolean): void {
     this.#leaseTime.apply(stamp);
     this.#context.leaseTimeMs = this.#leaseTime.timeMs;
+    if (isWake) this.#wakes += 1;
+    // An entry that was proposed while the machine was migrated to its first version with wall time has no such stamp.
+    this.#machine.wallTime?.advance(
+      stamp.wall ?? { ms: entry.timeMs, isAgreed: false },
+      this.#context,
+      isWake,
+    );
     if (this.#machine.wakeAtMs() <= this.#leaseTime.timeMs) this.#machine.wake(this.#context);
   }
 

@@ -14,8 +14,9 @@ import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-mac
 import { definitionOf, versionsOf } from './machine-versions.ts';
 import { type Migration, migrated } from './migration.ts';
 import { readBy, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
+import { type WallTimeUser, wallTimeKey } from './wall-time.ts';
 
-type Machine = StateMachine<unknown, unknown, unknown, unknown>;
+type Machine = StateMachine<unknown, unknown, unknown, unknown> & { readonly [wallTimeKey]?: WallTimeUser };
 
 /** The definition to create first. If the module lacks `version`, the newest stands in until a snapshot is restored. */
 export function firstDefinitionOf(newest: StateMachineDefinition, version: number): StateMachineDefinition {
@@ -60,6 +61,10 @@ export class RunningMachine {
 
   get digest(): Digest | null {
     return digestOf(this.#machine);
+  }
+
+  get wallTime(): WallTimeUser | undefined {
+    return this.#machine[wallTimeKey];
   }
 
   get hasLeaseTime(): boolean {

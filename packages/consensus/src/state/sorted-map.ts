@@ -111,6 +111,17 @@ export class SortedMap<Key extends string | number, Value> {
     return entriesOf(this.#root, from, to);
   }
 
+  /** Like {@link range}, from the highest key to the lowest. */
+  reverseRange(from?: Key, to?: Key): IterableIterator<[Key, Value]> {
+    this.#generation += 1;
+    return reversedEntriesOf(this.#root, from, to);
+  }
+
+  /** The number of entries with `from <= key < to`. It takes one step for every few dozen of them. */
+  count(from?: Key, to?: Key): number {
+    return countIn(this.#root, from, to);
+  }
+
   [Symbol.iterator](): IterableIterator<[Key, Value]> {
     return this.range();
   }
@@ -253,4 +264,33 @@ function* leavesOf<Key>(node: TreeNode<Key>, from: Key | undefined): Generator<T
   if (node.isLeaf) return yield node;
   for (let at = from === undefined ? 0 : childPlaceOf(node, from); at < node.items.length; at++)
     yield* leavesOf(childOf(node, at), from);
+}
+
+function* reversedEntriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Generator<[Key, Value]> {
+  for (const { keys, items } of reversedLeavesOf(root, to)) {
+    const begin = from === undefined ? 0 : countBelow(keys, from);
+    for (let at = (to === undefined ? keys.length : countBelow(keys, to)) - 1; at >= begin; at--)
+      yield [keys[at] as Key, items[at] as Value];
+    if (begin > 0) return;
+  }
+}
+
+function* reversedLeavesOf<Key>(node: TreeNode<Key>, to: Key | undefined): Generator<TreeNode<Key>> {
+  if (node.isLeaf) return yield node;
+  for (let at = to === undefined ? node.items.length - 1 : childPlaceOf(node, to); at >= 0; at--)
+    yield* reversedLeavesOf(childOf(node, at), to);
+}
+
+function countIn<Key>(node: TreeNode<Key>, from: Key | undefined, to: Key | undefined): number {
+  const { keys } = node;
+  if (node.isLeaf) {
+    const end = to === undefined ? keys.length : countBelow(keys, to);
+    return Math.max(0, end - (from === undefined ? 0 : countBelow(keys, from)));
+  }
+  const first = from === undefined ? 0 : childPlaceOf(node, from);
+  const last = to === undefined ? keys.length - 1 : childPlaceOf(node, to);
+  let count = 0;
+  for (let at = first; at <= last; at++)
+    count += countIn(childOf(node, at), at === first ? from : undefined, at === last ? to : undefined);
+  return count;
 }

@@ -59,6 +59,7 @@ function setUp() {
     send: (to, message) => void sent.push({ to, message }),
     retryAfterMs,
     firstRead: 1,
+    wallClock: { outdates: () => false },
     gate: { admits: () => true },
     waitingReads: { ask: () => expect.unreachable('no query here waits') },
   });

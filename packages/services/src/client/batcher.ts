@@ -26,14 +26,21 @@ export interface BatcherParts<Item, Field> {
   readonly outstandingMax: number;
   /** Whether a call may also wait until the last batch is answered, so that its own grows. */
   readonly mayWait: (item: Item) => boolean;
+  /** Calls share a batch only if this is the same for them. */
+  readonly laneOf?: (item: Item) => number;
   /** Appends the fields of a call. @returns about how many bytes they have */
   readonly write: (item: Item, fields: Field[]) => number;
   /** @returns a result or a rejection for each call */
-  readonly send: (fields: readonly Field[], options: BatchOptions) => Promise<readonly unknown[]>;
+  readonly send: (
+    fields: readonly Field[],
+    options: BatchOptions,
+    lane: number,
+  ) => Promise<readonly unknown[]>;
 }
 
 interface Batch<Field> {
   readonly signal: AbortSignal | undefined;
+  readonly lane: number;
   /** The part of its time that it can spare for the sake of being shared. */
   readonly spareMs: number;
   readonly fields: Field[];
@@ -67,13 +74,15 @@ export class Batcher<Item, Field = unknown> {
       return receiver.reject(new CodedError('ERR_OVERLOADED', line, { outstandingMax }));
     }
     const open = this.#open;
-    let batch = open !== undefined && fits(open, deadlineMs, signal) ? open : this.#begin(deadlineMs, signal);
+    const lane = this.#parts.laneOf?.(item) ?? 0;
+    let batch =
+      open?.lane === lane && fits(open, deadlineMs, signal) ? open : this.#begin(deadlineMs, signal, lane);
     const from = batch.fields.length;
     const bytes = this.#parts.write(item, batch.fields);
     // A large call is sent alone, so that its size cannot get other calls rejected.
     if (bytes >= bytesMax && batch.receivers.length > 0) {
       batch.fields.length = from;
-      batch = this.#begin(deadlineMs, signal);
+      batch = this.#begin(deadlineMs, signal, lane);
       this.#parts.write(item, batch.fields);
     }
     this.#outstanding += 1;
@@ -89,12 +98,12 @@ export class Batcher<Item, Field = unknown> {
   flush(): void {
     if (this.#open === undefined) return;
     const { clock, send } = this.#parts;
-    const { fields, receivers, latestMs, signal } = this.#open;
+    const { fields, receivers, latestMs, signal, lane } = this.#open;
     this.#open = undefined;
     this.#hold?.cancel();
     this.#hold = undefined;
     const timeoutMs = Math.min(Math.max(1, latestMs - clock.nowMs()), endlessMs);
-    send(fields, signal === undefined ? { timeoutMs } : { timeoutMs, signal }).then(
+    send(fields, signal === undefined ? { timeoutMs } : { timeoutMs, signal }, lane).then(
       (results) => this.#settle(receivers, (receiver, at) => tell(receiver, results[at])),
       (error: unknown) => this.#settle(receivers, (receiver) => receiver.reject(error)),
     );
@@ -122,11 +131,12 @@ export class Batcher<Item, Field = unknown> {
     }
   }
 
-  #begin(deadlineMs: number, signal: AbortSignal | undefined): Batch<Field> {
+  #begin(deadlineMs: number, signal: AbortSignal | undefined, lane: number): Batch<Field> {
     this.flush();
     const spareMs = Math.max(0, deadlineMs - this.#parts.clock.nowMs()) / 20;
     this.#open = {
       signal,
+      lane,
       spareMs,
       fields: [],
       receivers: [],

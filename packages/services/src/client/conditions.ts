@@ -1,6 +1,6 @@
 /** Turns the options of a write into the conditions of its command. */
 import type { CallOptions } from '@quorate/consensus';
-import { checkName, checkWhole, invalid } from '../limits.ts';
+import { checkName, checkWhole, invalid, ttlMsMax } from '../limits.ts';
 import { type Conditions, noConditions } from '../message.ts';
 
 /**
@@ -27,6 +27,21 @@ interface ConditionOptions {
   readonly ifRevision?: number | undefined;
   readonly lease?: { readonly id: number } | undefined;
   readonly lock?: LockToken | undefined;
+}
+
+/** The `ttlMs` of a key. @throws CodedError ERR_OPTION_INVALID */
+export function keyTtlMsOf({
+  ttlMs,
+  lease,
+}: {
+  readonly ttlMs?: number | undefined;
+  readonly lease?: unknown;
+}): number | undefined {
+  if (ttlMs === undefined) return undefined;
+  checkWhole('ttlMs', ttlMs, 1, ttlMsMax);
+  if (lease !== undefined)
+    throw invalid('ttlMs', ttlMs, 'either ttlMs or lease', 'a key cannot have both an expiry and a lease');
+  return ttlMs;
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

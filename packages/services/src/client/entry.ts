@@ -13,8 +13,19 @@ export interface Entry<T = unknown> {
    * Pass it as `ifRevision` for a compare-and-set.
    */
   readonly revision: number;
+  /** When the key expires, in milliseconds since 1970. Only set for a key that was written with `ttlMs`. */
+  readonly expiresAtMs?: number;
 }
 
-export function entryOf<T>({ 0: key, 1: revision, 2: value }: EntryRow): Entry<T> {
-  return { key, value: fromStored(value), revision };
+/** An entry of a list with `keysOnly`. */
+export type KeyEntry = Omit<Entry, 'value'>;
+
+export function entryOf<T>({ 0: key, 1: revision, 2: stored, 3: expiresAtMs }: EntryRow): Entry<T> {
+  const value = fromStored<T>(stored);
+  return expiresAtMs === undefined ? { key, value, revision } : { key, value, revision, expiresAtMs };
+}
+
+/** A `KeyEntry`. The overloads of the lists give it that type. */
+export function keyEntryOf({ 0: key, 1: revision, 3: expiresAtMs }: EntryRow): Entry<never> {
+  return (expiresAtMs === undefined ? { key, revision } : { key, revision, expiresAtMs }) as Entry<never>;
 }

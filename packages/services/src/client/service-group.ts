@@ -11,7 +11,13 @@ import {
 } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient, timeoutMsOf } from '@quorate/consensus/internal';
 import { type Clock, hasCode } from '@quorate/core';
-import { asPutAll, type BatchedCommand, canBeBatched, writeCommand } from '../command-batch.ts';
+import {
+  asPutAll,
+  type BatchedCommand,
+  canBeBatched,
+  needsSecondBatch,
+  writeCommand,
+} from '../command-batch.ts';
 import machine, { type ServicesMachine } from '../machine.ts';
 import {
   type Command,
@@ -51,6 +57,10 @@ type OpenedGroup = Pick<
 >;
 
 const defaultTimeoutMs = timeoutMsOf({});
+
+const secondBatch: Command = [commandKind.secondBatch, []];
+
+type BatchKind = (typeof commandKind)['batch' | 'secondBatch'];
 
 const opened = new WeakMap<OpenedGroup, ServiceGroup>();
 
@@ -106,9 +116,15 @@ export class ServiceGroup {
       clock,
       outstandingMax: defaultSessionLimitsOfClient.outstandingMax,
       // Callers that put scatter over the shards. The steps of a lock or a transaction would each pay for the wait.
-      mayWait: (command) => name !== servicesGroupName && command[0] === commandKind.put,
+      mayWait: (command) => name !== servicesGroupName && isSingleWrite(command),
+      // A command that may have to wait for an upgrade must not hold up those in its batch.
+      laneOf: (command) =>
+        this.#version.allows(secondBatch) || needsSecondBatch(command)
+          ? commandKind.secondBatch
+          : commandKind.batch,
       write: writeCommand,
-      send: (fields, options) => this.#sendBatch(fields, options).then(this.#deliver<readonly unknown[]>),
+      send: (fields, options, kind) =>
+        this.#sendBatch(kind as BatchKind, fields, options).then(this.#deliver<readonly unknown[]>),
     });
     this.#reads = new Batcher({
       clock,
@@ -234,15 +250,19 @@ export class ServiceGroup {
     this.#held = held;
   }
 
-  async #sendBatch(fields: readonly unknown[], options: BatchOptions): Promise<readonly unknown[]> {
+  async #sendBatch(
+    kind: BatchKind,
+    fields: readonly unknown[],
+    options: BatchOptions,
+  ): Promise<readonly unknown[]> {
     const putAll = asPutAll(fields);
-    if (putAll === undefined) return this.#send([commandKind.batch, fields], options);
+    if (putAll === undefined) return this.#send([kind, fields], options);
     const deadlineMs = this.clock.nowMs() + options.timeoutMs;
     const first = await this.#send<number | Refusal>(putAll, options);
     if (typeof first === 'number') return putAll[1].map((_, at) => first + at);
     // A transaction has locked one of the keys, so nothing was written. In a batch each put has a result of its own.
     const timeoutMs = Math.max(1, deadlineMs - this.clock.nowMs());
-    return this.#send([commandKind.batch, fields], { ...options, timeoutMs });
+    return this.#send([kind, fields], { ...options, timeoutMs });
   }
 
   #send<Result>(command: Command, options: CallOptions): Promise<Result> {
@@ -282,9 +302,20 @@ export function callOptionsOf({ timeoutMs, signal }: CallOptions): CallOptions {
   return { timeoutMs, signal } as CallOptions;
 }
 
-function rowsOf(keys: readonly string[], [revisions, values]: EntryColumns): (EntryRow | null | undefined)[] {
+function isSingleWrite({ 0: kind }: BatchedCommand): boolean {
+  return kind === commandKind.put || kind === commandKind.putExpiring || kind === commandKind.increment;
+}
+
+/** Null for a missing key, and undefined for one that has to be asked for alone. */
+export function rowsOf(
+  keys: readonly string[],
+  [revisions, values, expiries]: EntryColumns,
+): (EntryRow | null | undefined)[] {
   return revisions.map((revision, at) => {
     if (revision === null) return undefined;
-    return revision === 0 ? null : [keys[at] as string, revision, values[at] ?? null];
+    if (revision === 0) return null;
+    const row = [keys[at] as string, revision, values[at] ?? null] as const;
+    const expiresAtMs = expiries?.[at] ?? 0;
+    return expiresAtMs === 0 ? row : [...row, expiresAtMs];
   });
 }

@@ -2,7 +2,7 @@
 import type { CallOptions, Consistency, QueryOptions } from '@quorate/consensus';
 import type { CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
-import type { ServiceGroup } from '../client/service-group.ts';
+import { rowsOf, type ServiceGroup } from '../client/service-group.ts';
 import { leaseIn } from '../lease/held-lease.ts';
 import { type Command, type Conditions, commandKind, type EntryRow } from '../message.ts';
 import { isSharded } from '../shard/layout.ts';
@@ -10,7 +10,10 @@ import type { Shards } from '../shard/shards.ts';
 import { isLocked, type Recovery } from '../transactions/recovery.ts';
 import type { StoredValue } from '../value.ts';
 
-type KeyCommand = Extract<Command, { readonly 0: (typeof commandKind)['put' | 'delete'] }>;
+type KeyCommand = Extract<
+  Command,
+  { readonly 0: (typeof commandKind)['put' | 'putExpiring' | 'increment' | 'delete'] }
+>;
 
 interface Limits extends CallLimits {
   readonly timeoutMs: number;
@@ -49,6 +52,29 @@ export class KeyCalls {
     if (conditions.lease !== undefined && isSharded(this.#shards.root))
       return this.#putWithLease(key, value, conditions, limits);
     return this.#write([commandKind.put, key, value, conditions], limits);
+  }
+
+  putExpiring(
+    key: string,
+    value: StoredValue,
+    conditions: Conditions,
+    ttlMs: number,
+    limits: Limits,
+  ): Promise<number> {
+    return this.#write([commandKind.putExpiring, key, value, conditions, ttlMs], limits);
+  }
+
+  increment(key: string, by: number, ttlMs: number | undefined, limits: Limits): Promise<number> {
+    return this.#write([commandKind.increment, key, by, ttlMs ?? null], limits);
+  }
+
+  /** One query, if one shard has all keys, none is locked and they fit into one answer. Otherwise undefined. */
+  async getAtOnce(keys: readonly string[], limits: CallOptions): Promise<(EntryRow | null)[] | undefined> {
+    const [shard, ...others] = new Set(keys.map((key) => this.#shards.shardOf(key)));
+    if (shard === undefined) return [];
+    if (others.length > 0) return undefined;
+    const rows = rowsOf(keys, await this.#shards.at(shard).query(['getAll', keys], limits));
+    return rows.every((row) => row !== undefined) ? rows : undefined;
   }
 
   delete(key: string, conditions: Conditions, limits: Limits): Promise<boolean> {

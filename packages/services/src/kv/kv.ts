@@ -1,19 +1,19 @@
 /** The public API of the key-value store. */
 import { type CallOptions, type Consistency, consistencies, type GroupSource } from '@quorate/consensus';
 import { notOnEtcd, timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError, callApart, type Random, seededRandom } from '@quorate/core';
+import { callApart, type Random, seededRandom } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
-import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
-import { type Entry, entryOf } from '../client/entry.ts';
+import { conditionsOf, type GuardOptions, keyTtlMsOf } from '../client/conditions.ts';
+import { type Entry, entryOf, type KeyEntry } from '../client/entry.ts';
+import { type RangeOptions, rangeOf, rangeOptionNames } from '../client/key-range.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { HeldLease } from '../lease/held-lease.ts';
 import type { Lease, LeaseOptions } from '../lease/lease.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
-import { checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
-import type { Conditions, EntryRow, Page } from '../message.ts';
+import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
+import type { Conditions } from '../message.ts';
 import { checkLayout, isSharded, type LayoutOptions, openRoot } from '../shard/layout.ts';
-import { mergedPages } from '../shard/merged-pages.ts';
 import type { RebalanceProgress } from '../shard/rebalancer.ts';
 import { hashedPartOf } from '../shard/shard-of.ts';
 import { type ShardStatus, statusOfShards } from '../shard/shard-status.ts';
@@ -21,10 +21,11 @@ import { Shards } from '../shard/shards.ts';
 import { lostAfterMsDefault, shardUpkeepOf } from '../shard/upkeep.ts';
 import { Recovery } from '../transactions/recovery.ts';
 import { transact } from '../transactions/transact.ts';
-import type { Transaction } from '../transactions/transaction.ts';
+import { keysMax, type Transaction } from '../transactions/transaction.ts';
 import { toStored } from '../value.ts';
 import type { Subscription } from '../watch/subscription.ts';
 import { KeyCalls } from './key-calls.ts';
+import { PrefixCalls } from './prefix-calls.ts';
 import { type Change, type WatchOptions, watchKeys } from './watch-keys.ts';
 
 /** Options for {@link Kv.open}. */
@@ -42,13 +43,28 @@ export interface RebalanceOptions extends CallOptions {
   readonly onProgress?: (progress: RebalanceProgress) => void;
 }
 
-/** Options for {@link Kv.get} and {@link Kv.list}. */
+/** Options for {@link Kv.get} and {@link Kv.count}. */
 export interface ReadOptions extends CallOptions {
   /**
    * How up to date the result must be. Default: `'linearizable'`, which sees every write that was
    * acknowledged before the call.
    */
   readonly consistency?: Consistency;
+}
+
+/** Options for {@link Kv.list}. */
+export interface ListOptions extends ReadOptions, RangeOptions {}
+
+/** Options for {@link Kv.increment}. */
+export interface IncrementOptions extends CallOptions {
+  /** Makes the key expire, but only if this call creates it. An existing key keeps its expiry. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** Options for {@link Kv.deletePrefix}. By default each step has a timeout, and the whole call has none. */
+export interface DeletePrefixOptions extends CallOptions {
+  /** Required for the empty prefix, which deletes every key. */
+  readonly all?: boolean;
 }
 
 /** Options for {@link Kv.delete}. */
@@ -67,13 +83,21 @@ export interface PutOptions extends DeleteOptions {
    * this option detaches it. If the lease has already ended, the call fails with `ERR_LEASE_EXPIRED`.
    */
   readonly lease?: Pick<Lease, 'id'>;
+  /**
+   * Makes the key expire after this time by the wall clock, from 1 ms to 10 years. Writing the key again without
+   * this option removes the expiry. It cannot be combined with `lease`.
+   */
+  readonly ttlMs?: number | undefined;
 }
 
 const allowed = {
   open: optionNames('shards', 'replicas', 'lostAfterMs'),
   rebalance: optionNames('onProgress'),
   read: optionNames('consistency'),
-  put: optionNames('ifRevision', 'lease', 'lock'),
+  list: optionNames('consistency', ...rangeOptionNames),
+  put: optionNames('ifRevision', 'lease', 'lock', 'ttlMs'),
+  increment: optionNames('ttlMs'),
+  deletePrefix: optionNames('all'),
   delete: optionNames('ifRevision', 'lock'),
   watch: optionNames('from', 'initial'),
   lease: optionNames('ttlMs'),
@@ -115,6 +139,7 @@ export class Kv implements AsyncDisposable {
   readonly #leases: OwnLeases;
   readonly #recovery: Recovery;
   readonly #keys: KeyCalls;
+  readonly #prefixes: PrefixCalls;
   readonly #lostAfterMs: number;
   /** Randomizes the backoff of transactions. It is seeded from the clock to keep simulations reproducible. */
   readonly #random: Random;
@@ -149,6 +174,7 @@ export class Kv implements AsyncDisposable {
     whenAborted(background.signal, () => background[Symbol.dispose]());
     this.#recovery = new Recovery(shards, background.signal);
     this.#keys = new KeyCalls(this.#lifetime, shards, this.#recovery);
+    this.#prefixes = new PrefixCalls(this.#lifetime, shards, this.#recovery);
     // An earlier process may have ended in the middle of a transaction.
     for (const shard of shards.under('')) this.#recovery.sweepSoon(shard);
     const { root, rebalancer } = shards;
@@ -177,6 +203,30 @@ export class Kv implements AsyncDisposable {
   }
 
   /**
+   * Reads up to 10,000 keys as of one moment, also if they are in different shards.
+   *
+   * @returns For each key, in order, its entry or `undefined`.
+   *
+   * @example
+   * ```ts
+   * const [ann, bob] = await kv.getMany<number>(['account/ann', 'account/bob']);
+   * ```
+   */
+  async getMany<T = unknown>(
+    keys: readonly string[],
+    options: CallOptions = noOptions,
+  ): Promise<(Entry<T> | undefined)[]> {
+    using call = this.#lifetime.call({ ...options, timeoutMs: this.#lifetime.admit(options) });
+    if (!Array.isArray(keys) || keys.length > keysMax)
+      throw invalid('keys', keys, `an array of at most ${keysMax} keys`);
+    const own: string[] = [...keys];
+    for (const key of own) checkName('key', key);
+    const rows = await this.#keys.getAtOnce(own, call.remaining());
+    if (rows !== undefined) return rows.map((row) => (row === null ? undefined : entryOf(row)));
+    return await this.transact((t) => Promise.all(own.map((key) => t.get<T>(key))), call.remaining());
+  }
+
+  /**
    * Creates or replaces a key. Resolves once the write is durable on a quorum. A value of `undefined` is
    * stored as `null`.
    *
@@ -200,10 +250,39 @@ export class Kv implements AsyncDisposable {
       const timeoutMs = this.#lifetime.admit(options, allowed.put);
       checkName('key', key);
       const stored = toStored(value);
-      return this.#keys.put(key, stored, this.#conditionsOf(options, key), {
-        timeoutMs,
-        signal: options.signal,
-      });
+      const conditions = this.#conditionsOf(options, key);
+      const ttlMs = keyTtlMsOf(options);
+      const limits = { timeoutMs, signal: options.signal };
+      return ttlMs === undefined
+        ? this.#keys.put(key, stored, conditions, limits)
+        : this.#keys.putExpiring(key, stored, conditions, ttlMs, limits);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /**
+   * Adds to the number in a key atomically. Concurrent calls do not conflict. A missing key counts as 0, and an
+   * existing key keeps its expiry or lease.
+   *
+   * @returns The new number.
+   * @throws `ERR_CONFLICT` if the value is not a number, or the result would exceed `Number.MAX_SAFE_INTEGER`.
+   * @throws `ERR_OUTCOME_UNKNOWN` if the call was sent but not answered. It may have been applied, but at most once.
+   *
+   * @example
+   * ```ts
+   * const requests = await kv.increment('rate/ann', 1, { ttlMs: 60_000 });
+   * if (requests > 100) throw new Error('too many requests');
+   * ```
+   */
+  increment(key: string, by = 1, options: IncrementOptions = noOptions): Promise<number> {
+    // Not async, as `put`.
+    try {
+      const timeoutMs = this.#lifetime.admit(options, allowed.increment);
+      checkName('key', key);
+      if (typeof by !== 'number' || !(Math.abs(by) <= Number.MAX_SAFE_INTEGER))
+        throw invalid('by', by, 'a number within the range of safe integers');
+      return this.#keys.increment(key, by, keyTtlMsOf(options), { timeoutMs, signal: options.signal });
     } catch (error) {
       return Promise.reject(error);
     }
@@ -229,6 +308,47 @@ export class Kv implements AsyncDisposable {
   }
 
   /**
+   * Deletes the keys that start with `prefix`, in small steps that do not stall other calls. It is not atomic: a key
+   * that is written meanwhile may stay, and after an error some keys may be gone. Call it again to continue.
+   *
+   * @returns The number of keys that it deleted.
+   *
+   * @example
+   * ```ts
+   * const deleted = await kv.deletePrefix('carts/ann/');
+   * ```
+   */
+  async deletePrefix(prefix: string, options: DeletePrefixOptions = noOptions): Promise<number> {
+    this.#lifetime.admit(options, allowed.deletePrefix);
+    checkName('prefix', prefix, 0);
+    const { all = false } = options;
+    checkFlag('all', all);
+    if (prefix === '' && !all)
+      throw invalid(
+        'prefix',
+        prefix,
+        'a prefix that is not empty, or { all: true }',
+        'the empty prefix would delete every key',
+      );
+    return this.#prefixes.deletePrefix(prefix, options);
+  }
+
+  /**
+   * Counts the keys that start with `prefix`, without fetching them. As with {@link list}, writes during the call may
+   * or may not be included.
+   *
+   * @example
+   * ```ts
+   * const sessions = await kv.count('sessions/');
+   * ```
+   */
+  async count(prefix: string, options: ReadOptions = noOptions): Promise<number> {
+    const timeoutMs = this.#lifetime.admit(options, allowed.read);
+    checkName('prefix', prefix, 0);
+    return this.#prefixes.count(prefix, consistencyOf(options), { ...options, timeoutMs });
+  }
+
+  /**
    * Iterates over the entries whose keys start with `prefix`. Keys are sorted by UTF-16 code units, the order
    * of the `<` operator. There is no default timeout.
    *
@@ -241,15 +361,20 @@ export class Kv implements AsyncDisposable {
    * @example
    * ```ts
    * for await (const { key, value } of kv.list('users/')) console.log(key, value);
+   *
+   * // The newest 20, if the keys sort by time.
+   * for await (const order of kv.list('orders/', { reverse: true, limit: 20 })) console.log(order.value);
    * ```
    */
-  list<T = unknown>(prefix: string, options: ReadOptions = noOptions): AsyncIterable<Entry<T>> {
-    this.#lifetime.admit(options, allowed.read);
-    checkName('prefix', prefix, 0);
-    const { consistency = 'linearizable' } = options;
-    if (!consistencies.includes(consistency))
-      throw invalid('consistency', consistency, consistencies.join(', '));
-    return this.#list(prefix, consistency, options);
+  list<T = unknown>(
+    prefix: string,
+    options?: ListOptions & { readonly keysOnly?: false | undefined },
+  ): AsyncIterable<Entry<T>>;
+  /** With `keysOnly`, the entries have no value. */
+  list(prefix: string, options: ListOptions): AsyncIterable<KeyEntry>;
+  list(prefix: string, options: ListOptions = noOptions): AsyncIterable<KeyEntry> {
+    this.#lifetime.admit(options, allowed.list);
+    return this.#prefixes.list(rangeOf(prefix, options), consistencyOf(options), options);
   }
 
   /**
@@ -432,21 +557,9 @@ export class Kv implements AsyncDisposable {
       );
     return conditions;
   }
+}
 
-  async *#list<T>(prefix: string, consistency: Consistency, limits: CallOptions): AsyncGenerator<Entry<T>> {
-    using call = this.#lifetime.call(limits);
-    const ask = (shard: number, after: string | null, divisor: number): Promise<Page<EntryRow>> =>
-      this.#recovery.pagePastLocks(shard, prefix, call, () => {
-        const query = ['list', prefix, after, consistency === 'eventual', divisor] as const;
-        return call.step((options) => this.#shards.at(shard).query(query, { ...options, consistency }));
-      });
-    for await (const { rows } of mergedPages(this.#shards.under(prefix), ask)) {
-      call.lateError = () =>
-        new CodedError('ERR_ASK_TIMEOUT', 'timed out before the whole list was read', {});
-      for (const row of rows) {
-        call.throwIfAborted();
-        yield entryOf(row);
-      }
-    }
-  }
+function consistencyOf({ consistency = 'linearizable' }: ReadOptions): Consistency {
+  if (consistencies.includes(consistency)) return consistency;
+  throw invalid('consistency', consistency, consistencies.join(', '));
 }

@@ -24,14 +24,19 @@ export async function* mergedPages(
   shards: readonly number[],
   ask: (shard: number, after: string | null, divisor: number) => Promise<Page<EntryRow>>,
   from: string | null = null,
+  isReverse = false,
 ): AsyncGenerator<MergedPage> {
   const listings = shards.map(
     (shard): Listing => ({ shard, rows: [], after: from, hasMore: true, lastPageRows: 0 }),
   );
   const readOn = async (listing: Listing): Promise<void> => {
-    const { rows, hasMore } = await ask(listing.shard, listing.after, Math.ceil(shards.length / pagesAtOnce));
+    const { rows, hasMore, through } = await ask(
+      listing.shard,
+      listing.after,
+      Math.ceil(shards.length / pagesAtOnce),
+    );
     listing.rows = listing.rows.concat(rows);
-    listing.after = rows.at(-1)?.[0] ?? null;
+    listing.after = through ?? rows.at(-1)?.[0] ?? null;
     listing.hasMore = hasMore;
     listing.lastPageRows = rows.length;
   };
@@ -40,9 +45,12 @@ export async function* mergedPages(
     await Promise.all(
       listings.filter((one) => one.hasMore && one.rows.length <= one.lastPageRows / 2).map(readOn),
     );
-    const [through = null] = listings.flatMap(({ hasMore, after }) => (hasMore ? [after] : [])).sort();
-    const rows = ([] as EntryRow[]).concat(...listings.map((listing) => takeThrough(listing.rows, through)));
-    yield { rows: shards.length === 1 ? rows : rows.sort(byKey), through };
+    const ends = listings.flatMap(({ hasMore, after }) => (hasMore ? [after] : [])).sort();
+    const through = ends.at(isReverse ? -1 : 0) ?? null;
+    const rows = ([] as EntryRow[]).concat(
+      ...listings.map((listing) => takeThrough(listing.rows, through, isReverse)),
+    );
+    yield { rows: shards.length === 1 ? rows : rows.sort(isReverse ? byKeyReversed : byKey), through };
     if (through === null) return;
   }
 }
@@ -51,6 +59,11 @@ export function byKey([one]: EntryRow, [other]: EntryRow): number {
   return one < other ? -1 : 1;
 }
 
-function takeThrough(rows: EntryRow[], through: string | null): EntryRow[] {
-  return rows.splice(0, through === null ? rows.length : rows.findLastIndex(([key]) => key <= through) + 1);
+export function byKeyReversed(one: EntryRow, other: EntryRow): number {
+  return byKey(other, one);
+}
+
+function takeThrough(rows: EntryRow[], through: string | null, isReverse: boolean): EntryRow[] {
+  if (through === null) return rows.splice(0);
+  return rows.splice(0, rows.findLastIndex(([key]) => (isReverse ? key >= through : key <= through)) + 1);
 }

@@ -2,7 +2,7 @@
 import { SortedMap } from '@quorate/consensus';
 import { RenewedMap } from '../collections/renewed-map.ts';
 import type { ReadSet, Write } from '../message.ts';
-import { boundsOf } from './key-range.ts';
+import type { Bounds } from './key-range.ts';
 
 export interface Access {
   readonly reads: ReadSet;
@@ -45,12 +45,12 @@ export class KeyLocks<Holder extends Access> {
     return this.#written.get(key);
   }
 
-  writerUnder(prefix: string, after: string | null): Holder | undefined {
+  writerUnder(bounds: Bounds): Holder | undefined {
     this.#changesSinceList = 0;
     this.#sorted ??= this.#written
       .entries()
       .reduce((sorted, [key, holder]) => sorted.set(key, holder), new SortedMap<string, Holder>());
-    const [first] = this.#sorted.range(...boundsOf(prefix, after));
+    const [first] = this.#sorted.range(...bounds);
     return first?.[1];
   }
 

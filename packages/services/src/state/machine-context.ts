@@ -1,7 +1,11 @@
-/** What all parts of the state machine share: the revision, and the context of the entry that is being applied. */
+/** What all parts of the state machine share: the revision, the wall time, and the context of the entry that is being applied. */
 import type { WakeContext } from '@quorate/consensus';
+import { WallTime } from './wall-time.ts';
 
 export class MachineContext {
+  /** Of the state machine. A field that version 2 has added to an earlier command has no effect before that. */
+  version = 2;
+  readonly wall = new WallTime();
   /** Grows with every write, lease and grant of a lock. */
   revision = 0;
   /** Until the first entry there is no time, and no watcher to notify. */

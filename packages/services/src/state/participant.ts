@@ -9,6 +9,7 @@ import { NotYet } from '@quorate/consensus';
 import {
   type Decision,
   type LockedDetails,
+  type ReadRange,
   type ReadSet,
   type Refusal,
   refusal,
@@ -18,6 +19,7 @@ import {
 } from '../message.ts';
 import { ownCopyOf } from '../value.ts';
 import { type Access, KeyLocks } from './key-locks.ts';
+import { type Bounds, boundsOf, boundsOfRead } from './key-range.ts';
 import type { LeaseTable } from './lease-table.ts';
 import type { MachineContext } from './machine-context.ts';
 import { type Prepared, PreparedTable } from './prepared-table.ts';
@@ -38,6 +40,8 @@ export class Participant {
   /** Leases that have ended while keys of theirs were locked. Those keys go when they are unlocked. */
   readonly endedLeases = new Set<number>();
   readonly reservations: Reservations;
+  readonly #isLocked = (key: string): boolean =>
+    this.#prepared.size > 0 && this.#locks.holderOf(key) !== undefined;
 
   constructor(context: MachineContext, store: Store, leases: LeaseTable) {
     this.#context = context;
@@ -55,6 +59,7 @@ export class Participant {
   prepare(given: TransactionId, others: readonly number[], access: Access): TransactionId | Refusal {
     const reserved = this.reservations.check(access);
     if (reserved !== undefined) return reserved;
+    this.#removeExpiredAmong(access.reads);
     const revision = this.#context.nextRevision();
     const id = given[1] === 0 ? ([given[0], revision] as const) : given;
     const dueAtMs = this.#context.entry.leaseTimeMs + overdueAfterMs;
@@ -100,6 +105,9 @@ export class Participant {
   /** @param through only the locks count that were taken up to this revision */
   checkGet(key: string, through = Number.POSITIVE_INFINITY): Refusal | undefined {
     if (this.#prepared.size === 0) return undefined;
+    // The holder has read the key before it expired. So no other call may miss it until that transaction has ended.
+    const reader = through > 0 && this.#store.isExpired(key) ? this.#locks.holderOf(key) : undefined;
+    if (reader !== undefined) return this.#locked('the key', key, reader);
     const isExpired = this.endedLeases.size > 0 && this.endedLeases.has(this.#store.get(key)?.lease ?? 0);
     const holder = isExpired ? this.#locks.holderOf(key) : this.#locks.writerOf(key);
     return holder === undefined || holder.revision > through
@@ -107,11 +115,14 @@ export class Participant {
       : this.#locked('the key', key, holder);
   }
 
-  checkList(prefix: string, after: string | null): Refusal | undefined {
+  checkList(prefix: string, after: string | null, within?: Bounds): Refusal | undefined {
     if (this.#prepared.size === 0) return undefined;
-    const writer = this.#locks.writerUnder(prefix, after);
+    const writer =
+      this.#locks.writerUnder(within ?? boundsOf(prefix, after)) ?? this.#readerOfExpired(prefix);
     if (writer !== undefined) return this.#locked('a key under', prefix, writer);
-    const expired = [...this.endedLeases].flatMap((lease) => this.#store.keysOf(lease));
+    const expired = [...this.endedLeases]
+      .flatMap((lease) => this.#store.keysOf(lease))
+      .concat([...this.#store.heldBack]);
     return firstRefusal(expired, (key) => (key.startsWith(prefix) ? this.checkGet(key) : undefined));
   }
 
@@ -119,7 +130,7 @@ export class Participant {
     if (this.#prepared.size === 0) return undefined;
     return (
       firstRefusal(keys, ([key]) => this.checkGet(key)) ??
-      firstRefusal(ranges, ([prefix, after]) => this.checkList(prefix, after))
+      firstRefusal(ranges, (range) => this.checkList(range[0], range[1], this.#boundsToCheck(range)))
     );
   }
 
@@ -169,9 +180,13 @@ export class Participant {
 
   /** Deletes the keys of the lease. A locked one has to stay as it was prepared, so it goes later. */
   leaseEnded(lease: number): void {
-    const isLocked = (key: string): boolean => this.#locks.holderOf(key) !== undefined;
-    if (this.#store.leaseEnded(lease, isLocked)) this.endedLeases.delete(lease);
+    if (this.#store.leaseEnded(lease, this.#isLocked)) this.endedLeases.delete(lease);
     else this.endedLeases.add(lease);
+  }
+
+  /** Removes up to `count` keys that have expired. As with a lease, a locked one goes when it is unlocked. */
+  removeExpired(count: number): void {
+    this.#store.removeExpired(count, this.#isLocked);
   }
 
   // --- snapshots --------------------------------------------------------------------------------
@@ -199,11 +214,44 @@ export class Participant {
     this.#locks.unlock(prepared);
     if (commits) {
       this.#store.writeAll(prepared.writes);
-      for (const { 2: lease } of prepared.writes)
-        if (lease !== undefined && this.#leases.check(lease) !== undefined) leases.push(lease);
+      for (const { 2: lease, 3: expiresAtMs } of prepared.writes)
+        if (lease !== undefined && expiresAtMs === undefined && this.#leases.check(lease) !== undefined)
+          leases.push(lease);
     }
     if (leases.length > 0) for (const lease of new Set(leases)) this.leaseEnded(lease);
+    for (const key of this.#store.heldBack) if (!this.#isLocked(key)) this.#store.delete(key);
     this.#context.entry.notify(topicOf(prepared.id));
+  }
+
+  /** The transaction has missed these keys, so its locks must not hold them back. */
+  #removeExpiredAmong({ keys, ranges }: ReadSet): void {
+    const store = this.#store;
+    if (!store.hasExpired) return;
+    const listed = ranges.flatMap((range) => [...store.storedIn(range)]);
+    for (const [key] of [...keys, ...listed]) if (!this.#isLocked(key)) store.removeIfExpired(key);
+  }
+
+  /** A transaction that has read a key which may lie under the prefix, and which has expired since. */
+  #readerOfExpired(prefix: string): Prepared | undefined {
+    const store = this.#store;
+    if (!store.hasExpired) return undefined;
+    const hasExpired = (range: ReadRange): boolean =>
+      (range[0].startsWith(prefix) || prefix.startsWith(range[0])) &&
+      [...store.storedIn(range)].some(([, entry]) => !store.isVisible(entry));
+    return this.#prepared
+      .all()
+      .find(
+        ({ isCommitted, reads }) =>
+          !isCommitted &&
+          (reads.keys.some(([key]) => key.startsWith(prefix) && store.isExpired(key)) ||
+            reads.ranges.some(hasExpired)),
+      );
+  }
+
+  /** A range of version 1 is checked up to the end of its prefix, as it always was. */
+  #boundsToCheck(range: ReadRange): Bounds | undefined {
+    const { version } = this.#context;
+    return range[5] === true && version >= 2 ? boundsOfRead(range, version) : undefined;
   }
 
   /** Those whose keys its locks may have kept. */

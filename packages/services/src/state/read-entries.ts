@@ -9,13 +9,18 @@ const answerBytesMax = 4 * 2 ** 20;
 export function readEntries(store: Store, participant: Participant, keys: readonly string[]): EntryColumns {
   const revisions: (number | null)[] = [];
   const values: StoredValue[] = [];
+  let expiries: number[] | undefined;
   let bytes = 0;
   for (const key of keys) {
     const isAnswered = bytes < answerBytesMax && participant.checkGet(key) === undefined;
     const entry = isAnswered ? store.get(key) : undefined;
+    if (entry?.expiresAtMs !== undefined) {
+      expiries ??= keys.map(() => 0);
+      expiries[revisions.length] = entry.expiresAtMs;
+    }
     revisions.push(isAnswered ? (entry?.revision ?? 0) : null);
     values.push(entry?.value ?? null);
     bytes += sizeOf(entry?.value);
   }
-  return [revisions, values];
+  return expiries === undefined ? [revisions, values] : [revisions, values, expiries];
 }

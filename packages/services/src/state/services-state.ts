@@ -3,6 +3,7 @@
  * leases and one revision, so one command can check a lock and write a key.
  */
 import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
+import type { WallStamp } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { BatchReader, resultInBatch } from '../command-batch.ts';
 import { type Failure, failureOf, type Put } from '../job-messages.ts';
@@ -11,7 +12,6 @@ import {
   type Command,
   type Conditions,
   commandKind,
-  type EntryRow,
   type HistoryLimits,
   type HistoryName,
   type Layout,
@@ -25,6 +25,8 @@ import {
 } from '../message.ts';
 import { History } from './history.ts';
 import { JobTable, type JobTableRow } from './job-table.ts';
+import { boundsOf } from './key-range.ts';
+import { KeyCommands } from './keys/key-commands.ts';
 import { type LeaseRow, LeaseTable } from './lease-table.ts';
 import { type LockRow, LockTable } from './lock-table.ts';
 import { MachineContext } from './machine-context.ts';
@@ -32,7 +34,7 @@ import { Participant } from './participant.ts';
 import type { Prepared } from './prepared-table.ts';
 import { readEntries } from './read-entries.ts';
 import type { ReservationRow } from './reservations.ts';
-import { Store, type StoredEntry, type StoreRow } from './store.ts';
+import { entryRowOf, Store, type StoreRow } from './store.ts';
 import { Tree } from './tree.ts';
 import { checkReads, checkRevision } from './validation.ts';
 
@@ -44,14 +46,16 @@ export class ServicesState {
   readonly #tree: Tree;
   readonly #locks: LockTable;
   readonly #participant: Participant;
+  readonly #keys: KeyCommands;
   readonly #jobs = new JobTable(this.#context, (puts) => this.#writePuts(puts));
   /** In the root group. Null: a client has asked, and none has fixed it yet. */
   #layout: Layout | null | undefined;
   /** In a restored cluster. It is saved because a history without changes has no rows that say where it stands. */
   #countFrom: number | undefined;
 
-  constructor(limits: HistoryLimits) {
+  constructor(limits: HistoryLimits, version?: number) {
     const context = this.#context;
+    context.version = version ?? context.version;
     this.#histories = {
       kv: new History('kv', context, limits),
       names: new History('names', context, limits),
@@ -60,6 +64,7 @@ export class ServicesState {
     this.#tree = new Tree(context, this.#histories.names);
     this.#locks = new LockTable(context, this.#tree);
     this.#participant = new Participant(context, this.#kv, this.#leases);
+    this.#keys = new KeyCommands(context, this.#kv, this.#participant);
   }
 
   get revision(): number {
@@ -70,9 +75,13 @@ export class ServicesState {
   apply(command: Command, entry: WakeContext): unknown {
     this.#context.entry = entry;
     switch (command[0]) {
-      case commandKind.batch: {
+      case commandKind.batch:
+      case commandKind.secondBatch: {
         const results: unknown[] = [];
-        for (const batch = new BatchReader(command[1]); batch.hasMore; ) {
+        for (
+          const batch = new BatchReader(command[1], command[0] === commandKind.secondBatch);
+          batch.hasMore;
+        ) {
           const next = batch.command();
           results.push(resultInBatch(next, this.apply(next, entry)));
         }
@@ -82,13 +91,16 @@ export class ServicesState {
         const { 1: key, 2: value, 3: conditions = noConditions } = command;
         return this.#checkWrite(key, conditions) ?? this.#kv.put(key, value, conditions.lease);
       }
-      case commandKind.putAll: {
-        const [, keys, values] = command;
-        const locked = this.#participant.checkWrites(keys);
-        if (locked !== undefined) return locked;
-        for (let at = 0; at < keys.length; at++) this.#kv.put(keys[at] as string, values[at] ?? null);
-        return this.revision - keys.length + 1;
-      }
+      case commandKind.putAll:
+        return this.#keys.putAll(command[1], command[2]);
+      case commandKind.putExpiring:
+        return this.#checkWrite(command[1], command[3]) ?? this.#keys.put(command[1], command[2], command[4]);
+      case commandKind.putAllExpiring:
+        return this.#keys.putAll(command[1], command[2], command[3]);
+      case commandKind.increment:
+        return this.#keys.increment(command[1], command[2], command[3]);
+      case commandKind.deletePrefix:
+        return this.#keys.deletePrefix(command[1], command[2]);
       case commandKind.delete: {
         const [, key, conditions] = command;
         return this.#checkWrite(key, conditions) ?? this.#kv.delete(key);
@@ -96,13 +108,16 @@ export class ServicesState {
       case commandKind.commit: {
         const { 1: reads, 2: writes, 3: conditions } = command;
         return (
-          this.#checkHeld(conditions) ?? this.#checkTransaction(reads, writes) ?? this.#kv.writeAll(writes)
+          this.#checkHeld(conditions) ??
+          this.#checkTransaction(reads, writes) ??
+          this.#kv.writeAll(this.#keys.withExpiries(writes))
         );
       }
       case commandKind.prepare: {
         const { 1: id, 2: others, 3: reads, 4: writes } = command;
         return (
-          this.#checkTransaction(reads, writes) ?? this.#participant.prepare(id, others, { reads, writes })
+          this.#checkTransaction(reads, writes) ??
+          this.#participant.prepare(id, others, { reads, writes: this.#keys.withExpiries(writes) })
         );
       }
       case commandKind.decide: {
@@ -180,12 +195,16 @@ export class ServicesState {
       case 'getAll':
         return readEntries(this.#kv, this.#participant, query[1]);
       case 'list': {
-        const [, prefix, after, ignoresLocks, divisor] = query;
+        const [, prefix, after, ignoresLocks, divisor, mayStopShort] = query;
         return (
           (ignoresLocks === true ? undefined : this.#participant.checkList(prefix, after)) ??
-          this.#kv.page(prefix, after, entryRowOf, divisor)
+          this.#kv.page(boundsOf(prefix, after), entryRowOf, { divisor, mayStopShort })
         );
       }
+      case 'scan':
+        return this.#keys.scan(query[1], query[2], query[3]);
+      case 'count':
+        return this.#keys.count(query[1], query[2], query[3]);
       case 'size':
         return this.#kv.size;
       case 'layout':
@@ -248,6 +267,23 @@ export class ServicesState {
     this.#jobs.dropDueResults();
   }
 
+  /** The wall time at which the earliest part has work to do; 0 if work is left over. */
+  wallWakeAtMs(): number {
+    return this.#keys.wakeAtMs;
+  }
+
+  /** See `WallTimeUser`. Each part does a bounded share of its work, and asks for another entry if more is due. */
+  advanceWallTime(stamp: WallStamp, entry: WakeContext, isWake: boolean): void {
+    this.#context.entry = entry;
+    this.#context.wall.advance(stamp, !this.#kv.hasExpired);
+    if (!isWake) return;
+    this.#keys.wake();
+  }
+
+  takeValidUntilMs(): number {
+    return this.#context.wall.takeValidUntilMs();
+  }
+
   /** Leases, tokens, jobs and transactions are numbered by the revision, and cursors by the histories. */
   countFrom(floor: number): void {
     // It is told again after an upgrade, and watchers must keep their cursors then.
@@ -269,7 +305,9 @@ export class ServicesState {
       revision: [this.revision],
       countFrom: this.#countFrom === undefined ? [] : [this.#countFrom],
       leases: this.#leases.rows(),
+      wallTime: this.#context.wall.nowMs === 0 ? [] : [this.#context.wall.nowMs],
       entries: this.#kv.rows(),
+      heldBack: [...this.#kv.heldBack],
       changes: this.#histories.kv.rows(),
       locks: this.#locks.rows(),
       nodes: this.#tree.store.rows(),
@@ -284,14 +322,18 @@ export class ServicesState {
   }
 
   /** Fills a state that is new. */
-  restore(saved: unknown): Promise<void> {
-    return restoreTables(saved, {
+  async restore(saved: unknown): Promise<void> {
+    await restoreTables(saved, {
       revision: (revision: number) => {
         this.#context.revision = revision;
       },
       countFrom: (floor: number) => this.#skipHistoriesTo(floor),
       leases: (row: LeaseRow) => this.#leases.add(row),
+      wallTime: (nowMs: number) => {
+        this.#context.wall.nowMs = nowMs;
+      },
       entries: (row: StoreRow) => this.#kv.add(row),
+      heldBack: (key: string) => this.#kv.holdBack(key),
       changes: (row: ChangeRow) => this.#histories.kv.add(row),
       locks: (row: LockRow) => this.#locks.add(row),
       nodes: (row: StoreRow) => this.#tree.store.add(row),
@@ -305,6 +347,7 @@ export class ServicesState {
       endedLeases: (lease: number) => void this.#participant.endedLeases.add(lease),
       jobs: (row: JobTableRow) => this.#jobs.add(row),
     });
+    this.#kv.restored();
   }
 
   #checkWrite(key: string, conditions: Conditions): Refusal | undefined {
@@ -332,7 +375,9 @@ export class ServicesState {
   /** Undefined if a transaction could commit here and now. */
   #checkTransaction(reads: ReadSet, writes: readonly Write[]): Refusal | undefined {
     let refused = this.#checkReads(reads) ?? this.#participant.checkWrites(writes.map((write) => write[0]));
-    for (const write of writes) refused ??= this.#leases.check(write[2]);
+    const mayExpire = this.#context.version >= 2;
+    for (const write of writes)
+      if (write[3] === undefined || !mayExpire) refused ??= this.#leases.check(write[2]);
     return refused;
   }
 
@@ -364,8 +409,4 @@ export class ServicesState {
     }
     this.#locks.leasesEnded(leases, cause);
   }
-}
-
-function entryRowOf(key: string, { revision, value }: StoredEntry): EntryRow {
-  return [key, revision, value];
 }

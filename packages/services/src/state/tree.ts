@@ -6,6 +6,7 @@
 import { type Conditions, type NodeRow, type Page, type Refusal, refusal } from '../message.ts';
 import type { StoredValue } from '../value.ts';
 import type { History } from './history.ts';
+import { boundsOf } from './key-range.ts';
 import type { NameLockListener } from './lock-table.ts';
 import type { MachineContext } from './machine-context.ts';
 import { lastNameOf, parentOf, prefixOf, rootPath } from './path.ts';
@@ -56,7 +57,7 @@ export class Tree implements ChangeRecorder, NameLockListener {
     if (node === undefined)
       return refusal('ERR_NOT_FOUND', `there is no directory ${JSON.stringify(path)}`, { path });
     if (!isDirectory(node)) return conflict(path, 'is a file');
-    return this.store.page(prefixOf(path), after === null ? null : keyOf(after), (key, child) =>
+    return this.store.page(boundsOf(prefixOf(path), after === null ? null : keyOf(after)), (key, child) =>
       rowOf(pathOf(key), child),
     );
   }

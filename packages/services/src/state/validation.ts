@@ -25,11 +25,12 @@ export function checkReads(store: Store, { keys, ranges }: ReadSet): Refusal | u
   return refusal('ERR_CONFLICT', `the keys under ${JSON.stringify(prefix)} have changed`, { prefix });
 }
 
-/** A key that was written or added has a newer revision; a deletion lowers the count. */
-function isUnchanged(store: Store, [prefix, after, through, count, revision]: ReadRange): boolean {
+/** A key that was written or added has a newer revision; a deletion or an expiry lowers the count. */
+function isUnchanged(store: Store, range: ReadRange): boolean {
+  const { 3: count, 4: revision } = range;
   let found = 0;
-  for (const [key, entry] of store.under(prefix, after)) {
-    if (through !== null && key > through) break;
+  for (const [, entry] of store.storedIn(range)) {
+    if (!store.isVisible(entry)) continue;
     if (entry.revision > revision) return false;
     found += 1;
   }

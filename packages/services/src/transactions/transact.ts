@@ -143,7 +143,7 @@ async function commitWithLeases(parts: TransactParts, accessed: readonly ShardAc
   const leased = await withLeases(parts, accessed);
   if (leased.length === 1) return commit(parts, leased);
   const home = leased[0] as ShardAccess;
-  const ids = [...new Set(accessed.flatMap(({ writes }) => writes.flatMap((write) => write[2] ?? [])))];
+  const ids = [...new Set(accessed.flatMap(({ writes }) => writes.flatMap((write) => leaseOf(write) ?? [])))];
   const leases = await Promise.all(ids.map((id) => leaseIn(shards, home.shard, id, call)));
   return new Coordinator(shards, recovery).commit(
     home,
@@ -196,7 +196,12 @@ function reliesOnAbsence({ reads }: ShardAccess): boolean {
 }
 
 function namesLease({ writes }: ShardAccess): boolean {
-  return writes.some((write) => write[2] !== undefined);
+  return writes.some((write) => leaseOf(write) !== undefined);
+}
+
+/** A write with an expiry has the lease 0. */
+function leaseOf(write: Write): number | undefined {
+  return write[2] === 0 ? undefined : write[2];
 }
 
 /** With the ids that the leases of the writes have in their shards. */
@@ -205,7 +210,8 @@ function withLeases(
   accessed: readonly ShardAccess[],
 ): Promise<readonly ShardAccess[]> {
   const inShard = async (shard: number, write: Write): Promise<Write> => {
-    const [key, value = null, lease] = write;
+    const [key, value = null] = write;
+    const lease = leaseOf(write);
     return lease === undefined ? write : [key, value, await leaseIn(shards, shard, lease, call)];
   };
   return Promise.all(

@@ -4,13 +4,24 @@
 import { CodedError } from '@quorate/core';
 import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { Call } from '../client/call.ts';
-import { conditionsOf } from '../client/conditions.ts';
-import { type Entry, entryOf } from '../client/entry.ts';
+import { conditionsOf, keyTtlMsOf } from '../client/conditions.ts';
+import { type Entry, entryOf, type KeyEntry, keyEntryOf } from '../client/entry.ts';
+import {
+  isInRange,
+  type KeyRange,
+  pageQueryOf,
+  partOf,
+  type RangeOptions,
+  rangeOf,
+  rangeOptionNames,
+  readRangeOf,
+  restOf,
+} from '../client/key-range.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { Lease } from '../lease/lease.ts';
 import { checkName, invalid } from '../limits.ts';
 import type { EntryRow, Page, Query, ReadRange, Write } from '../message.ts';
-import { byKey, mergedPages } from '../shard/merged-pages.ts';
+import { byKey, byKeyReversed, mergedPages } from '../shard/merged-pages.ts';
 import type { Shards } from '../shard/shards.ts';
 import { sizeOf, toStored } from '../value.ts';
 import type { ShardAccess } from './coordinator.ts';
@@ -28,17 +39,26 @@ export interface Transaction {
    * are not included. If another caller adds a key to the listed range before the commit, that counts as a
    * conflict.
    */
-  list<T = unknown>(prefix: string): AsyncIterable<Entry<T>>;
+  list<T = unknown>(
+    prefix: string,
+    options?: RangeOptions & { readonly keysOnly?: false | undefined },
+  ): AsyncIterable<Entry<T>>;
+  /** With `keysOnly`, the entries have no value. */
+  list(prefix: string, options: RangeOptions): AsyncIterable<KeyEntry>;
   /**
    * Creates or replaces a key when the transaction commits. With `lease`, the key is deleted when that lease
-   * ends.
+   * ends. With `ttlMs`, it expires that long after the commit.
    */
-  put(key: string, value: unknown, options?: { readonly lease?: Pick<Lease, 'id'> }): void;
+  put(
+    key: string,
+    value: unknown,
+    options?: { readonly lease?: Pick<Lease, 'id'>; readonly ttlMs?: number | undefined },
+  ): void;
   /** Deletes a key when the transaction commits. */
   delete(key: string): void;
 }
 
-type LeaseOption = NonNullable<Parameters<Transaction['put']>[2]>;
+type WriteOptions = NonNullable<Parameters<Transaction['put']>[2]>;
 
 interface GrowingAccess extends ShardAccess {
   readonly reads: {
@@ -63,7 +83,7 @@ interface Notes {
   writtenBytes: number;
 }
 
-const keysMax = 10_000;
+export const keysMax = 10_000;
 const bytesMax = 16 * 2 ** 20;
 
 export class Attempt implements Transaction {
@@ -108,33 +128,47 @@ export class Attempt implements Transaction {
     }
   }
 
-  async *list<T>(prefix: string): AsyncGenerator<Entry<T>> {
-    checkName('prefix', prefix, 0);
+  async *list<T>(prefix: string, options: RangeOptions = {}): AsyncGenerator<Entry<T>> {
+    checkOptionNames(options, rangeOptionNames);
+    const range = rangeOf(prefix, options);
+    let left = range.limit;
+    if (left === 0) return;
     const own = new Map(
       this.#openNotes()
-        .writes.filter(([key]) => key.startsWith(prefix))
+        .writes.filter(([key]) => isInRange(key, range))
         .map((write) => [write[0], write]),
     );
     let after: string | null = null;
-    const pages = mergedPages(this.#shards.under(prefix), (...page) => this.#readPage(prefix, ...page));
+    const pages = mergedPages(
+      this.#shards.under(prefix),
+      (...page) => this.#readPage(range, ...page),
+      null,
+      range.isReverse,
+    );
     for await (const { rows, through } of pages) {
-      for (const [key] of rows) this.#touch(key);
-      const written = [...own.values()].filter(
-        ([key]) => (after === null || key > after) && (through === null || key <= through),
-      );
+      const covered = partOf(restOf(range, after), through);
+      const written = [...own.values()].filter(([key]) => isInRange(key, covered));
       const merged = [...rows.filter(([key]) => !own.has(key)), ...written.flatMap(rowsOf)];
-      for (const row of merged.sort(byKey)) {
+      for (const row of merged.sort(range.isReverse ? byKeyReversed : byKey)) {
+        this.#touch(row[0]);
         // The loop over this list may have written the key meanwhile.
         const write = this.#writeOf(this.#notes?.touched.get(row[0]));
-        for (const present of write === undefined ? [row] : rowsOf(write)) yield entryOf(present);
+        for (const present of write === undefined ? [row] : rowsOf(write)) {
+          yield range.keysOnly ? keyEntryOf(present) : entryOf(present);
+          if (--left === 0) return;
+        }
       }
       after = through;
     }
   }
 
-  put(key: string, value: unknown, options?: LeaseOption): void {
-    const lease = options === undefined ? undefined : leaseOf(options);
-    this.#write(lease === undefined ? [key, toStored(value)] : [key, toStored(value), lease]);
+  put(key: string, value: unknown, options?: WriteOptions): void {
+    if (options === undefined) return this.#write([key, toStored(value)]);
+    checkOptionNames(options, ['lease', 'ttlMs']);
+    const { lease } = conditionsOf(options);
+    const ttlMs = keyTtlMsOf(options);
+    if (ttlMs !== undefined) this.#write([key, toStored(value), 0, ttlMs]);
+    else this.#write(lease === undefined ? [key, toStored(value)] : [key, toStored(value), lease]);
   }
 
   delete(key: string): void {
@@ -195,7 +229,7 @@ export class Attempt implements Transaction {
   }
 
   async #readPage(
-    prefix: string,
+    range: KeyRange,
     shard: number,
     after: string | null,
     divisor: number,
@@ -204,12 +238,10 @@ export class Attempt implements Transaction {
     this.#unanswered += 1;
     this.awaitedReads.add();
     try {
-      const page = await this.#recovery.pagePastLocks(shard, prefix, this.#call, () =>
-        this.#query<Page<EntryRow>>(shard, ['list', prefix, after, false, divisor]),
+      const page = await this.#recovery.pagePastLocks(shard, range.prefix, this.#call, () =>
+        this.#query<Page<EntryRow>>(shard, pageQueryOf(range, after, range.limit, false, divisor)),
       );
-      const { rows, hasMore, revision } = page;
-      const through = hasMore ? (rows.at(-1) as EntryRow)[0] : null;
-      this.#notes?.readRanges.push([shard, [prefix, after, through, rows.length, revision]]);
+      this.#notes?.readRanges.push([shard, readRangeOf(range, after, page)]);
       return page;
     } finally {
       this.#unanswered -= 1;
@@ -260,14 +292,13 @@ export class Attempt implements Transaction {
   }
 }
 
-function leaseOf(options: LeaseOption): number | undefined {
+function checkOptionNames(options: object, allowed: readonly string[]): void {
   if (
     typeof options !== 'object' ||
     options === null ||
-    Object.keys(options).some((name) => name !== 'lease')
+    Object.keys(options).some((name) => !allowed.includes(name))
   )
-    throw invalid('options', options, 'an object with lease');
-  return conditionsOf(options).lease;
+    throw invalid('options', options, `an object with ${allowed.join(', ')}`);
 }
 
 /** Adds one if the shard has none yet. */

@@ -97,6 +97,14 @@ export interface Presence {
   readonly level: number;
   /** For each group that it runs, the versions of the state machine that it has, ascending. */
   readonly groups: readonly (readonly [group: number, versions: readonly number[]])[];
+  readonly clock?: ShownClock | undefined;
+}
+
+/** See `engine/node/instance-clocks.ts`. */
+export interface ShownClock {
+  /** Identifies the latest question of this instance. */
+  readonly askedAtMs: number | undefined;
+  readonly answers: readonly (readonly [writer: string, askedAtMs: number, wallMs: number])[];
 }
 
 export function encodeJson(value: Identity | Gate | readonly SnapshotInfo[] | Mark | Presence): Uint8Array {
@@ -168,6 +176,12 @@ const presenceSchema = fields<Presence>({
   name: text(1_024),
   level: integer(1),
   groups: list(tuple(integer(), list(integer(), 65_536)), 65_536),
+  clock: optional(
+    fields<ShownClock>({
+      askedAtMs: optional(finite),
+      answers: list(tuple(text(64), finite, finite), 1_024),
+    }),
+  ),
 });
 
 /** Ignores other fields, so that a later release can add some while instances of this one still run. */

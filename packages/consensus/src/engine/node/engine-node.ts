@@ -18,6 +18,7 @@ import { presenceMs, type Store } from '../store.ts';
 import { EngineGroups } from './engine-groups.ts';
 import { instancesOf, metricsOf, rolesOf } from './engine-reports.ts';
 import type { SharedSlotParts } from './group-slot.ts';
+import { InstanceClocks } from './instance-clocks.ts';
 import { Instances } from './instances.ts';
 import { noDisk } from './no-disk.ts';
 import { isTemporary, WatchedStore } from './watched-store.ts';
@@ -51,6 +52,7 @@ export class EngineNode {
   readonly #store: WatchedStore;
   readonly #writer: string;
   readonly #instances: Instances;
+  readonly #clocks: InstanceClocks;
   readonly #groups: EngineGroups;
   readonly #stopping = new AbortController();
   /** Resolves with the id of the data when group 0 has caught up. */
@@ -73,6 +75,8 @@ export class EngineNode {
     this.#store = store;
     this.#writer = writer;
     this.#instances = instances;
+    const stopped = this.#stopping.signal;
+    this.#clocks = new InstanceClocks({ store, instances, keys, writer, clock, stopped, warn });
     const prefix = this.#openPrefix();
     let settle = { onCurrent: (): void => undefined, onFailure: (_: unknown): void => undefined };
     const current = new Promise<void>((onCurrent, onFailure) => {
@@ -89,6 +93,7 @@ export class EngineNode {
       ...settle,
       store,
       instances,
+      clocks: this.#clocks,
       writer,
       prefix,
       prefixName: options.prefix,
@@ -113,6 +118,7 @@ export class EngineNode {
       stopped: () => {
         this.#stopping.abort(new CodedError('ERR_STOPPED', 'the cluster has stopped', {}));
         this.services.stop();
+        this.#clocks.stop();
         return this.#store.close();
       },
     };
@@ -181,6 +187,7 @@ export class EngineNode {
     const { slots } = this.#groups;
     this.#store.tick();
     for (const slot of slots) slot.tick();
+    if (slots.some(({ replica }) => replica?.state.wallTime !== undefined)) this.#clocks.keepAnswering();
     this.#tellOfOutage();
     this.#checkSkew(slots.reduce((latest, { replica }) => Math.max(latest, replica?.state.timeMs ?? 0), 0));
   }

@@ -14,6 +14,7 @@ import { LogTime, Proposals } from '../../replica/proposals.ts';
 import { Reads } from '../../replica/reads.ts';
 import { VersionGate } from '../../replica/version-gate.ts';
 import { WaitingReads } from '../../replica/waiting-reads.ts';
+import { WallClock, type WallSource } from '../../replica/wall-time/wall-clock.ts';
 import { tellingOfThrows } from '../../state/app-machine.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { Keys } from '../format/keys.ts';
@@ -34,6 +35,7 @@ import type { WatchedStore } from './watched-store.ts';
 export interface SharedReplicaParts {
   readonly store: WatchedStore;
   readonly instances: Instances;
+  readonly clocks: WallSource;
   readonly writer: string;
   readonly tuning: Pick<ReplicaTuning, 'snapshotEveryBytes' | 'uncommittedBytesMax'>;
   /** As the option of `Cluster.start`. */
@@ -60,6 +62,8 @@ export interface EngineReplicaParts extends SharedReplicaParts, OpenedGroup {
 /** The header of a batch comes in addition to its command. */
 const payloadBytesMax = etcdCommandBytesMax + 64;
 const standInMsMin = 3_000;
+/** How long a deadline in wall time is left to the writer of the last record. */
+const standByMsMin = 200;
 
 export class EngineReplica {
   readonly state: ReplicatedState;
@@ -71,6 +75,7 @@ export class EngineReplica {
   readonly #order: LogOrder;
   readonly #logTime: LogTime;
   readonly #leaseClock: SharedLeaseClock;
+  readonly #wallClock: WallClock;
   readonly #waitingReads: WaitingReads;
   readonly #marks: Marks;
   readonly #saver: SnapshotSaver;
@@ -79,6 +84,7 @@ export class EngineReplica {
   /** The latest one that the state has caught up with. */
   #connection: Connection | undefined;
   #joins = 0;
+  #hasWrittenLast = false;
   #version: number;
   #isStopped = false;
   #onStopped: (() => void) | undefined;
@@ -94,7 +100,16 @@ export class EngineReplica {
     const log = new SharedLog({ ...parts, reader: feed, replica: this });
     const order = new LogOrder({ clock, state, log, feed, replica: this });
     const logTime = new LogTime(clock, state.timeMs);
-    const leaseClock = new SharedLeaseClock({ clock, random, state, wake: () => this.#wake() });
+    const wake = (): void => this.#wake();
+    const wallClock = new WallClock({
+      clock,
+      state,
+      source: parts.clocks,
+      mayWake: () => this.#mayWrite,
+      wake,
+      standByMs: () => (this.#hasWrittenLast ? 0 : (standByMsMin * standInMs) / standInMsMin),
+    });
+    const leaseClock = new SharedLeaseClock({ clock, random, state, wallClock, wake });
     const marks = new Marks({ ...parts, log, feed, standInMs });
     const upgrade = new GateUpgrade({ ...parts, log, logTime }, parts.foundingLevel);
     const waitingReads = new WaitingReads({ clock, state, applyQueue });
@@ -113,6 +128,7 @@ export class EngineReplica {
       clock,
       applyQueue,
       waitingReads,
+      wallClock,
       send: () => undefined,
       retryAfterMs: 2 * requestMsMax,
       firstRead: 1,
@@ -151,6 +167,7 @@ export class EngineReplica {
     this.#order = order;
     this.#logTime = logTime;
     this.#leaseClock = leaseClock;
+    this.#wallClock = wallClock;
     this.#waitingReads = waitingReads;
     this.#marks = marks;
     this.#saver = new SnapshotSaver({
@@ -192,6 +209,7 @@ export class EngineReplica {
     this.reads.tick();
     this.#waitingReads.tick();
     if (!this.#mayWrite) return;
+    this.#wallClock.review();
     this.#marks.tick();
     if (!this.#feed.isSettled) return;
     this.#reviewSnapshot();
@@ -221,6 +239,7 @@ export class EngineReplica {
     this.#feed.stop();
     this.#saver.stop();
     this.#leaseClock.stop();
+    this.#wallClock.stop();
     this.#order.end();
   }
 
@@ -262,6 +281,8 @@ export class EngineReplica {
     this.#version = state.version;
     this.#logTime.reached(state.timeMs);
     this.#leaseClock.applied(reached.isOwn);
+    this.#hasWrittenLast = reached.isOwn;
+    this.#wallClock.review();
     this.#marks.reached(count);
     this.#saver.reached(reached);
     if (!this.#mayWrite) return;

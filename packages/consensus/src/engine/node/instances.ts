@@ -1,7 +1,7 @@
 /** Announces this instance under the prefix, and lists the others. That decides when to upgrade, and is never needed for safety. */
 import { newestLevel } from '../../format/level.ts';
 import type { Keys } from '../format/keys.ts';
-import { decodePresence, encodeJson, type Presence } from '../format/values.ts';
+import { decodePresence, encodeJson, type Presence, type ShownClock } from '../format/values.ts';
 import type { Store } from '../store.ts';
 
 export interface InstancesParts {
@@ -16,6 +16,7 @@ export type LivingInstance = Presence & { readonly writer: string };
 export class Instances {
   readonly #parts: InstancesParts;
   readonly #groups = new Map<number, readonly number[]>();
+  #clock: ShownClock | undefined;
   #showing: Promise<void> = Promise.resolve();
   /** The announcement that waits for the one in flight. All callers share it. */
   #next: Promise<void> | undefined;
@@ -35,6 +36,12 @@ export class Instances {
     if (this.#groups.delete(group)) void this.#show();
   }
 
+  /** Never rejects. */
+  showClock(clock: ShownClock): Promise<void> {
+    this.#clock = clock;
+    return this.#show();
+  }
+
   /** Has to be called more often than the key expires. */
   renew(): void {
     if (this.#groups.size > 0) void this.#show();
@@ -44,7 +51,7 @@ export class Instances {
     const { store, keys, writer, name } = this.#parts;
     this.#next ??= this.#showing.then(() => {
       this.#next = undefined;
-      const value = encodeJson({ name, level: newestLevel, groups: [...this.#groups] });
+      const value = encodeJson({ name, level: newestLevel, groups: [...this.#groups], clock: this.#clock });
       return store.showPresence(keys.instances + writer, value).catch(() => undefined);
     });
     this.#showing = this.#next;

@@ -8,6 +8,7 @@
 import type { Clock, Random, Timer } from '@quorate/core';
 import { etcdLeaseSlackMs } from '../../format/on-etcd.ts';
 import { encodeStamped } from '../../format/payload.ts';
+import type { WallClock } from '../../replica/wall-time/wall-clock.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 
 /** All instances stamp with one reign, above those of any cluster that the state was moved from. */
@@ -21,6 +22,7 @@ export interface SharedLeaseClockParts {
   readonly clock: Pick<Clock, 'nowMs' | 'after'>;
   readonly random: Random;
   readonly state: Pick<ReplicatedState, 'hasLeaseTime' | 'leaseTimeMs' | 'wakeAtMs'>;
+  readonly wallClock: Pick<WallClock, 'stamp'>;
   /** Proposes an entry that holds only a stamp, if that is possible at the moment. */
   readonly wake: () => void;
 }
@@ -39,7 +41,10 @@ export class SharedLeaseClock {
 
   stamped(payload: Uint8Array): Uint8Array {
     if (!this.#parts.state.hasLeaseTime) return payload;
-    return encodeStamped({ reign, timeMs: Math.floor(this.#read()) }, payload);
+    return encodeStamped(
+      { reign, timeMs: Math.floor(this.#read()), wall: this.#parts.wallClock.stamp() },
+      payload,
+    );
   }
 
   /** The writer of the last record keeps the time going. The others step in if it falls silent. */

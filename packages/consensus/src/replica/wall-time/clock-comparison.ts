@@ -1,0 +1,144 @@
+/**
+ * Compares the wall clock of a node with those of its peers, so that one wrong clock cannot expire anything.
+ *
+ * It keeps how far each peer was ahead when it last answered. That stays true while the cluster is idle, unless a clock is
+ * set. A change of the own clock shows against the monotonic clock, and a peer's at its next answer.
+ */
+import type { Clock } from '@quorate/core';
+import { wallSkewMsMax } from '../../state/wall-time.ts';
+
+/**
+ * - `agreed`: a majority of the clocks show `ms`, within the skew.
+ * - `pending`: too few peers have answered yet.
+ * - `disputed`: they have answered, and no majority agrees.
+ *
+ * Without agreement `ms` is the latest of the clocks, so that a deadline which counts from it is never early.
+ */
+export interface WallReading {
+  readonly ms: number;
+  readonly verdict: 'agreed' | 'pending' | 'disputed';
+}
+
+interface Difference {
+  readonly aheadMs: number;
+  /** The own wall clock minus the monotonic clock, when it was measured. */
+  readonly ownOffsetMs: number;
+}
+
+/** If the own clock was set by more than this, the differences are measured again. */
+const jumpMsMax = 500;
+/** A peer that has not answered by then does not hold up the verdict. */
+const answerWithinMs = 1_000;
+
+export class ClockComparison {
+  readonly #clock: Pick<Clock, 'nowMs' | 'wallMs'>;
+  readonly #warn: (message: string) => void;
+  readonly #differences = new Map<string, Difference>();
+  readonly #askedAtMs = new Map<string, number>();
+  readonly #unansweredSinceMs = new Map<string, number>();
+  #hasWarned = false;
+
+  constructor(clock: Pick<Clock, 'nowMs' | 'wallMs'>, warn: (message: string) => void) {
+    this.#clock = clock;
+    this.#warn = warn;
+  }
+
+  /** Whether to ask the peer now. If so, it counts as asked. */
+  takeTurn(peer: string, everyMs: number): boolean {
+    const nowMs = this.#clock.nowMs();
+    const apartMs = this.#aheadMsOf(peer) === undefined ? Math.min(everyMs, answerWithinMs / 10) : everyMs;
+    if (nowMs - (this.#askedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) < apartMs) return false;
+    this.#askedAtMs.set(peer, nowMs);
+    if (!this.#unansweredSinceMs.has(peer)) this.#unansweredSinceMs.set(peer, nowMs);
+    return true;
+  }
+
+  /**
+   * @param askedAtMs by the monotonic clock of this node
+   * @returns whether the answer was usable
+   */
+  answered(peer: string, askedAtMs: number, wallMs: number): boolean {
+    const nowMs = this.#clock.nowMs();
+    const ownMs = this.#clock.wallMs();
+    const roundTripMs = nowMs - askedAtMs;
+    // The peer read its clock at an unknown moment of the round trip, so a slow answer says too little.
+    if (roundTripMs < 0 || roundTripMs > wallSkewMsMax / 2) return false;
+    this.#unansweredSinceMs.delete(peer);
+    this.#differences.set(peer, { aheadMs: wallMs + roundTripMs / 2 - ownMs, ownOffsetMs: ownMs - nowMs });
+    return true;
+  }
+
+  /** The own clock is used if a majority agrees with it, and otherwise that of a peer with which one does. */
+  read(peers: readonly string[]): WallReading {
+    const ownMs = this.#clock.wallMs();
+    const measured = [0];
+    for (const peer of peers) {
+      const aheadMs = this.#aheadMsOf(peer, ownMs);
+      if (aheadMs !== undefined) measured.push(aheadMs);
+    }
+    const isMajority = (count: number): boolean => 2 * count > peers.length + 1;
+    const agreedMs = measured.find((one) =>
+      isMajority(measured.filter((other) => Math.abs(other - one) <= wallSkewMsMax).length),
+    );
+    if (agreedMs !== undefined) return { ms: Math.floor(ownMs + agreedMs), verdict: 'agreed' };
+    const isDisputed = isMajority(measured.length) && !peers.some((peer) => this.#mayAnswerSoon(peer));
+    return { ms: Math.floor(this.#latestMs(peers)), verdict: isDisputed ? 'disputed' : 'pending' };
+  }
+
+  /** How far the clock of a peer is ahead of the agreed time; 0 if that is within the skew, or unknown. */
+  errorOf(peer: string, { ms, verdict }: WallReading): number {
+    const aheadMs = this.#aheadMsOf(peer);
+    if (aheadMs === undefined || verdict !== 'agreed') return 0;
+    const errorMs = this.#clock.wallMs() + aheadMs - ms;
+    return Math.abs(errorMs) > wallSkewMsMax ? errorMs : 0;
+  }
+
+  /** Warns if the reading shows that the own clock cannot be used. */
+  review({ ms, verdict }: WallReading): void {
+    if (verdict === 'agreed') this.noteError(this.#clock.wallMs() - ms);
+    else if (verdict === 'disputed')
+      this.#warnOnce(
+        `no majority of the nodes has clocks within ${wallSkewMsMax / 1_000} s of each other, so no key expires and no scheduled job starts`,
+      );
+  }
+
+  /** Warns once for each period in which the own clock is wrong. @param errorMs how far it is ahead of the agreed time */
+  noteError(errorMs: number): void {
+    if (Math.abs(errorMs) <= wallSkewMsMax) this.#hasWarned = false;
+    else {
+      const by = `${Math.round(Math.abs(errorMs) / 1_000)} s ${errorMs > 0 ? 'ahead of' : 'behind'}`;
+      this.#warnOnce(
+        `the clock of this node is ${by} the others, so it is not used to expire keys or start scheduled jobs`,
+      );
+    }
+  }
+
+  #warnOnce(problem: string): void {
+    if (!this.#hasWarned) this.#warn(`${problem}. Synchronize the clocks`);
+    this.#hasWarned = true;
+  }
+
+  #aheadMsOf(peer: string, ownMs = this.#clock.wallMs()): number | undefined {
+    const difference = this.#differences.get(peer);
+    if (difference === undefined) return undefined;
+    const jumpMs = ownMs - this.#clock.nowMs() - difference.ownOffsetMs;
+    return Math.abs(jumpMs) <= jumpMsMax ? difference.aheadMs : undefined;
+  }
+
+  #mayAnswerSoon(peer: string): boolean {
+    if (this.#aheadMsOf(peer) !== undefined) return false;
+    const nowMs = this.#clock.nowMs();
+    return nowMs - (this.#unansweredSinceMs.get(peer) ?? nowMs) < answerWithinMs;
+  }
+
+  /** It includes what was measured before the own clock was set. */
+  #latestMs(peers: readonly string[]): number {
+    let latestMs = this.#clock.wallMs();
+    for (const peer of peers) {
+      const known = this.#differences.get(peer);
+      if (known !== undefined)
+        latestMs = Math.max(latestMs, this.#clock.nowMs() + known.ownOffsetMs + known.aheadMs);
+    }
+    return latestMs;
+  }
+}

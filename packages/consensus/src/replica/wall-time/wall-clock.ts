@@ -1,0 +1,123 @@
+/**
+ * The proposer's side of wall time (`state/wall-time.ts`): it stamps entries, and proposes one of its own when something is
+ * due. Until then it only looks at its clock, so a deadline that is far away costs no entry and no message.
+ */
+import type { Clock, Timer } from '@quorate/core';
+import type { WallStamp } from '../../format/payload.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { WallReading } from './clock-comparison.ts';
+
+export interface WallSource {
+  /** @param isUsed whether something depends on the reading, so that the clocks should be compared again from time to time */
+  read(isUsed: boolean): WallReading;
+}
+
+export interface WallClockParts {
+  readonly clock: Pick<Clock, 'nowMs' | 'after'>;
+  readonly state: Pick<ReplicatedState, 'wallTime' | 'wakes'>;
+  readonly source: WallSource;
+  readonly mayWake: () => boolean;
+  /** Proposes an entry without commands. */
+  readonly wake: () => void;
+  /** How long it leaves a deadline to another proposer. */
+  readonly standByMs?: () => number;
+}
+
+/** A timer follows the monotonic clock, so it would miss that the wall clock was set or the machine was suspended. */
+const lookEveryMs = 500;
+/** Deadlines that lie closer together share an entry. */
+const wakeApartMs = 25;
+/** An entry that has not been applied by then is proposed again. */
+const wakeAgainMs = 200;
+
+export class WallClock {
+  readonly #parts: WallClockParts;
+  #timer: Timer | undefined;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+  /** The count of the state when it was last seen to change, and the time of that. */
+  #wakes = 0;
+  #wokenAtMs = Number.NEGATIVE_INFINITY;
+  /** When the entry that is in flight was proposed. */
+  #proposedAtMs = Number.NEGATIVE_INFINITY;
+  #isReadWaiting = false;
+  #isStopped = false;
+
+  constructor(parts: WallClockParts) {
+    this.#parts = parts;
+  }
+
+  /** Undefined for a state machine without wall time. */
+  stamp(): WallStamp | undefined {
+    if (this.#parts.state.wallTime === undefined) return undefined;
+    const { ms, verdict } = this.#parts.source.read(true);
+    return { ms: Math.max(0, ms), isAgreed: verdict === 'agreed' };
+  }
+
+  /**
+   * Whether a read has to wait for another entry, because its answer had ceased to be true when it was first served. The
+   * entry is then proposed without delay.
+   * @param servedAtMs by the monotonic clock
+   */
+  outdates(validUntilMs: number, servedAtMs: number): boolean {
+    if (validUntilMs === Number.POSITIVE_INFINITY) return false;
+    const { clock, source } = this.#parts;
+    const { ms, verdict } = source.read(true);
+    if (verdict === 'disputed' || ms - (clock.nowMs() - servedAtMs) < validUntilMs) return false;
+    this.#isReadWaiting = true;
+    this.review();
+    return true;
+  }
+
+  /** Sets the timer for the next entry. To be called when the state or the role has changed. */
+  review(): void {
+    const { clock } = this.#parts;
+    const atMs = this.#nextEntryAtMs();
+    if (atMs === Number.POSITIVE_INFINITY) return;
+    const nowMs = clock.nowMs();
+    const timerAtMs = Math.min(atMs, nowMs + lookEveryMs);
+    if (Math.max(timerAtMs, nowMs) >= this.#timerAtMs - 1) return;
+    this.#timer?.cancel();
+    this.#timerAtMs = timerAtMs;
+    this.#timer = clock.after(Math.max(1, timerAtMs - nowMs), () => this.#timerFired());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  #timerFired(): void {
+    const { clock, wake } = this.#parts;
+    this.#timerAtMs = Number.POSITIVE_INFINITY;
+    if (this.#nextEntryAtMs() <= clock.nowMs()) {
+      this.#proposedAtMs = clock.nowMs();
+      this.#isReadWaiting = false;
+      wake();
+    }
+    this.review();
+  }
+
+  /** By the monotonic clock; infinite if this replica cannot propose, or nothing will become due. */
+  #nextEntryAtMs(): number {
+    const { clock, state, source, mayWake, standByMs } = this.#parts;
+    const wakeAtMs = state.wallTime?.wakeAtMs() ?? Number.POSITIVE_INFINITY;
+    const isNeeded = wakeAtMs !== Number.POSITIVE_INFINITY && !this.#isStopped;
+    if (!isNeeded || !mayWake()) return Number.POSITIVE_INFINITY;
+    const nowMs = clock.nowMs();
+    if (state.wakes !== this.#wakes) {
+      this.#wakes = state.wakes;
+      this.#wokenAtMs = nowMs;
+      this.#proposedAtMs = Number.NEGATIVE_INFINITY;
+    }
+    const earliestMs = this.#proposedAtMs + wakeAgainMs;
+    if (this.#isReadWaiting) return earliestMs;
+    const { ms, verdict } = source.read(false);
+    if (verdict !== 'agreed' && wakeAtMs > 0) {
+      // The comparison has to go on while something may be due, or it would never show that a clock was corrected.
+      if (ms >= wakeAtMs) source.read(true);
+      return nowMs + (verdict === 'pending' ? wakeApartMs : lookEveryMs);
+    }
+    const dueAtMs = Math.max(nowMs + wakeAtMs - ms, this.#wokenAtMs + (wakeAtMs === 0 ? 0 : wakeApartMs));
+    return Math.max(earliestMs, dueAtMs + (standByMs?.() ?? 0));
+  }
+}
