@@ -55,7 +55,7 @@ export { etcdCommandBytesMax, etcdLeaseSlackMs, localNodeName, notOnEtcd } from 
 export type { WallStamp } from './format/payload.ts';
 export { decodePayload } from './format/payload.ts';
 export { etcdTuning, networkTuning } from './format/tuning.ts';
-export { checkCallerVersion, requireServed } from './groups/caller-version.ts';
+export { checkCallerVersion, requireServed, setDefaultCallerVersion } from './groups/caller-version.ts';
 export { statusOf, votersOf } from './groups/cluster-status.ts';
 export { Connection } from './groups/connection.ts';
 export { epochsOf, GroupClients } from './groups/group-clients.ts';

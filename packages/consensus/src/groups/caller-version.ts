@@ -16,3 +16,17 @@ export function requireServed(version: number, served: readonly number[]): void 
   const hint = served.length === 1 ? '; its previous version needs servesPrevious: true' : '';
   throw optionInvalid('version', version, `${served.join(' or ')}, which the state machine serves${hint}`);
 }
+
+const defaultVersions = new Map<string, number>();
+
+/**
+ * Sets the version for an `openGroup` with this key of a state machine and no `version`. The services need that, because an
+ * app may open their groups too, and all handles of a group have to use the same version.
+ */
+export function setDefaultCallerVersion(key: string, version: number): void {
+  defaultVersions.set(key, version);
+}
+
+export function defaultCallerVersionOf(stateMachine: unknown): number | undefined {
+  return typeof stateMachine === 'string' ? defaultVersions.get(stateMachine) : undefined;
+}

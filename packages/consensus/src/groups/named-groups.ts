@@ -19,7 +19,7 @@ import type { NextEpoch } from '../format/epoch.ts';
 import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { MemberStatus } from '../format/message.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
-import { checkCallerVersion, requireServed } from './caller-version.ts';
+import { checkCallerVersion, defaultCallerVersionOf, requireServed } from './caller-version.ts';
 import { checkMembers } from './epoch-order.ts';
 import { PlacedGroups } from './placed-groups.ts';
 
@@ -184,7 +184,13 @@ export class NamedGroups {
   async open(name: string, options: OpenGroupOptions): Promise<number> {
     checkName('name', name);
     timeoutMsOf(options, optionNames);
-    const { stateMachine, members: given, waitForLeader = true, version, ...callOptions } = options;
+    const {
+      stateMachine,
+      members: given,
+      waitForLeader = true,
+      version = defaultCallerVersionOf(stateMachine),
+      ...callOptions
+    } = options;
     checkCallerVersion(version);
     const members = checkMembers(given);
     if (typeof waitForLeader !== 'boolean')

@@ -9,7 +9,11 @@ import {
   registerStateMachine,
   type StateMachineDefinition,
 } from '@quorate/consensus';
-import { defaultSessionLimitsOfClient, timeoutMsOf } from '@quorate/consensus/internal';
+import {
+  defaultSessionLimitsOfClient,
+  setDefaultCallerVersion,
+  timeoutMsOf,
+} from '@quorate/consensus/internal';
 import { type Clock, hasCode } from '@quorate/core';
 import {
   asPutAll,
@@ -42,6 +46,7 @@ export const servicesGroupName = 'quorate-services';
 
 // At the import, so that a cluster which is started later opens the group that its directory holds.
 registerStateMachine(servicesGroupName, new URL('../machine.js', import.meta.url));
+setDefaultCallerVersion(servicesGroupName, firstVersion);
 
 /**
  * The state machines that the services need. A simulated cluster does not load modules, so pass this as its
@@ -93,7 +98,6 @@ export class ServiceGroup {
     const group = await cluster.openGroup<ServicesMachine>(name, {
       ...options,
       stateMachine: servicesGroupName,
-      version: firstVersion,
     });
     const services = opened.get(group) ?? new ServiceGroup(cluster, name, group, versions);
     opened.set(group, services);

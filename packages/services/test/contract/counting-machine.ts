@@ -2,10 +2,9 @@
 import type { GroupSource, StateMachineDefinition } from '@quorate/consensus';
 import { serviceStateMachines, servicesGroupName } from '@quorate/services';
 
-const services = serviceStateMachines[servicesGroupName] as StateMachineDefinition;
-
-const counting: StateMachineDefinition = {
+const countingOf = (services: StateMachineDefinition): StateMachineDefinition => ({
   ...services,
+  ...(services.previous && { previous: countingOf(services.previous) }),
   create() {
     const machine = services.create();
     let evaluations = 0;
@@ -22,9 +21,9 @@ const counting: StateMachineDefinition = {
       },
     };
   },
-};
+});
 
-export default counting;
+export default countingOf(serviceStateMachines[servicesGroupName] as StateMachineDefinition);
 
 interface Counts {
   readonly evaluations: number;
