@@ -23,3 +23,6 @@ export { lastChecked } from './wire/encodable.ts';
 export { BytesWithTypes, kindOf } from './wire/extensions.ts';
 export { carriedLimits, typedLimits, withTypes } from './wire/limits.ts';
 export { withoutTypes } from './wire/without-types.ts';
+export { heapLimitsOf, heapLimitWarning } from './thread/heap-limits.ts';
+export { existingModuleUrl } from './thread/module-file.ts';
+export { checkEncoded } from './wire/codec.ts';

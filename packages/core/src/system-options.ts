@@ -20,7 +20,7 @@ export interface ActorSystemOptions {
   /** Receives the log lines of all nodes. By default nothing is logged. */
   readonly log?: Log;
   readonly limits?: NodeLimits;
-  /** Heap limit of each node's thread in MiB. */
+  /** Heap limit of each node's thread in MiB. `--max-old-space-size` overrides it, and a warning is then logged. */
   readonly heapMiB?: number;
   /**
    * How long `stop` may take, in milliseconds; at least 1,000. The last second is reserved for terminating the threads

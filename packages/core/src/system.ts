@@ -21,6 +21,7 @@ import { type Log, logApart, silentLog } from './log.ts';
 import { seededRandom } from './random.ts';
 import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts';
 import type { DeadLetterReport, NodeReport } from './thread/control.ts';
+import { heapLimitWarning } from './thread/heap-limits.ts';
 import { loadModule, moduleInvalid } from './thread/module-loading.ts';
 import type { NodeDownReason } from './thread/node-down-reason.ts';
 import { PortMesh } from './thread/port-mesh.ts';
@@ -94,6 +95,8 @@ export class ActorSystem {
           this.#listeners.emit('frame-invalid', { node, peer, error: errorToData(error) }),
       });
     this.#log = logApart(options.log ?? silentLog);
+    const heapWarning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
+    if (heapWarning !== undefined) this.#log.warn(heapWarning);
     this.#threads = new Threads({
       settings: {
         seed,

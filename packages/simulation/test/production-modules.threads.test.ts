@@ -47,6 +47,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/local/start-timeout.js',
     'core/disposal.js',
     'core/thread/accept-guests.js',
+    'core/thread/heap-limits.js',
     'core/thread/import-in-turn.js',
     'core/link/message-port.js',
     'core/listeners.js',

@@ -3,7 +3,7 @@
  *
  * A message to a thread that has ended just disappears. So every call of the control plane is also settled by the exit.
  */
-import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, SHARE_ENV, type Worker } from 'node:worker_threads';
 import * as comlink from 'comlink';
 import type { NodeInspection, NodeLimits } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
@@ -21,6 +21,7 @@ import {
   unwrap,
 } from './control.ts';
 import { endpointOf } from './endpoint.ts';
+import { heapLimitsOf } from './heap-limits.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import { type JoinedThread, joinInTime } from './process-end.ts';
 import { startThread, threadFailureOf } from './thread.ts';
@@ -97,7 +98,9 @@ export class NodeHandle {
       name: `node ${node}`,
       workerData: settings,
       transferList: [port2],
-      ...(birth.heapMiB === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: birth.heapMiB } }),
+      resourceLimits: heapLimitsOf(birth.heapMiB),
+      // The threads that a node starts later, such as those of tasks, copy the environment that the app has by then.
+      env: SHARE_ENV,
     });
     this.#joined = { worker: this.#worker, threadNumber, isGivenUp: false };
     // Only after the thread has started: a port with a listener keeps the process alive.

@@ -2,21 +2,31 @@
  * The module of a task as the log names it: relative to the root of the app. So the log reveals nothing about the machine, and
  * each node finds the module in its own copy of the app, wherever that is.
  */
+import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { existingModuleUrl } from '@quorate/core/internal';
 import { fitsIn, invalid, nameBytesMax } from '../limits.ts';
+import { findAppRoot, installRoot } from './app-root.ts';
 
-const installedAt = import.meta.url.indexOf('/node_modules/');
+let knownRoot: URL | undefined;
+/** Earlier releases named tasks relative to `installRoot`, and their jobs have to finish. */
+let mayUseInstallRoot = true;
 
-/** The folder in whose `node_modules` this package is, or else the workspace that it is part of. */
-let root = new URL(
-  installedAt < 0 ? '../../../../' : import.meta.url.slice(0, installedAt + 1),
-  import.meta.url,
-);
+function rootOf(): URL {
+  knownRoot ??= findAppRoot();
+  return knownRoot;
+}
 
-/** For a task thread, which serves one worker, if that has the option `root`. */
-export function loadTasksFrom(folder: string): void {
-  if (folder !== root.href) root = new URL(folder);
+/** For the settings of the workers. Undefined if their threads find the root by themselves. */
+export function linkedAppRoot(): string | undefined {
+  return rootOf().href === installRoot.href ? undefined : rootOf().href;
+}
+
+/** For a task thread, which serves one worker. See `WorkerSettings`. */
+export function loadTasksFrom(root: string | undefined, appRoot = installRoot.href): void {
+  mayUseInstallRoot = root === undefined;
+  if (knownRoot?.href !== (root ?? appRoot)) knownRoot = new URL(root ?? appRoot);
 }
 
 /**
@@ -24,9 +34,13 @@ export function loadTasksFrom(folder: string): void {
  * @throws CodedError ERR_OPTION_INVALID
  */
 export function modulePathOf(task: unknown, isConfined = false): string {
+  const root = rootOf();
   if (!(task instanceof URL) || task.protocol !== 'file:' || task.host !== root.host)
     throw invalid('task', task, "a file URL, such as new URL('./task.js', import.meta.url)");
-  const path = posix.relative(root.pathname, task.pathname) + task.search;
+  // Node has resolved the link to a shared `node_modules` in the URL of a task that a package provides.
+  const isShared =
+    process.versions['pnp'] === undefined && task.href.startsWith(`${installRoot.href}node_modules/`);
+  const path = posix.relative((isShared ? installRoot : root).pathname, task.pathname) + task.search;
   if (isConfined) requireInsideRoot(path);
   // Each assignment carries it, and the size of a batch does not count it.
   if (fitsIn(path, nameBytesMax)) return path;
@@ -60,11 +74,19 @@ function isPlainName(segment: string): boolean {
 }
 
 export function moduleUrlOf(path: string): string {
-  return new URL(`./${path}`, root).href;
+  const url = new URL(`./${path}`, rootOf()).href;
+  if (!mayUseInstallRoot || linkedAppRoot() === undefined || exists(url)) return url;
+  const former = new URL(`./${path}`, installRoot).href;
+  return exists(former) ? former : url;
+}
+
+function exists(url: string): boolean {
+  return existsSync(new URL(existingModuleUrl(url)));
 }
 
 /** For messages and stacks, which go to the log too. */
 export function withRelativePaths(text: string): string {
+  const root = rootOf();
   if (root.pathname === '/') return text;
   const path = fileURLToPath(root);
   // Only at the start of a path: a short root such as `/app/` may also stand inside one.

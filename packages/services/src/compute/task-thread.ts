@@ -18,6 +18,7 @@ export interface ThreadOrder {
   readonly input: StoredValue;
   /** See `WorkerSettings`. */
   readonly root: string | undefined;
+  readonly appRoot: string | undefined;
   /** Whether the node has to know when the task begins. */
   readonly isTimed: boolean;
 }
@@ -51,9 +52,10 @@ export default async function runOrder({
   module,
   input,
   root,
+  appRoot,
   isTimed,
 }: ThreadOrder): Promise<ThreadAnswer> {
-  if (root !== undefined) loadTasksFrom(root);
+  loadTasksFrom(root, appRoot);
   let task = loaded.get(module);
   try {
     task ??= asTask((await loadModule(moduleUrlOf(module), { withinMs: loadingMsMax }))['default'], module);

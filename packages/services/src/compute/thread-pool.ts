@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { MessagePort, type Worker } from 'node:worker_threads';
 import type { ServiceContext } from '@quorate/consensus';
 import { messageOf, type Timer } from '@quorate/core';
+import { heapLimitsOf } from '@quorate/core/internal';
 import { Piscina } from 'piscina';
 import type { Outcome } from '../job-messages.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
@@ -12,6 +13,7 @@ import { requireInsideRoot } from './module-path.ts';
 import { NodeFiles } from './node-files.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
+import { threadFlagsOf } from './thread-flags.ts';
 import type { WorkerSettings } from './worker-settings.ts';
 
 interface Run {
@@ -72,6 +74,7 @@ export class ThreadPool implements TaskRunner {
           module,
           input: ownCopyOf(input),
           root: this.#settings.root,
+          appRoot: this.#settings.appRoot,
           isTimed: onBegin !== undefined,
         },
         run,
@@ -124,7 +127,8 @@ export class ThreadPool implements TaskRunner {
       minThreads: 0,
       maxThreads: this.#settings.concurrency,
       idleTimeout: idleThreadMs,
-      resourceLimits: { maxOldGenerationSizeMb: this.#settings.heapMiB },
+      resourceLimits: heapLimitsOf(this.#settings.heapMiB),
+      ...threadFlagsOf(process),
       // Otherwise a thread sleeps between tasks, and what one has left behind would run during the next.
       atomics: 'disabled',
       recordTiming: false,

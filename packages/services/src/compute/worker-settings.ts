@@ -1,10 +1,13 @@
 /** The settings of a cluster's workers. The first `Jobs.open` after the cluster starts decides them. */
-import { availableParallelism } from 'node:os';
+
 import type { GroupSource } from '@quorate/consensus';
-import { networkRoleOf } from '@quorate/consensus/internal';
+import { networkRoleOf, ownProcessOf } from '@quorate/consensus/internal';
+import { heapLimitWarning } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
+import { linkedAppRoot } from './module-path.ts';
+import { usableCores } from './usable-cores.ts';
 
 /**
  * The settings of the workers. The first {@link Jobs.open} after the cluster starts sets them. Later calls
@@ -13,7 +16,8 @@ import { checkWhole, invalid } from '../limits.ts';
 export interface WorkerOptions {
   /**
    * How many tasks each node runs at a time, each in its own thread, from 1 to 256. Default: the number of
-   * cores divided by the number of nodes in this process, rounded up.
+   * cores, or the CPU quota of the container if that is less, divided by the number of nodes in this process
+   * and rounded up.
    */
   readonly concurrency?: number;
   /**
@@ -21,7 +25,10 @@ export interface WorkerOptions {
    * Default: 5,000.
    */
   readonly ttlMs?: number;
-  /** The heap limit of each thread, at least 32 MiB. A task that exceeds it fails. Default: 1,024. */
+  /**
+   * The heap limit of each thread, at least 32 MiB. A task that exceeds it fails. Node's `--max-old-space-size` overrides
+   * it, and the cluster then emits a `warning`. Default: 1,024.
+   */
   readonly heapMiB?: number;
   /**
    * The folder from which the workers load tasks, if this process is not part of the app that submits them. Default: the
@@ -33,6 +40,8 @@ export interface WorkerOptions {
 export interface WorkerSettings extends Required<Omit<WorkerOptions, 'root'>> {
   /** A URL that ends in a slash. */
   readonly root?: string;
+  /** The default of `root`, if the app's `node_modules` is a link or does not exist. */
+  readonly appRoot?: string;
 }
 
 const decided = new WeakMap<GroupSource, WorkerSettings>();
@@ -47,13 +56,22 @@ export async function settingsOf(
   if (concurrency !== undefined) checkWhole('concurrency', concurrency, 1, 256);
   checkWhole('heapMiB', heapMiB, 32, 2 ** 20);
   const root = wanted.root === undefined ? undefined : folderOf(wanted.root);
-  const given = { ttlMs: ttlMsOf({ ttlMs }), heapMiB, ...(root !== undefined && { root }) };
+  const appRoot = linkedAppRoot();
+  const given = {
+    ttlMs: ttlMsOf({ ttlMs }),
+    heapMiB,
+    ...(root !== undefined && { root }),
+    ...(appRoot !== undefined && { appRoot }),
+  };
   const { length } =
     networkRoleOf(cluster)?.ownMembers ?? (await call.step((options) => cluster.members(options)));
   const settings = decided.get(cluster) ?? {
     ...given,
-    concurrency: concurrency ?? Math.ceil(availableParallelism() / Math.max(1, length)),
+    concurrency: concurrency ?? Math.ceil(usableCores() / Math.max(1, length)),
   };
+  const warning =
+    decided.has(cluster) || wanted.heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
+  if (warning !== undefined) ownProcessOf(cluster)?.warn(warning);
   decided.set(cluster, settings);
   const asked = { ...wanted, root };
   for (const option of ['concurrency', 'ttlMs', 'heapMiB', 'root'] as const) {

@@ -1,0 +1,26 @@
+/** The heap limits of our threads. */
+import type { ResourceLimits } from 'node:worker_threads';
+
+/**
+ * Node lets a thread exceed its limit by 16 MiB while it ends the thread, and aborts the process beyond that. One
+ * collection can promote a third of the young generation, whose default size is this in Node 20 and far larger in Node 24.
+ */
+const youngMiB = 48;
+
+/** @param heapMiB Default: that of Node. */
+export function heapLimitsOf(heapMiB: number | undefined): ResourceLimits {
+  return {
+    maxYoungGenerationSizeMb: youngMiB,
+    ...(heapMiB !== undefined && { maxOldGenerationSizeMb: heapMiB }),
+  };
+}
+
+/** A warning if the process has a flag that V8 puts above the limit of every thread. */
+export function heapLimitWarning(
+  heapMiB: number,
+  flags = [...process.execArgv, ...(process.env['NODE_OPTIONS'] ?? '').split(/[\s"]+/)],
+): string | undefined {
+  const flag = flags.find((one) => /^--max[-_](old[-_]space|heap)[-_]size/.test(one));
+  if (flag === undefined) return undefined;
+  return `heapMiB: ${heapMiB} has no effect, because ${flag} sets the heap limit of every thread. Remove that flag from the command line or NODE_OPTIONS`;
+}
