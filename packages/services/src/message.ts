@@ -40,6 +40,7 @@ export const commandKind = {
   putAllExpiring: 32,
   increment: 33,
   deletePrefix: 34,
+  openTimedJob: 70,
 } as const;
 
 type Kind = typeof commandKind;
@@ -182,6 +183,8 @@ export type Command =
   /** No further task of a job without an id starts until its caller has resumed that job. */
   | readonly [Kind['suspendJobs']]
   | readonly [Kind['resumeJob'], job: number]
+  /** As `openJob`, and the assignments of the job name the timeout. */
+  | readonly [Kind['openTimedJob'], terms: JobTerms, inputs: readonly StoredValue[], attemptTimeoutMs: number]
   /** A worker reports on its attempts, and takes up to `count` further tasks. */
   | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number]
   | readonly [Kind['putExpiring'], key: string, value: StoredValue, conditions: Conditions, ttlMs: number]

@@ -41,6 +41,7 @@ export const callVersions: CallVersions = {
   [commandKind.putAllExpiring]: 2,
   [commandKind.increment]: 2,
   [commandKind.deletePrefix]: 2,
+  [commandKind.openTimedJob]: 2,
   get: 1,
   getAll: 1,
   list: 1,

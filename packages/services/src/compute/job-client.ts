@@ -9,6 +9,10 @@ import { taskErrorOf } from './failure.ts';
 
 export type OnProgress = (value: unknown, index: number) => void;
 
+export interface JobOrder extends JobTerms {
+  readonly attemptTimeoutMs?: number | undefined;
+}
+
 /** The final outcome of a task. */
 export type Finished = readonly [index: number, result: StoredValue | CodedError];
 
@@ -24,13 +28,22 @@ export class JobClient {
   #read = 0;
   #readWhenSubmitted = 0;
 
-  constructor(lifetime: Lifetime, terms: JobTerms, inputs: readonly StoredValue[], call: Call) {
+  constructor(
+    lifetime: Lifetime,
+    { attemptTimeoutMs, ...terms }: JobOrder,
+    inputs: readonly StoredValue[],
+    call: Call,
+  ) {
     call.throwIfAborted();
     this.#lifetime = lifetime;
     this.#terms = terms;
     this.#call = call;
     this.#submitted = inputs.length;
-    this.#number = this.#proposeApart([commandKind.openJob, terms, inputs]);
+    this.#number = this.#proposeApart(
+      attemptTimeoutMs === undefined
+        ? [commandKind.openJob, terms, inputs]
+        : [commandKind.openTimedJob, terms, inputs, attemptTimeoutMs],
+    );
     this.#number.then(
       () => {
         call.lateError = () =>

@@ -13,10 +13,11 @@ import { commandKind } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
 import { fromStored, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
-import { type Finished, JobClient } from './job-client.ts';
+import { type Finished, JobClient, type JobOrder } from './job-client.ts';
 import { Mapping } from './mapping.ts';
 import { modulePathOf } from './module-path.ts';
 import { requireWorkers } from './require-workers.ts';
+import { checkAttemptTimeout } from './timed-attempt.ts';
 import { Wakeup } from './wakeup.ts';
 import { type WorkerMessage, workersName } from './worker-actor.ts';
 import { settingsOf, type WorkerOptions } from './worker-settings.ts';
@@ -31,6 +32,11 @@ export interface TaskOptions extends CallOptions {
    * use up a retry. Default: 3.
    */
   readonly retries?: number;
+  /**
+   * How long one attempt may run, from 1 ms to 24 days. After that it is aborted, its thread is ended, and it counts as
+   * failed. Default: no limit.
+   */
+  readonly attemptTimeoutMs?: number;
   /**
    * Receives the values that a task passes to {@link TaskContext.progress}, with the index of the task's
    * input.
@@ -69,8 +75,8 @@ const lastResultsMsMax = 1_000;
 const allowed = {
   close: optionNames('drainMs'),
   open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root'),
-  run: optionNames('retries', 'onProgress', 'id'),
-  map: optionNames('retries', 'onProgress', 'ordered'),
+  run: optionNames('retries', 'attemptTimeoutMs', 'onProgress', 'id'),
+  map: optionNames('retries', 'attemptTimeoutMs', 'onProgress', 'ordered'),
 };
 
 /**
@@ -176,15 +182,15 @@ export class Jobs implements AsyncDisposable {
    * ```
    */
   async run<Out = unknown>(task: URL, input: unknown, options: RunOptions = {}): Promise<Out> {
-    const { module, retries } = this.#admit(task, options, allowed.run);
+    const work = this.#admit(task, options, allowed.run);
     const { id, onProgress, signal } = options;
     if (id !== undefined) checkName('id', id);
     const stored = toStored(input);
     using call = this.#lifetime.call(options);
     using _counted = this.#countCall();
     if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
-    const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, [module, stored]);
-    const job = new JobClient(this.#lifetime, { ...owner, module, retries }, [stored], call);
+    const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, [work.module, stored]);
+    const job = new JobClient(this.#lifetime, { ...owner, ...work }, [stored], call);
     let finished: Finished | undefined;
     try {
       while (finished === undefined) [finished] = await job.read(onProgress);
@@ -293,10 +299,11 @@ export class Jobs implements AsyncDisposable {
 
   #admit(task: URL, options: TaskOptions, names: readonly string[]): Work {
     this.#lifetime.admit(options, names);
-    const { retries = 3, onProgress } = options;
+    const { retries = 3, attemptTimeoutMs, onProgress } = options;
     checkWhole('retries', retries, 0, 100);
+    checkAttemptTimeout(attemptTimeoutMs);
     if (onProgress !== undefined) checkFunction('onProgress', onProgress);
-    return { module: modulePathOf(task, this.#isNetworked), retries };
+    return { module: modulePathOf(task, this.#isNetworked), retries, attemptTimeoutMs };
   }
 
   async *#map<Out>(
@@ -353,7 +360,7 @@ async function suspendEarlierJobs(root: ServiceGroup, call: Call): Promise<void>
   haveSuspended.add(root);
 }
 
-type Work = Pick<JobTerms, 'module' | 'retries'>;
+type Work = Pick<JobOrder, 'module' | 'retries' | 'attemptTimeoutMs'>;
 type Owner = Omit<JobTerms, keyof Work>;
 
 function ownedById(id: string, work: unknown): Owner {

@@ -1,7 +1,16 @@
 /** Enforces `attemptTimeoutMs`. The timer runs beside the task's thread, so it also ends a task that blocks that thread. */
 import type { Clock } from '@quorate/core';
 import { failureOf, type Outcome } from '../job-messages.ts';
+import { checkWhole } from '../limits.ts';
 import { loadingMsMax, type RunningAttempt } from './task-runner.ts';
+
+/** Timers cannot wait much longer. */
+const timeoutMsMax = 24 * 86_400_000;
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkAttemptTimeout(attemptTimeoutMs: unknown): void {
+  if (attemptTimeoutMs !== undefined) checkWhole('attemptTimeoutMs', attemptTimeoutMs, 1, timeoutMsMax);
+}
 
 /** The time counts from the call of the task's function, or a short limit would never suffice for a new thread. */
 export function startTimed(

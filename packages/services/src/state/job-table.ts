@@ -31,6 +31,8 @@ export type JobTableRow =
   | readonly ['turn', job: number]
   | readonly ['suspended', job: number];
 
+export type TimeoutRow = readonly [job: number, attemptTimeoutMs: number];
+
 /** Writes the puts of a task. @returns why it has written none */
 export type WritePuts = (puts: readonly Put[]) => Failure | undefined;
 
@@ -62,10 +64,11 @@ export class JobTable {
   // --- callers ----------------------------------------------------------------------------------
 
   /** @returns the number of the job, which no other has or will have */
-  open(terms: JobTerms, inputs: readonly StoredValue[]): number | Refusal {
+  open(terms: JobTerms, inputs: readonly StoredValue[], attemptTimeoutMs?: number): number | Refusal {
     const known = this.#byKey.get(terms.key);
     if (known === undefined) {
       const job = new Job([this.#context.nextRevision(), terms, 0, 0, null]);
+      job.attemptTimeoutMs = attemptTimeoutMs;
       this.#addJob(job);
       this.#addInputs(job, inputs);
       return job.number;
@@ -213,6 +216,16 @@ export class JobTable {
     }
   }
 
+  timeoutRows(): TimeoutRow[] {
+    return [...this.#jobs.values()].flatMap(({ number, attemptTimeoutMs }) =>
+      attemptTimeoutMs === undefined ? [] : [[number, attemptTimeoutMs] as const],
+    );
+  }
+
+  addTimeout([job, attemptTimeoutMs]: TimeoutRow): void {
+    this.#jobOf({ job }).attemptTimeoutMs = attemptTimeoutMs;
+  }
+
   #addJob(job: Job): void {
     this.#jobs.set(job.number, job);
     this.#byKey.set(job.terms.key, job);
@@ -263,8 +276,16 @@ export class JobTable {
     addTo(this.#byWorker, worker, task);
     const { job, index, attempt, input, failures } = task;
     const delayMs = Math.min(backOffMs.first * 2 ** failures, backOffMs.max);
-    const { module } = this.#jobOf(task).terms;
-    return [job, index, attempt, module, input, this.hasRetries(task, failures + 1) ? delayMs : 0];
+    const { terms, attemptTimeoutMs } = this.#jobOf(task);
+    const untimed = [
+      job,
+      index,
+      attempt,
+      terms.module,
+      input,
+      this.hasRetries(task, failures + 1) ? delayMs : 0,
+    ] as const;
+    return attemptTimeoutMs === undefined ? untimed : [...untimed, attemptTimeoutMs];
   }
 
   #queue(task: Task): void {

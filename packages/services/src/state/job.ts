@@ -39,6 +39,7 @@ export class Job {
   submitted: number;
   /** When the result of a job with an id goes; null until there is one. */
   endsAtMs: number | null;
+  attemptTimeoutMs: number | undefined;
   #lastPosition: number;
 
   constructor([number, terms, submitted, lastPosition, endsAtMs]: JobRow) {

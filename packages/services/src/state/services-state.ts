@@ -27,6 +27,7 @@ import { History } from './history.ts';
 import { JobTable, type JobTableRow } from './job-table.ts';
 import { boundsOf } from './key-range.ts';
 import { KeyCommands } from './keys/key-commands.ts';
+import { JobTable, type JobTableRow, type TimeoutRow } from './job-table.ts';
 import { type LeaseRow, LeaseTable } from './lease-table.ts';
 import { type LockRow, LockTable } from './lock-table.ts';
 import { MachineContext } from './machine-context.ts';
@@ -160,9 +161,11 @@ export class ServicesState {
         const [, path, conditions] = command;
         return this.#checkHeld(conditions) ?? this.#tree.delete(path, conditions);
       }
-      case commandKind.openJob: {
+      case commandKind.openJob:
+      case commandKind.openTimedJob: {
         const [, terms, inputs] = command;
-        return this.#leases.check(terms.lease || undefined) ?? this.#jobs.open(terms, inputs);
+        const timeoutMs = command[0] === commandKind.openTimedJob ? command[3] : undefined;
+        return this.#leases.check(terms.lease || undefined) ?? this.#jobs.open(terms, inputs, timeoutMs);
       }
       case commandKind.submit:
         return this.#jobs.submit(command[1], command[2], command[3], command[4]);
@@ -318,6 +321,7 @@ export class ServicesState {
       reservations: this.#participant.reservations.rows(),
       endedLeases: [...this.#participant.endedLeases],
       jobs: this.#jobs.rows(),
+      attemptTimeouts: this.#jobs.timeoutRows(),
     });
   }
 
@@ -346,6 +350,7 @@ export class ServicesState {
       reservations: (row: ReservationRow) => this.#participant.reservations.add(row),
       endedLeases: (lease: number) => void this.#participant.endedLeases.add(lease),
       jobs: (row: JobTableRow) => this.#jobs.add(row),
+      attemptTimeouts: (row: TimeoutRow) => this.#jobs.addTimeout(row),
     });
     this.#kv.restored();
   }

@@ -48,7 +48,8 @@ export async function simulateJobs(
 ): Promise<void> {
   const tasks: ((input: never, context: SimulatedTaskContext) => unknown)[] = [];
   const workers = defineWorkerActor((actor) => ({
-    start(module, input, progress) {
+    start(module, input, progress, onBegin) {
+      onBegin?.();
       const { node, clock } = actor;
       const aborting = new AbortController();
       const task = defineTask((given: never, context) =>

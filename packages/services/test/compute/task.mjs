@@ -1,8 +1,9 @@
 /** A task for real threads that does what its input names. */
-import { appendFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parentPort, threadId } from 'node:worker_threads';
-import { defineTask } from '@quorate/services';
+import { parentPort, resourceLimits, threadId } from 'node:worker_threads';
+import { defineTask, NonRetryableError } from '@quorate/services';
 
 function compute(durationMs) {
   for (const untilMs = performance.now() + durationMs; performance.now() < untilMs; );
@@ -47,6 +48,26 @@ const behaviors = {
     progress('begun');
     await sleep(60_000, undefined, { signal }).catch(() => appendFileSync(file, signal.reason.code));
   },
+  async cleanUp(file, { signal, progress }) {
+    progress(threadId);
+    await sleep(600_000, undefined, { signal }).catch(() => undefined);
+    appendFileSync(file, `${signal.reason.message}\n`);
+    return 'partial';
+  },
+  async untilExists(file, { progress }) {
+    progress('begun');
+    while (!existsSync(file)) await sleep(10);
+    return 'done';
+  },
+  /** The child process tells that it has begun, so that the thread is certainly in the call. */
+  child: (file) =>
+    void execFileSync('sh', ['-c', 'touch "$0"; while [ -e "$0" ]; do sleep 0.05; done', file]),
+  giveUp() {
+    throw new NonRetryableError('declined', { cause: { status: 402 } });
+  },
+  environment: (name) => process.env[name],
+  limits: () => resourceLimits,
+  thread: () => threadId,
   ignore({ looksAtSignal }, context) {
     context.progress(looksAtSignal && context.signal.aborted);
     compute(Number.POSITIVE_INFINITY);
