@@ -40,7 +40,7 @@ export class OwnWorkers {
     this.#users += 1;
     if (!this.#isDrained || this.#isStopping) return;
     this.#isDrained = false;
-    for (const node of this.#process.nodes()) void this.#ask(node, 'resume', handBackMsMax);
+    for (const node of this.#process.nodes()) void this.#ask(node, 'resume');
   }
 
   /** @returns whether no other `Jobs` can depend on these workers */
@@ -51,31 +51,36 @@ export class OwnWorkers {
 
   /** Resolves when the workers have handed back their tasks, or have had the time for it. Never rejects. */
   async drain(drainMs: number): Promise<void> {
-    const { clock, stopped } = this.#process;
-    const untilMs = clock.nowMs() + drainMs + handBackMsMax;
-    this.#isDrained = true;
-    const drainNode = async (node: string): Promise<void> => {
-      let status = await this.#ask(node, ['drain', drainMs], handBackMsMax);
-      while (status?.isDraining === true && clock.nowMs() < untilMs) {
-        await pause(clock, askEveryMs, stopped);
-        status = await this.#ask(node, 'status', handBackMsMax);
-      }
-    };
-    await Promise.all(this.#process.nodes().map(drainNode));
+    await Promise.all(this.#process.nodes().map((node) => this.#drainNode(node, drainMs)));
   }
 
   /** A node's thread cannot exit before those of its tasks, and the cluster would take that for a hung disk. */
   async stop(): Promise<void> {
     this.#isStopping = true;
-    await this.drain(0);
-    await Promise.all(this.#process.nodes().map((node) => this.#threadsEnded(node)));
+    const stopNode = async (node: string): Promise<void> => {
+      if (await this.#drainNode(node, 0)) await this.#threadsEnded(node);
+    };
+    await Promise.all(this.#process.nodes().map(stopNode));
+  }
+
+  /** @returns whether the node answers */
+  async #drainNode(node: string, drainMs: number): Promise<boolean> {
+    const { clock, stopped } = this.#process;
+    const untilMs = clock.nowMs() + drainMs + handBackMsMax;
+    this.#isDrained = true;
+    let status = await this.#ask(node, ['drain', drainMs]);
+    while (status?.isDraining === true && clock.nowMs() < untilMs && !stopped.aborted) {
+      await pause(clock, askEveryMs, stopped);
+      status = await this.#ask(node, 'status');
+    }
+    return status !== undefined;
   }
 
   async #threadsEnded(node: string): Promise<void> {
     const { clock, stopped, warn } = this.#process;
     let warnAtMs = clock.nowMs() + handBackMsMax;
     for (;;) {
-      const { ending = [] } = (await this.#ask(node, 'status', handBackMsMax / 3)) ?? {};
+      const { ending = [] } = (await this.#ask(node, 'status')) ?? {};
       if (ending.length === 0) return;
       if (clock.nowMs() >= warnAtMs) {
         warnAtMs = Number.POSITIVE_INFINITY;
@@ -90,10 +95,10 @@ export class OwnWorkers {
   }
 
   /** Undefined if the node is down or does not answer. */
-  async #ask(node: string, message: WorkerMessage, timeoutMs: number): Promise<WorkerStatus | undefined> {
+  async #ask(node: string, message: WorkerMessage): Promise<WorkerStatus | undefined> {
     const workers = this.#process.actorsOf<WorkerMessage, WorkerStatus | null>(workersName);
     try {
-      return (await workers?.at(node).ask(message, { timeoutMs })) ?? undefined;
+      return (await workers?.at(node).ask(message, { timeoutMs: handBackMsMax })) ?? undefined;
     } catch {
       return undefined;
     }

@@ -58,6 +58,6 @@ test('with a shared node_modules, tasks are named relative to the release, and e
     const { moduleUrlOf } = await import('${modules}/@quorate/services/dist/compute/module-path.js');
     console.log(moduleUrlOf('../releases/7/task.mjs'));`;
   writeFileSync(join(release, 'main.mjs'), app("new URL('./task.mjs', import.meta.url)") + former);
-  const { stdout } = spawnSync(process.execPath, [join(release, 'main.mjs')], { encoding: 'utf8' });
-  expect(stdout).toBe(`task.mjs has failed after 1 attempt: ran\nfile://${release}/task.mjs\n`);
+  const { stdout, stderr } = spawnSync(process.execPath, [join(release, 'main.mjs')], { encoding: 'utf8' });
+  expect(stdout + stderr).toBe(`task.mjs has failed after 1 attempt: ran\nfile://${release}/task.mjs\n`);
 });
