@@ -42,11 +42,11 @@ test('an app from standard input with a preloaded module and a heap flag runs ta
 test('with a shared node_modules, tasks are named relative to the release, and earlier names still load', () => {
   const [modules, release] = [join(folder, 'shared/node_modules'), join(folder, 'releases/7')];
   for (const name of ['core', 'storage', 'consensus', 'services'])
-    for (const part of ['package.json', 'dist'])
-      cpSync(join(checkout, 'packages', name, part), join(modules, '@quorate', name, part), {
-        recursive: true,
-        filter: (path) => !/\.(map|ts)$/.test(path),
-      });
+    cpSync(join(checkout, 'packages', name), join(modules, '@quorate', name), {
+      recursive: true,
+      filter: (path) =>
+        !/\.(map|ts)$/.test(path) && !['src', 'test'].some((part) => path.endsWith(`${name}/${part}`)),
+    });
   for (const name of readdirSync(join(checkout, 'node_modules')).filter((one) => one !== '@quorate'))
     symlinkSync(join(checkout, 'node_modules', name), join(modules, name));
   mkdirSync(release, { recursive: true });

@@ -184,6 +184,7 @@ test.concurrent.for(['raft', 'multi-paxos'])(
     await using cluster = await Cluster.start({ storage: { directory: copy } });
     await using jobs = await Jobs.open(cluster, { concurrency: 1, ...patient });
     await using kv = await Kv.open(cluster, patient);
+    expect(await jobs.run(task, ['echo', 'upgraded'], { attemptTimeoutMs: 60_000 })).toBe('upgraded');
     for (const part of ['early', 'late']) {
       const key = `${part}/signed`;
       const before = await kv.get(key, patient);
