@@ -24,10 +24,9 @@ import {
   type Write,
 } from '../message.ts';
 import { History } from './history.ts';
-import { JobTable, type JobTableRow } from './job-table.ts';
+import { JobTable, type JobTableRow, type TimeoutRow } from './job-table.ts';
 import { boundsOf } from './key-range.ts';
 import { KeyCommands } from './keys/key-commands.ts';
-import { JobTable, type JobTableRow, type TimeoutRow } from './job-table.ts';
 import { type LeaseRow, LeaseTable } from './lease-table.ts';
 import { type LockRow, LockTable } from './lock-table.ts';
 import { MachineContext } from './machine-context.ts';
