@@ -15,6 +15,7 @@
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
  * Files named `*.nats.test.ts` need nats-server installed. Only `npm run test:nats` runs them.
  * Files named `*.install.test.ts` need the npm registry. Only `npm run test:install` runs them.
+ * Files named `*.network.test.ts` take many minutes, and some need network namespaces. Only `npm run test:network` runs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -79,7 +80,7 @@ function onSources(
     test: {
       name,
       include,
-      exclude: ['**/*.{threads,etcd,nats,install}.test.ts', ...exclude, ...skipped],
+      exclude: ['**/*.{threads,etcd,nats,install,network}.test.ts', ...exclude, ...skipped],
       isolate,
       setupFiles,
       // In CI the slow ones get only the processor time that the tests on real threads leave.
@@ -152,7 +153,18 @@ const needingRegistry = defineConfig({
   },
 });
 
+const onNetwork = defineConfig({
+  test: {
+    include: ['packages/*/test/**/*.network.test.ts'],
+    reporters: ['verbose'],
+    testTimeout: 600_000,
+    hookTimeout: 120_000,
+    maxWorkers: 1,
+  },
+});
+
 export default defineConfig(({ mode }) => {
+  if (mode === 'network') return onNetwork;
   if (mode === 'etcd' || mode === 'nats') return needingServer(mode);
   return mode === 'install' ? needingRegistry : selfContained;
 });

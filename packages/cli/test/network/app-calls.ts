@@ -1,0 +1,43 @@
+/** The functions of `app/app.mjs`, as the test sees them. */
+import type { ClusterHealth, ClusterStatus } from '@quorate/consensus';
+import type { ListOperation } from '@quorate/simulation/histories';
+
+interface Call {
+  readonly timeoutMs: number;
+}
+
+export interface AppCalls {
+  get(key: string, call: Call): { value: number; revision: number } | undefined;
+  put(key: string, value: number, call: Call & { ifRevision?: number }): number;
+  transact(operations: readonly ListOperation[], call: Call): { seen: ListOperation[]; shards: number };
+  /** @returns the fencing token */
+  acquire(name: string, call: Call): number;
+  /** `isHeld`: the signal of the lock had not aborted when the answer arrived. */
+  getHolding(name: string, token: number, key: string, call: Call): { count: number; isHeld: boolean };
+  putFenced(name: string, token: number, key: string, value: number, call: Call): undefined;
+  release(name: string, token: number, call: Call): undefined;
+  writeFile(path: string, value: number, call: Call): undefined;
+  readFile(path: string, call: Call): number | undefined;
+  lackingBlocks(call: Call): number;
+  /** Adds one euro. @returns the balance in euros */
+  deposit(call: Call): number;
+  balance(call: Call & { node?: string; consistency?: 'eventual' }): number;
+  health(call: Call): ClusterHealth;
+  status(): ClusterStatus;
+}
+
+export interface Failure {
+  readonly ok: false;
+  readonly code: string | undefined;
+  readonly message: string;
+}
+
+export type Answer<Name extends keyof AppCalls> =
+  | { readonly ok: true; readonly result: ReturnType<AppCalls[Name]> }
+  | Failure;
+
+/** The code for a call whose process has ended. */
+export const processEnded = 'process ended';
+
+export const mayHaveHappened = ({ code }: Failure): boolean =>
+  code === 'ERR_OUTCOME_UNKNOWN' || code === processEnded;

@@ -1,0 +1,5 @@
+/** What a cluster reaches when all members run the working tree. The packages do not export these numbers. */
+import { newestLevel } from '../../../consensus/dist/format/level.js';
+import { callVersions, newestVersionIn } from '../../../services/dist/versions.js';
+
+export const newest = { level: newestLevel, servicesVersion: newestVersionIn(callVersions) };

@@ -1,0 +1,41 @@
+/** The release of Quorate that the tests upgrade from. It is built once from the history of the repository. */
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+
+export const workingTree = resolve(import.meta.dirname, '../../../..');
+
+export const previous = { commit: '7626b30f', level: 2, servicesVersion: 1 } as const;
+
+export const withoutHistory = `the git history lacks the previous release, commit ${previous.commit}: run git fetch --unshallow`;
+
+const run = (cwd: string, program: string, ...given: string[]) =>
+  promisify(execFile)(program, given, { cwd });
+
+/** @returns the folder of its build, or undefined if the history lacks the commit */
+export async function buildPreviousRelease(): Promise<string | undefined> {
+  const { commit } = previous;
+  const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'quorate-releases');
+  const built = join(cache, commit);
+  if (existsSync(built)) return built;
+  try {
+    await run(workingTree, 'git', 'cat-file', '-e', `${commit}^{commit}`);
+  } catch {
+    return undefined;
+  }
+  mkdirSync(cache, { recursive: true });
+  // An interrupted build must not look like a finished one.
+  const building = mkdtempSync(`${built}-`);
+  try {
+    await run(workingTree, 'git', 'archive', `--output=${join(building, 'sources.tar')}`, commit);
+    await run(building, 'tar', '-xf', 'sources.tar');
+    await run(building, 'npm', 'ci', '--ignore-scripts', '--prefer-offline', '--no-audit');
+    await run(building, 'npm', 'run', 'build');
+    if (!existsSync(built)) renameSync(building, built);
+  } finally {
+    rmSync(building, { recursive: true, force: true });
+  }
+  return built;
+}

@@ -1,0 +1,78 @@
+/**
+ * Machines as network namespaces around a router, which is the namespace of this process. A cut is a routing rule that
+ * discards packets silently, so that neither side is told.
+ */
+import { execFileSync } from 'node:child_process';
+
+/**
+ * Runs a program as root of new user, network, mount and PID namespaces, which have no route to the outside. When the
+ * program ends, the kernel ends every process in them, and removes their interfaces and mounts.
+ */
+export const isolated = ['unshare', '-Urnmpf', '--kill-child', '--mount-proc'] as const;
+
+/** Debian keeps `ip` out of the path of ordinary users. */
+export const environment = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
+
+/** `ip netns` keeps its names in `/run`, which belongs to the real root. */
+const setUp = 'mount -t tmpfs none /run && ip link set lo up && echo 1 > /proc/sys/net/ipv4/ip_forward';
+
+/** @returns a sentence if this system does not let the test make its network */
+export function whyNoNamespaces(): string | undefined {
+  const [program, ...given] = isolated;
+  try {
+    const trial = `${setUp} && ip netns add trial && ip link add one type veth peer name two && ip rule add blackhole`;
+    execFileSync(program, [...given, 'sh', '-c', trial], { env: environment, stdio: 'pipe' });
+    return undefined;
+  } catch (error) {
+    const { stderr, message } = error as Error & { readonly stderr?: Buffer };
+    const cause = stderr?.toString().trim() || message;
+    return `this test needs Linux with unshare, iproute2 and unprivileged user namespaces (${cause})`;
+  }
+}
+
+export type Direction = readonly [from: string, to: string];
+
+export class Router {
+  readonly #hosts = new Map<string, string>();
+
+  constructor() {
+    if (process.pid !== 1)
+      throw new Error(`this changes the network, so it runs only under ${isolated.join(' ')}`);
+    execFileSync('sh', ['-c', setUp]);
+  }
+
+  addMachine(name: string): { readonly address: string; readonly enter: readonly string[] } {
+    const count = this.#hosts.size + 1;
+    const subnet = `10.${count >> 8}.${count & 255}`;
+    ip([
+      `netns add ${name}`,
+      `link add to-${name} type veth peer name eth0 netns ${name}`,
+      `addr add ${subnet}.1/24 dev to-${name}`,
+      `link set to-${name} up`,
+    ]);
+    ip(
+      [
+        'link set lo up',
+        `addr add ${subnet}.2/24 dev eth0`,
+        'link set eth0 up',
+        `route add default via ${subnet}.1`,
+      ],
+      ['-n', name],
+    );
+    this.#hosts.set(name, `${subnet}.2`);
+    return { address: `${subnet}.2:7400`, enter: ['nsenter', `--net=/run/netns/${name}`] };
+  }
+
+  /** @returns the function that heals this cut */
+  cut(directions: readonly Direction[]): () => void {
+    const rules = directions.map(
+      ([from, to]) => `from ${this.#hosts.get(from)} to ${this.#hosts.get(to)} blackhole`,
+    );
+    ip(rules.map((rule) => `rule add ${rule}`));
+    return () => ip(rules.map((rule) => `rule del ${rule}`));
+  }
+}
+
+function ip(commands: readonly string[], flags: readonly string[] = []): void {
+  execFileSync('ip', [...flags, '-batch', '-'], { input: `${commands.join('\n')}\n` });
+}

@@ -1,0 +1,112 @@
+/** Rolling upgrades under load, as `docs/operations/upgrades.md` describes them, with real processes on loopback. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { seededRandom } from '@quorate/core';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { freeAddresses } from '../command.ts';
+import { Deployment, type Machine } from './deployment.ts';
+import { Load } from './load.ts';
+import { newest } from './newest.ts';
+import { buildPreviousRelease, previous, withoutHistory } from './previous-release.ts';
+
+/** It allows for a busy machine. The summary shows how long the slowest call took. */
+const timeoutMs = 30_000;
+
+async function underLoad(
+  algorithm: string,
+  members: Omit<Machine, 'name'>,
+  clients: readonly Machine[],
+  previousBuild?: string,
+) {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'));
+  const deployment = new Deployment({ folder, algorithm, previousBuild, ttlMs: 20_000, lostAfterMs: 30_000 });
+  onTestFinished(async ({ task }) => {
+    await deployment.close();
+    if (task.result?.state === 'fail')
+      console.log([...deployment.problems, `logs and data: ${folder}`].join('\n'));
+    else rmSync(folder, { recursive: true });
+  });
+  const addresses = await freeAddresses(3);
+  await deployment.found([
+    ...addresses.map((address, at) => ({ ...members, name: 'abc'.charAt(at), address })),
+    ...clients,
+  ]);
+  const load = new Load(deployment, seededRandom(1), [timeoutMs]);
+  onTestFinished(() => load.stop());
+  await load.progressed(2);
+  return {
+    deployment,
+    /** @param whileDown runs after the calls have shown that the others serve without this process */
+    async restart(
+      machine: Machine,
+      release: Partial<Machine>,
+      whileDown?: () => Promise<void>,
+    ): Promise<void> {
+      await deployment.stop(machine);
+      await load.progressed(1);
+      await whileDown?.();
+      deployment.start(Object.assign(machine, release));
+      await deployment.ready();
+      await load.progressed(2);
+    },
+    async expectNoFailure(): Promise<void> {
+      await load.progressed(3);
+      await load.finish();
+      await deployment.healthy();
+      console.log(load.summary().join('\n'));
+      expect(load.failures.slice(0, 10)).toEqual([]);
+      expect([...deployment.problems, ...load.check()]).toEqual([]);
+    },
+  };
+}
+
+const soon = { timeout: 60_000, interval: 500 };
+
+describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+  test("no call fails while two releases upgrade the app's state machine", async () => {
+    const release = { quorate: 'current', app: 0 } as const;
+    const client: Machine = { name: 'client', role: 'client', ...release };
+    const { deployment, restart, expectNoFailure } = await underLoad(
+      algorithm,
+      { role: 'embedded', ...release },
+      [client],
+    );
+    const versions = async () => (await deployment.inForce()).app;
+
+    for (const member of deployment.members)
+      await restart(member, { app: 1 }, async () => expect(await versions()).toEqual([1]));
+    await expect.poll(versions, soon).toEqual([2]);
+    await restart(client, { app: 1 });
+
+    for (const machine of deployment.machines) await restart(machine, { app: 2 });
+    await expectNoFailure();
+  });
+
+  test('no call of an old or a new client fails while Quorate is upgraded from the previous release', async ({
+    skip,
+  }) => {
+    const build = await buildPreviousRelease();
+    skip(build === undefined, withoutHistory);
+    const oldClient: Machine = { name: 'old-client', role: 'client', quorate: 'previous', app: 0 };
+    const { deployment, restart, expectNoFailure } = await underLoad(
+      algorithm,
+      { role: 'serve', quorate: 'previous', app: 0 },
+      [oldClient, { name: 'new-client', role: 'client', quorate: 'current', app: 0 }],
+      build,
+    );
+    const before = { levels: [previous.level], services: [previous.servicesVersion], app: [1] };
+    const after = { levels: [newest.level], services: [newest.servicesVersion], app: [1] };
+
+    for (const member of deployment.members)
+      await restart(member, { quorate: 'current' }, async () =>
+        expect(await deployment.inForce()).toEqual(before),
+      );
+    await expect.poll(() => deployment.inForce(), soon).toEqual(after);
+    console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
+
+    // A client of the previous release can also start after the upgrade.
+    await restart(oldClient, {});
+    await expectNoFailure();
+  });
+});
