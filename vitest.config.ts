@@ -156,6 +156,7 @@ const needingRegistry = defineConfig({
 const onNetwork = defineConfig({
   test: {
     include: ['packages/*/test/**/*.network.test.ts'],
+    setupFiles: ['packages/cli/test/network/end-with-vitest.ts'],
     reporters: ['verbose'],
     testTimeout: 600_000,
     hookTimeout: 120_000,

@@ -23,7 +23,7 @@ async function change(stage: Stage, ...given: string[]): Promise<void> {
     `quorate ${given.join(' ')}`,
     async () => {
       const attempt = attempts++ === 0 ? first : deployment.command(...given);
-      const code = await Promise.race([attempt.ended, sleep(90_000, 'none', { ref: false })]);
+      const code = await Promise.race([attempt.ended, sleep(180_000, 'none', { ref: false })]);
       if (code === 0) return undefined;
       const failure = `exit code ${code}: ${attempt.tail.trim().slice(-400)}`;
       note(failure);

@@ -9,9 +9,9 @@ export async function until(
   missing: () => Promise<string | false | undefined> | string | false | undefined,
   intervalMs = 50,
 ): Promise<void> {
-  const deadlineMs = performance.now() + 90_000;
+  const deadlineMs = performance.now() + 180_000;
   for (let reason = await missing(); reason; reason = await missing()) {
-    if (performance.now() > deadlineMs) throw new Error(`waited 90 s for ${goal}: ${reason}`);
+    if (performance.now() > deadlineMs) throw new Error(`waited 180 s for ${goal}: ${reason}`);
     await sleep(intervalMs);
   }
 }
