@@ -31,7 +31,7 @@ const folder = mkdtempSync(join(tmpdir(), 'quorate-network-'));
 // The input ends when the test does, also if it is killed.
 process.stdin.resume().once('end', () => exit(1, 'remove'));
 
-const startMs = performance.now();
+let startMs = performance.now();
 const elapsedSeconds = (): number => (performance.now() - startMs) / 1_000;
 const note = (text: string): void =>
   appendFileSync(join(folder, 'journal.log'), `${new Date().toISOString()} ${text}\n`);
@@ -119,6 +119,7 @@ let load: Load | undefined;
 const problems: string[] = [];
 try {
   await deployment.found(machines());
+  startMs = performance.now();
   load = new Load(deployment, random.fork('load'), [300, 1_000, 2_000, 5_000]);
   await strikeAtRandom(load);
   await deployment.healthy();
