@@ -64,6 +64,13 @@ const permit = await downloads.acquire();
 console.log('one of at most four downloads');
 await permit.release();
 
+await using both = await locks.acquireAll(['account/bob', 'account/ann']);
+console.log('holding', both.locks.length, 'locks');
+
+for await (const { name, holders, waiters } of locks.list('account/')) {
+  console.log(name, holders.length, waiters); // account/ann 1 0, and then account/bob 1 0
+}
+
 const start = locks.barrier('start', 2);
 await Promise.all([start.wait(), start.wait()]);
 console.log('both parties have arrived');
@@ -86,6 +93,10 @@ await files.writeFile('/reports/may.txt', 'final version', { ifRevision: revisio
 
 const firstWord = files.createReadStream('/reports/may.txt', { start: 0, end: 4, encoding: 'utf8' });
 for await (const chunk of firstWord) console.log(chunk); // final
+
+const info = await files.stat('/reports/may.txt');
+const body = await files.readFile('/reports/may.txt', { ifRevision: info.revision });
+console.log(body.length === info.size); // true
 
 await files.rename('/reports', '/archive');
 console.log(await files.readdir('/archive')); // [ 'may.txt' ]

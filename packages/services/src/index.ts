@@ -57,7 +57,8 @@ export type { Change, WatchOptions } from './kv/watch-keys.ts';
 export type { Lease, LeaseOptions } from './lease/lease.ts';
 export { Fence } from './lock/fence.ts';
 export type { AcquireOptions, Lock, LockMode } from './lock/lock.ts';
-export { type Barrier, type Holder, Locks, type Semaphore } from './lock/locks.ts';
+export type { LockSet } from './lock/lock-set.ts';
+export { type Barrier, type Holder, type ListedLock, Locks, type Semaphore } from './lock/locks.ts';
 export {
   type NameLock,
   type NameLockOptions,

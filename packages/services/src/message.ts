@@ -224,6 +224,14 @@ export type Query =
   | readonly ['validate', reads: ReadSet, conditions: Conditions]
   | readonly ['position', history: HistoryName, prefix: string]
   | readonly ['changes', history: HistoryName, prefix: string, after: number]
+  /**
+   * As `changes`, but it keeps waiting while other keys change. With `bytesMax`, the rows take no more memory than that, even
+   * if that leaves none. With 0 it never waits.
+   */
+  | readonly ['changesOf', history: HistoryName, selector: Selector, after: number, bytesMax: number | null]
+  /** Waits until a share of the history is new. */
+  | readonly ['progress', history: HistoryName, after: number, keysMax: number]
+  | readonly ['locks', prefix: string, after: string | null]
   /** Waits until a request of the lease that had to queue holds a higher token. It may name other holders too. */
   | readonly ['grants', lease: number, afterToken: number]
   | readonly ['hasRequest', lease: number, number: number]
@@ -260,16 +268,29 @@ export interface Page<Row> {
 /** Without a value it is a deletion. */
 export type ChangeRow = readonly [position: number, key: string, revision: number, value?: StoredValue];
 
+/** About how much memory a change takes in a client, besides its key and value. */
+export const changeOverheadBytes = 128;
+
 /** All changes under a prefix up to the position `through`. */
 export interface ChangePage {
   readonly rows: readonly ChangeRow[];
   readonly through: number;
+  /** Set if the next change did not fit into `bytesMax`. */
+  readonly hasMore?: true;
 }
+
+/** The keys that a watch follows: all with a prefix, or exactly one. */
+export type Selector = readonly [prefix: string, isExact: boolean];
+
+/** The keys that changed up to the position `through`; null if they are too many or no longer known. */
+export type Progress = readonly [through: number, keys: readonly string[] | null];
 
 /** The end of a history, and the revision there. */
 export type Position = readonly [position: number, revision: number];
 
 export type HolderRow = readonly [token: number, mode: LockWish['mode'], value: StoredValue];
+
+export type ListedLockRow = readonly [name: string, holders: readonly HolderRow[], waiters: number];
 
 export type NodeRow = readonly [path: string, generation: number, isDirectory: boolean, isEphemeral: boolean];
 

@@ -224,6 +224,20 @@ export class ServiceGroup {
       .then(this.#deliver<Answer>);
   }
 
+  /** A linearizable query as a step of a call, which fails with ERR_UPGRADE_PENDING if that is what it waits for. */
+  async queryIn<Answer>(call: Call, query: Query): Promise<Answer> {
+    await this.#version.waitUntilAllowed(query, call);
+    return await call.step((options) => this.query<Answer>(query, options));
+  }
+
+  /** Whether the version in force has this command or query, for features that can do without it during an upgrade. */
+  supports(message: Command | Query, call: Call): boolean | Promise<boolean> {
+    return (
+      this.#version.allows(message) ||
+      call.step((options) => this.#version.refresh(options)).then(() => this.#version.allows(message))
+    );
+  }
+
   /** Reads a key under the leader's lease, together with others. Undefined if it has to be asked for alone. */
   getTogether(key: string, receiver: Receiver<EntryRow | null | undefined>, deadlineMs: number): void {
     this.#reads.add(key, receiver, deadlineMs);

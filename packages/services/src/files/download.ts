@@ -35,6 +35,7 @@ export class Download implements AsyncDisposable {
   readonly #parts: DownloadParts;
   readonly #path: string;
   readonly #call: Call;
+  readonly #ifRevision: number | undefined;
   #pieces: readonly Piece[] = [];
   #fetched = 0;
   #underWay: Promise<Uint8Array>[] = [];
@@ -43,7 +44,8 @@ export class Download implements AsyncDisposable {
   #isSuspended = false;
 
   /** It disposes of the call. */
-  constructor(parts: DownloadParts, path: string, call: Call) {
+  constructor(parts: DownloadParts, path: string, call: Call, ifRevision?: number) {
+    this.#ifRevision = ifRevision;
     this.#parts = parts;
     this.#path = path;
     this.#call = call;
@@ -59,7 +61,7 @@ export class Download implements AsyncDisposable {
   async open(range: ByteRange): Promise<number> {
     const { tree } = this.#parts;
     for (let isFirst = true; ; isFirst = false) {
-      const file = await tree.file(this.#path, this.#call);
+      const file = await tree.file(this.#path, this.#call, this.#ifRevision);
       this.#file = file;
       this.#pieces = piecesOf(blocksOf(file.manifest), range);
       this.#fetched = 0;

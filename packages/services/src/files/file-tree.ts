@@ -45,9 +45,11 @@ export class FileTree {
     return row === null ? undefined : fileOf(row);
   }
 
-  /** @throws CodedError ERR_NOT_FOUND; ERR_CONFLICT for a directory */
-  async file(path: string, call: Call): Promise<StoredFile> {
+  /** @throws CodedError ERR_NOT_FOUND; ERR_CONFLICT for a directory, or if the revision is not the expected one */
+  async file(path: string, call: Call, expected?: number): Promise<StoredFile> {
     const file = await this.find(path, call);
+    const revision = file?.revision ?? 0;
+    if (expected !== undefined && expected !== revision) throw otherRevision(path, { expected, revision });
     if (file !== undefined) return file;
     throw (await this.#isDirectory(path, call)) ? isADirectory(path) : notFound(path);
   }

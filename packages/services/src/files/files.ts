@@ -52,8 +52,8 @@ const slowRemovalMs = 500;
 const allowed = {
   open: optionNames('replicas', 'blockBytes', 'lostAfterMs', 'scrubEveryMs', 'ttlMs', 'idleTimeoutMs'),
   write: optionNames('encoding', 'ifRevision'),
-  read: optionNames('encoding'),
-  readStream: optionNames('encoding', 'start', 'end'),
+  read: optionNames('encoding', 'ifRevision'),
+  readStream: optionNames('encoding', 'ifRevision', 'start', 'end'),
   readdir: optionNames('recursive', 'withFileTypes'),
   rm: optionNames('recursive', 'force'),
   check: optionNames('repair', 'onProgress'),
@@ -214,6 +214,7 @@ export class Files implements AsyncDisposable {
    * Reads a whole file and decodes it as text. The file must be smaller than 2 GiB; use
    * {@link createReadStream} for larger ones.
    *
+   * @throws `ERR_CONFLICT` if `ifRevision` does not match.
    * @throws `ERR_DATA_LOST` if no intact copy of a block can be reached.
    *
    * @example
@@ -228,6 +229,7 @@ export class Files implements AsyncDisposable {
   /**
    * Reads a whole file, which must be smaller than 2 GiB, into a `Buffer`.
    *
+   * @throws `ERR_CONFLICT` if `ifRevision` does not match.
    * @throws `ERR_DATA_LOST` if no intact copy of a block can be reached.
    */
   readFile(
@@ -242,7 +244,8 @@ export class Files implements AsyncDisposable {
     const options = optionsOf(given);
     this.#admit(path, options, allowed.read);
     const encoding = encodingOf(options);
-    await using download = new Download(this.#parts, path, this.#lifetime.call(options));
+    const { ifRevision } = conditionsOf(options);
+    await using download = new Download(this.#parts, path, this.#lifetime.call(options), ifRevision);
     const size = await download.open({});
     if (size > readFileBytesMax)
       throw invalid(
@@ -277,9 +280,10 @@ export class Files implements AsyncDisposable {
     this.#admit(path, options, allowed.readStream);
     checkRange(options);
     const encoding = encodingOf(options);
+    const { ifRevision } = conditionsOf(options);
     const call = this.#lifetime.call(options);
     return new FileReadStream(
-      new Download(this.#parts, path, call),
+      new Download(this.#parts, path, call, ifRevision),
       { ...options },
       encoding,
       call,

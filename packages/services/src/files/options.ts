@@ -45,6 +45,11 @@ export type FileData = Chunk | Iterable<Chunk> | AsyncIterable<Chunk>;
 export interface ReadFileOptions extends CallOptions {
   /** Decodes the contents as text in this encoding. By default, the result is bytes. */
   readonly encoding?: BufferEncoding | null | undefined;
+  /**
+   * Reads only the version of the file that has this revision, such as the one that `stat` described. If the
+   * file has been replaced or removed since, the read fails with `ERR_CONFLICT` before it delivers any data.
+   */
+  readonly ifRevision?: number;
 }
 
 /** Options for {@link Files.createReadStream}. */

@@ -99,7 +99,7 @@ const allowed = {
   increment: optionNames('ttlMs'),
   deletePrefix: optionNames('all'),
   delete: optionNames('ifRevision', 'lock'),
-  watch: optionNames('from', 'initial'),
+  watch: optionNames('from', 'initial', 'exact'),
   lease: optionNames('ttlMs'),
   transact: optionNames('lock'),
 };
@@ -378,8 +378,8 @@ export class Kv implements AsyncDisposable {
   }
 
   /**
-   * Watches the keys that start with `prefix`. Every change is delivered exactly once, including across
-   * leader changes and node restarts. The changes of each shard arrive in order.
+   * Watches the keys that start with `prefix`, or with `exact` only that key. Every change is delivered
+   * exactly once, including across leader changes and node restarts. The changes of each shard arrive in order.
    *
    * The watch starts with this call, so it sees every write that this client makes afterwards. There is no
    * default timeout.
@@ -397,7 +397,8 @@ export class Kv implements AsyncDisposable {
    */
   watch<T = unknown>(prefix: string, options: WatchOptions = noOptions): Subscription<Change<T>> {
     this.#lifetime.admit(options, allowed.watch);
-    checkName('prefix', prefix, 0);
+    if (options.exact === true) checkName('key', prefix);
+    else checkName('prefix', prefix, 0);
     return watchKeys(
       { lifetime: this.#lifetime, shards: this.#shards, recovery: this.#recovery },
       prefix,

@@ -10,12 +10,12 @@ import { entryOf } from '../client/entry.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { checkFlag } from '../limits.ts';
-import type { ChangePage, ChangeRow, EntryRow, Page, Position } from '../message.ts';
+import type { ChangeRow, EntryRow, Page, Position, Selector } from '../message.ts';
 import { mergedPages } from '../shard/merged-pages.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Recovery } from '../transactions/recovery.ts';
 import { fromStored } from '../value.ts';
-import { follow, memoryOf, readAheadBytes } from '../watch/follow.ts';
+import { follow, memoryOf, readAheadBytes, shareOfReadAhead } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
 import { type Cursor, changeCursors, cursorAt, listingCursors, parseCursor, refuseCursor } from './cursor.ts';
 
@@ -46,6 +46,8 @@ export interface WatchOptions extends CallOptions {
   readonly from?: string | undefined;
   /** Whether to deliver the current entries first, each as a `put`. Default: `false`. */
   readonly initial?: boolean;
+  /** Whether to watch only the given key, instead of all keys that start with it. Default: `false`. */
+  readonly exact?: boolean;
 }
 
 export interface WatchedStore {
@@ -54,19 +56,25 @@ export interface WatchedStore {
   readonly recovery: Recovery;
 }
 
+/** With this divisor a page has one entry. A key is the first of those that start with it. */
+const oneEntry = 1_000;
+
 /** @throws CodedError ERR_OPTION_INVALID */
 export function watchKeys<T>(
   { lifetime, shards, recovery }: WatchedStore,
   prefix: string,
   options: WatchOptions,
 ): Subscription<Change<T>> {
-  const { from, initial = false } = options;
+  const { from, initial = false, exact = false } = options;
+  checkFlag('exact', exact);
   checkFlag('initial', initial);
-  const groups = shards.under(prefix).map((shard) => shards.at(shard));
+  const selector = [prefix, exact] as const;
+  const watched = exact ? [shards.shardOf(prefix)] : shards.under(prefix);
+  const groups = watched.map((shard) => shards.at(shard));
   const label = groups.length < shards.count ? `${shards.shardOf(prefix)}:` : '';
   const resumed = from === undefined ? undefined : parseCursor(from, label, groups.length);
   return subscribe(lifetime, options, async (feed) => {
-    using _sweeps = recovery.keepSweeping(shards.under(prefix));
+    using _sweeps = recovery.keepSweeping(watched);
     const ends = await Promise.all(
       groups.map((group) => group.queryFirst<Position>(['position', 'kv', prefix], feed.call)),
     );
@@ -76,15 +84,15 @@ export function watchKeys<T>(
       listing: initial ? { revisions: ends.map(([, revision]) => revision), after: null } : undefined,
     };
     if (ends.some(([end], place) => (cursor.positions[place] ?? 0) > end)) refuseCursor(from);
-    await givePresent(groups, feed, prefix, cursor);
-    await giveChanges(groups, feed, prefix, cursor);
+    await givePresent(groups, feed, selector, cursor);
+    await giveChanges(groups, feed, selector, cursor);
   });
 }
 
 async function givePresent<T>(
   groups: readonly ServiceGroup[],
   feed: Feed<Change<T>>,
-  prefix: string,
+  [prefix, isExact]: Selector,
   { label, positions, listing }: Cursor,
 ): Promise<void> {
   if (listing === undefined) return;
@@ -93,11 +101,11 @@ async function givePresent<T>(
   const ask = async (place: number, after: string | null, divisor: number): Promise<Page<EntryRow>> => {
     // It passes over all locks: what their transactions write comes as a change.
     const page = await (groups[place] as ServiceGroup).waitFor<Page<EntryRow>>(
-      ['list', prefix, after, true, divisor],
+      ['list', prefix, after, true, isExact ? oneEntry : divisor],
       feed.call,
     );
     for (const row of page.rows) if (row[1] > (listing.revisions[place] ?? 0)) newer.add(row);
-    return page;
+    return isExact ? { ...page, rows: page.rows.filter(([key]) => key === prefix), hasMore: false } : page;
   };
   for await (const page of mergedPages([...groups.keys()], ask, listing.after)) {
     const rows = page.rows.filter((row) => !newer.has(row));
@@ -113,17 +121,25 @@ async function givePresent<T>(
 async function giveChanges<T>(
   groups: readonly ServiceGroup[],
   feed: Feed<Change<T>>,
-  prefix: string,
+  selector: Selector,
   { label, positions: [...positions] }: Cursor,
 ): Promise<void> {
-  const followed = groups.map((group, place) => {
-    const itemsOf = ({ rows, through }: ChangePage): Change<T>[] => {
-      const cursorOf = changeCursors(positions, place);
-      positions[place] = through;
-      return rows.map((row) => changeOf<T>(row, label + cursorOf(row[0])));
-    };
-    return follow(group, feed, { history: 'kv', prefix, after: positions[place] ?? 0, itemsOf });
-  });
+  const share = shareOfReadAhead(groups.length);
+  const followed = groups.map((group, place) =>
+    follow(group, feed, {
+      history: 'kv',
+      selector,
+      after: positions[place] ?? 0,
+      share,
+      itemsOf(rows) {
+        const cursorOf = changeCursors(positions, place);
+        return rows.map((row) => changeOf<T>(row, label + cursorOf(row[0])));
+      },
+      reached(position) {
+        positions[place] = position;
+      },
+    }),
+  );
   await Promise.all(followed).catch(async (error: unknown) => {
     if (!hasCode(error, 'ERR_COMPACTED')) throw error;
     const floors = await Promise.all(groups.map((group) => group.waitFor<number>(['oldest'], feed.call)));

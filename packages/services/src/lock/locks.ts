@@ -1,20 +1,23 @@
 /** The public API of locks, semaphores and barriers. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
 import type { Call, CallLimits } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
+import { pagesOf } from '../client/pages.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseOptions } from '../lease/lease.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
-import { checkFunction, checkName, checkWhole } from '../limits.ts';
-import type { HolderRow, LockWish } from '../message.ts';
+import { checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
+import type { HolderRow, ListedLockRow, LockWish, Page } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
 import { Shards } from '../shard/shards.ts';
 import { fromStored } from '../value.ts';
 import { type Subscription, subscribe } from '../watch/subscription.ts';
 import { type AcquireOptions, type Lock, type LockMode, wishOf } from './lock.ts';
 import { LockRequests } from './lock-requests.ts';
+import { acquireInOrder, type LockSet } from './lock-set.ts';
 import { warnOfShortTtl } from './short-ttl.ts';
 
 /** A holder of a lock, as reported by {@link Locks.holders}. */
@@ -25,6 +28,16 @@ export interface Holder<T = unknown> {
   readonly mode: LockMode | 'semaphore';
   /** The `value` that it passed to `acquire`, or `null` if it passed none. */
   readonly value: T;
+}
+
+/** A lock that is held or waited for, as reported by {@link Locks.list}. */
+export interface ListedLock<T = unknown> {
+  /** The name of the lock. */
+  readonly name: string;
+  /** Its holders, oldest first. */
+  readonly holders: readonly Holder<T>[];
+  /** The number of requests that are waiting for it. */
+  readonly waiters: number;
 }
 
 /** A lock that a limited number of callers can hold at the same time. See {@link Locks.semaphore}. */
@@ -143,6 +156,32 @@ export class Locks implements AsyncDisposable {
   }
 
   /**
+   * Waits until all of the locks are granted. They are acquired one at a time in the order of their names, so
+   * concurrent calls cannot deadlock. A name that occurs twice is acquired once.
+   *
+   * `timeoutMs` applies to the whole call, and the other options to each lock. Errors are the same as for
+   * {@link acquire}. After any error, the locks that were already granted are released.
+   *
+   * @example
+   * ```ts
+   * await using both = await locks.acquireAll(['account/bob', 'account/ann']);
+   * await fetch('https://example.com/transfer', { signal: both.signal });
+   * ```
+   */
+  async acquireAll(names: readonly string[], options: AcquireOptions = noOptions): Promise<LockSet> {
+    this.#lifetime.admit(options, allowed.acquire);
+    if (!Array.isArray(names)) throw invalid('names', names, 'an array of lock names');
+    const wishes = new Map(Array.from(names, (name) => [name, wishOf('lock', name, options)] as const));
+    using whole = this.#lifetime.call(options);
+    whole.throwIfAborted();
+    return await acquireInOrder([...wishes.keys()], (name, lost) => {
+      const timeoutMs = options.timeoutMs === undefined ? undefined : Math.max(1, whole.leftMs);
+      const call = this.#lifetime.call({ timeoutMs, signal: options.signal }).endsWith(lost);
+      return this.#requestIn(wishes.get(name) as LockWish, call) as Promise<Lock>;
+    });
+  }
+
+  /**
    * Acquires the lock only if that is possible without waiting. The default timeout is 5 seconds.
    *
    * @returns The lock, or `undefined` if {@link acquire} would have to wait.
@@ -246,14 +285,27 @@ export class Locks implements AsyncDisposable {
       const group = shards.at(shards.shardOf(name));
       let [version, rows] = await group.queryFirst<Answer>(['holders', name, null], feed.call);
       for (;;) {
-        feed.push(
-          [rows.map(([token, mode, value]) => ({ token, mode, value: fromStored(value) }) as Holder<T>)],
-          1,
-        );
+        feed.push([rows.map(holderOf<T>)], 1);
         await feed.drained(0);
         [version, rows] = await group.waitFor<Answer>(['holders', name, version], feed.call);
       }
     });
+  }
+
+  /**
+   * Iterates over the locks and semaphores that are held or waited for and whose names start with `prefix`,
+   * in the order of their names. Each lock is reported as it was at some moment during the iteration. There
+   * is no default timeout.
+   *
+   * @example
+   * ```ts
+   * for await (const { name, holders, waiters } of locks.list('')) console.log(name, holders.length, waiters);
+   * ```
+   */
+  list<T = unknown>(prefix: string, options: CallOptions = noOptions): AsyncIterable<ListedLock<T>> {
+    this.#lifetime.admit(options);
+    checkName('prefix', prefix, 0);
+    return this.#list(prefix, options);
   }
 
   /** Releases all locks of this object. Requests that are still waiting fail with `ERR_STOPPED`. */
@@ -269,8 +321,29 @@ export class Locks implements AsyncDisposable {
     return this.close().catch(() => undefined);
   }
 
+  async *#list<T>(prefix: string, limits: CallLimits): AsyncGenerator<ListedLock<T>> {
+    using call = this.#lifetime.call(limits);
+    const shards = this.#shards ?? (await this.#openShards(call));
+    const rows: ListedLockRow[] = [];
+    const readShard = async (shard: number): Promise<void> => {
+      const ask = (after: string | null): Promise<Page<ListedLockRow>> =>
+        shards.at(shard).queryIn(call, ['locks', prefix, after]);
+      for await (const page of pagesOf(ask)) for (const row of page.rows) rows.push(row);
+    };
+    await Promise.all(shards.under(prefix).map(readShard));
+    call.lateError = () => new CodedError('ERR_ASK_TIMEOUT', 'timed out before the whole list was read', {});
+    for (const [name, holders, waiters] of rows.sort(([one], [other]) => (one < other ? -1 : 1))) {
+      call.throwIfAborted();
+      yield { name, holders: holders.map(holderOf<T>), waiters };
+    }
+  }
+
   #request(wish: LockWish, limits: CallLimits): Promise<Lock | undefined> {
-    const call = this.#lifetime.call(limits);
+    return this.#requestIn(wish, this.#lifetime.call(limits));
+  }
+
+  /** It disposes of the call. */
+  #requestIn(wish: LockWish, call: Call): Promise<Lock | undefined> {
     const shards = this.#shards;
     const requests = shards && this.#safeRequests(shards.at(shards.shardOf(wish.name)));
     return requests?.acquire(wish, call, true) ?? this.#requestWithNewLease(wish, call);
@@ -327,4 +400,8 @@ export class Locks implements AsyncDisposable {
     this.#requests.set(group, requests);
     return requests;
   }
+}
+
+function holderOf<T>([token, mode, value]: HolderRow): Holder<T> {
+  return { token, mode, value: fromStored(value) } as Holder<T>;
 }

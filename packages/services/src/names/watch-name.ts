@@ -34,9 +34,9 @@ export function watchName(
     const [after] = await group.queryFirst<Position>(['position', 'names', prefixOf(path)], feed.call);
     await follow(group, feed, {
       history: 'names',
-      prefix: prefixOf(path),
+      selector: [prefixOf(path), false],
       after,
-      itemsOf: ({ rows }) => rows.map((row) => eventOf(path, row)),
+      itemsOf: (rows) => rows.map((row) => eventOf(path, row)),
     });
   };
   return subscribe(lifetime, options, (feed) => {

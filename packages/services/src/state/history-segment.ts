@@ -48,6 +48,10 @@ export class HistorySegment {
     return this.#keys[position - this.#base - 1] as string;
   }
 
+  keysAfter(position: number): string[] {
+    return this.#keys.slice(Math.max(0, position - this.#base), this.#count);
+  }
+
   bytesAt(position: number): number {
     return this.#sizes[position - this.#base - 1] as number;
   }

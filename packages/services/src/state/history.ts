@@ -6,10 +6,13 @@ import { NotYet } from '@quorate/consensus';
 import {
   type ChangePage,
   type ChangeRow,
+  changeOverheadBytes,
   type HistoryLimits,
   type HistoryName,
+  type Progress,
   type Refusal,
   refusal,
+  type Selector,
 } from '../message.ts';
 import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
 import { HistorySegment } from './history-segment.ts';
@@ -30,8 +33,8 @@ export function historyLimitsOf(shards: number): HistoryLimits {
 const pageChangesMax = 4_096;
 const pageBytesMax = 2 ** 20;
 /**
- * Whenever this share of the history is new, every watcher is told how far it is, though nothing has changed under its
- * prefix. It can then resume under a leader that has not followed its prefix.
+ * Whenever this share of the history is new, every client that watches is told how far it is. A watch whose keys have not
+ * changed can then resume under a leader that has not followed its prefix.
  */
 const progressShare = 1 / 8;
 
@@ -77,7 +80,7 @@ export class History {
 
   /** The position of the newest change, after which a watch of this prefix begins. */
   startFor(prefix: string): number {
-    this.#prefixFloors.floorOf(prefix, this.#floor);
+    this.#prefixFloors.floorOf([prefix, false], this.#floor);
     return this.#end;
   }
 
@@ -97,8 +100,16 @@ export class History {
     if (isProgressDue) this.#tellProgress();
   }
 
+  /** For clients that do not ask for `progressAfter`: it also answers when only other keys have changed. */
   changesAfter(position: number, prefix: string): ChangePage | Refusal | NotYet {
-    if (position < this.#prefixFloors.floorOf(prefix, this.#floor)) {
+    const answer = this.changesOf([prefix, false], position, null);
+    return answer instanceof NotYet ? new NotYet(this.#progressTopic, ...answer.topics) : answer;
+  }
+
+  /** @param bytesMax null for a full page, which has at least one change however large that is */
+  changesOf(selector: Selector, position: number, bytesMax: number | null): ChangePage | Refusal | NotYet {
+    const [prefix, isExact] = selector;
+    if (position < this.#prefixFloors.floorOf(selector, this.#floor)) {
       const line =
         'the watch is too far behind: its next changes are no longer kept. Watch anew with { initial: true }';
       return refusal('ERR_COMPACTED', line, { oldest: String(this.#floor) });
@@ -108,13 +119,34 @@ export class History {
     for (const segment of this.#segments) {
       if (segment.end <= position) continue;
       for (const row of segment.rowsBetween(position, this.#end, prefix)) {
-        rows.push(row);
+        if (isExact && row[1] !== prefix) continue;
         bytes += segment.bytesAt(row[0]);
+        if (bytesMax !== null && bytes + (rows.length + 1) * changeOverheadBytes > bytesMax)
+          return { rows, through: row[0] - 1, hasMore: true };
+        rows.push(row);
         if (rows.length === pageChangesMax || bytes >= pageBytesMax) return { rows, through: row[0] };
       }
     }
-    if (rows.length > 0 || position < this.#progressPosition) return { rows, through: this.#end };
-    return new NotYet({ prefix: this.#keyTopic + prefix }, this.#progressTopic);
+    if (rows.length > 0 || position < this.#progressPosition || bytesMax === 0)
+      return { rows, through: this.#end };
+    const topic = this.#keyTopic + prefix;
+    return new NotYet(isExact ? topic : { prefix: topic });
+  }
+
+  /** One answer lets a client advance all of its watches that none of the keys concerns. */
+  progressAfter(position: number, keysMax: number): Progress | NotYet {
+    if (position >= this.#progressPosition) return new NotYet(this.#progressTopic);
+    if (position < this.#floor || this.#end - position > keysMax) return [this.#end, null];
+    const keys = new Set<string>();
+    let bytes = 0;
+    for (const segment of this.#segments) {
+      for (const key of segment.keysAfter(position)) {
+        if (!keys.has(key)) bytes += key.length;
+        keys.add(key);
+      }
+      if (bytes > pageBytesMax) return [this.#end, null];
+    }
+    return [this.#end, [...keys]];
   }
 
   /** Drops all changes, and continues after `position`. A watcher with an earlier cursor has to start over. */

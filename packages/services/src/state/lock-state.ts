@@ -1,7 +1,8 @@
 /** What the lock table keeps of a lock, of a request, and of the requests of a lease. */
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import type { RenewedMap } from '../collections/renewed-map.ts';
-import type { LockSpace, LockWish } from '../message.ts';
+import type { HolderRow, ListedLockRow, LockSpace, LockWish, Page } from '../message.ts';
+import { sizeOf } from '../value.ts';
 import type { UsedNumbers } from './used-numbers.ts';
 
 export interface LockRequest {
@@ -37,6 +38,10 @@ export interface LeaseRequests {
   grants?: LinkedList<LockRequest>;
 }
 
+const pageBytesMax = 2 ** 20;
+/** Counted for each lock and holder of a page, besides names and values. */
+const rowBytes = 16;
+
 export function isFree({ holders, queue, notBeforeMs }: LockState): boolean {
   return holders.size === 0 && queue.size === 0 && notBeforeMs === 0;
 }
@@ -55,6 +60,31 @@ export function grantsOf(requests: LeaseRequests): LinkedList<LockRequest> {
   for (const holder of holders.sort((one, other) => one.token - other.token))
     holder.grantLink = requests.grants.add(holder);
   return requests.grants;
+}
+
+export function holderRowOf({ token, wish }: LockRequest): HolderRow {
+  return [token, wish.mode, wish.value];
+}
+
+/** Each page sorts the names, which spares every acquire and release the cost of a sorted map. */
+export function pageOfLocks(
+  locks: readonly LockState[],
+  prefix: string,
+  after: string | null,
+): Omit<Page<ListedLockRow>, 'revision'> {
+  const listed = locks
+    .filter(({ name }) => name.startsWith(prefix) && (after === null || name > after))
+    .filter(({ holders, queue }) => holders.size + queue.size > 0)
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  const rows: ListedLockRow[] = [];
+  let bytes = 0;
+  for (const { name, holders, queue } of listed) {
+    if (bytes >= pageBytesMax) break;
+    const held = holders.items().map(holderRowOf);
+    bytes += held.reduce((sum, [, , value]) => sum + rowBytes + sizeOf(value), rowBytes + name.length);
+    rows.push([name, held, queue.size]);
+  }
+  return { rows, hasMore: rows.length < listed.length };
 }
 
 /** As snapshots name a lock. */

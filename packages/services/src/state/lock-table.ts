@@ -10,8 +10,10 @@ import { RenewedMap } from '../collections/renewed-map.ts';
 import {
   type GrantRows,
   type HolderRow,
+  type ListedLockRow,
   type LockSpace,
   type LockWish,
+  type Page,
   type Refusal,
   refusal,
 } from '../message.ts';
@@ -21,11 +23,13 @@ import { mayJoinHolders } from './grant-rule.ts';
 import {
   countInUse,
   grantsOf,
+  holderRowOf,
   isFree,
   keyOf,
   type LeaseRequests,
   type LockRequest,
   type LockState,
+  pageOfLocks,
   partsOf,
 } from './lock-state.ts';
 import type { MachineContext } from './machine-context.ts';
@@ -145,7 +149,12 @@ export class LockTable {
     // A new holder has the highest token, and without a new one they can only become fewer.
     const version = `${holders.length} ${holders.at(-1)?.token}`;
     if (version === seen) return new NotYet(holdersTopic(name));
-    return [version, holders.map(({ token, wish }) => [token, wish.mode, wish.value])];
+    return [version, holders.map(holderRowOf)];
+  }
+
+  /** The locks with holders or waiters whose names have the prefix and follow `after`, in the order of their names. */
+  list(prefix: string, after: string | null): Page<ListedLockRow> {
+    return { ...pageOfLocks(this.#locks.lock.values(), prefix, after), revision: this.#context.revision };
   }
 
   /** A copy. */

@@ -5,6 +5,7 @@
  * It is no part of the replicated state, and changes no result of a command. A replica that does not know a prefix takes the
  * floor of the whole history.
  */
+import type { Selector } from '../message.ts';
 
 interface Watched {
   floor: number;
@@ -17,19 +18,21 @@ const prefixesMax = 200_000;
 const forgottenAfter = 2_000_000;
 
 export class PrefixFloors {
+  /** Exact keys have an infinite length, so that they are compared with the whole key. */
   readonly #byLength = new Map<number, Map<string, Watched>>();
   #count = 0;
 
   /** Follows the prefix from now on. @param floor of the whole history */
-  floorOf(prefix: string, floor: number): number {
-    const ofLength = this.#byLength.get(prefix.length) ?? new Map<string, Watched>();
+  floorOf([prefix, isExact]: Selector, floor: number): number {
+    const length = isExact ? Number.POSITIVE_INFINITY : prefix.length;
+    const ofLength = this.#byLength.get(length) ?? new Map<string, Watched>();
     const watched = ofLength.get(prefix);
     if (watched !== undefined) {
       watched.askedAt = floor;
       return watched.floor;
     }
     if (this.#count === prefixesMax) return floor;
-    this.#byLength.set(prefix.length, ofLength.set(prefix, { floor, askedAt: floor }));
+    this.#byLength.set(length, ofLength.set(prefix, { floor, askedAt: floor }));
     this.#count += 1;
     return floor;
   }

@@ -226,6 +226,12 @@ export class ServicesState {
         const [, history, prefix, after] = query;
         return this.#histories[history].changesAfter(after, prefix);
       }
+      case 'changesOf':
+        return this.#histories[query[1]].changesOf(query[2], query[3], query[4]);
+      case 'progress':
+        return this.#histories[query[1]].progressAfter(query[2], query[3]);
+      case 'locks':
+        return this.#locks.list(query[1], query[2]);
       case 'grants':
         return this.#leases.check(query[1]) ?? this.#locks.grantsAfter(query[1], query[2]);
       case 'hasRequest':

@@ -1,40 +1,94 @@
 /** The client's side of a watch: it holds the position, and asks the current leader for the changes after it. */
+import { hasCode } from '@quorate/core';
+import { Turns } from '@quorate/core/internal';
 import type { ServiceGroup } from '../client/service-group.ts';
-import type { ChangePage, HistoryName } from '../message.ts';
+import {
+  type ChangePage,
+  type ChangeRow,
+  changeOverheadBytes,
+  type HistoryName,
+  type Selector,
+} from '../message.ts';
 import { type StoredValue, sizeOf } from '../value.ts';
+import { type Follower, SharedProgress } from './shared-progress.ts';
 import type { Feed } from './subscription.ts';
 
-/** How much a watch reads ahead of its consumer. */
+/** How much a watch reads ahead of its consumer. The answers that are in flight may add as much again. */
 export const readAheadBytes = 4 * 2 ** 20;
+const fullPagesAtOnce = 4;
+
+/** What each shard of a watch may send unasked. A larger change waits for its turn among the shards. */
+export interface Share {
+  readonly bytesMax: number;
+  readonly turns: Turns;
+}
 
 export interface Followed<Item> {
   readonly history: HistoryName;
-  readonly prefix: string;
+  readonly selector: Selector;
   readonly after: number;
-  readonly itemsOf: (page: ChangePage) => readonly Item[];
+  readonly share?: Share | undefined;
+  readonly itemsOf: (rows: readonly ChangeRow[]) => readonly Item[];
+  /** Called when all changes up to this position have been pushed. */
+  readonly reached?: (position: number) => void;
+}
+
+/** Undefined if there are so few shards that each can send a full page. */
+export function shareOfReadAhead(shards: number): Share | undefined {
+  if (shards <= fullPagesAtOnce) return undefined;
+  return { bytesMax: Math.floor(readAheadBytes / shards), turns: new Turns(fullPagesAtOnce) };
 }
 
 /** Runs until the subscription ends. */
 export async function follow<Item>(
   group: ServiceGroup,
   feed: Feed<Item>,
-  { history, prefix, after, itemsOf }: Followed<Item>,
+  { history, selector, after, share, itemsOf, reached }: Followed<Item>,
 ): Promise<never> {
-  for (let position = after; ; ) {
-    const { rows, through } = await group.waitFor<ChangePage>(
-      ['changes', history, prefix, position],
-      feed.call,
-    );
-    position = through;
-    feed.push(
-      itemsOf({ rows, through }),
-      rows.reduce((sum, [, key, , value]) => sum + memoryOf(key, value), 0),
-    );
+  const [prefix, isExact] = selector;
+  let position = after;
+  const follower: Follower = {
+    selector,
+    get position() {
+      return position;
+    },
+    advance(through) {
+      position = Math.max(position, through);
+      reached?.(position);
+    },
+  };
+  const deliver = (page: ChangePage): ChangePage => {
+    const rows = isExact ? page.rows.filter(([, key]) => key === prefix) : page.rows;
+    const bytes = rows.reduce((sum, [, key, , value]) => sum + memoryOf(key, value), 0);
+    if (rows.length > 0) feed.push(itemsOf(rows), bytes);
+    follower.advance(page.through);
+    return page;
+  };
+  const nextPage = async (bytesMax: number | null): Promise<ChangePage> => {
     await feed.drained(readAheadBytes);
+    const asked = position;
+    try {
+      return deliver(await group.waitFor(['changesOf', history, selector, asked, bytesMax], feed.call));
+    } catch (error) {
+      // A new leader gets the query with the position at which it began to wait, which may be long gone.
+      if (hasCode(error, 'ERR_COMPACTED') && position > asked) return await nextPage(bytesMax);
+      throw error;
+    }
+  };
+
+  // During a rolling upgrade from version 1 of the services.
+  while (!(await group.supports(['changesOf', history, selector, position, null], feed.call))) {
+    deliver(await group.waitFor(['changes', history, prefix, position], feed.call));
+    await feed.drained(readAheadBytes);
+  }
+  using _progress = SharedProgress.of(group, history).add(follower);
+  for (;;) {
+    const { rows, hasMore } = await nextPage(share?.bytesMax ?? null);
+    if (hasMore === true && rows.length === 0) await share?.turns.run(() => nextPage(null));
   }
 }
 
 /** About how many bytes a change takes as an object. */
 export function memoryOf(key: string, value: StoredValue | undefined): number {
-  return 128 + key.length + sizeOf(value);
+  return changeOverheadBytes + key.length + sizeOf(value);
 }

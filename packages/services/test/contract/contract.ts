@@ -1,6 +1,8 @@
 /** All tests of the contract of `Kv`, `Locks` and `Names`. */
+import * as exactWatches from './exact-watches.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
+import * as lockSets from './lock-sets.ts';
 import * as locks from './locks.ts';
 import * as names from './names.ts';
 import * as shards from './shards.ts';
@@ -16,4 +18,6 @@ export const contract: readonly ContractTest[] = [
   names,
   shards,
   twoPhase,
+  exactWatches,
+  lockSets,
 ].flatMap((tests) => Object.values(tests));

@@ -11,6 +11,7 @@ import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
 import * as names from './names.ts';
+import { plantedSetBugs } from './planted-set-bugs.ts';
 import { plantedShardBugs } from './planted-shard-bugs.ts';
 import { doesNothing, onlyWrittenKeys, type PlantedBug, validatesOnly } from './planting.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -107,10 +108,11 @@ export const plantedBugs: readonly PlantedBug[] = [
       const asked = new Set<object>();
       return [
         method(
-          'services/src/state/history.ts#History#changesAfter',
-          (changesAfter) => (self, position, prefix) => {
+          'services/src/state/history.ts#History#changesOf',
+          (changesOf) => (self, selector, position, bytesMax) => {
+            const [prefix] = selector;
             if (asked.has(self) || position === self.startFor(prefix) || position === 0)
-              return changesAfter.call(self, position, prefix);
+              return changesOf.call(self, selector, position, bytesMax);
             const isFirstLeader = asked.add(self).size === 1;
             return { rows: [], through: isFirstLeader ? position : self.startFor(prefix) };
           },
@@ -124,10 +126,10 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'the floor of the history is off by one',
     plant: () => [
       method(
-        'services/src/state/history.ts#History#changesAfter',
-        (changesAfter) => (self, position, prefix) => {
-          const answer = changesAfter.call(self, position, prefix);
-          return answer.refused ? changesAfter.call(self, position + 1, prefix) : answer;
+        'services/src/state/history.ts#History#changesOf',
+        (changesOf) => (self, selector, position, bytesMax) => {
+          const answer = changesOf.call(self, selector, position, bytesMax);
+          return answer.refused ? changesOf.call(self, selector, position + 1, bytesMax) : answer;
         },
       ),
     ],
@@ -352,4 +354,5 @@ export const plantedBugs: readonly PlantedBug[] = [
     red: /delayed after a release/,
   },
   ...plantedShardBugs,
+  ...plantedSetBugs,
 ];

@@ -183,6 +183,9 @@ test(
       expect(await codeOf(files.rename(from, to))).toBe('ERR_CONFLICT');
     for (const to of ['/e/below', `/${'x'.repeat(1_020)}`])
       expect(await codeOf(files.rename('/e', to))).toBe('ERR_OPTION_INVALID');
+    await expect(files.rename('/e', `/${'x'.repeat(1_020)}`)).rejects.toThrow(
+      /the rename would give a file a path of \d+ bytes/,
+    );
     expect(await files.readdir('/')).toEqual(['e', 'f', 'two']);
   }),
 );

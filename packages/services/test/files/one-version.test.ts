@@ -1,0 +1,34 @@
+/** A read with `ifRevision` gives that version of the file, or nothing. */
+import { describe, expect, test } from 'vitest';
+import { Files } from '../../src/index.ts';
+import { commandKind } from '../../src/message.ts';
+import { codeOf, take } from '../calm-cluster.ts';
+import { blockBytes, observed } from './files-cluster.ts';
+import { runInSimulation } from './in-simulation.ts';
+
+describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+  test('a file that was replaced or removed is a conflict, also if that happens while the read opens', () =>
+    runInSimulation({ algorithm }, async (cluster) => {
+      await using files = await Files.open(cluster.addClient(), { blockBytes });
+      const bothReads = (ifRevision: number) =>
+        Promise.all([
+          files.readFile('/page', { ifRevision }).then(String, ({ code }) => code),
+          take(files.createReadStream('/page', { ifRevision })).then(String, ({ code }) => code),
+        ]);
+      const { revision } = await files.writeFile('/page', 'old');
+      expect(await bothReads(revision)).toEqual(['old', 'old']);
+      const large = await files.writeFile('/page', Buffer.alloc(20 * blockBytes));
+      expect(await bothReads(revision)).toEqual(['ERR_CONFLICT', 'ERR_CONFLICT']);
+
+      // A large file is pinned by a command, and the read starts over if the file has changed by then.
+      const client = observed(cluster.addClient(), {
+        before: ([kind]) => kind === commandKind.commit && files.writeFile('/page', 'new'),
+      });
+      await using overtaken = await Files.open(client);
+      expect(await codeOf(overtaken.readFile('/page', { ifRevision: large.revision }))).toBe('ERR_CONFLICT');
+
+      await files.rm('/page');
+      expect(await bothReads(revision)).toEqual(['ERR_CONFLICT', 'ERR_CONFLICT']);
+      expect(await codeOf(files.readFile('/page', { ifRevision: -1 }))).toBe('ERR_OPTION_INVALID');
+    }));
+});
