@@ -41,6 +41,10 @@ export const commandKind = {
   increment: 33,
   deletePrefix: 34,
   openTimedJob: 70,
+  claim: 40,
+  unclaim: 41,
+  asClaimant: 42,
+  attend: 43,
 } as const;
 
 type Kind = typeof commandKind;
@@ -111,6 +115,19 @@ export interface LockedDetails {
   readonly revision: number;
 }
 
+/** A transaction that has lost conflicts, and its age: the lower pair goes first. */
+export type Claimant = readonly [sinceMs: number, number: number];
+
+/** What a transaction claims in one shard. */
+export type Footprint = readonly [reads: readonly string[], prefixes: readonly string[], writes: readonly string[]];
+
+/** Of the `ERR_LOCK_HELD` for a claimed key. They resemble `LockedDetails`, so that a client of version 1 can wait for it. */
+export interface ClaimedDetails {
+  readonly key: string;
+  readonly transaction: Claimant;
+  readonly isClaim: true;
+}
+
 /** How many transactions a shard holds, and the oldest of those that any client may end. */
 export interface Unfinished {
   readonly count: number;
@@ -175,6 +192,13 @@ export type Command =
   | readonly [Kind['decide'], id: TransactionId, commits: boolean, conditions: Conditions]
   | readonly [Kind['finish'], id: TransactionId, commits: boolean]
   | readonly [Kind['forget'], id: TransactionId]
+  /** Creates, extends or renews a claim. The result says whether no older claim is in the way. */
+  | readonly [Kind['claim'], claimant: Claimant, footprint: Footprint]
+  | readonly [Kind['unclaim'], claimant: Claimant]
+  /** Applies a command of version 1 or 2, which only older claims can hold back. */
+  | readonly [Kind['asClaimant'], claimant: Claimant, command: Command]
+  /** Answers the roll call of the waiters for locks, and promises to answer later ones. */
+  | readonly [Kind['attend'], lease: number]
   | readonly [Kind['reserve'], prefix: string, isReserved: boolean]
   | readonly [Kind['openJob'], terms: JobTerms, inputs: readonly StoredValue[]]
   /** `first` is the index of the first input. The events up to `read` go. */
@@ -219,6 +243,10 @@ export type Query =
   /** Only on etcd, where the caller's own release answers. Null unless `layOut` would leave the answer as it is. */
   | readonly ['layout']
   | readonly ['transaction', id: TransactionId]
+  /** Waits until no older claim is in the way. */
+  | readonly ['turn', claimant: Claimant]
+  /** Waits until the lease is called. */
+  | readonly ['rollCall', lease: number]
   | readonly ['unfinished', after?: number]
   | readonly ['oldest']
   | readonly ['validate', reads: ReadSet, conditions: Conditions]

@@ -20,10 +20,12 @@ import {
   type BatchedCommand,
   canBeBatched,
   needsSecondBatch,
+  resultInBatch,
   writeCommand,
 } from '../command-batch.ts';
 import machine, { type ServicesMachine } from '../machine.ts';
 import {
+  type Claimant,
   type Command,
   commandKind,
   type EntryColumns,
@@ -34,7 +36,8 @@ import {
 import { type CallVersions, callVersions, firstVersion } from '../versions.ts';
 import { Alarms } from './alarms.ts';
 import { Batcher, type BatchOptions } from './batcher.ts';
-import { Call } from './call.ts';
+import { Call, endlessMs } from './call.ts';
+import { OutcomePastClaims } from './claimed.ts';
 import { CallerVersion } from './caller-version.ts';
 import { accepted, Outcome, type Receiver } from './outcome.ts';
 
@@ -154,40 +157,47 @@ export class ServiceGroup {
     return this.#group.reconfigure({ members }, options);
   }
 
-  /** Rejects with the code of a rejected call. */
+  /** Rejects with the code of a rejected call. A write waits for the transactions that have claimed its key. */
   propose<Result>(command: Command, options: CallOptions): Promise<Result> {
-    if (canBeBatched(command)) {
-      const outcome = new Outcome<Result>();
-      this.submit(
-        command,
-        outcome,
-        this.clock.nowMs() + (options.timeoutMs ?? defaultTimeoutMs),
-        options.signal,
-      );
-      return outcome.promise;
+    const deadlineMs = this.clock.nowMs() + (options.timeoutMs ?? defaultTimeoutMs);
+    const outcome = new OutcomePastClaims<Result>(this, command, deadlineMs, options.signal);
+    if (canBeBatched(command)) this.submit(command, outcome, deadlineMs, options.signal);
+    else {
+      this.#commands.flush();
+      this.#send(command, options)
+        .then(this.#deliver<Result>)
+        .then(
+          (result) => outcome.resolve(result),
+          (error: unknown) => outcome.reject(error),
+        );
     }
-    this.#commands.flush();
-    return this.#send(command, options).then(this.#deliver<Result>);
+    return outcome.promise;
   }
 
   /**
    * As `propose`, under the deadline of the call and the caller's signal. It is no step of the call: only the session knows
    * whether an abandoned command may still take effect, so its error has to reach the caller.
    */
-  proposeIn<Result>(call: Call, command: BatchedCommand): Promise<Result> {
+  proposeIn<Result>(call: Call, command: BatchedCommand, claimant?: Claimant): Promise<Result> {
     const outcome = new Outcome<Result>();
-    this.submit(command, outcome, call.deadlineMs, call.callersSignal);
+    this.submit(command, outcome, call.deadlineMs, call.callersSignal, claimant);
     return outcome.promise;
   }
 
-  /** As `propose`, without a promise. */
+  /** As `propose`, without a promise, and a claim rejects it. @param claimant only older claims reject it */
   submit<Result>(
     command: BatchedCommand,
     receiver: Receiver<Result>,
     deadlineMs = this.clock.nowMs() + defaultTimeoutMs,
     signal?: AbortSignal,
+    claimant?: Claimant,
   ): void {
-    this.#commands.add(command, receiver, deadlineMs, signal);
+    if (claimant === undefined) return this.#commands.add(command, receiver, deadlineMs, signal);
+    const timeoutMs = Math.min(Math.max(1, deadlineMs - this.clock.nowMs()), endlessMs);
+    this.propose([commandKind.asClaimant, claimant, command], { timeoutMs, signal } as CallOptions).then(
+      (result) => receiver.resolve(resultInBatch(command, result) as Result),
+      (error: unknown) => receiver.reject(error),
+    );
   }
 
   /** For a command that may be applied twice: it is sent again when its outcome was lost with the session. */

@@ -49,6 +49,13 @@ export class LinkedList<Item> {
     return true;
   }
 
+  /** The oldest that is wanted. */
+  find(isWanted: (item: Item) => boolean): Item | undefined {
+    for (let link = this.#first; link !== undefined; link = link.next)
+      if (isWanted(link.item as Item)) return link.item;
+    return undefined;
+  }
+
   /** Takes out the oldest. */
   shift(): Item | undefined {
     const { first } = this;

@@ -6,6 +6,7 @@ import type { Receiver } from '../client/outcome.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind, type LockWish } from '../message.ts';
+import { answerRollCalls } from './attendance.ts';
 import { Grants } from './grants.ts';
 import { HeldLock } from './held-lock.ts';
 import type { Lock } from './lock.ts';
@@ -22,6 +23,7 @@ export class LockRequests {
   /** By name, until the cluster has confirmed them. */
   readonly #withdrawals: Map<string, Promise<void>>;
   #lastNumber = 0;
+  #attendance: Promise<void> | undefined;
 
   /** @param former the requests of the lease that this one replaces */
   constructor(group: ServiceGroup, keeper: LeaseKeeper, former?: LockRequests) {
@@ -96,6 +98,7 @@ export class LockRequests {
       resolve: (token) => {
         if (token !== 0 || !wish.waits) return granted.resolve(token);
         call.lateError = () => notGranted(wish);
+        if (wish.mode !== 'barrier') this.#attendance ??= answerRollCalls(this.#group, this.keeper);
         if (mayBeRejected) this.#waitIfQueued(number, call, granted);
         else this.#grants.wait(number, granted);
       },

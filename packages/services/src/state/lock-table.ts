@@ -5,7 +5,7 @@
  * frees a lock also grants it to the next, and notifies only the lease of that one.
  */
 import { NotYet } from '@quorate/consensus';
-import { LinkedList } from '../collections/linked-list.ts';
+import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
 import {
   type GrantRows,
@@ -19,6 +19,7 @@ import {
 } from '../message.ts';
 import { ownCopyOf } from '../value.ts';
 import { Deadlines } from './deadlines.ts';
+import { RollCall } from './fairness/roll-call.ts';
 import { mayJoinHolders } from './grant-rule.ts';
 import {
   countInUse,
@@ -58,14 +59,16 @@ export class LockTable {
   readonly #byLease = new Map<number, LeaseRequests>();
   readonly #byToken = new RenewedMap<number, LockRequest>();
   readonly #delays = new Deadlines<string>();
+  readonly rollCall: RollCall;
 
   constructor(context: MachineContext, names: NameLockListener) {
     this.#context = context;
     this.#names = names;
+    this.rollCall = new RollCall(context);
   }
 
   get wakeAtMs(): number {
-    return this.#delays.earliestMs;
+    return Math.min(this.#delays.earliestMs, this.rollCall.wakeAtMs);
   }
 
   /** The lease lasts. @returns the token; 0 if it is not granted now */
@@ -99,20 +102,33 @@ export class LockTable {
   /** All requests of all these leases go before anything is granted, so that none of them is. */
   leasesEnded(leases: readonly number[], cause: 'expired' | 'revoked'): void {
     const changed = new Set<LockState>();
+    const orphaned = new Set<LockState>();
     for (const lease of leases) {
-      const requests = this.#requestsOf(lease).byNumber.values();
-      // Sorted, because a replica that has restored a snapshot has them in another order.
-      for (const request of requests.sort((one, other) => one.number - other.number)) {
+      for (const request of this.#requestsInOrder(lease)) {
         const { lock, token, wish } = request;
+        if (cause === 'expired' && token !== 0 && lock.space !== 'barrier') orphaned.add(lock);
         if (cause === 'expired' && token !== 0 && wish.lockDelayMs > 0)
           this.#delay(lock, this.#context.entry.leaseTimeMs + wish.lockDelayMs);
         this.#remove(request);
         changed.add(lock);
       }
       this.#byLease.delete(lease);
+      this.rollCall.forget(lease);
       this.#context.entry.notify(grantsTopic(lease));
     }
+    for (const { queue } of orphaned) for (const { lease } of queue.items()) this.rollCall.call(lease);
     for (const lock of changed) this.#grantNext(lock);
+  }
+
+  /** The lease lasts. Its requests have kept their places. */
+  attend(lease: number): void {
+    const wasPresent = this.rollCall.presenceOf(lease) === 'present';
+    this.rollCall.add([lease, 'present']);
+    if (!wasPresent) this.#reviewQueuesOf(lease);
+  }
+
+  passOverAbsent(): void {
+    for (const lease of this.rollCall.markAbsent()) this.#reviewQueuesOf(lease);
   }
 
   endDueDelays(): void {
@@ -217,19 +233,36 @@ export class LockTable {
     const { holders, queue, notBeforeMs } = lock;
     if (notBeforeMs !== 0) return;
     const arrived = queue.size;
-    for (let request = queue.first; request !== undefined; request = queue.first) {
+    for (let request = this.#nextIn(lock); request !== undefined; request = this.#nextIn(lock)) {
       const { wish } = request;
       const isDue =
         wish.mode === 'barrier'
           ? arrived >= wish.count
           : mayJoinHolders(wish, holders.first?.wish, holders.size);
       if (!isDue) return;
-      queue.shift();
+      queue.remove(request.link as Link<LockRequest>);
       this.#grant(request);
       request.grantLink = this.#requestsOf(request.lease).grants?.add(request);
       this.#context.entry.notify(grantsTopic(request.lease));
     }
-    if (holders.size === 0) this.#locks[lock.space].delete(lock.name);
+    if (holders.size + queue.size === 0) this.#locks[lock.space].delete(lock.name);
+  }
+
+  /** The first waiter that is not absent. Undefined also while that one has yet to answer the roll call. */
+  #nextIn({ space, queue }: LockState): LockRequest | undefined {
+    if (space === 'barrier') return queue.first;
+    const next = queue.find(({ lease }) => this.rollCall.presenceOf(lease) !== 'absent');
+    return next && this.rollCall.presenceOf(next.lease) === 'present' ? next : undefined;
+  }
+
+  #reviewQueuesOf(lease: number): void {
+    for (const { lock, token } of this.#requestsInOrder(lease))
+      if (token === 0 && lock.space !== 'barrier') this.#grantNext(lock);
+  }
+
+  /** Sorted, because a replica that has restored a snapshot has them in another order. */
+  #requestsInOrder(lease: number): LockRequest[] {
+    return (this.#byLease.get(lease)?.byNumber.values() ?? []).sort((one, other) => one.number - other.number);
   }
 
   #grant(request: LockRequest): void {

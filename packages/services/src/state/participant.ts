@@ -18,6 +18,7 @@ import {
   type Write,
 } from '../message.ts';
 import { ownCopyOf } from '../value.ts';
+import { Claims } from './fairness/claims.ts';
 import { type Access, KeyLocks } from './key-locks.ts';
 import { type Bounds, boundsOf, boundsOfRead } from './key-range.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -42,12 +43,14 @@ export class Participant {
   readonly reservations: Reservations;
   readonly #isLocked = (key: string): boolean =>
     this.#prepared.size > 0 && this.#locks.holderOf(key) !== undefined;
+  readonly claims: Claims;
 
   constructor(context: MachineContext, store: Store, leases: LeaseTable) {
     this.#context = context;
     this.#store = store;
     this.#leases = leases;
     this.reservations = new Reservations(context);
+    this.claims = new Claims(context);
   }
 
   // --- the protocol -----------------------------------------------------------------------------
@@ -57,7 +60,7 @@ export class Participant {
    * @param given with the number 0 at home, which gives the transaction its number
    */
   prepare(given: TransactionId, others: readonly number[], access: Access): TransactionId | Refusal {
-    const reserved = this.reservations.check(access);
+    const reserved = this.claims.checkSharedLocks(access.reads) ?? this.reservations.check(access);
     if (reserved !== undefined) return reserved;
     this.#removeExpiredAmong(access.reads);
     const revision = this.#context.nextRevision();
@@ -136,6 +139,12 @@ export class Participant {
 
   /** For commands only: a key that others have locked shared is reserved for the next attempt. */
   checkWrites(keys: readonly string[]): Refusal | undefined {
+    const claimed = this.claims.isEmpty ? undefined : firstRefusal(keys, (key) => this.claims.checkWrite(key));
+    if (claimed !== undefined) {
+      // The reservation of this write would reject the prepare of the transaction that it now waits for.
+      this.reservations.release('write', keys);
+      return claimed;
+    }
     for (let at = 0; at < keys.length && this.#prepared.size > 0; at++) {
       const key = keys[at] as string;
       const holder = this.#locks.holderOf(key);
@@ -147,10 +156,10 @@ export class Participant {
     return undefined;
   }
 
-  /** Waits until the transaction holds no locks here, or is overdue. */
+  /** Waits until the transaction holds no locks here, or is overdue. Or until the claim with this id has ended. */
   progressOf(id: TransactionId): 'ended' | 'overdue' | NotYet {
     const prepared = this.#prepared.get(id);
-    if (prepared === undefined || prepared.isCommitted) return 'ended';
+    if (prepared === undefined || prepared.isCommitted) return this.claims.untilEnded(id) ?? 'ended';
     return prepared.dueAtMs === null ? 'overdue' : new NotYet(topicOf(id));
   }
 

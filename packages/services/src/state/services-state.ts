@@ -14,6 +14,7 @@ import {
   commandKind,
   type HistoryLimits,
   type HistoryName,
+  isRefusal,
   type Layout,
   noConditions,
   type Query,
@@ -23,6 +24,8 @@ import {
   unsharded,
   type Write,
 } from '../message.ts';
+import type { ClaimRow } from './fairness/claims.ts';
+import type { RollCallRow } from './fairness/roll-call.ts';
 import { History } from './history.ts';
 import { JobTable, type JobTableRow, type TimeoutRow } from './job-table.ts';
 import { boundsOf } from './key-range.ts';
@@ -128,6 +131,20 @@ export class ServicesState {
         return this.#participant.finish(command[1], command[2]);
       case commandKind.forget:
         return this.#participant.forget(command[1]);
+      case commandKind.claim:
+        return this.#participant.claims.claim(command[1], command[2]);
+      case commandKind.unclaim:
+        return this.#participant.claims.end(command[1]);
+      case commandKind.asClaimant: {
+        const [, claimant, inner] = command;
+        const { claims } = this.#participant;
+        const result = claims.actAs(claimant, () => this.apply(inner, entry));
+        // The next in line need not wait for the release. After a prepare the transaction may still abort.
+        if (inner[0] !== commandKind.prepare && !isRefusal(result)) claims.end(claimant);
+        return result;
+      }
+      case commandKind.attend:
+        return this.#leases.check(command[1]) ?? this.#locks.attend(command[1]);
       case commandKind.reserve: {
         const [, prefix, isReserved] = command;
         const { reservations } = this.#participant;
@@ -216,6 +233,10 @@ export class ServicesState {
         return this.#checkHeld(query[2]) ?? this.#checkReads(query[1]);
       case 'transaction':
         return this.#participant.progressOf(query[1]);
+      case 'turn':
+        return this.#participant.claims.turnOf(query[1]);
+      case 'rollCall':
+        return this.#leases.check(query[1]) ?? this.#locks.rollCall.untilCalled(query[1]);
       case 'unfinished':
         return this.#participant.unfinished(query[1]);
       case 'oldest':
@@ -263,6 +284,7 @@ export class ServicesState {
       this.#leases.wakeAtMs,
       this.#locks.wakeAtMs,
       this.#participant.wakeAtMs,
+      this.#participant.claims.wakeAtMs,
       this.#jobs.wakeAtMs,
     );
   }
@@ -271,7 +293,9 @@ export class ServicesState {
     this.#context.entry = entry;
     this.#endLeases(this.#leases.due(), 'expired');
     this.#locks.endDueDelays();
+    this.#locks.passOverAbsent();
     this.#participant.markOverdue();
+    this.#participant.claims.endLapsed();
     this.#jobs.dropDueResults();
   }
 
@@ -324,6 +348,8 @@ export class ServicesState {
       historyLimits: [this.#histories.kv.limits],
       transactions: this.#participant.rows(),
       reservations: this.#participant.reservations.rows(),
+      claims: this.#participant.claims.rows(),
+      rollCall: this.#locks.rollCall.rows(),
       endedLeases: [...this.#participant.endedLeases],
       jobs: this.#jobs.rows(),
       attemptTimeouts: this.#jobs.timeoutRows(),
@@ -353,6 +379,8 @@ export class ServicesState {
       historyLimits: (limits: HistoryLimits) => this.#histories.kv.limit(limits),
       transactions: (row: Prepared) => this.#participant.add(row),
       reservations: (row: ReservationRow) => this.#participant.reservations.add(row),
+      claims: (row: ClaimRow) => this.#participant.claims.add(row),
+      rollCall: (row: RollCallRow) => this.#locks.rollCall.add(row),
       endedLeases: (lease: number) => void this.#participant.endedLeases.add(lease),
       jobs: (row: JobTableRow) => this.#jobs.add(row),
       attemptTimeouts: (row: TimeoutRow) => this.#jobs.addTimeout(row),

@@ -7,7 +7,7 @@
 import { CodedError, hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
-import { type Conditions, commandKind, type TransactionId } from '../message.ts';
+import { type Claimant, type Conditions, commandKind, type TransactionId } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Access } from '../state/key-locks.ts';
 import { overdueAfterMs } from '../state/participant.ts';
@@ -16,6 +16,8 @@ import { isLocked, type LockedError, type Recovery } from './recovery.ts';
 /** What a transaction has read and wants to write in one shard. */
 export interface ShardAccess extends Access {
   readonly shard: number;
+  /** Set if the transaction has claimed its keys. */
+  readonly claimant?: Claimant;
 }
 
 /** Of one commit. */
@@ -99,7 +101,7 @@ export class Coordinator {
   ): Promise<TransactionId> {
     const step = call.beginStep<TransactionId>();
     let missing = accessed.length;
-    for (const { shard, reads, writes } of accessed) {
+    for (const { shard, reads, writes, claimant } of accessed) {
       const vote: Receiver<number> = {
         resolve: (number) => {
           const id = [given[0], number] as const;
@@ -115,7 +117,7 @@ export class Coordinator {
         },
       };
       const command = [commandKind.prepare, given, others, reads, writes] as const;
-      this.#shards.at(shard).submit(command, vote, call.deadlineMs + overdueAfterMs);
+      this.#shards.at(shard).submit(command, vote, call.deadlineMs + overdueAfterMs, undefined, claimant);
     }
     return step.promise;
   }

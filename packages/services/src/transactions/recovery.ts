@@ -8,6 +8,7 @@
 import { type CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
+import { isClaimed, lastAttemptMs } from '../client/claimed.ts';
 import { Outcome, type Receiver } from '../client/outcome.ts';
 import {
   commandKind,
@@ -20,15 +21,13 @@ import type { Shards } from '../shard/shards.ts';
 import { overdueAfterMs } from '../state/participant.ts';
 
 const retryAfterMs = 100;
-/** With less time left, nothing is tried again. */
-export const lastAttemptMs = 50;
 const attemptsUnreserved = 2;
 
 export type LockedError = CodedError & { readonly details: LockedDetails };
 
 /** Whether a call was rejected because it ran into the lock of a transaction. */
 export function isLocked(error: unknown): error is LockedError {
-  return hasCode(error, 'ERR_LOCK_HELD') && 'transaction' in (error as CodedError).details;
+  return hasCode(error, 'ERR_LOCK_HELD') && 'transaction' in (error as CodedError).details && !isClaimed(error);
 }
 
 export class Recovery {

@@ -1,36 +1,27 @@
 /**
  * Runs a transaction optimistically: its reads are checked when its writes are applied, and a conflict runs it again.
- * Within one shard that is one command; over several it is two-phase commit.
+ * Within one shard that is one command; over several it is two-phase commit. `retries.ts` sees to it that it wins in the end.
  */
-import { CodedError, hasCode, messageOf, type Random } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
-import type { Call } from '../client/call.ts';
+import { CodedError } from '@quorate/core';
 import { heldLease, leaseIn } from '../lease/held-lease.ts';
-import { type Conditions, commandKind, type Write } from '../message.ts';
+import { commandKind, type Write } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
 import { Coordinator, type ShardAccess } from './coordinator.ts';
-import { isLocked, lastAttemptMs, type Recovery } from './recovery.ts';
+import { isLocked } from './recovery.ts';
+import { Retries, type TransactParts } from './retries.ts';
+import { lastAttemptMs } from '../client/claimed.ts';
 import { Attempt, type Transaction } from './transaction.ts';
-
-export interface TransactParts {
-  readonly shards: Shards;
-  readonly recovery: Recovery;
-  /** `transact` disposes of it. */
-  readonly call: Call;
-  readonly random: Random;
-  readonly conditions: Conditions;
-}
-
-const pauseMsMax = 500;
 
 export async function transact<R>(parts: TransactParts, run: (t: Transaction) => R | Promise<R>): Promise<R> {
   const { shards, recovery, call } = parts;
   const unanswered = call.lateError;
+  // Most transactions have no conflict, and only the others pay for it.
+  let retries: Retries | undefined;
   try {
-    for (let attempts = 1; ; attempts++) {
+    for (;;) {
       const leftAtStartMs = call.leftMs;
-      const attempt = new Attempt(shards, recovery, call);
-      call.lateError = () => (attempt.isReading ? unanswered() : notEnded());
+      const attempt = new Attempt(shards, recovery, call, retries?.reader);
+      call.lateError = retries?.lateError ?? (() => (attempt.isReading ? unanswered() : notEnded()));
       let outcome: PromiseSettledResult<R>;
       try {
         outcome = {
@@ -48,35 +39,21 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
         if (!attempt.awaitedReads.hasAny) await endOfTurn(shards);
         if (attempt.awaitedReads.hasAny) await rejectIfWriting(attempt, shards);
       }
+      const accessed = attempt.end(outcome.status === 'fulfilled', parts.conditions.lock?.[0]);
       try {
-        await finish(parts, attempt, outcome.status === 'fulfilled');
+        await finish(parts, retries?.toFinish(accessed) ?? accessed);
       } catch (error) {
-        await backOff(parts, asConflict(error), attempts, leftAtStartMs - call.leftMs);
+        retries ??= new Retries(parts, (reads) => validate({ ...parts, conditions: {} }, reads));
+        await retries.prepareNext({ attempt, accessed, error, tookMs: leftAtStartMs - call.leftMs });
         continue;
       }
       if (outcome.status === 'rejected') throw outcome.reason;
       return outcome.value;
     }
   } finally {
+    retries?.end();
     call[Symbol.dispose]();
   }
-}
-
-/** The pause after a conflict. @throws CodedError ERR_CONFLICT if there is no time for another attempt */
-function backOff(
-  { shards, call, random }: TransactParts,
-  conflict: CodedError,
-  attempts: number,
-  attemptMs: number,
-): Promise<void> {
-  const tookMs = Math.max(1, attemptMs);
-  // A commit that meets the deadline has an unknown outcome, so the last attempt begins well before.
-  const spareMs = call.leftMs - Math.max(2 * Math.min(tookMs, pauseMsMax), lastAttemptMs);
-  const line = `the transaction ran out of time to retry after ${attempts} conflicts; last conflict: ${messageOf(conflict)}`;
-  call.lateError = () => new CodedError('ERR_CONFLICT', line, { ...conflict.details, attempts });
-  if (spareMs <= 0) throw call.lateError();
-  const pauseMs = random.next() * Math.min(tookMs * 2 ** (attempts - 1), pauseMsMax, spareMs);
-  return pause(shards.root.clock, pauseMs, call.signal);
 }
 
 /** The end of the current turn. The transactions of a store share it, so that their commits still share a command. */
@@ -126,10 +103,8 @@ function notEnded(): CodedError {
  * Commits, or validates where nothing is to be written. That holds also if the function has thrown: it may have done so
  * because it saw keys of different moments.
  */
-function finish(parts: TransactParts, attempt: Attempt, hasReturned: boolean): Promise<unknown> {
-  const { call, conditions } = parts;
-  const accessed = attempt.end(hasReturned, conditions.lock?.[0]);
-  call.throwIfAborted();
+function finish(parts: TransactParts, accessed: readonly ShardAccess[]): Promise<unknown> {
+  parts.call.throwIfAborted();
   if (accessed.every(({ writes }) => writes.length === 0)) return validate(parts, accessed);
   return accessed.some(namesLease) ? commitWithLeases(parts, accessed) : commit(parts, accessed);
 }
@@ -164,7 +139,7 @@ function commit(
   if (accessed.length > 1)
     return new Coordinator(shards, recovery).commit(home, accessed.slice(1), conditions, call);
   const command = [commandKind.commit, home.reads, home.writes, conditions] as const;
-  return recovery.pastLocks(home.shard, call, () => shards.at(home.shard).proposeIn(call, command));
+  return recovery.pastLocks(home.shard, call, () => shards.at(home.shard).proposeIn(call, command, home.claimant));
 }
 
 /**
@@ -220,9 +195,4 @@ function withLeases(
       writes: await Promise.all(access.writes.map((write) => inShard(access.shard, write))),
     })),
   );
-}
-
-function asConflict(error: unknown): CodedError {
-  if (hasCode(error, 'ERR_CONFLICT') || isLocked(error)) return error as CodedError;
-  throw error;
 }

@@ -60,6 +60,25 @@ export interface Transaction {
 
 type WriteOptions = NonNullable<Parameters<Transaction['put']>[2]>;
 
+/** Of a key, or of a page under a prefix. */
+export interface Read {
+  readonly shard: number;
+  readonly name: string;
+  readonly page?: Query;
+}
+
+/** Stands between an attempt and the shards, after the transaction has lost a conflict. */
+export interface Reader {
+  /** @param ask reads from the shard */
+  read<Answer>(read: Read, ask: () => Promise<Answer>): Promise<Answer>;
+}
+
+/** A call of `list`, and how many entries its caller took: infinitely many if it reached the end. */
+interface Listing {
+  readonly again: (t: Transaction) => AsyncIterable<unknown>;
+  entries: number;
+}
+
 interface GrowingAccess extends ShardAccess {
   readonly reads: {
     readonly keys: (readonly [key: string, revision: number])[];
@@ -91,6 +110,8 @@ export class Attempt implements Transaction {
   readonly #shards: Shards;
   readonly #recovery: Recovery;
   readonly #call: Call;
+  readonly #reader: Reader | undefined;
+  #listings: Listing[] | undefined;
   /** Dropped at its end: kept until the commit is answered, the notes of many transactions would reach the old generation. */
   #notes: Notes | undefined = {
     touched: new Map(),
@@ -101,7 +122,8 @@ export class Attempt implements Transaction {
   };
   #unanswered = 0;
 
-  constructor(shards: Shards, recovery: Recovery, call: Call) {
+  constructor(shards: Shards, recovery: Recovery, call: Call, reader?: Reader) {
+    this.#reader = reader;
     this.#shards = shards;
     this.#recovery = recovery;
     this.#call = call;
@@ -109,6 +131,10 @@ export class Attempt implements Transaction {
 
   get isReading(): boolean {
     return this.#unanswered > 0;
+  }
+
+  get listings(): readonly Listing[] {
+    return this.#listings ?? [];
   }
 
   get hasWrites(): boolean {
@@ -121,7 +147,7 @@ export class Attempt implements Transaction {
       const use = this.#touch(key);
       const write = this.#writeOf(use);
       if (write !== undefined) return Promise.resolve(entryIfAny(rowsOf(write)[0] ?? null));
-      use.read ??= this.#readKey(key);
+      use.read ??= this.#reader === undefined ? this.#readKey(key, true) : this.#readThrough(this.#reader, key);
       return this.awaitedReads.track(use.read, entryIfAny<T>);
     } catch (error) {
       return Promise.reject(error);
@@ -138,6 +164,10 @@ export class Attempt implements Transaction {
         .writes.filter(([key]) => isInRange(key, range))
         .map((write) => [write[0], write]),
     );
+    const given = { ...options };
+    const listing: Listing = { again: (t) => t.list(prefix, given), entries: 0 };
+    this.#listings ??= [];
+    this.#listings.push(listing);
     let after: string | null = null;
     const pages = mergedPages(
       this.#shards.under(prefix),
@@ -151,6 +181,7 @@ export class Attempt implements Transaction {
       const merged = [...rows.filter(([key]) => !own.has(key)), ...written.flatMap(rowsOf)];
       for (const row of merged.sort(range.isReverse ? byKeyReversed : byKey)) {
         this.#touch(row[0]);
+        listing.entries += 1;
         // The loop over this list may have written the key meanwhile.
         const write = this.#writeOf(this.#notes?.touched.get(row[0]));
         for (const present of write === undefined ? [row] : rowsOf(write)) {
@@ -160,6 +191,7 @@ export class Attempt implements Transaction {
       }
       after = through;
     }
+    listing.entries = Number.POSITIVE_INFINITY;
   }
 
   put(key: string, value: unknown, options?: WriteOptions): void {
@@ -202,7 +234,14 @@ export class Attempt implements Transaction {
     return accessed;
   }
 
-  #readKey(key: string): Promise<EntryRow | null> {
+  async #readThrough(reader: Reader, key: string): Promise<EntryRow | null> {
+    const shard = this.#shards.shardOf(key);
+    const row = await reader.read({ shard, name: key }, () => this.#readKey(key, false));
+    this.#notes?.readKeys.push([key, row?.[1] ?? 0]);
+    return row;
+  }
+
+  #readKey(key: string, isNoted: boolean): Promise<EntryRow | null> {
     const call = this.#call;
     const shard = this.#shards.shardOf(key);
     const step = call.beginStep<EntryRow | null>();
@@ -211,7 +250,7 @@ export class Attempt implements Transaction {
         if (row === undefined)
           return void this.#readAlone(shard, key).then(receiver.resolve, receiver.reject);
         this.#unanswered -= 1;
-        this.#notes?.readKeys.push([key, row?.[1] ?? 0]);
+        if (isNoted) this.#notes?.readKeys.push([key, row?.[1] ?? 0]);
         step.resolve(row);
       },
       reject: (error) => {
@@ -238,9 +277,11 @@ export class Attempt implements Transaction {
     this.#unanswered += 1;
     this.awaitedReads.add();
     try {
-      const page = await this.#recovery.pagePastLocks(shard, range.prefix, this.#call, () =>
-        this.#query<Page<EntryRow>>(shard, pageQueryOf(range, after, range.limit, false, divisor)),
-      );
+      const { prefix } = range;
+      const query = pageQueryOf(range, after, range.limit, false, divisor);
+      const ask = (): Promise<Page<EntryRow>> =>
+        this.#recovery.pagePastLocks(shard, prefix, this.#call, () => this.#query(shard, query));
+      const page = await (this.#reader?.read({ shard, name: prefix, page: query }, ask) ?? ask());
       this.#notes?.readRanges.push([shard, readRangeOf(range, after, page)]);
       return page;
     } finally {

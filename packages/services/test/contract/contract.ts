@@ -1,5 +1,6 @@
 /** All tests of the contract of `Kv`, `Locks` and `Names`. */
 import * as exactWatches from './exact-watches.ts';
+import * as starvation from './starvation.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as lockSets from './lock-sets.ts';
@@ -20,4 +21,5 @@ export const contract: readonly ContractTest[] = [
   twoPhase,
   exactWatches,
   lockSets,
+  starvation,
 ].flatMap((tests) => Object.values(tests));

@@ -12,6 +12,7 @@ import * as leases from './leases.ts';
 import * as locks from './locks.ts';
 import * as names from './names.ts';
 import { plantedSetBugs } from './planted-set-bugs.ts';
+import { plantedStarvationBugs } from './planted-starvation-bugs.ts';
 import { plantedShardBugs } from './planted-shard-bugs.ts';
 import { doesNothing, onlyWrittenKeys, type PlantedBug, validatesOnly } from './planting.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -355,4 +356,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   ...plantedShardBugs,
   ...plantedSetBugs,
+  ...plantedStarvationBugs,
 ];

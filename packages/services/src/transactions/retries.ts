@@ -1,0 +1,172 @@
+/**
+ * Decides how a transaction continues after a conflict, so that it does not starve:
+ *
+ * - If it only reads, its next attempt reads from a snapshot.
+ * - Otherwise it pauses for a random time and tries again, which is cheapest while conflicts are rare.
+ * - If it keeps losing, it claims its keys for the whole of its next attempt.
+ */
+import { CodedError, hasCode, messageOf, type Random } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import type { Call } from '../client/call.ts';
+import { isClaimed, lastAttemptMs } from '../client/claimed.ts';
+import type { Conditions } from '../message.ts';
+import type { Shards } from '../shard/shards.ts';
+import type { ShardAccess } from './coordinator.ts';
+import { Priority } from './priority.ts';
+import { isLocked, type Recovery } from './recovery.ts';
+import { repeatReads, Snapshot } from './snapshot.ts';
+import { Attempt, type Reader } from './transaction.ts';
+
+export interface TransactParts {
+  readonly shards: Shards;
+  readonly recovery: Recovery;
+  /** `transact` disposes of it. */
+  readonly call: Call;
+  readonly random: Random;
+  readonly conditions: Conditions;
+}
+
+export interface FailedAttempt {
+  readonly attempt: Attempt;
+  readonly accessed: readonly ShardAccess[];
+  readonly error: unknown;
+  readonly tookMs: number;
+}
+
+type Validate = (accessed: readonly ShardAccess[]) => Promise<unknown>;
+
+const pauseMsMax = 500;
+const claimsFromConflicts = 3;
+/** A slow transaction claims earlier: when the time that is left would not suffice for this many attempts. */
+const claimsBelowAttemptsLeft = 6;
+const holdMsMin = 1_000;
+
+export class Retries {
+  readonly #parts: TransactParts;
+  readonly #validate: Validate;
+  readonly #priority: Priority;
+  /** Undefined while attempts are optimistic. */
+  #reader: Priority | Snapshot | undefined;
+  #conflicts = 0;
+  #lastConflict: CodedError | undefined;
+  #longestMs = 0;
+
+  constructor(parts: TransactParts, validate: Validate) {
+    this.#parts = parts;
+    this.#validate = validate;
+    this.#priority = new Priority(parts.shards, parts.call, parts.random);
+  }
+
+  /** For the next attempt. */
+  get reader(): Reader | undefined {
+    return this.#reader;
+  }
+
+  /** The error for the deadline, if the next attempt may be waiting for other transactions. */
+  get lateError(): (() => CodedError) | undefined {
+    return this.#reader === this.#priority ? this.#outOfTime : undefined;
+  }
+
+  /** What remains to be validated or committed of the attempt that has just ended. */
+  toFinish(accessed: readonly ShardAccess[]): readonly ShardAccess[] {
+    if (this.#reader === this.#priority) return this.#asClaimant(accessed);
+    if (!(this.#reader instanceof Snapshot && this.#reader.isComplete && onlyReads(accessed))) return accessed;
+    // The moment of the snapshot lies within the call. Only a lock that guards the transaction is left to check.
+    const guarded = this.#parts.conditions.lock === undefined ? [] : accessed.slice(0, 1);
+    return guarded.map((access) => ({ ...access, reads: { keys: [], ranges: [] } }));
+  }
+
+  /** @throws the error of the attempt unless that is a conflict; ERR_CONFLICT if there is no time for another one */
+  async prepareNext({ attempt, accessed, error, tookMs }: FailedAttempt): Promise<void> {
+    const { call } = this.#parts;
+    this.#noteConflict(error);
+    this.#conflicts += 1;
+    this.#longestMs = Math.max(this.#longestMs, tookMs);
+    call.lateError = this.#outOfTime;
+    this.#spareMs(tookMs);
+    const hasLostOften = this.#reader === this.#priority || this.#conflicts >= claimsFromConflicts;
+    const takesSnapshot = onlyReads(accessed) && !hasLostOften;
+    // Behind a claim there is a queue, which an optimistic attempt cannot pass.
+    const claims = hasLostOften || isClaimed(error) || call.leftMs < claimsBelowAttemptsLeft * tookMs;
+    this.#reader = undefined;
+    if (!((takesSnapshot || claims) && (await this.#priority.isSupported(accessed))))
+      return await this.#pause(tookMs);
+    if (takesSnapshot) this.#reader = await this.#takeSnapshot(attempt, accessed);
+    if (this.#reader === undefined) {
+      // Claims do not help against whatever has defeated them, such as the end of a lease, so it must not spin.
+      if (this.#conflicts > claimsFromConflicts) await this.#pause(1);
+      await this.#priority.claim(accessed, this.#holdMs);
+      this.#reader = this.#priority;
+    }
+    this.#spareMs(tookMs);
+  }
+
+  end(): void {
+    this.#priority.release();
+  }
+
+  get #holdMs(): number {
+    return holdMsMin + 2 * this.#longestMs;
+  }
+
+  /** Undefined if the reads could not be repeated without a conflict. */
+  async #takeSnapshot(earlier: Attempt, accessed: readonly ShardAccess[]): Promise<Snapshot | undefined> {
+    const { shards, recovery, call } = this.#parts;
+    const keys = accessed.flatMap(({ reads }) => reads.keys.map(([key]) => key));
+    for (let tries = 0; tries < claimsFromConflicts; tries++) {
+      await this.#priority.claim(accessed, this.#holdMs);
+      const snapshot = new Snapshot();
+      const repeated = new Attempt(shards, recovery, call, snapshot.recorder(this.#priority));
+      try {
+        await repeatReads(earlier, keys, repeated);
+      } catch {
+        // The app's function may have handled this error, so it has to meet it itself.
+        return undefined;
+      }
+      try {
+        await this.#validate(this.#asClaimant(repeated.end(false, undefined)));
+        this.#priority.release();
+        return snapshot;
+      } catch (error) {
+        this.#noteConflict(error);
+      }
+    }
+    return undefined;
+  }
+
+  #asClaimant(accessed: readonly ShardAccess[]): readonly ShardAccess[] {
+    return accessed.map((access) => ({ ...access, claimant: this.#priority.claimant }));
+  }
+
+  #pause(tookMs: number): Promise<void> {
+    const { shards, call, random } = this.#parts;
+    const boundMs = Math.max(1, tookMs) * 2 ** (this.#conflicts - 1);
+    const pauseMs = random.next() * Math.min(boundMs, pauseMsMax, this.#spareMs(tookMs));
+    return pause(shards.root.clock, pauseMs, call.signal);
+  }
+
+  /**
+   * A commit that meets the deadline has an unknown outcome, so the last attempt begins well before.
+   * @throws CodedError ERR_CONFLICT if there is no time to spare
+   */
+  #spareMs(tookMs: number): number {
+    const spareMs = this.#parts.call.leftMs - Math.max(2 * Math.min(tookMs, pauseMsMax), lastAttemptMs);
+    if (spareMs <= 0) throw this.#outOfTime();
+    return spareMs;
+  }
+
+  #noteConflict(error: unknown): void {
+    if (!(hasCode(error, 'ERR_CONFLICT') || isLocked(error) || isClaimed(error))) throw error;
+    this.#lastConflict = error as CodedError;
+  }
+
+  readonly #outOfTime = (): CodedError => {
+    const [attempts, conflict] = [this.#conflicts, this.#lastConflict];
+    const line = `the transaction ran out of time to retry after ${attempts} conflicts; last conflict: ${messageOf(conflict)}`;
+    return new CodedError('ERR_CONFLICT', line, { ...conflict?.details, attempts });
+  };
+}
+
+function onlyReads(accessed: readonly ShardAccess[]): boolean {
+  return accessed.every(({ writes }) => writes.length === 0);
+}

@@ -1,0 +1,46 @@
+/**
+ * What a transaction reads, as it was at one moment. It is taken by repeating the reads of a failed attempt without the app's
+ * function, so writers are held back only for a few round trips, however slow that function is.
+ */
+import type { Attempt, Read, Reader } from './transaction.ts';
+
+export class Snapshot implements Reader {
+  readonly #answers = new Map<string, unknown>();
+  #isComplete = true;
+
+  /** Whether it had the answer to every read so far. */
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
+  /** Reads through `source`, and keeps the answers. They are of one moment once the caller has validated them. */
+  recorder(source: Reader): Reader {
+    return {
+      read: async (read, ask) => {
+        const answer = await source.read(read, ask);
+        this.#answers.set(idOf(read), answer);
+        return answer;
+      },
+    };
+  }
+
+  read<Answer>(read: Read, ask: () => Promise<Answer>): Promise<Answer> {
+    const id = idOf(read);
+    if (this.#answers.has(id)) return Promise.resolve(this.#answers.get(id) as Answer);
+    this.#isComplete = false;
+    return ask();
+  }
+}
+
+/** Reads all at once what an earlier attempt has read. */
+export async function repeatReads(earlier: Attempt, keys: readonly string[], next: Attempt): Promise<void> {
+  const lists = earlier.listings.map(async ({ again, entries }) => {
+    let count = 0;
+    for await (const _ of again(next)) if (++count >= entries) break;
+  });
+  await Promise.all([...lists, ...keys.map((key) => next.get(key))]);
+}
+
+function idOf({ shard, name, page }: Read): string {
+  return page === undefined ? `key ${name}` : `page ${shard} ${JSON.stringify(page)}`;
+}
