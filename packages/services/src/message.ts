@@ -239,6 +239,8 @@ export type Query =
     ]
   | readonly ['scan', scan: KeyScan, ignoresLocks: boolean, pageDivisor: number]
   | readonly ['count', prefix: string, after: string | null, ignoresLocks: boolean]
+  /** One shard's share of a page. It ignores locks. */
+  | readonly ['listShare', prefix: string, after: string | null, shards: number]
   | readonly ['size']
   /** Only on etcd, where the caller's own release answers. Null unless `layOut` would leave the answer as it is. */
   | readonly ['layout']
@@ -291,6 +293,11 @@ export interface Page<Row> {
   readonly revision: number;
   /** Set if the page ends among expired keys, perhaps without any row: the key after which the next page begins. */
   readonly through?: string;
+}
+
+export interface SharedPage extends Page<EntryRow> {
+  /** Set if the value of the last row is larger than the share, and has to be asked for alone. */
+  readonly lacksLastValue?: true;
 }
 
 /** Without a value it is a deletion. */

@@ -62,6 +62,7 @@ export const callVersions: CallVersions = {
   changes: 1,
   grants: 1,
   hasRequest: 1,
+  listShare: 2,
   changesOf: 2,
   progress: 2,
   locks: 2,

@@ -117,8 +117,7 @@ const noOptions = {};
  *
  * - `ERR_OPTION_INVALID`: an argument is invalid. Nothing was sent.
  * - `ERR_STOPPED`: this object is closed, or the cluster has stopped.
- * - `ERR_LOCK_HELD`: in a sharded store, a transaction was still blocking the key at the deadline. The call
- *   had no effect.
+ * - `ERR_LOCK_HELD`: a transaction was still blocking the key at the deadline. The call had no effect.
  *
  * @example
  * ```ts
@@ -429,6 +428,9 @@ export class Kv implements AsyncDisposable {
    * Transactions are optimistic. If something that `run` has read changes before the commit, `run` is called
    * again, so it should have no side effects outside the transaction. If `run` throws, nothing is written and
    * the call rejects with that error.
+   *
+   * A transaction that only reads is retried on a snapshot. One that keeps losing makes other writers of its
+   * keys wait, so that it wins in the end.
    *
    * @returns The value that `run` returned.
    * @throws `ERR_CONFLICT` if conflicts continued until the deadline.

@@ -6,11 +6,12 @@
  */
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError, hasCode, messageOf } from '@quorate/core';
+import type { Call } from '../client/call.ts';
 import { entryOf } from '../client/entry.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { checkFlag } from '../limits.ts';
-import type { ChangeRow, EntryRow, Page, Position, Selector } from '../message.ts';
+import type { ChangeRow, EntryRow, Page, Position, Selector, SharedPage } from '../message.ts';
 import { mergedPages } from '../shard/merged-pages.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Recovery } from '../transactions/recovery.ts';
@@ -56,9 +57,6 @@ export interface WatchedStore {
   readonly recovery: Recovery;
 }
 
-/** With this divisor a page has one entry. A key is the first of those that start with it. */
-const oneEntry = 1_000;
-
 /** @throws CodedError ERR_OPTION_INVALID */
 export function watchKeys<T>(
   { lifetime, shards, recovery }: WatchedStore,
@@ -92,29 +90,57 @@ export function watchKeys<T>(
 async function givePresent<T>(
   groups: readonly ServiceGroup[],
   feed: Feed<Change<T>>,
-  [prefix, isExact]: Selector,
+  selector: Selector,
   { label, positions, listing }: Cursor,
 ): Promise<void> {
   if (listing === undefined) return;
   const cursorOf = listingCursors(positions, listing.revisions);
-  const newer = new WeakSet<EntryRow>();
-  const ask = async (place: number, after: string | null, divisor: number): Promise<Page<EntryRow>> => {
-    // It passes over all locks: what their transactions write comes as a change.
-    const page = await (groups[place] as ServiceGroup).waitFor<Page<EntryRow>>(
-      ['list', prefix, after, true, isExact ? oneEntry : divisor],
-      feed.call,
-    );
-    for (const row of page.rows) if (row[1] > (listing.revisions[place] ?? 0)) newer.add(row);
-    return isExact ? { ...page, rows: page.rows.filter(([key]) => key === prefix), hasMore: false } : page;
-  };
-  for await (const page of mergedPages([...groups.keys()], ask, listing.after)) {
-    const rows = page.rows.filter((row) => !newer.has(row));
+  const give = async (rows: readonly EntryRow[]): Promise<void> => {
     feed.push(
       rows.map((row) => ({ type: 'put', ...entryOf<T>(row), cursor: label + cursorOf(row[0]) })),
       rows.reduce((sum, [key, , value]) => sum + memoryOf(key, value), 0),
     );
     await feed.drained(readAheadBytes);
+  };
+  const newer = new WeakSet<EntryRow>();
+  const withoutValue = new WeakMap<EntryRow, ServiceGroup>();
+  const ask = async (place: number, after: string | null): Promise<Page<EntryRow>> => {
+    const group = groups[place] as ServiceGroup;
+    const page = await presentPage(group, feed.call, selector, after, groups.length);
+    for (const row of page.rows) if (row[1] > (listing.revisions[place] ?? 0)) newer.add(row);
+    if (page.lacksLastValue === true) withoutValue.set(page.rows.at(-1) as EntryRow, group);
+    return page;
+  };
+  for await (const page of mergedPages([...groups.keys()], ask, listing.after)) {
+    const rows: EntryRow[] = [];
+    for (const row of page.rows.filter((one) => !newer.has(one))) {
+      const group = withoutValue.get(row);
+      if (group === undefined) rows.push(row);
+      else {
+        await give(rows.splice(0));
+        const whole = await group.waitFor<EntryRow | null>(['get', row[0], 0], feed.call);
+        if (whole?.[1] === row[1]) rows.push(whole);
+      }
+    }
+    await give(rows);
   }
+}
+
+/** It passes over all locks: what their transactions write comes as a change. */
+async function presentPage(
+  group: ServiceGroup,
+  call: Call,
+  [prefix, isExact]: Selector,
+  after: string | null,
+  shards: number,
+): Promise<SharedPage> {
+  if (isExact) {
+    const row = after === null ? await group.waitFor<EntryRow | null>(['get', prefix, 0], call) : null;
+    return { rows: row === null ? [] : [row], hasMore: false, revision: 0 };
+  }
+  const shared = ['listShare', prefix, after, shards] as const;
+  const isShared = shards > 1 && (await group.supports(shared, call));
+  return await group.waitFor(isShared ? shared : ['list', prefix, after, true, shards, true], call);
 }
 
 /** Follows all shards concurrently. */

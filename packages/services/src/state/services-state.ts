@@ -222,6 +222,8 @@ export class ServicesState {
       }
       case 'scan':
         return this.#keys.scan(query[1], query[2], query[3]);
+      case 'listShare':
+        return this.#keys.listShare(query[1], query[2], query[3]);
       case 'count':
         return this.#keys.count(query[1], query[2], query[3]);
       case 'size':

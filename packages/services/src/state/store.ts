@@ -49,7 +49,7 @@ export interface ChangeRecorder {
 
 const recentMax = 16_384;
 const pageEntriesMax = 1_000;
-const pageBytesMax = 4 * 2 ** 20;
+export const pageBytesMax = 4 * 2 ** 20;
 /** How many expired keys a page passes over at most, so that it does not hold the thread. */
 const pageExpiredMax = 10_000;
 

@@ -7,14 +7,15 @@ import {
   type Page,
   type Refusal,
   refusal,
+  type SharedPage,
   type Tally,
   type Write,
 } from '../../message.ts';
-import type { StoredValue } from '../../value.ts';
+import { type StoredValue, sizeOf } from '../../value.ts';
 import { boundsOf, boundsWithin } from '../key-range.ts';
 import type { MachineContext } from '../machine-context.ts';
 import type { Participant } from '../participant.ts';
-import { entryRowOf, type Store, type StoredEntry } from '../store.ts';
+import { entryRowOf, pageBytesMax, type Store, type StoredEntry } from '../store.ts';
 
 /** So many keys are deleted in one step, which takes about a millisecond. */
 const deletedAtOnce = 256;
@@ -116,6 +117,14 @@ export class KeyCommands {
         mayStopShort: true,
       })
     );
+  }
+
+  /** A page ends with the row that fills it, so only its last value can be larger than the share. */
+  listShare(prefix: string, after: string | null, shards: number): SharedPage {
+    const page = this.#store.page(boundsOf(prefix, after), entryRowOf, { divisor: shards, mayStopShort: true });
+    const last = page.rows.at(-1);
+    if (last === undefined || sizeOf(last[2]) <= pageBytesMax / shards) return page;
+    return { ...page, rows: [...page.rows.slice(0, -1), [last[0], last[1], null]], lacksLastValue: true };
   }
 
   /** While expired keys wait for their removal, it has to look at each key, and so counts only the next ones. */
