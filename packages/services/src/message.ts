@@ -119,7 +119,11 @@ export interface LockedDetails {
 export type Claimant = readonly [sinceMs: number, number: number];
 
 /** What a transaction claims in one shard. */
-export type Footprint = readonly [reads: readonly string[], prefixes: readonly string[], writes: readonly string[]];
+export type Footprint = readonly [
+  reads: readonly string[],
+  prefixes: readonly string[],
+  writes: readonly string[],
+];
 
 /** Of the `ERR_LOCK_HELD` for a claimed key. They resemble `LockedDetails`, so that a client of version 1 can wait for it. */
 export interface ClaimedDetails {

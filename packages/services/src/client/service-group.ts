@@ -37,8 +37,8 @@ import { type CallVersions, callVersions, firstVersion } from '../versions.ts';
 import { Alarms } from './alarms.ts';
 import { Batcher, type BatchOptions } from './batcher.ts';
 import { Call, endlessMs } from './call.ts';
-import { OutcomePastClaims } from './claimed.ts';
 import { CallerVersion } from './caller-version.ts';
+import { OutcomePastClaims } from './claimed.ts';
 import { accepted, Outcome, type Receiver } from './outcome.ts';
 
 /**

@@ -262,7 +262,9 @@ export class LockTable {
 
   /** Sorted, because a replica that has restored a snapshot has them in another order. */
   #requestsInOrder(lease: number): LockRequest[] {
-    return (this.#byLease.get(lease)?.byNumber.values() ?? []).sort((one, other) => one.number - other.number);
+    return (this.#byLease.get(lease)?.byNumber.values() ?? []).sort(
+      (one, other) => one.number - other.number,
+    );
   }
 
   #grant(request: LockRequest): void {

@@ -139,7 +139,9 @@ export class Participant {
 
   /** For commands only: a key that others have locked shared is reserved for the next attempt. */
   checkWrites(keys: readonly string[]): Refusal | undefined {
-    const claimed = this.claims.isEmpty ? undefined : firstRefusal(keys, (key) => this.claims.checkWrite(key));
+    const claimed = this.claims.isEmpty
+      ? undefined
+      : firstRefusal(keys, (key) => this.claims.checkWrite(key));
     if (claimed !== undefined) {
       // The reservation of this write would reject the prepare of the transaction that it now waits for.
       this.reservations.release('write', keys);

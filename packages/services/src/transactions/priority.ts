@@ -70,7 +70,8 @@ export class Priority implements Reader {
   }
 
   async read<Answer>({ shard, name, page }: Read, ask: () => Promise<Answer>): Promise<Answer> {
-    if (this.#renewal !== undefined) await this.#claimRead(shard, page === undefined ? 'keys' : 'prefixes', name);
+    if (this.#renewal !== undefined)
+      await this.#claimRead(shard, page === undefined ? 'keys' : 'prefixes', name);
     return await ask();
   }
 

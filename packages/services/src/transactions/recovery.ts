@@ -27,7 +27,9 @@ export type LockedError = CodedError & { readonly details: LockedDetails };
 
 /** Whether a call was rejected because it ran into the lock of a transaction. */
 export function isLocked(error: unknown): error is LockedError {
-  return hasCode(error, 'ERR_LOCK_HELD') && 'transaction' in (error as CodedError).details && !isClaimed(error);
+  return (
+    hasCode(error, 'ERR_LOCK_HELD') && 'transaction' in (error as CodedError).details && !isClaimed(error)
+  );
 }
 
 export class Recovery {

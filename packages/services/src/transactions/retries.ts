@@ -70,7 +70,8 @@ export class Retries {
   /** What remains to be validated or committed of the attempt that has just ended. */
   toFinish(accessed: readonly ShardAccess[]): readonly ShardAccess[] {
     if (this.#reader === this.#priority) return this.#asClaimant(accessed);
-    if (!(this.#reader instanceof Snapshot && this.#reader.isComplete && onlyReads(accessed))) return accessed;
+    if (!(this.#reader instanceof Snapshot && this.#reader.isComplete && onlyReads(accessed)))
+      return accessed;
     // The moment of the snapshot lies within the call. Only a lock that guards the transaction is left to check.
     const guarded = this.#parts.conditions.lock === undefined ? [] : accessed.slice(0, 1);
     return guarded.map((access) => ({ ...access, reads: { keys: [], ranges: [] } }));

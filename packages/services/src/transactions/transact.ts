@@ -3,13 +3,13 @@
  * Within one shard that is one command; over several it is two-phase commit. `retries.ts` sees to it that it wins in the end.
  */
 import { CodedError } from '@quorate/core';
+import { lastAttemptMs } from '../client/claimed.ts';
 import { heldLease, leaseIn } from '../lease/held-lease.ts';
 import { commandKind, type Write } from '../message.ts';
 import type { Shards } from '../shard/shards.ts';
 import { Coordinator, type ShardAccess } from './coordinator.ts';
 import { isLocked } from './recovery.ts';
 import { Retries, type TransactParts } from './retries.ts';
-import { lastAttemptMs } from '../client/claimed.ts';
 import { Attempt, type Transaction } from './transaction.ts';
 
 export async function transact<R>(parts: TransactParts, run: (t: Transaction) => R | Promise<R>): Promise<R> {
@@ -139,7 +139,9 @@ function commit(
   if (accessed.length > 1)
     return new Coordinator(shards, recovery).commit(home, accessed.slice(1), conditions, call);
   const command = [commandKind.commit, home.reads, home.writes, conditions] as const;
-  return recovery.pastLocks(home.shard, call, () => shards.at(home.shard).proposeIn(call, command, home.claimant));
+  return recovery.pastLocks(home.shard, call, () =>
+    shards.at(home.shard).proposeIn(call, command, home.claimant),
+  );
 }
 
 /**

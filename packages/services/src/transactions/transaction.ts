@@ -147,7 +147,8 @@ export class Attempt implements Transaction {
       const use = this.#touch(key);
       const write = this.#writeOf(use);
       if (write !== undefined) return Promise.resolve(entryIfAny(rowsOf(write)[0] ?? null));
-      use.read ??= this.#reader === undefined ? this.#readKey(key, true) : this.#readThrough(this.#reader, key);
+      use.read ??=
+        this.#reader === undefined ? this.#readKey(key, true) : this.#readThrough(this.#reader, key);
       return this.awaitedReads.track(use.read, entryIfAny<T>);
     } catch (error) {
       return Promise.reject(error);

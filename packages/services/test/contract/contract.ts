@@ -1,12 +1,12 @@
 /** All tests of the contract of `Kv`, `Locks` and `Names`. */
 import * as exactWatches from './exact-watches.ts';
-import * as starvation from './starvation.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as lockSets from './lock-sets.ts';
 import * as locks from './locks.ts';
 import * as names from './names.ts';
 import * as shards from './shards.ts';
+import * as starvation from './starvation.ts';
 import type { ContractTest } from './test-cluster.ts';
 import * as transactions from './transactions.ts';
 import * as twoPhase from './two-phase-commit.ts';

@@ -41,10 +41,13 @@ export const plantedStarvationBugs: readonly PlantedBug[] = [
   ...inBoth([starvation.putPassesQueue, starvation.shardedPutPassesQueue], {
     bug: 'a put that has waited is as young as a new one',
     plant: () => [
-      method('services/src/state/services-state.ts#ServicesState#apply', (apply) => (self, command, context) => {
-        const isPut = command[0] === commandKind.asClaimant && command[2][0] === commandKind.put;
-        return apply.call(self, isPut ? [command[0], [2 ** 52, 0], command[2]] : command, context);
-      }),
+      method(
+        'services/src/state/services-state.ts#ServicesState#apply',
+        (apply) => (self, command, context) => {
+          const isPut = command[0] === commandKind.asClaimant && command[2][0] === commandKind.put;
+          return apply.call(self, isPut ? [command[0], [2 ** 52, 0], command[2]] : command, context);
+        },
+      ),
     ],
     red: /the put has starved/,
   }),
@@ -64,7 +67,9 @@ export const plantedStarvationBugs: readonly PlantedBug[] = [
   {
     test: starvation.shardedClaimsEnd,
     bug: 'a function that hangs keeps its claims',
-    plant: () => [method(`${priority}#claim`, (claim) => (self, accessed) => claim.call(self, accessed, 2 ** 30))],
+    plant: () => [
+      method(`${priority}#claim`, (claim) => (self, accessed) => claim.call(self, accessed, 2 ** 30)),
+    ],
     red: /a claim blocks its key/,
   },
   ...inBoth([starvation.deadWaiters, starvation.shardedDeadWaiters], {

@@ -9,7 +9,8 @@ import { begun, range, sleep, within } from './steps.ts';
 import { type ContractTest, patient, type TestCluster } from './test-cluster.ts';
 
 const open = (cluster: TestCluster): Promise<Kv> => Kv.open(cluster.addClient(), patient);
-const numberAt = async (t: Transaction, key: string): Promise<number> => (await t.get<number>(key))?.value ?? 0;
+const numberAt = async (t: Transaction, key: string): Promise<number> =>
+  (await t.get<number>(key))?.value ?? 0;
 
 async function add(t: Transaction, key: string, amount: number): Promise<void> {
   t.put(key, (await numberAt(t, key)) + amount);

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A read with `ifRevision` gives that version of the file, or nothing. */
 import { describe, expect, test } from 'vitest';
 import { Files } from '../../src/index.ts';

@@ -12,12 +12,13 @@ const [older, younger] = [
 ] as const;
 
 /** What `withClaimsAndCall` saved when the tables were introduced. */
-const stored = 'AAAADJKocmV2aXNpb26RBAAAABuSpmxlYXNlc5KSApLNIyjNIyiSA5LNIyjNIygAAADCkqVsb2Nrc5STp251bWJlcnMCkgGQk6du' +
-'dW1iZXJzA5IBkJWncmVxdWVzdAIBh6VzcGFjZaRsb2NrpG5hbWWhYaRtb2RlqWV4Y2x1c2l2ZaVjb3VudACrbG9ja0RlbGF5TXMA' +
-'pXdhaXRzw6V2YWx1ZcAAladyZXF1ZXN0AwGHpXNwYWNlpGxvY2ukbmFtZaFhpG1vZGWpZXhjbHVzaXZlpWNvdW50AKtsb2NrRGVs' +
-'YXlNcwCld2FpdHPDpXZhbHVlwAAAAAApkq1oaXN0b3J5TGltaXRzkYKqY2hhbmdlc01heGSoYnl0ZXNNYXjNJxAAAABGkqZjbGFp' +
-'bXOSk5ICAJOSpHJlYWSnd3JpdHRlbpGnbGlzdGVkL5Gnd3JpdHRlbs0H0JOSAQmTkaRyZWFkkJGkcmVhZM0JxAAAABqSqHJvbGxD' +
-'YWxskpICzQXckgOncHJlc2VudAAAAAA=';
+const stored =
+  'AAAADJKocmV2aXNpb26RBAAAABuSpmxlYXNlc5KSApLNIyjNIyiSA5LNIyjNIygAAADCkqVsb2Nrc5STp251bWJlcnMCkgGQk6du' +
+  'dW1iZXJzA5IBkJWncmVxdWVzdAIBh6VzcGFjZaRsb2NrpG5hbWWhYaRtb2RlqWV4Y2x1c2l2ZaVjb3VudACrbG9ja0RlbGF5TXMA' +
+  'pXdhaXRzw6V2YWx1ZcAAladyZXF1ZXN0AwGHpXNwYWNlpGxvY2ukbmFtZaFhpG1vZGWpZXhjbHVzaXZlpWNvdW50AKtsb2NrRGVs' +
+  'YXlNcwCld2FpdHPDpXZhbHVlwAAAAAApkq1oaXN0b3J5TGltaXRzkYKqY2hhbmdlc01heGSoYnl0ZXNNYXjNJxAAAABGkqZjbGFp' +
+  'bXOSk5ICAJOSpHJlYWSnd3JpdHRlbpGnbGlzdGVkL5Gnd3JpdHRlbs0H0JOSAQmTkaRyZWFkkJGkcmVhZM0JxAAAABqSqHJvbGxD' +
+  'YWxskpICzQXckgOncHJlc2VudAAAAAA=';
 
 /** Lease 1 held a lock and has expired. Leases 2 and 3 wait for it, and only 3 has answered. */
 function withClaimsAndCall(): ServicesState {

@@ -30,12 +30,13 @@ const idleWatches =
   (layout: { shards?: number }, keysAtOnce = 1): Check =>
   async (cluster) => {
     const kv = await Kv.open(cluster, { ...layout, ...patient });
-    const name = layout.shards === undefined ? servicesGroupName : `${servicesGroupName}-${kv.shardOf('{tag}')}`;
+    const name =
+      layout.shards === undefined ? servicesGroupName : `${servicesGroupName}-${kv.shardOf('{tag}')}`;
     const group = await cluster.openGroup(name, { stateMachine: servicesGroupName });
     await group.propose([commandKind.limitHistory, { changesMax: 16 * keysAtOnce, bytesMax: 2 ** 20 }]);
     await kv.count('');
     let queries = 0;
-    const watcher = await Kv.open(intercepted(cluster.addClient(), () => void queries++));
+    const watcher = await Kv.open(intercepted(cluster.addClient('watcher'), () => void queries++));
     const keys = range(20).map((at) => `{tag}/quiet/${at}/`);
     const watches = keys.map((key, at) => watcher.watch(key, { exact: at % 2 === 0 }));
     await cluster.sleep(500);
@@ -53,8 +54,9 @@ const idleWatches =
   };
 
 describe.each(algorithms)('%s', (algorithm) => {
-  test.each([{}, { shards: 2 }])('idle watches keep up with the history without queries of their own, %o', (layout) =>
-    run(idleWatches(layout), { algorithm }),
+  test.each([{}, { shards: 2 }])(
+    'idle watches keep up with the history without queries of their own, %o',
+    (layout) => run(idleWatches(layout), { algorithm }),
   );
 });
 
@@ -113,6 +115,8 @@ describe('read-ahead', () => {
       `${history}#changesOf`,
       (changesOf) => (self, selector, position) => changesOf.call(self, selector, position, null),
     );
-    return expect(run(slowConsumer, { nodes: 1 }, [countsValues, fullPages])).rejects.toThrow('too far ahead');
+    return expect(run(slowConsumer, { nodes: 1 }, [countsValues, fullPages])).rejects.toThrow(
+      'too far ahead',
+    );
   });
 });

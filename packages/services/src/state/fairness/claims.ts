@@ -165,7 +165,9 @@ export class Claims {
   }
 
   #writersUnder(prefix: string): Claim[] {
-    return [...this.#claims.values()].filter(({ writes }) => [...writes].some((key) => key.startsWith(prefix)));
+    return [...this.#claims.values()].filter(({ writes }) =>
+      [...writes].some((key) => key.startsWith(prefix)),
+    );
   }
 }
 

@@ -121,7 +121,10 @@ export class KeyCommands {
 
   /** A page ends with the row that fills it, so only its last value can be larger than the share. */
   listShare(prefix: string, after: string | null, shards: number): SharedPage {
-    const page = this.#store.page(boundsOf(prefix, after), entryRowOf, { divisor: shards, mayStopShort: true });
+    const page = this.#store.page(boundsOf(prefix, after), entryRowOf, {
+      divisor: shards,
+      mayStopShort: true,
+    });
     const last = page.rows.at(-1);
     if (last === undefined || sizeOf(last[2]) <= pageBytesMax / shards) return page;
     return { ...page, rows: [...page.rows.slice(0, -1), [last[0], last[1], null]], lacksLastValue: true };
