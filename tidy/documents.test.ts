@@ -15,6 +15,7 @@ import { runCommand } from '../packages/bench/src/commands/run.ts';
 import { simCommand } from '../packages/bench/src/commands/sim.ts';
 import { swapCommand } from '../packages/bench/src/commands/swap.ts';
 import { protocolFolders } from './layers.ts';
+import { shellBlocks } from './shell-blocks.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
@@ -92,6 +93,13 @@ test('every block of code that needs a framework is saved as a file and run by t
   const copied = [...calls].flatMap(([, names = '']) => names.replaceAll("'", '').split(', '));
   expect(copied.length).toBeGreaterThan(5);
   expect(new Set(pageFiles().keys())).toEqual(new Set(copied));
+});
+
+test("every shell block of the operator's pages is run by packages/cli/test/manual.threads.test.ts", () => {
+  const source = read('packages/cli/test/manual.threads.test.ts');
+  const firstLines = shellBlocks().map((block) => block.split('\n')[0]);
+  // The tests of the examples run this one.
+  expect(firstLines.filter((line) => !source.includes(`'${line}'`))).toEqual(['npm run example:machines']);
 });
 
 test('every link leads somewhere', () => {

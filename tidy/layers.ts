@@ -98,8 +98,12 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'cluster/backup/etcd-backup.ts -> engine/node/replay-actor.ts',
       // A restore writes the first snapshot of each node, before any node runs.
       'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
-      // These are the URLs that a thread is told to load, not imports.
+      // This is the URL that a thread is told to load, not an import.
       'cluster/local/local-nodes.ts -> node/node-actor.ts',
+      // A recovery reads the folder of a node that does not run.
+      'cluster/move/recover.ts -> node/node-machines.ts',
+      'cluster/move/recover.ts -> node/survivor.ts',
+      // This is the URL that a thread is told to load, not an import.
       'cluster/on-etcd/etcd-host.ts -> engine/node/engine-actor.ts',
     ],
   },

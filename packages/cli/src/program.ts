@@ -6,8 +6,10 @@ import { Command, CommanderError } from 'commander';
 import { addBackup, addRestore } from './commands/backup.ts';
 import { addInspect } from './commands/inspect.ts';
 import { addMembers, addReplace } from './commands/members.ts';
+import { addRecover } from './commands/recover.ts';
 import { addSecret } from './commands/secret.ts';
 import { addServe } from './commands/serve.ts';
+import { addSplit } from './commands/split.ts';
 import { addStatus } from './commands/status.ts';
 import { addTransfer } from './commands/transfer.ts';
 import { withoutSecrets } from './config/text-file.ts';
@@ -24,6 +26,8 @@ const commands = [
   addTransfer,
   addBackup,
   addRestore,
+  addSplit,
+  addRecover,
   addInspect,
 ];
 

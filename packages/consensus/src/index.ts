@@ -29,6 +29,7 @@ export type { ClusterLogger } from './cluster/monitoring/cluster-log.ts';
 export type { ClusterMetrics } from './cluster/monitoring/cluster-monitor.ts';
 export { prometheusText } from './cluster/monitoring/prometheus.ts';
 export type { ReadyOptions } from './cluster/monitoring/readiness.ts';
+export type { SplitSummary } from './cluster/move/split.ts';
 export type { EtcdStorage } from './cluster/on-etcd/instance-options.ts';
 export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
 export type { RestartOptions } from './cluster/restart-options.ts';

@@ -28,6 +28,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/connect-options.js',
     'consensus/cluster/options.js',
     'consensus/cluster/start.js',
+    'consensus/cluster/machines/loopback-name.js',
     'consensus/cluster/local/service-spawner.js',
     'consensus/cluster/monitoring/prometheus.js',
     'consensus/cluster/monitoring/readiness.js',
@@ -99,13 +100,17 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/state/snapshot-tables.js',
     'consensus/state/sorted-map.js',
   ],
-  'a restore and an inspection work on a real directory, in which nothing runs': [
+  'a restore, a split, a recovery and an inspection work on a real directory, in which nothing runs': [
     'consensus/cluster/backup/count-from.js',
     'consensus/cluster/backup/restore.js',
     'consensus/cluster/backup/restored-groups.js',
     'consensus/cluster/inspection/group-names.js',
     'consensus/cluster/inspection/inspect-directory.js',
     'consensus/cluster/inspection/inspect-node.js',
+    'consensus/cluster/move/recover.js',
+    'consensus/cluster/move/source-directory.js',
+    'consensus/cluster/move/split.js',
+    'consensus/node/survivor.js',
     'storage/inspection.js',
   ],
   'for folders that were put back to an old copy: no seed does that': [

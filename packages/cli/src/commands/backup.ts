@@ -19,7 +19,9 @@ Example:
 
 const restoreHelp = `
 The directory holds all members of a new cluster, which has the data of the
-backup. Its revisions and fencing tokens continue from higher numbers.
+backup. Its revisions and fencing tokens continue from higher numbers. To run
+it on several machines, pass it to "quorate split". If an algorithm is a key of
+"protocols", add --config with the file that has that key.
 
 With --config in place of the directory, the backup is restored into the empty
 prefix that storage.etcd names in that file.
@@ -53,7 +55,7 @@ export function addRestore(program: Command): void {
     .description('Create the directory of a new cluster from a backup.')
     .argument('<backup>', 'the folder of a backup')
     .argument('[directory]', 'a directory that is empty or does not exist')
-    .option('--config <file>', 'a configuration file with storage.etcd')
+    .option('--config <file>', 'a configuration file with protocols, or with storage.etcd')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', restoreHelp)
     .action(
@@ -62,13 +64,22 @@ export function addRestore(program: Command): void {
         directory: string | undefined,
         flags: OutputFlags & { readonly config?: string },
       ) => {
-        const target = await targetOf(directory, flags.config);
+        const target = await restoreTargetOf(directory, flags.config);
         const { Cluster } = await import('@quorate/consensus');
         const summary = await Cluster.restore(backup, { ...target, signal: endingSignal() });
         const place = 'etcd' in target ? `${target.etcd.prefix} in etcd` : resolve(target.directory);
         print(flags, summary, [...field('Restored', place), ...summaryLines(summary.backup)]);
       },
     );
+}
+
+async function restoreTargetOf(directory: string | undefined, config: string | undefined) {
+  if (directory === undefined || config === undefined) return targetOf(directory, config);
+  const { readConfig } = await import('../config/config.ts');
+  const { etcdDataOf, modulesOf } = await import('../config/cluster-options.ts');
+  if (etcdDataOf(readConfig(config)) !== undefined) return targetOf(directory, config);
+  const { protocols } = modulesOf(config);
+  return { directory, ...(protocols && { protocols }) };
 }
 
 function summaryLines({ timeMs, members, missingNodes, groups, files, bytes }: BackupSummary): string[] {

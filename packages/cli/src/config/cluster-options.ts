@@ -1,7 +1,7 @@
 /** Combines the configuration file with the environment, into the options of `Cluster.start` or `Cluster.connect`. */
 import type { ClusterOptions, ConnectOptions, EtcdBackupOptions } from '@quorate/consensus';
 import { checkConnectOptions, checkOptions } from '@quorate/consensus/internal';
-import { type Config, inFile, isObject } from './config.ts';
+import { type Config, inFile, isObject, readConfig } from './config.ts';
 import { readSecrets, secretsIn } from './secrets.ts';
 import { fileError } from './text-file.ts';
 
@@ -56,6 +56,15 @@ export function etcdDataOf({ path, options }: Config): EtcdData | undefined {
   if (!isObject(storage) || !('etcd' in storage)) return undefined;
   const { etcd } = inFile(path, () => checkOptions(options as unknown as ClusterOptions));
   return { etcd, stateMachine, stateMachines } as EtcdData;
+}
+
+type Modules = Pick<ClusterOptions, 'stateMachine' | 'stateMachines' | 'protocols'>;
+
+/** The app's own code that a file names; none without a file. @throws CodedError ERR_OPTION_INVALID */
+export function modulesOf(path: string | undefined): Modules {
+  if (path === undefined) return {};
+  const { stateMachine, stateMachines, protocols } = readConfig(path).options;
+  return { stateMachine, stateMachines, protocols } as Modules;
 }
 
 function hereOf({ path, options }: Config, environment: Environment, flag: string | undefined): unknown {

@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
-import { type Cluster, CodedError, prometheusText } from '@quorate/consensus';
+import { type Cluster, CodedError } from '@quorate/consensus';
 import { messageOf, printable } from '@quorate/core';
+import { metricsText } from './metrics.ts';
 
 /** What the endpoints report on. The server updates it. */
 export interface Probed {
@@ -11,6 +12,8 @@ export interface Probed {
   cluster: Cluster | undefined;
   /** Why the process does not serve; undefined while it does. */
   hindrance: string | undefined;
+  /** Where the data is. */
+  directory?: string | undefined;
 }
 
 type Answer = readonly [status: number, type: string, body: string];
@@ -42,13 +45,11 @@ const routes: Readonly<Record<string, (probed: Probed) => Promise<Answer>>> = {
       `${printable(JSON.stringify(health))}\n`,
     ];
   },
-  async '/metrics'({ cluster, hindrance = '' }) {
+  async '/metrics'({ cluster, directory, hindrance = '' }) {
     if (cluster === undefined) return text(503, hindrance);
-    return [
-      200,
-      'text/plain; version=0.0.4; charset=utf-8',
-      prometheusText(await cluster.metrics({ timeoutMs })),
-    ];
+    const ready = hindrance === '' ? cluster.ready({ timeoutMs }) : Promise.reject(new Error(hindrance));
+    const body = await metricsText({ cluster, directory, ready, timeoutMs });
+    return [200, 'text/plain; version=0.0.4; charset=utf-8', body];
   },
 };
 

@@ -38,6 +38,7 @@ class Server {
     this.#config = config;
     this.#options = options;
     this.#ending = ending;
+    this.#probed.directory = (options.storage as { readonly directory?: string }).directory;
   }
 
   async run(): Promise<void> {

@@ -19,7 +19,7 @@ import {
   valueLimits,
 } from '@quorate/core';
 import { lastChecked, optionUnknown, typedLimits, withoutTypes, withTypes } from '@quorate/core/internal';
-import type { Carried, CarriedByPlace, Outcomes } from '../format/outcomes.ts';
+import { type Carried, type CarriedByPlace, lostGroupMessage, type Outcomes } from '../format/outcomes.ts';
 import type { RequestProgress } from './client-requests.ts';
 
 /** How long a call may take, and how to cancel it. */
@@ -172,6 +172,7 @@ export function settleFirst(
 
 /** The error for what the state machine threw; its `code` and `details`, if it had any, are in `details`. */
 function commandFailed(message: string, [code = null, details = null]: Carried | []): CodedError {
+  if (message === lostGroupMessage) return new CodedError('ERR_DATA_LOST', message);
   return new CodedError('ERR_COMMAND_FAILED', message, {
     ...(code === null ? {} : { code }),
     ...(details === null ? {} : { details: decodeValue(details) }),

@@ -59,6 +59,7 @@ import type { ClusterHealth } from './monitoring/cluster-health.ts';
 import { type ClusterLogger, logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
 import type { ReadyOptions } from './monitoring/readiness.ts';
+import { type SplitSummary, split } from './move/split.ts';
 import { EtcdHost } from './on-etcd/etcd-host.ts';
 import { type CheckedOptions, type ClusterOptions, checkOptions } from './options.ts';
 import { connectToNodes, type Starting, startNodes } from './start.ts';
@@ -258,6 +259,29 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   static restore(folder: string, options: RestoreOptions | EtcdRestoreOptions): Promise<RestoreSummary> {
     const isEtcd = typeof options === 'object' && options !== null && 'etcd' in options;
     return isEtcd ? restoreToEtcd(folder, options) : restore(folder, options);
+  }
+
+  /**
+   * Turns the directory of a stopped cluster without addresses into one directory for each member, `out/NAME`. Move each to
+   * its machine, and start it with `nodes`, `here` and `secret`.
+   *
+   * The data is moved, not copied, so `out` has to be on the same file system. `directory` can never be started again. If
+   * the call is interrupted, repeat it with the same arguments.
+   *
+   * @example
+   * ```ts
+   * await Cluster.split('./data', './out');
+   * ```
+   * @throws CodedError
+   * - `ERR_NOT_FOUND`: the directory holds no cluster.
+   * - `ERR_DIRECTORY_IN_USE`: the cluster is running.
+   * - `ERR_FOREIGN_DATA`: `out` is not empty, or the directory has addresses already or was split into another place.
+   * - `ERR_OPTION_INVALID`: `out` is on another file system, an algorithm is a URL, or a name is not allowed with addresses.
+   * - `ERR_LOG_CORRUPT`: the folder of a member is missing or damaged.
+   * - `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
+   */
+  static split(directory: string, out: string): Promise<SplitSummary> {
+    return split(directory, out);
   }
 
   /**

@@ -7,6 +7,8 @@ import type { checkConnectOptions } from './connect-options.ts';
 import type { Host } from './host.ts';
 import { lockStorage } from './local/cluster-lock.ts';
 import { LocalNodes } from './local/local-nodes.ts';
+import { loopbackWarnings } from './machines/loopback-name.ts';
+import type { CheckedNetwork } from './machines/network-options.ts';
 import { reachMembers, reachOthers } from './machines/reach-members.ts';
 import { EtcdHost } from './on-etcd/etcd-host.ts';
 import type { CheckedOptions } from './options.ts';
@@ -30,6 +32,7 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
   const { app, setHost, isDownHeard, stop } = starting;
   const { storage, stateMachine, version, signal } = options;
   requireWanted(signal);
+  if (options.network !== undefined) void warnOfLoopback(app, options.network);
   // This comes first, because nodes that open may upgrade the data, which cannot be undone.
   if (version !== undefined && stateMachine !== undefined)
     requireServed(version, await importVersions(stateMachine.href, options.startTimeoutMs));
@@ -77,6 +80,12 @@ export async function connectToNodes(
   const found = version ?? (await inForce().catch(() => undefined));
   requireWanted(signal);
   return found;
+}
+
+/** The start does not wait for this, because a lookup can take many seconds. */
+async function warnOfLoopback(app: App, network: CheckedNetwork): Promise<void> {
+  for (const message of await loopbackWarnings(network))
+    if (!app.stopped.aborted) app.emit('warning', { message });
 }
 
 function requireWanted(signal: AbortSignal | undefined): void {

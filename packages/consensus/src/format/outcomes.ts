@@ -21,6 +21,10 @@ import type { BatchHeader } from './payload.ts';
 /** What an error says beside its message: its `code`, and its `details` encoded. */
 export type Carried = readonly [code: string | number | null, details: Uint8Array | null];
 
+/** What a group answers to every call once `ReplicatedState.markLost` was called. Clients recognize it, so it must not change. */
+export const lostGroupMessage =
+  'the data of this group was lost with its members, and `quorate recover` could not bring it back. To start the group empty, remove it with removeGroup';
+
 const codeLengthMax = 256;
 /** Of the details of one error. */
 const detailsBytesMax = 16 * 2 ** 10;

@@ -35,6 +35,8 @@ export interface NodeNetwork extends Credentials {
   readonly here: readonly NodeId[];
   /** The disks with which the cluster was founded, as far as this process knows them. */
   readonly firstDisks: Readonly<Record<string, string>>;
+  /** The id of the cluster that this one replaces, whose members are told to stop. */
+  readonly recoveredFrom?: string | undefined;
 }
 
 /** The cluster as one member knows it. The epoch is that of group 0. */

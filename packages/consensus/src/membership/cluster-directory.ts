@@ -5,6 +5,7 @@
  * `cluster.json` is written before any node writes. On a restart it wins over the options, because the logs were
  * written under it.
  */
+import { dirname } from 'node:path';
 import { CodedError, integer, list, messageOf, type NodeId, optionInvalid, text } from '@quorate/core';
 import { type FileSystem, moveDirectory, readSealed, writeSealed } from '@quorate/storage';
 import { type Addresses, addressesSchema } from '../format/roster.ts';
@@ -40,6 +41,16 @@ export interface ClusterIdentity {
   readonly firstVersion?: number;
   /** Only with addresses: where the nodes were last known to be. The options take precedence. */
   readonly addresses?: Addresses;
+  /** Only in the directory that a recovery has made: the id of the cluster that this one replaces. */
+  readonly recoveredFrom?: string;
+}
+
+/** What `cluster.json` holds once the data has moved on to `out`. The directory never starts again. */
+export interface Retirement {
+  readonly by: 'split' | 'recover';
+  readonly out: string;
+  /** The id of the cluster in `out`. */
+  readonly successor: string;
 }
 
 /**
@@ -68,6 +79,8 @@ export const restoringName = 'cluster.json.restoring';
 const format = 4;
 /** Only a directory that needs it has this format, so that an earlier release can still open the others. */
 export const formatWithAddresses = 5;
+/** Every earlier release rejects this format, so none of them starts a retired directory either. */
+const retiredFormat = 6;
 const nodesMax = 31;
 
 /** Reads the identity from the directory, or writes the wanted one if there is none. The directory must be locked. */
@@ -92,7 +105,7 @@ export async function openClusterDirectory(
 /** Checks a directory without `cluster.json`, which has these names in it. @throws CodedError ERR_FOREIGN_DATA */
 export function requireBlank(directory: string, names: readonly string[], members: readonly NodeId[]): void {
   if (names.includes(restoringName)) {
-    const line = `${directory} holds a restore that was not finished: run the restore again`;
+    const line = `${directory} holds a restore that was not finished: run the restore again, or the recovery that wrote it`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
   }
   // Otherwise the cluster would start empty, and issue every fencing token again.
@@ -124,9 +137,46 @@ export async function withdrawIdentity(
     await fileSystem.remove(`${directory}/${identityName}`);
 }
 
-/** @throws CodedError ERR_LOG_CORRUPT; ERR_FOREIGN_DATA if the directory has not founded or joined a cluster yet */
+/** @throws CodedError ERR_LOG_CORRUPT; ERR_FOREIGN_DATA if the directory is retired, or is not part of a cluster yet */
 export async function readIdentity(fileSystem: FileSystem, path: string): Promise<ClusterIdentity> {
+  const { identity, retirement } = await readRetirable(fileSystem, path);
+  if (retirement !== undefined) throw retiredError(dirname(path), retirement);
+  return identity;
+}
+
+/** Like {@link readIdentity}, but also reads a retired directory, with the identity that it had. */
+export async function readRetirable(
+  fileSystem: FileSystem,
+  path: string,
+): Promise<{ readonly identity: ClusterIdentity; readonly retirement: Retirement | undefined }> {
   const saved = (await readSealed(fileSystem, path)) ?? {};
+  if (saved['format'] !== retiredFormat) return { identity: identityOf(saved, path), retirement: undefined };
+  const { by, out, successor, was = {} } = saved;
+  return {
+    identity: identityOf(was as Readonly<Record<string, unknown>>, path),
+    retirement: { by: by === 'split' ? by : 'recover', out: String(out), successor: String(successor) },
+  };
+}
+
+/** Atomically makes the directory unable to start. */
+export function retire(
+  fileSystem: FileSystem,
+  directory: string,
+  identity: ClusterIdentity,
+  retirement: Retirement,
+): Promise<void> {
+  const content = { format: retiredFormat, ...retirement, was: withFormat(identity) };
+  return writeSealed(fileSystem, { directory, name: identityName }, content);
+}
+
+export function retiredError(directory: string, { by, out }: Retirement): CodedError {
+  const line =
+    `${directory} was ${by === 'split' ? 'split' : 'recovered'} into ${out}, and cannot be used again, because two clusters would grant the same locks. ` +
+    `If \`quorate ${by}\` was interrupted, run it again with the same arguments`;
+  return new CodedError('ERR_FOREIGN_DATA', line, { directory, out });
+}
+
+function identityOf(saved: Readonly<Record<string, unknown>>, path: string): ClusterIdentity {
   if (saved['format'] === formatWithAddresses && saved['founding'] !== undefined) {
     const line = `${path} belongs to a member with an address that has not founded or joined its cluster yet`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { path });
@@ -148,6 +198,9 @@ export async function readIdentity(fileSystem: FileSystem, path: string): Promis
       ...(saved['countFrom'] === undefined ? {} : { countFrom: integer(1)(saved['countFrom'], 'countFrom') }),
       ...(saved['firstVersion'] !== undefined && {
         firstVersion: integer()(saved['firstVersion'], 'firstVersion'),
+      }),
+      ...(saved['recoveredFrom'] !== undefined && {
+        recoveredFrom: text(64)(saved['recoveredFrom'], 'recoveredFrom'),
       }),
       ...(hasAddresses && {
         here: list(text<NodeId>(128), nodesMax)(saved['here'], 'here'),
@@ -196,8 +249,11 @@ export function writeIdentity(
   identity: ClusterIdentity,
   name = identityName,
 ): Promise<void> {
-  const content = { format: identity.here === undefined ? format : formatWithAddresses, ...identity };
-  return writeSealed(fileSystem, { directory, name }, content);
+  return writeSealed(fileSystem, { directory, name }, withFormat(identity));
+}
+
+function withFormat(identity: ClusterIdentity): Readonly<Record<string, unknown>> {
+  return { format: identity.here === undefined ? format : formatWithAddresses, ...identity };
 }
 
 /** Names that other files in the cluster's directory have, or may get. */

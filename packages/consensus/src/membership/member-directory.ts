@@ -96,7 +96,7 @@ function requireSameMembers(
   if (found?.join() === here.join()) return;
   const line =
     found === undefined
-      ? `${directory} holds a cluster without addresses, whose members all run in one process: give each member a directory of its own`
+      ? `${directory} holds a cluster without addresses, whose members all run in one process: give each member a directory of its own with \`quorate split\``
       : `${directory} belongs to member ${found.join(', ')}, and the option here names ${here.join(', ')}`;
   throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
 }

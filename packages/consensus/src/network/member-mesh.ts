@@ -37,7 +37,7 @@ import { type Contender, replaces, SyncedPositions } from './rivals.ts';
 export interface MemberMeshParts {
   readonly runtime: NodeRuntime;
   readonly connect: Transport['connect'];
-  readonly network: Pick<NodeNetwork, 'addresses' | 'learned' | 'here'>;
+  readonly network: Pick<NodeNetwork, 'addresses' | 'learned' | 'here' | 'recoveredFrom'>;
   readonly clusterId: string;
   readonly disk: string;
   readonly life: string;
@@ -47,6 +47,8 @@ export interface MemberMeshParts {
   readonly namedDisk: (node: NodeId) => string | undefined;
   /** A member has found that this node's disk holds less than it has acknowledged. */
   readonly onRolledBack: (error: CodedError) => void;
+  /** A member has answered that a recovery has replaced this node's cluster. */
+  readonly onReplaced?: (reason: string) => void;
 }
 
 /** The app's thread may be busy for a while, so a member is more patient with a client than with another member. */
@@ -81,6 +83,10 @@ export class MemberMesh {
       clusterId,
       bufferedBytesMax: clientBufferedBytesMax,
       admit: (hello) => this.#admit(hello),
+      screen: ({ name, clusterId: former }) => {
+        if (former === undefined || former !== network.recoveredFrom) return;
+        throw new CodedError('ERR_FOREIGN_DATA', printable(`${name} ${replacedText(former)}`));
+      },
     });
     for (const [node, address] of [...network.addresses, ...network.learned]) this.#learn(node, address);
   }
@@ -245,6 +251,8 @@ export class MemberMesh {
     // An error with the name in its details was raised here, and is about the disk of the peer.
     if (hasCode(error, 'ERR_LOG_CORRUPT') && details['node'] === undefined)
       return this.#parts.onRolledBack(error as CodedError);
+    if (code === 'ERR_FOREIGN_DATA' && messageOf(error).includes(replacedText(this.#parts.clusterId)))
+      return this.#parts.onReplaced?.(`${this.#self} ${replacedText(this.#parts.clusterId)}`);
     const line = `no link to ${peer} at ${this.#addresses.get(peer)}: ${messageOf(error)}`;
     this.#warnings.warn(`${peer} ${code}`, line);
   }
@@ -262,6 +270,11 @@ export class MemberMesh {
     const line = `the clock of ${peer} is ${by} this one, so timestamps and the expiry of sessions are inexact`;
     this.#warnings.warn(`${peer} clock`, line);
   }
+}
+
+/** A rejection carries only a code and a message, so a former member recognizes this text. It must not change. */
+function replacedText(clusterId: string): string {
+  return `belongs to cluster ${clusterId}, which was replaced by \`quorate recover\``;
 }
 
 function notNow(why: string): CodedError {

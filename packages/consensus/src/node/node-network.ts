@@ -23,6 +23,12 @@ export interface NetworkedNode {
 /** The member that has noticed the loss forgets it when it restarts, so the node itself keeps the verdict. */
 const rolledBackName = 'rolled-back.json';
 
+/** Why the node may not take part again. Former members of a recovered cluster could otherwise form a second majority. */
+interface Verdict {
+  readonly reason: string;
+  readonly isReplaced?: boolean;
+}
+
 export class NodeConnections {
   readonly #options: NodeNetworkOptions;
   readonly #node: NetworkedNode;
@@ -45,7 +51,8 @@ export class NodeConnections {
   /**
    * Listens and dials. It is safe to call this more than once.
    * @param withinMs for the name of the own address to resolve
-   * @throws CodedError ERR_LISTEN_FAILED; ERR_LOG_CORRUPT if the disk has lost data
+   * @throws CodedError ERR_LISTEN_FAILED; ERR_LOG_CORRUPT if the disk has lost data; ERR_FOREIGN_DATA if a recovery has replaced
+   *   the cluster
    */
   start(withinMs: number): Promise<void> {
     this.#listening ??= this.#start(withinMs);
@@ -68,7 +75,10 @@ export class NodeConnections {
     const { fileSystem, directory, opened } = this.#node;
     const verdict = await readSealed(fileSystem, `${directory}/${rolledBackName}`);
     if (verdict !== undefined) {
-      const error = this.#rolledBackError(String(verdict['reason']));
+      const error = this.#errorOf({
+        reason: String(verdict['reason']),
+        isReplaced: verdict['isReplaced'] === true,
+      });
       opened.fail(error);
       throw error;
     }
@@ -105,24 +115,29 @@ export class NodeConnections {
         return { ...fixed, epoch, algorithm, acceptQuorum, members };
       },
       namedDisk: (node) => opened.epoch().disks.get(node) ?? disks.get(node),
-      onRolledBack: (error) => this.#rolledBack(error.message),
+      onRolledBack: (error) => this.#bar({ reason: error.message }),
+      onReplaced: (reason) => this.#bar({ reason, isReplaced: true }),
     });
   }
 
-  #rolledBack(reason: string): void {
+  #bar(verdict: Verdict): void {
     const { fileSystem, directory, opened } = this.#node;
     const { log } = this.#options.runtime;
-    const error = this.#rolledBackError(reason);
+    const error = this.#errorOf(verdict);
     this.close();
     opened.fail(error);
     log.error(error.message);
-    writeSealed(fileSystem, { directory, name: rolledBackName }, { reason }).catch((cause: unknown) =>
+    writeSealed(fileSystem, { directory, name: rolledBackName }, { ...verdict }).catch((cause: unknown) =>
       log.error(`${rolledBackName} was not written`, { error: cause }),
     );
   }
 
-  #rolledBackError(reason: string): CodedError {
+  #errorOf({ reason, isReplaced }: Verdict): CodedError {
     const { node } = this.#options.runtime;
+    if (isReplaced === true) {
+      const line = `${reason}. It must not serve: empty the directory of its process, start it again, and add it to the new cluster`;
+      return new CodedError('ERR_FOREIGN_DATA', line, { node });
+    }
     const line = `${reason}. It must not vote: empty the directory of its process, start it again, and call replace('${node}')`;
     return new CodedError('ERR_LOG_CORRUPT', line, { node });
   }

@@ -29,7 +29,13 @@ import { noMachine } from './no-machine.ts';
 import { firstDefinitionOf, RunningMachine } from './running-machine.ts';
 import { type SessionLimits, SessionTable } from './session-table.ts';
 import { SharedStateDetector } from './shared-state.ts';
-import { encodeHeader, failedTrialFormat, formatVersion, readHeader } from './snapshot-header.ts';
+import {
+  encodeHeader,
+  failedTrialFormat,
+  formatVersion,
+  lostDataFormat,
+  readHeader,
+} from './snapshot-header.ts';
 import { SnapshotTrials } from './snapshot-trials.ts';
 import { decodeSavedValue, joined, SnapshotChunks, type StateSnapshot } from './state-bytes.ts';
 import { StateHash } from './state-hash.ts';
@@ -303,6 +309,14 @@ export class ReplicatedState {
     if (inMachine) this.#machine.countFrom(this.#countFrom);
   }
 
+  /**
+   * For a blank state that stands in for one that is lost: it rejects all commands and queries, and so does every state
+   * that is restored from its snapshot. Otherwise the group would answer as if the data had never been written.
+   */
+  markLost(): void {
+    this.#machine.isLost = true;
+  }
+
   /** Calls `listener` whenever the machine throws. The clients get the error in any case. */
   listenToThrows(listener: ThrowListener): void {
     this.#machine.listenToThrows(listener);
@@ -384,8 +398,9 @@ export class ReplicatedState {
    */
   snapshot(): StateSnapshot {
     const body = this.#machine.snapshot(this.#epoch.level);
+    const format = this.#trials.hasFailed ? failedTrialFormat : formatVersion;
     const header = encodeHeader({
-      format: this.#trials.hasFailed ? failedTrialFormat : formatVersion,
+      format: this.#machine.isLost ? lostDataFormat : format,
       version: this.#machine.version,
       index: this.#appliedIndex,
       position: this.#context.position,
@@ -421,6 +436,7 @@ export class ReplicatedState {
     }
     this.#savedVersion = version;
     this.#savedPosition = position;
+    this.#machine.isLost = header.format === lostDataFormat;
     this.#machine.noteChange();
     const saved = asBytes ? undefined : decodeSavedValue(await reader.all());
     if (asBytes) await this.#machine.restoreBytes(reader.rest());

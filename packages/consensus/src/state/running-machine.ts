@@ -2,7 +2,9 @@
  * The instance of the app's state machine that a `ReplicatedState` runs: its version, its replacement by a migration or a
  * snapshot, and what it throws.
  */
+
 import { CodedError } from '@quorate/core';
+import { lostGroupMessage } from '../format/outcomes.ts';
 import type {
   ApplyContext,
   Digest,
@@ -34,6 +36,8 @@ export class RunningMachine {
   #onThrow: ThrowListener | undefined;
   /** `apply` has returned a promise. The code behind it may still change the state, even after a restore. */
   #hasGivenPromise = false;
+  /** See `ReplicatedState.markLost`. */
+  isLost = false;
 
   /** @param definition what the module exports */
   constructor(definition: StateMachineDefinition, version: number) {
@@ -94,6 +98,7 @@ export class RunningMachine {
   }
 
   apply(command: unknown, context: ApplyContext): unknown {
+    if (this.isLost) throw new Error(lostGroupMessage);
     try {
       const result = this.#machine.apply(command, context);
       if (result instanceof Promise) this.#hasGivenPromise = true;
@@ -105,6 +110,7 @@ export class RunningMachine {
   }
 
   query(query: unknown): unknown {
+    if (this.isLost) throw new Error(lostGroupMessage);
     if (this.#hasGivenPromise) throw this.refusal;
     try {
       return this.#machine.query(query);

@@ -24,6 +24,8 @@ import { type SavedStateHash, savedStateHashSchema } from './state-hash.ts';
 export const formatVersion = 6;
 /** Format 6 under another number, for the file that a stop writes although the snapshots have failed their trial. */
 export const failedTrialFormat = 7;
+/** Format 6 under another number, for a group whose data was lost with its members. */
+export const lostDataFormat = 8;
 /**
  * The formats that can be read, each with what its header lacks at the end: 3 the origin, 3 to 5 the lease time and
  * the catalog. The sessions of 3 and 4 do not hold the codes and details of errors.
@@ -34,6 +36,7 @@ const lackedByFormat = new Map<unknown, readonly unknown[]>([
   [5, [noLeaseTime, null]],
   [formatVersion, []],
   [failedTrialFormat, []],
+  [lostDataFormat, []],
 ]);
 
 const headerSchema = tuple(

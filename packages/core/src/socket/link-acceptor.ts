@@ -40,6 +40,8 @@ export interface LinkAcceptorOptions extends ConnectionLimits {
    * client secret. @throws CodedError to reject it
    */
   admit?(hello: Hello): Admission;
+  /** Sees every dialler before its destination is checked. @throws CodedError to reject it */
+  screen?(hello: Hello): void;
   /** Default: the log of the runtime. */
   warn?(line: string): void;
   /** These two are called for guests only. */
@@ -135,6 +137,7 @@ export class LinkAcceptor {
       const hello = decodeHello(frame);
       const isGuest = admit === undefined || access === 'client' || hello.role === 'guest';
       if (isGuest) checkGuest(hello, access);
+      this.#options.screen?.(hello);
       checkDestination(hello, { name: this.#name, clusterId });
       if (isGuest && this.#guests.size >= guestsMax && !this.#guests.has(hello.name))
         throw new CodedError('ERR_OVERLOADED', `node ${this.#name} already has ${guestsMax} guests`);

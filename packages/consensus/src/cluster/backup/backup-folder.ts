@@ -81,6 +81,11 @@ export class BackupFolder {
     );
   }
 
+  /** For a folder that only held the data for a while, and never becomes a backup. */
+  close(): Promise<void> {
+    return this.#contents.close();
+  }
+
   /** Leaves the folder empty. The manifest goes first and the claim last, so what remains is visibly unfinished. */
   async abandon(): Promise<void> {
     // It is closed already if the manifest could not be written.

@@ -14,7 +14,11 @@ const perMs = 2_000;
 const givenMax = 2 ** 52;
 
 /** @throws CodedError ERR_OPTION_INVALID */
-export function countFromOf({ groups, timeMs }: Manifest, nowMs: number, given: unknown): number {
+export function countFromOf(
+  { groups, timeMs }: Pick<Manifest, 'groups' | 'timeMs'>,
+  nowMs: number,
+  given: unknown,
+): number {
   const highest = groups.reduce((most, { position }) => Math.max(most, position), 0);
   if (given !== undefined) {
     if (typeof given === 'number' && Number.isInteger(given) && given > highest && given <= givenMax)

@@ -28,11 +28,11 @@ export function registerNeededFiles(group: string, neededBy: NeededFiles): void 
   registered.set(group, neededBy);
 }
 
-/** @throws CodedError ERR_DATA_LOST */
-export async function requireNeededFiles(
-  manifest: Omit<Manifest, 'memories'>,
+/** The `neededBy` of each needed file of which the manifest has no intact copy. */
+export async function lackingFiles(
+  manifest: Pick<Manifest, 'groups' | 'files'>,
   folder: BackupFolder,
-): Promise<void> {
+): Promise<string[]> {
   const held = new Set(manifest.files.map(({ path, sha256 }) => `${sha256} ${path}`));
   const lost = new Set<string>();
   for (const group of manifest.groups) {
@@ -48,9 +48,17 @@ export async function requireNeededFiles(
       await chunks.return(undefined);
     }
   }
-  if (lost.size === 0) return;
+  return [...lost];
+}
+
+/** @throws CodedError ERR_DATA_LOST */
+export async function requireNeededFiles(
+  manifest: Omit<Manifest, 'memories'>,
+  folder: BackupFolder,
+): Promise<void> {
+  const paths = await lackingFiles(manifest, folder);
+  if (paths.length === 0) return;
   const { missingNodes } = manifest;
-  const paths = [...lost];
   const named = paths.slice(0, namedMax).map((path) => JSON.stringify(path));
   const others = paths.length > namedMax ? ` and ${paths.length - namedMax} more` : '';
   const advice =

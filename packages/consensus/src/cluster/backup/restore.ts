@@ -39,8 +39,8 @@ import {
   writeChunks,
 } from './content.ts';
 import { countFromOf } from './count-from.ts';
-import { type BackupFile, type BackupSummary, readManifest, summaryOf } from './manifest.ts';
-import { checkPath, checkProgressListener, type RestoreOptions } from './options.ts';
+import { type BackupFile, type BackupSummary, type Manifest, readManifest, summaryOf } from './manifest.ts';
+import { checkPath, checkProgressListener, type RestoreOptions, type RestoreProgress } from './options.ts';
 import { type RestoredGroup, restoredGroups } from './restored-groups.ts';
 import { isMemoryFile, memoryFileName } from './service-memories.ts';
 
@@ -72,35 +72,54 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
   const fileSystem = nodeFileSystem();
   const manifest = await readManifest(fileSystem, source);
   const countFrom = countFromOf(manifest, systemClock.wallMs(), options.countFrom);
-  const disks = new Map(manifest.members.map((node) => [node, randomBytes(16).toString('hex')]));
-  const groups = await restoredGroups(manifest, disks, protocols);
-  const identity = identityOf(groups, countFrom);
-  const nodes = [...disks].map(([node, diskId]) => ({
-    node,
-    diskId,
-    clusterId: identity.clusterId,
-    directory: `${directory}/${node}`,
-    groups: groups.filter(({ epoch }) => epoch.members.includes(node)),
-    files: manifest.files.filter((file) => file.node === node),
-  }));
-  const memories = manifest.memories.map((saved) => ({ ...saved, path: memoryFileName(saved.name, saved) }));
-  const contents: Content[] = nodes.flatMap((node) => [
-    ...node.groups.flatMap(({ saved, snapshot }) => (snapshot ? [saved] : [])),
-    ...node.files,
-  ]);
-  const totalBytes = [...contents, ...memories].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-  let bytes = 0;
-  async function* read(content: Content): AsyncGenerator<Uint8Array> {
-    for await (const chunk of checkedChunks(fileSystem, pathOf(source, content), content)) {
-      requireWanted(signal);
-      yield chunk;
-      bytes += chunk.byteLength;
-      tell({ bytes, totalBytes });
-    }
-  }
-
+  const { identity, write } = await planRestore(fileSystem, manifest, { countFrom, protocols });
   const lock = await lockDirectory(directory, { takeOverLock });
   try {
+    await write(directory, identity, { pathOf: (content) => pathOf(source, content), signal, tell });
+    await finishRestore(fileSystem, directory);
+  } finally {
+    await lock.release();
+  }
+  return { clusterId: identity.clusterId, countFrom, backup: summaryOf(manifest) };
+}
+
+/** Where a restore reads the contents of its manifest, and whom it informs. */
+interface RestoreSource {
+  readonly pathOf: (content: Content) => string;
+  readonly signal: AbortSignal | undefined;
+  readonly tell?: (progress: RestoreProgress) => void;
+}
+
+export interface PlannedRestore {
+  /** Of the new cluster, without addresses. */
+  readonly identity: ClusterIdentity;
+  /** Fills the locked directory. No cluster starts there before {@link finishRestore}. */
+  write(directory: string, identity: ClusterIdentity, source: RestoreSource): Promise<void>;
+}
+
+/** Draws the ids of the new cluster and its disks. @throws CodedError as `restoredGroups` */
+export async function planRestore(
+  fileSystem: FileSystem,
+  manifest: Manifest,
+  { countFrom, protocols }: { readonly countFrom: number; readonly protocols: ReadonlyMap<string, string> },
+): Promise<PlannedRestore> {
+  const disks = new Map(manifest.members.map((node) => [node, randomBytes(16).toString('hex')]));
+  const groups = await restoredGroups(manifest, disks, protocols);
+  const memories = manifest.memories.map((saved) => ({ ...saved, path: memoryFileName(saved.name, saved) }));
+  const write: PlannedRestore['write'] = async (directory, identity, source) => {
+    const nodes = [...disks].map(([node, diskId]) => ({
+      node,
+      diskId,
+      clusterId: identity.clusterId,
+      directory: `${directory}/${node}`,
+      groups: groups.filter(({ epoch }) => epoch.members.includes(node)),
+      files: manifest.files.filter((file) => file.node === node),
+    }));
+    const contents: Content[] = nodes.flatMap((node) => [
+      ...node.groups.flatMap(({ saved, snapshot }) => (snapshot ? [saved] : [])),
+      ...node.files,
+    ]);
+    const read = readerOf(fileSystem, [...contents, ...memories], source);
     await removeUnfinished(fileSystem, directory);
     await writeIdentity(fileSystem, directory, identity, restoringName);
     try {
@@ -110,18 +129,32 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
       if (failure !== undefined) throw failure.reason;
       await writeFiles(fileSystem, directory, memories, read);
       await syncParents(fileSystem, directory);
-      requireWanted(signal);
+      requireWanted(source.signal);
     } catch (error) {
       // The caller has to see why the restore failed. What could not be removed is visibly unfinished.
       await removeUnfinished(fileSystem, directory).catch(() => undefined);
       throw error;
     }
-    await fileSystem.rename(`${directory}/${restoringName}`, `${directory}/${identityName}`);
-    await fileSystem.syncDirectory(directory);
-  } finally {
-    await lock.release();
-  }
-  return { clusterId: identity.clusterId, countFrom, backup: summaryOf(manifest) };
+  };
+  return { identity: identityOf(groups, countFrom), write };
+}
+
+export async function finishRestore(fileSystem: FileSystem, directory: string): Promise<void> {
+  await fileSystem.rename(`${directory}/${restoringName}`, `${directory}/${identityName}`);
+  await fileSystem.syncDirectory(directory);
+}
+
+function readerOf(fileSystem: FileSystem, all: readonly Content[], source: RestoreSource): Read {
+  const totalBytes = all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  let bytes = 0;
+  return async function* (content) {
+    for await (const chunk of checkedChunks(fileSystem, source.pathOf(content), content)) {
+      requireWanted(source.signal);
+      yield chunk;
+      bytes += chunk.byteLength;
+      source.tell?.({ bytes, totalBytes });
+    }
+  };
 }
 
 export function requireWanted(signal: AbortSignal | undefined): void {
@@ -146,7 +179,7 @@ function identityOf(groups: readonly RestoredGroup[], countFrom: number): Cluste
 }
 
 /** Removes what an unfinished restore has left. @throws CodedError ERR_FOREIGN_DATA if there is anything else */
-async function removeUnfinished(fileSystem: FileSystem, directory: string): Promise<void> {
+export async function removeUnfinished(fileSystem: FileSystem, directory: string): Promise<void> {
   const names = await namesIn(fileSystem, directory);
   const marker = `${directory}/${restoringName}`;
   const written: readonly string[] = names.includes(restoringName)

@@ -28,9 +28,9 @@ export class OwnMembers {
 
   networkOf(node: NodeId): NodeNetwork {
     const { record, network } = this.#parts;
-    const { addresses: learned = [], firstDisks = {} } = record.identity;
+    const { addresses: learned = [], firstDisks = {}, recoveredFrom } = record.identity;
     const listen = network.listen ?? new Map(network.addresses).get(node) ?? '';
-    return { ...network, listen, learned, firstDisks };
+    return { ...network, listen, learned, firstDisks, recoveredFrom };
   }
 
   /**

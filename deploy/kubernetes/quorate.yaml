@@ -1,0 +1,122 @@
+# Three members as a StatefulSet. Build the image from ../compose/Dockerfile, push it, and put its name below. Then:
+#
+#   kubectl create secret generic quorate --from-literal=secret="$(npx quorate secret)"
+#   kubectl apply -f quorate.yaml
+#   kubectl exec q-0 -- quorate status
+#
+# Clients in the same namespace connect to q-0.q:7400, q-1.q:7400 and q-2.q:7400. For clients in other
+# namespaces, write the full names, such as q-0.q.NAMESPACE.svc, into "nodes".
+# Changing "replicas" does not change the members: see docs/operations/members.md.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: quorate
+data:
+  quorate.json: |
+    {
+      "nodes": { "q-0": "q-0.q:7400", "q-1": "q-1.q:7400", "q-2": "q-2.q:7400" },
+      "listen": "0.0.0.0:7400",
+      "storage": { "directory": "/var/lib/quorate/data" },
+      "http": "0.0.0.0:7401"
+    }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: q
+spec:
+  clusterIP: None
+  # A member is not ready without a quorum, and there is no quorum until the members can resolve each other.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: quorate
+  ports:
+    - { name: members, port: 7400 }
+    - { name: http, port: 7401 }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: q
+spec:
+  serviceName: q
+  replicas: 3
+  # The first pod alone never becomes ready. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  updateStrategy:
+    type: RollingUpdate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: quorate
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: quorate
+    spec:
+      terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      # Two members on one machine would be lost together. Remove this to try it on a single machine.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: quorate
+      containers:
+        - name: quorate
+          image: registry.example/quorate:0.1.0
+          env:
+            - name: QUORATE_HERE
+              valueFrom:
+                fieldRef: { fieldPath: metadata.name }
+            - name: QUORATE_SECRET
+              valueFrom:
+                secretKeyRef: { name: quorate, key: secret }
+          ports:
+            - { name: members, containerPort: 7400 }
+            - { name: http, containerPort: 7401 }
+          # The next pod is updated or evicted only when this one has caught up.
+          readinessProbe:
+            httpGet: { path: /ready, port: http }
+            periodSeconds: 5
+            timeoutSeconds: 3
+          # This needs no quorum, so members that wait for one are not killed.
+          livenessProbe:
+            httpGet: { path: /live, port: http }
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests: { cpu: "1", memory: 1Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/quorate }
+            - { name: config, mountPath: /etc/quorate, readOnly: true }
+      volumes:
+        - name: config
+          configMap: { name: quorate }
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: q
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: quorate

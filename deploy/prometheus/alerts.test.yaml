@@ -1,0 +1,109 @@
+# promtool test rules alerts.test.yaml
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: one member is cut off, and then the quorum is lost
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorate",instance="a"}', values: 1x40 }
+      - { series: 'up{job="quorate",instance="b"}', values: 1x40 }
+      - { series: 'quorate_available{job="quorate",instance="a"}', values: 1x15 0x24 }
+      - { series: 'quorate_available{job="quorate",instance="b"}', values: 0x40 }
+      - { series: 'quorate_ready{job="quorate",instance="a"}', values: 1x15 0x24 }
+      - { series: 'quorate_ready{job="quorate",instance="b"}', values: 0x40 }
+    alert_rule_test:
+      - { eval_time: 12m, alertname: QuorateNoQuorum }
+      - eval_time: 12m
+        alertname: QuorateMemberBehind
+        exp_alerts:
+          - exp_labels: { job: quorate, instance: b, severity: warning }
+            exp_annotations:
+              summary: b has not caught up, is cut off, or has no vote.
+              runbook: a-slow-follower
+      - eval_time: 30m
+        alertname: QuorateNoQuorum
+        exp_alerts:
+          - exp_labels: { job: quorate, severity: critical }
+            exp_annotations:
+              summary: At least one group cannot commit.
+              runbook: no-quorum
+      - { eval_time: 30m, alertname: QuorateMemberBehind }
+
+  - name: no member answers
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorate",instance="a"}', values: 0x10 }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: QuorateNoQuorum
+        exp_alerts:
+          - exp_labels: { job: quorate, severity: critical }
+            exp_annotations:
+              summary: At least one group cannot commit.
+              runbook: no-quorum
+      - { eval_time: 2m, alertname: QuorateMemberDown }
+      - eval_time: 6m
+        alertname: QuorateMemberDown
+        exp_alerts:
+          - exp_labels: { job: quorate, instance: a, severity: warning }
+            exp_annotations:
+              summary: a is down or has not opened its data.
+              runbook: a-lost-machine
+
+  - name: a disk fills, and then stalls
+    interval: 1m
+    input_series:
+      - { series: 'quorate_disk_size_bytes{job="quorate",instance="a"}', values: 100x20 }
+      - { series: 'quorate_disk_free_bytes{job="quorate",instance="a"}', values: 50x6 10x13 }
+      - { series: 'quorate_node_syncing_seconds{job="quorate",instance="a",node="a"}', values: 0x15 20+60x4 }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: QuorateDiskFilling }
+      - eval_time: 13m
+        alertname: QuorateDiskFilling
+        exp_alerts:
+          - exp_labels: { job: quorate, instance: a, severity: warning }
+            exp_annotations:
+              summary: Less than 15% of the disk of a is free.
+              runbook: a-full-disk
+      - { eval_time: 13m, alertname: QuorateDiskStalled }
+      - eval_time: 18m
+        alertname: QuorateDiskStalled
+        exp_alerts:
+          - exp_labels: { job: quorate, instance: a, node: a, severity: critical }
+            exp_annotations:
+              summary: The disk of a is full or hangs.
+              runbook: a-full-disk
+
+  - name: one member syncs slowly, one applies slowly, and one is well
+    interval: 1m
+    input_series:
+      - { series: 'quorate_node_sync_duration_seconds{job="quorate",instance="a",node="a",quantile="0.99"}', values: 0.5x15 }
+      - { series: 'quorate_node_unapplied_bytes{job="quorate",instance="b",node="b"}', values: 100000000x15 }
+      - { series: 'quorate_node_sync_duration_seconds{job="quorate",instance="c",node="c",quantile="0.99"}', values: 0.01x15 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: QuorateMemberSlow }
+      - eval_time: 12m
+        alertname: QuorateMemberSlow
+        exp_alerts:
+          - exp_labels: { job: quorate, instance: a, node: a, severity: warning }
+            exp_annotations:
+              summary: The disk or the state machine of a is too slow.
+              runbook: a-slow-follower
+          - exp_labels: { job: quorate, instance: b, node: b, severity: warning }
+            exp_annotations:
+              summary: The disk or the state machine of b is too slow.
+              runbook: a-slow-follower
+
+  - name: a replica stops
+    interval: 1m
+    input_series:
+      - { series: 'quorate_node_failed_replicas{job="quorate",instance="a",node="a"}', values: 0x3 1x5 }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: QuorateReplicaFailed }
+      - eval_time: 6m
+        alertname: QuorateReplicaFailed
+        exp_alerts:
+          - exp_labels: { job: quorate, instance: a, node: a, severity: critical }
+            exp_annotations:
+              summary: A replica on a has diverged, or its disk has failed.
+              runbook: a-diverged-replica

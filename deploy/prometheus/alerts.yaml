@@ -1,0 +1,63 @@
+# Alerts for one cluster whose members run "quorate serve". Scrape /metrics of every member in a job named quorate,
+# and add this file to rule_files. Each alert names its section of docs/operations/runbook.md.
+groups:
+  - name: quorate
+    rules:
+      - alert: QuorateNoQuorum
+        # One member that finds the cluster available is enough, because another may only be cut off.
+        expr: max by (job) (quorate_available{job="quorate"} or 0 * up{job="quorate"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: At least one group cannot commit.
+          runbook: no-quorum
+
+      - alert: QuorateDiskFilling
+        expr: quorate_disk_free_bytes / quorate_disk_size_bytes < 0.15
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Less than 15% of the disk of {{ $labels.instance }} is free."
+          runbook: a-full-disk
+
+      - alert: QuorateDiskStalled
+        expr: quorate_node_syncing_seconds > 10
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.node }} is full or hangs."
+          runbook: a-full-disk
+
+      - alert: QuorateMemberDown
+        expr: up{job="quorate"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is down or has not opened its data."
+          runbook: a-lost-machine
+
+      - alert: QuorateMemberBehind
+        expr: quorate_ready == 0 and on (job) max by (job) (quorate_available) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not caught up, is cut off, or has no vote."
+          runbook: a-slow-follower
+
+      - alert: QuorateMemberSlow
+        expr: >-
+          max without (quantile) (quorate_node_sync_duration_seconds{quantile="0.99"}) > 0.25
+          or quorate_node_unapplied_bytes > 64 * 1024 * 1024
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk or the state machine of {{ $labels.node }} is too slow."
+          runbook: a-slow-follower
+
+      - alert: QuorateReplicaFailed
+        expr: quorate_node_failed_replicas > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A replica on {{ $labels.node }} has diverged, or its disk has failed."
+          runbook: a-diverged-replica

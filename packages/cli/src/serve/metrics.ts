@@ -1,0 +1,46 @@
+/** The body of `/metrics`: the metrics of the cluster, and the verdicts and the free space that alerts need. */
+import { statfs } from 'node:fs/promises';
+import { type Cluster, prometheusText } from '@quorate/consensus';
+import { inTime, systemClock } from '@quorate/core';
+
+export interface Measured {
+  readonly cluster: Cluster;
+  /** Undefined on etcd. */
+  readonly directory: string | undefined;
+  /** Rejects unless `/ready` would answer 200. */
+  readonly ready: Promise<unknown>;
+  readonly timeoutMs: number;
+}
+
+export async function metricsText({ cluster, directory, ready, timeoutMs }: Measured): Promise<string> {
+  const [metrics, health, isReady, disk] = await Promise.all([
+    cluster.metrics({ timeoutMs }),
+    cluster.health({ timeoutMs }),
+    ready.then(
+      () => true,
+      () => false,
+    ),
+    directory === undefined ? undefined : diskOf(directory, timeoutMs),
+  ]);
+  return [
+    prometheusText(metrics),
+    gauge(
+      'available',
+      'Whether every group can commit, as this process sees it.',
+      health.status !== 'unavailable',
+    ),
+    gauge('ready', 'Whether this member has caught up and votes.', isReady),
+    disk && gauge('disk_size_bytes', 'Size of the file system with the data.', disk.blocks * disk.bsize),
+    disk && gauge('disk_free_bytes', 'Free space on it.', disk.bavail * disk.bsize),
+  ].join('');
+}
+
+/** A disk that hangs or fails must not take the other metrics with it. */
+function diskOf(directory: string, withinMs: number) {
+  const asked = statfs(directory).catch(() => undefined);
+  return inTime(systemClock, withinMs, asked, () => undefined);
+}
+
+function gauge(name: string, help: string, value: number | boolean): string {
+  return `# HELP quorate_${name} ${help}\n# TYPE quorate_${name} gauge\nquorate_${name} ${Number(value)}\n`;
+}

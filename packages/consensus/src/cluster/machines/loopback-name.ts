@@ -1,0 +1,34 @@
+/** Debian and Ubuntu map a machine's own name to 127.0.1.1. A member that listens there cannot be reached by others. */
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { parseTcpAddress } from '@quorate/core/internal';
+import type { CheckedNetwork } from './network-options.ts';
+
+const isLoopback = (ip: string): boolean => /^(::ffff:)?127\./.test(ip) || ip === '::1';
+
+/** A warning for each own member whose name resolves to loopback, if that of another member does not. Never rejects. */
+export async function loopbackWarnings(
+  { addresses, here, listen }: Pick<CheckedNetwork, 'addresses' | 'here' | 'listen'>,
+  resolve: (host: string) => Promise<{ readonly address: string }> = lookup,
+): Promise<readonly string[]> {
+  if (listen !== undefined) return [];
+  const members = addresses.map(([node, address]) => ({
+    node,
+    host: '',
+    port: 0,
+    ...parseTcpAddress(address),
+  }));
+  const resolved = async (some: typeof members) => {
+    const all = some.map(async (one) => ({ ...one, ip: (await resolve(one.host)).address }));
+    return (await Promise.allSettled(all)).flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+  };
+  const own = await resolved(members.filter(({ node, host }) => here.includes(node) && isIP(host) === 0));
+  const hidden = own.filter(({ ip }) => isLoopback(ip));
+  if (hidden.length === 0) return [];
+  const others = await resolved(members.filter(({ node }) => !here.includes(node)));
+  if (others.every(({ ip }) => isLoopback(ip))) return [];
+  return hidden.map(
+    ({ node, host, port, ip }) =>
+      `${host} resolves to the loopback address ${ip} on this machine, so other machines cannot connect to ${node}: correct /etc/hosts, or set listen to 0.0.0.0:${port}`,
+  );
+}

@@ -1,0 +1,70 @@
+/** Opens the directory whose data a split or a recovery moves on. */
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { CodedError, optionInvalid } from '@quorate/core';
+import { type FileSystem, lockDirectory } from '@quorate/storage';
+import {
+  type ClusterIdentity,
+  identityName,
+  ownNodesOf,
+  type Retirement,
+  readRetirable,
+  retiredError,
+} from '../../membership/cluster-directory.ts';
+import { checkPath } from '../backup/options.ts';
+
+export interface Move {
+  readonly fileSystem: FileSystem;
+  readonly directory: string;
+  readonly out: string;
+  /** As it was before the directory was retired. */
+  readonly identity: ClusterIdentity;
+  /** Set if an earlier attempt with the same arguments has retired the directory. */
+  readonly retirement: Retirement | undefined;
+}
+
+/**
+ * Runs `work` while the directory is locked.
+ * @throws CodedError ERR_OPTION_INVALID, ERR_NOT_FOUND, ERR_DIRECTORY_IN_USE, ERR_FOREIGN_DATA, ERR_LOG_CORRUPT
+ */
+export async function withSource<Result>(
+  fileSystem: FileSystem,
+  given: Pick<Retirement, 'by' | 'out'> & { readonly directory: string },
+  work: (move: Move) => Promise<Result>,
+): Promise<Result> {
+  const directory = await realPathOf(checkPath('directory', given.directory));
+  const out = await realPathOf(checkPath('out', given.out));
+  if (!(await fileSystem.list(directory)).includes(identityName)) {
+    const line = `${directory} is not the directory of a cluster: it has no ${identityName}`;
+    throw new CodedError('ERR_NOT_FOUND', line, { directory });
+  }
+  const lock = await lockDirectory(directory);
+  try {
+    const { identity, retirement } = await readRetirable(fileSystem, `${directory}/${identityName}`);
+    if (retirement !== undefined && (retirement.by !== given.by || retirement.out !== out))
+      throw retiredError(directory, retirement);
+    if (
+      out === directory ||
+      ownNodesOf(identity).some((node) => `${out}/`.startsWith(`${directory}/${node}/`))
+    )
+      throw optionInvalid(
+        'out',
+        out,
+        'a path other than the directory itself and the folders of its members',
+      );
+    // An attempt that was killed may have retired the directory without syncing it.
+    await fileSystem.syncDirectory(directory);
+    return await work({ fileSystem, directory, out, identity, retirement });
+  } finally {
+    await lock.release();
+  }
+}
+
+/** The same for every spelling of a path, whether or not it exists yet. */
+async function realPathOf(path: string): Promise<string> {
+  try {
+    return await realpath(path);
+  } catch {
+    return path === dirname(path) ? path : join(await realPathOf(dirname(path)), basename(path));
+  }
+}
