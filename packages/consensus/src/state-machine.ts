@@ -86,7 +86,8 @@ export type SnapshotBytes = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /**
  * The instance of a state machine inside one replica. Commands, results, queries and answers are MessagePack values:
- * null, booleans, numbers, strings, `Uint8Array`s, arrays and plain objects. `undefined` arrives as `null`.
+ * null, booleans, numbers, strings, `bigint`s, `Date`s, `Buffer`s, `Uint8Array`s, arrays, plain objects, `Map`s and `Set`s.
+ * `undefined` arrives as `null`, unless it is nested.
  */
 export interface StateMachine<Command, Query, Result, Answer, Context = ApplyContext> {
   /**

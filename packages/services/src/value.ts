@@ -1,6 +1,12 @@
 /** The app's values as the services send and keep them. */
 import { CodedError, decodeCopy, encodableText, isTooLarge, messageOf, valueLimits } from '@quorate/core';
-import { encodeNested, typedLimits } from '@quorate/core/internal';
+import {
+  BytesWithTypes,
+  encodeNested,
+  hasExtensionTypes,
+  typedLimits,
+  withoutTypes,
+} from '@quorate/core/internal';
 import { fitsIn } from './limits.ts';
 
 /**
@@ -28,6 +34,25 @@ export function toStored(value: unknown, bytesMax = valueBytesMax): StoredValue 
 
 export function fromStored<T>(stored: StoredValue): T {
   return (stored instanceof Uint8Array ? decodeCopy(stored, typedLimits) : stored) as T;
+}
+
+/** The value as an earlier release would have stored it. Undefined if that release would have rejected it. */
+export function asEarlierReleases(stored: StoredValue): StoredValue | undefined {
+  if (!(stored instanceof Uint8Array && hasExtensionTypes(stored))) return stored;
+  try {
+    return withoutTypes(new BytesWithTypes(stored)) as StoredValue;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * A value from a task's thread has lost the class by which the session recognizes types. With it, a Buffer is sent as plain
+ * bytes while a member runs an earlier release. Other types go without it, because they would fail a worker's whole report.
+ */
+export function fromThread(stored: StoredValue): StoredValue {
+  const plain = asEarlierReleases(stored);
+  return plain === stored || plain === undefined ? stored : new BytesWithTypes(stored as Uint8Array);
 }
 
 /** For keeping: decoded bytes are a view, which would keep the whole message in memory. */

@@ -71,6 +71,8 @@ export class AvailableNode {
         return this.#antiEntropy.catchUp(request[1]);
       case 'pulled':
         return this.#antiEntropy.pulledMsAgo(request[1]);
+      case 'types':
+        return true;
       case 'status':
         return this.#status();
       case 'begin':

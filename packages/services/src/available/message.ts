@@ -82,6 +82,8 @@ const requests = {
   /** A write that a peer has taken. */
   copy: request('copy', key, keyState),
   status: request('status'),
+  /** Whether the node's release decodes values with types. An earlier one rejects the request. */
+  types: request('types'),
   /**
    * The sender has opened the store for the first time, and names the argument of its `spawn`. If the actors run with
    * that argument, the store has just begun, and there is nothing that this node could have missed.

@@ -9,7 +9,7 @@ import type { Clock, Timer } from '@quorate/core';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { type Assignment, failureOf, type News, type Outcome, type Report } from '../job-messages.ts';
 import { firstBatch, itemBytes } from '../state/batch.ts';
-import { bytesOf, type StoredValue } from '../value.ts';
+import { bytesOf, fromThread, type StoredValue } from '../value.ts';
 import { finalOutcome } from './failure.ts';
 import type { AbortCause, RunningAttempt, TaskRunner } from './task-runner.ts';
 import { startTimed } from './timed-attempt.ts';
@@ -195,8 +195,14 @@ export class HeldTasks {
   }
 
   #report([job, index, attempt]: Assignment, news: News): void {
-    this.#reports.push([job, index, attempt, news]);
+    this.#reports.push([job, index, attempt, withTypesMarked(news)]);
   }
+}
+
+function withTypesMarked(news: News): News {
+  if (news[0] === 'progress') return ['progress', fromThread(news[1])];
+  if (news[0] !== 'complete') return news;
+  return ['complete', fromThread(news[1]), news[2].map(([key, value]) => [key, fromThread(value)])];
 }
 
 function bytesOfNews(news: News): number {

@@ -11,7 +11,7 @@ import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
 import { commandKind } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
-import { fromStored, toStored } from '../value.ts';
+import { asEarlierReleases, fromStored, type StoredValue, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
 import { type Finished, JobClient, type JobOrder } from './job-client.ts';
 import { Mapping } from './mapping.ts';
@@ -189,7 +189,7 @@ export class Jobs implements AsyncDisposable {
     using call = this.#lifetime.call(options);
     using _counted = this.#countCall();
     if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
-    const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, [work.module, stored]);
+    const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, work.module, stored);
     const job = new JobClient(this.#lifetime, { ...owner, ...work }, [stored], call);
     let finished: Finished | undefined;
     try {
@@ -363,7 +363,9 @@ async function suspendEarlierJobs(root: ServiceGroup, call: Call): Promise<void>
 type Work = Pick<JobOrder, 'module' | 'retries' | 'attemptTimeoutMs'>;
 type Owner = Omit<JobTerms, keyof Work>;
 
-function ownedById(id: string, work: unknown): Owner {
+function ownedById(id: string, module: string, input: StoredValue): Owner {
+  // A job that an earlier release has begun with a Buffer is the same job here.
+  const work = [module, asEarlierReleases(input) ?? input];
   const hash = createHash('sha256').update(encodeValue(work)).digest('base64');
   return { key: `id ${JSON.stringify(id)}`, lease: 0, hash };
 }

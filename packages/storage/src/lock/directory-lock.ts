@@ -207,11 +207,15 @@ async function letGo({ path }: LockPlace, level: number): Promise<void> {
   await unlink(`${path}/${nameOf(level)}`).catch(() => undefined);
 }
 
+const thisProcess =
+  'this process itself; stop the cluster that has it open first. If a development server evaluates your module again ' +
+  'after each edit, keep the promise of the cluster on globalThis';
+
 function inUse({ place, claim }: Attempt, level: number, { state, holder }: HolderFacts): CodedError {
   const { path } = place;
   const isKnown = state === 'alive';
   const isSelf = isKnown && isSameProcess(holder, claim.self);
-  const who = isSelf ? 'this process itself; stop the cluster that has it open first' : saidOf(holder);
+  const who = isSelf ? thisProcess : saidOf(holder);
   const message = isKnown
     ? `${path} is in use by ${who}`
     : `${path} is locked by ${who}, which does not respond and may still be running. ` +

@@ -69,7 +69,7 @@ describe('a directory', () => {
     const lock = await lockDirectory(directory);
     await expect(lockDirectory(directory)).rejects.toMatchObject({
       code: 'ERR_DIRECTORY_IN_USE',
-      message: expect.stringContaining('is in use by this process itself'),
+      message: expect.stringMatching(/is in use by this process itself.*globalThis/),
       details: { directory, pid: process.pid },
     });
     expect(await start(tryOnce).line).toBe('ERR_DIRECTORY_IN_USE');
