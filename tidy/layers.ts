@@ -127,6 +127,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       available: ['client'],
       transactions: services,
       kv: [...services, 'transactions'],
+      adapters: ['kv'],
       lock: services,
       names: [...services, 'lock'],
       files: [...services, 'lock'],

@@ -1,0 +1,65 @@
+/** `quorate/keyv`: a storage adapter for Keyv 5 and 6. */
+import { EventEmitter } from 'node:events';
+import type { Kv } from '../kv/kv.ts';
+import { checkName } from '../limits.ts';
+import { expiringIn } from './expiry.ts';
+
+/** The options of a {@link KeyvStore}. */
+export interface KeyvStoreOptions {
+  /** What every key begins with. `clear()` deletes only keys with this prefix. Default `keyv/`. */
+  readonly prefix?: string;
+}
+
+/**
+ * Keeps the entries of Keyv in a {@link Kv}, which the caller opens and closes. Expired entries are removed by the cluster.
+ *
+ * @example
+ * ```ts
+ * const cache = new Keyv({ store: new KeyvStore(kv) });
+ * ```
+ */
+export class KeyvStore extends EventEmitter {
+  /** Keyv 5 offers `iterator()` only for dialects that it knows, and that of etcd is the closest. */
+  readonly opts = { dialect: 'etcd' };
+  /** Keyv sets this, and puts it in front of its keys. */
+  namespace: string | undefined;
+  readonly #kv: Kv;
+  readonly #prefix: string;
+
+  constructor(kv: Kv, { prefix = 'keyv/' }: KeyvStoreOptions = {}) {
+    super();
+    checkName('prefix', prefix);
+    this.#kv = kv;
+    this.#prefix = prefix;
+  }
+
+  /** Returns the value, or `undefined` if the key does not exist. */
+  async get<Value>(key: string): Promise<Value | undefined> {
+    return (await this.#kv.get<Value>(this.#prefix + key))?.value;
+  }
+
+  /** Stores the value. Without `ttlMs`, or with 0, it does not expire. */
+  async set(key: string, value: unknown, ttlMs?: number): Promise<void> {
+    await this.#kv.put(this.#prefix + key, value, expiringIn(ttlMs || undefined));
+  }
+
+  /** Returns whether the key existed. */
+  async delete(key: string): Promise<boolean> {
+    return this.#kv.delete(this.#prefix + key);
+  }
+
+  /** Deletes the keys of the namespace, or all keys of this store if it has none. */
+  async clear(): Promise<void> {
+    await this.#kv.deletePrefix(this.#prefixOf(this.namespace));
+  }
+
+  /** Yields the keys of the namespace with their values. */
+  async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
+    for await (const { key, value } of this.#kv.list<Awaited<Value>>(this.#prefixOf(namespace)))
+      yield [key.slice(this.#prefix.length), value];
+  }
+
+  #prefixOf(namespace: string | undefined): string {
+    return namespace ? `${this.#prefix}${namespace}:` : this.#prefix;
+  }
+}

@@ -1,0 +1,100 @@
+/** `quorate/session`: session stores for express-session and `@fastify/session`. */
+import { callApart, hasCode } from '@quorate/core';
+import type { Kv } from '../kv/kv.ts';
+import { checkName, invalid } from '../limits.ts';
+import { expiringIn } from './expiry.ts';
+
+/** The options of a session store. */
+export interface SessionStoreOptions {
+  /** What the key of every session begins with. Default `sessions/`. */
+  readonly prefix?: string;
+  /** How long a session is kept after its last use if its cookie has no expiry. Default: one day. */
+  readonly ttlMs?: number;
+}
+
+/** What a store reads of a session. */
+export interface StoredSession {
+  readonly cookie?: { readonly expires?: Date | string | null | undefined };
+}
+
+/** The methods that both libraries call. */
+export interface SessionStore {
+  get<Session>(id: string, done: (error: unknown, session?: Session | null) => void): void;
+  set(id: string, session: StoredSession, done?: (error?: unknown) => void): void;
+  touch(id: string, session: StoredSession, done?: (error?: unknown) => void): void;
+  destroy(id: string, done?: (error?: unknown) => void): void;
+}
+
+/**
+ * Returns a store for `@fastify/session` that keeps sessions in `kv`, as JSON, until their cookies expire.
+ *
+ * @example
+ * ```ts
+ * await app.register(fastifySession, { secret, store: fastifySessionStore(kv) });
+ * ```
+ */
+export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): SessionStore {
+  const { prefix = 'sessions/', ttlMs = 24 * 3_600_000 } = options;
+  checkName('prefix', prefix);
+  if (typeof ttlMs !== 'number' || !(ttlMs > 0))
+    throw invalid('ttlMs', ttlMs, 'a number of milliseconds > 0');
+
+  async function read(id: string) {
+    const entry = await kv.get<string>(prefix + id);
+    return entry && { session: JSON.parse(entry.value), revision: entry.revision };
+  }
+
+  async function write(id: string, session: StoredSession, conditions = {}): Promise<void> {
+    const expires = session.cookie?.expires;
+    const leftMs = expires ? new Date(expires).getTime() - Date.now() : ttlMs;
+    await kv.put(prefix + id, JSON.stringify(session), { ...expiringIn(leftMs), ...conditions });
+  }
+
+  /** A slow request must neither undo what another one has saved, nor bring back a session after its logout. */
+  async function touch(id: string, { cookie }: StoredSession): Promise<void> {
+    const found = await read(id);
+    if (found === undefined) return;
+    await write(id, { ...found.session, cookie }, { ifRevision: found.revision }).catch((error: unknown) => {
+      if (!hasCode(error, 'ERR_CONFLICT')) throw error;
+    });
+  }
+
+  return {
+    get: (id, done) =>
+      report(
+        read(id).then((found) => found?.session ?? null),
+        done,
+      ),
+    set: (id, session, done) => report(write(id, session), done),
+    touch: (id, session, done) => report(touch(id, session), done),
+    destroy: (id, done) => report(kv.delete(prefix + id), done),
+  };
+}
+
+/**
+ * Returns the same store for express-session.
+ * @param library the default export of express-session, whose `Store` every store has to extend
+ *
+ * @example
+ * ```ts
+ * app.use(session({ secret, resave: false, saveUninitialized: false, store: expressSessionStore(session, kv) }));
+ * ```
+ */
+export function expressSessionStore<Store extends object>(
+  library: { readonly Store: abstract new () => Store },
+  kv: Kv,
+  options: SessionStoreOptions = {},
+): Store {
+  if (typeof library?.Store !== 'function')
+    throw invalid('library', library, 'the default export of express-session');
+  return Object.assign(Reflect.construct(library.Store, []), fastifySessionStore(kv, options));
+}
+
+/** Without a callback a failure is an unhandled rejection, so that a lost write does not go unnoticed. */
+function report<Result>(work: Promise<Result>, done?: (error: unknown, result?: Result) => void): void {
+  if (done === undefined) return;
+  work.then(
+    (result) => callApart(done, null, result),
+    (error: unknown) => callApart(done, error),
+  );
+}
