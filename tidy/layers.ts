@@ -113,6 +113,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'value.ts',
       'message.ts',
       'job-messages.ts',
+      'queue-messages.ts',
       'command-batch.ts',
       'versions.ts',
       'collections',
@@ -131,7 +132,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       lock: services,
       names: [...services, 'lock'],
       files: [...services, 'lock'],
-      compute: [...services, 'files'],
+      compute: [...services, 'files', 'transactions'],
     },
     // A backup has to check the blocks of files in every process that can load the state machine.
     exceptions: ['machine.ts -> files/needed-blocks.ts'],
@@ -191,7 +192,7 @@ export const mayImportInProtocols = [
 export const replicatedCode = [
   'packages/consensus/src/state/',
   'packages/services/src/collections/',
-  ...['machine', 'value', 'message', 'job-messages', 'command-batch'].map(
+  ...['machine', 'value', 'message', 'job-messages', 'queue-messages', 'command-batch'].map(
     (name) => `packages/services/src/${name}.ts`,
   ),
 ];

@@ -24,6 +24,16 @@ export {
   type RunOptions,
   type TaskOptions,
 } from './compute/jobs.ts';
+export type {
+  EnqueueOptions,
+  JobInfo,
+  ListJobsOptions,
+  QueuedJobOptions,
+  QueueInfo,
+  QueueOptions,
+  ScheduleInfo,
+  ScheduleOptions,
+} from './compute/queue/queue-options.ts';
 export { defineTask, NonRetryableError, type TaskContext, type TaskDefinition } from './compute/task.ts';
 export type { WorkerOptions } from './compute/worker-settings.ts';
 export { blockActorName } from './files/block-message.ts';
@@ -69,6 +79,7 @@ export {
   type WriteOptions,
 } from './names/names.ts';
 export type { NameEvent } from './names/watch-name.ts';
+export type { JobState } from './queue-messages.ts';
 export { Balancer, type BalancerOptions } from './shard/balancer.ts';
 export { HashRing, type HashRingOptions } from './shard/hash-ring.ts';
 export { jumpHash } from './shard/jump-hash.ts';

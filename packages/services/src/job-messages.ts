@@ -54,6 +54,8 @@ export type Assignment = readonly [
 export interface Taken {
   readonly assignments: readonly Assignment[];
   readonly hasMore: boolean;
+  /** There are enqueued jobs, which only `workOn` takes. */
+  readonly hasJobs?: true;
 }
 
 /** For the caller. The positions of a job grow, with gaps where progress was replaced. */

@@ -7,6 +7,7 @@
  */
 import type { ErrorCode, ErrorDetails } from '@quorate/core';
 import type { JobTerms, Report } from './job-messages.ts';
+import { type JobEffects, type QueueCommand, type QueueQuery, queueCommandKind } from './queue-messages.ts';
 import type { StoredValue } from './value.ts';
 
 export const commandKind = {
@@ -45,6 +46,7 @@ export const commandKind = {
   unclaim: 41,
   asClaimant: 42,
   attend: 43,
+  ...queueCommandKind,
 } as const;
 
 type Kind = typeof commandKind;
@@ -170,6 +172,9 @@ export interface LockWish {
 }
 
 export type Command =
+  | QueueCommand
+  /** Applies a `commit` or a `decide`, and the effects if that commits. Either can be rejected, and then neither happens. */
+  | readonly [Kind['commitWithJobs'], effects: JobEffects, commit: Command]
   | readonly [Kind['put'], key: string, value: StoredValue, conditions?: Conditions]
   /** They get consecutive revisions, and the result is the first. */
   | readonly [Kind['putAll'], keys: readonly string[], values: readonly StoredValue[]]
@@ -229,6 +234,7 @@ export type Command =
 export type HistoryName = 'kv' | 'names';
 
 export type Query =
+  | QueueQuery
   /** With `locksThrough`, it passes over the locks of transactions that were prepared after that revision. */
   | readonly ['get', key: string, locksThrough?: number | null]
   | readonly ['getAll', keys: readonly string[]]

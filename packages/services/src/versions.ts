@@ -46,6 +46,14 @@ export const callVersions: CallVersions = {
   [commandKind.unclaim]: 2,
   [commandKind.asClaimant]: 2,
   [commandKind.attend]: 2,
+  [commandKind.enqueue]: 2,
+  [commandKind.workOn]: 2,
+  [commandKind.changeJob]: 2,
+  [commandKind.configureQueue]: 2,
+  [commandKind.schedule]: 2,
+  [commandKind.unschedule]: 2,
+  [commandKind.planTick]: 2,
+  [commandKind.commitWithJobs]: 2,
   get: 1,
   getAll: 1,
   list: 1,
@@ -75,6 +83,13 @@ export const callVersions: CallVersions = {
   jobEvents: 1,
   queuedTasks: 1,
   endedJobs: 1,
+  job: 2,
+  jobs: 2,
+  finishedJobs: 2,
+  readyJobs: 2,
+  queues: 2,
+  schedules: 2,
+  unplannedTicks: 2,
 };
 
 /** Every group of the services begins at this version, because every member has it. */

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { Kv, Locks, Names, servicesGroupName } from '@quorate/services';
+import { Jobs, Kv, Locks, Names, servicesGroupName } from '@quorate/services';
 import { type TestContext, test } from 'vitest';
 import { commandKind } from '../src/message.ts';
 
@@ -94,5 +94,33 @@ test.concurrent.for(['raft', 'multi-paxos'])(
     expect(await root.propose([commandKind.work, worker, [], 9])).toMatchObject({
       assignments: [{ 4: 'resumed' }],
     });
+  },
+);
+
+test.concurrent.for(['raft', 'multi-paxos'])(
+  'queues and schedules under %s',
+  async (algorithm, { expect, onTestFinished }) => {
+    const patient = { timeoutMs: 30_000 };
+    await using cluster = await startOnCopy('queues', algorithm, onTestFinished);
+    await using jobs = await Jobs.open(cluster, { ...patient, concurrency: 1 });
+    for (const queue of ['early', 'late']) {
+      const states: string[] = [];
+      for await (const { id, state } of jobs.list({ ...patient, queue }))
+        states.push(id === `${queue}/${state}` ? state : id);
+      expect(states).toEqual(['completed', 'failed', 'delayed', 'cancelled', 'waiting']);
+      expect(await jobs.wait(`${queue}/completed`)).toEqual({ n: 1 });
+      await expect(jobs.wait(`${queue}/failed`)).rejects.toThrow(/no good/);
+      expect(await jobs.queues(patient)).toContainEqual(
+        expect.objectContaining({ name: queue, concurrency: 2, paused: true, failedAttempts: 1 }),
+      );
+      await jobs.configure(queue, { ...patient, paused: false });
+      expect(await jobs.wait(`${queue}/waiting`)).toBe(queue);
+      expect(await jobs.retry(`${queue}/run`, patient)).toBe(true);
+    }
+    const nextAtMs = Date.parse('2200-12-31T23:00Z');
+    expect(await jobs.schedules(patient)).toMatchObject([
+      { name: 'early', nextAtMs },
+      { name: 'late', nextAtMs },
+    ]);
   },
 );

@@ -5,7 +5,7 @@ import { pause } from '@quorate/core/internal';
 import { type WorkerMessage, type WorkerStatus, workersName } from './worker-actor.ts';
 
 /** For the cleanup of aborted tasks and the command that hands them back. Without a quorum their lease expires later. */
-const handBackMsMax = 3_000;
+export const handBackMsMax = 3_000;
 const askEveryMs = 10;
 
 const uses = new WeakMap<OwnProcess, OwnWorkers>();

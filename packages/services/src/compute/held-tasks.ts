@@ -75,6 +75,11 @@ export class HeldTasks {
     return Math.max(0, this.#concurrency + this.#ahead - this.#running.size - this.#waiting.length);
   }
 
+  /** How many more could start immediately. */
+  get idle(): number {
+    return Math.max(0, this.#concurrency - this.#running.size - this.#waiting.length);
+  }
+
   get jobs(): number[] {
     const all = [...this.#running.keys(), ...this.#waiting.map(({ assignment }) => assignment)];
     return [...new Set(all.map(([job]) => job))];
@@ -85,6 +90,10 @@ export class HeldTasks {
     for (const assignment of assignments) this.#waiting.push({ assignment, sinceMs });
     if (this.isDraining) this.#releaseWaiting();
     else this.#startWaiting();
+  }
+
+  addReport(report: Report): void {
+    this.#reports.push(report);
   }
 
   takeReports(): Report[] {
@@ -100,9 +109,11 @@ export class HeldTasks {
     this.#meanMs = waitsMsMax;
   }
 
-  /** Stops the tasks of these jobs, and reports nothing of them. */
+  /** Stops the tasks of these jobs. Each is released once it has ended, and counts against the limit of its queue until then. */
   drop(jobs: readonly number[]): void {
     const dropped = new Set(jobs);
+    for (const { assignment } of this.#waiting)
+      if (dropped.has(assignment[0])) this.#report(assignment, ['release']);
     this.#waiting = this.#waiting.filter(({ assignment }) => !dropped.has(assignment[0]));
     for (const assignment of this.#running.keys())
       if (dropped.has(assignment[0])) this.#abort(assignment, 'cancel');
@@ -110,7 +121,7 @@ export class HeldTasks {
 
   /**
    * Starts no further task, and aborts those that still run after `drainMs`. Their outcomes are not reported, because a task
-   * may return early when it is aborted. Revoking the worker's lease hands them back without counting an attempt as lost.
+   * may return early when it is aborted. They are handed back, which does not count as a lost attempt.
    */
   drain(drainMs: number): void {
     const abortAll = (): void => {
@@ -158,7 +169,8 @@ export class HeldTasks {
         this.#meanMs += (Math.min(this.#clock.nowMs() - startedAtMs, 2 * waitsMsMax) - this.#meanMs) / 4;
         this.#running.delete(assignment);
         this.#reportProgress(assignment);
-        if (!this.#aborted.has(assignment)) this.#reportOutcome(assignment, this.#fitting(outcome));
+        if (this.#aborted.has(assignment)) this.#report(assignment, ['release']);
+        else this.#reportOutcome(assignment, this.#fitting(outcome));
         this.#startWaiting();
         this.#onChange();
       });

@@ -17,7 +17,7 @@ export interface JobOrder extends JobTerms {
 export type Finished = readonly [index: number, result: StoredValue | CodedError];
 
 /** How long a caller waits for the cluster to cancel its job. After that, the cancellation continues in the background. */
-const cancelMsMax = 1_000;
+export const cancelMsMax = 1_000;
 
 export class JobClient {
   readonly #lifetime: Lifetime;

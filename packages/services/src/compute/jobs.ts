@@ -1,8 +1,7 @@
 /** The public API of jobs. */
-import { createHash } from 'node:crypto';
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
 import { networkRoleOf, timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError, encodeValue } from '@quorate/core';
+import { CodedError, hasCode } from '@quorate/core';
 import { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { callOptionsOf, type ServiceGroup } from '../client/service-group.ts';
@@ -10,12 +9,25 @@ import type { JobTerms } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
 import { commandKind } from '../message.ts';
+import { defaultQueue } from '../queue-messages.ts';
 import { openRoot } from '../shard/layout.ts';
-import { asEarlierReleases, fromStored, type StoredValue, toStored } from '../value.ts';
+import { fromStored, type StoredValue, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
 import { type Finished, JobClient, type JobOrder } from './job-client.ts';
 import { Mapping } from './mapping.ts';
 import { modulePathOf } from './module-path.ts';
+import { ProcessWorker } from './process-worker.ts';
+import { hashOfJob, QueueClient } from './queue/queue-client.ts';
+import {
+  type EnqueueOptions,
+  type JobInfo,
+  type ListJobsOptions,
+  type QueueInfo,
+  type QueueOptions,
+  queueNamesOf,
+  type ScheduleInfo,
+  type ScheduleOptions,
+} from './queue/queue-options.ts';
 import { requireWorkers } from './require-workers.ts';
 import { checkAttemptTimeout } from './timed-attempt.ts';
 import { Wakeup } from './wakeup.ts';
@@ -23,7 +35,14 @@ import { type WorkerMessage, workersName } from './worker-actor.ts';
 import { settingsOf, type WorkerOptions } from './worker-settings.ts';
 
 /** Options for {@link Jobs.open}. */
-export interface JobsOptions extends WorkerOptions, CallOptions {}
+export interface JobsOptions extends WorkerOptions, CallOptions {
+  /**
+   * The queues whose jobs this process runs, even if it is a guest or a client. The call then starts no worker on the
+   * nodes, but one with its own settings that lasts until {@link Jobs.close}. `[]` runs nothing. The queue `default`
+   * includes the tasks of `run` and `map`.
+   */
+  readonly work?: readonly string[];
+}
 
 /** The options that {@link Jobs.run} and {@link Jobs.map} share. There is no default timeout. */
 export interface TaskOptions extends CallOptions {
@@ -74,7 +93,7 @@ const lastResultsMsMax = 1_000;
 
 const allowed = {
   close: optionNames('drainMs'),
-  open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root'),
+  open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root', 'work'),
   run: optionNames('retries', 'attemptTimeoutMs', 'onProgress', 'id'),
   map: optionNames('retries', 'attemptTimeoutMs', 'onProgress', 'ordered'),
 };
@@ -107,7 +126,8 @@ const callerLease = { ttlMs: 60_000, graceMs: Number.POSITIVE_INFINITY };
  */
 export class Jobs implements AsyncDisposable {
   readonly #lifetime: Lifetime;
-  readonly #workers: ServiceActors<WorkerMessage>;
+  readonly #queues: QueueClient;
+  readonly #workers: ServiceActors<WorkerMessage> | ProcessWorker;
   readonly #concurrency: number;
   readonly #isNetworked: boolean;
   readonly #ownWorkers: OwnWorkers | undefined;
@@ -133,20 +153,21 @@ export class Jobs implements AsyncDisposable {
     using call = openingCall(cluster, options, allowed.open);
     if (typeof cluster.spawn !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
+    const queues = options.work === undefined ? undefined : queueNamesOf(options.work);
     const argument = await settingsOf(cluster, options, call);
     const root = await openRoot(cluster, call);
     if (!isClient(cluster)) await suspendEarlierJobs(root, call);
     const module = new URL('./threaded-worker.js', import.meta.url);
-    const workers = await cluster.spawn<WorkerMessage>(workersName, module, {
-      ...call.remaining(),
-      argument,
-    });
+    const workers =
+      queues === undefined
+        ? await cluster.spawn<WorkerMessage>(workersName, module, { ...call.remaining(), argument })
+        : await ProcessWorker.start(cluster, argument, queues);
     return new Jobs(new Lifetime(root, 'Jobs'), workers, argument.concurrency, cluster.isNetworked === true);
   }
 
   private constructor(
     lifetime: Lifetime,
-    workers: ServiceActors<WorkerMessage>,
+    workers: ServiceActors<WorkerMessage> | ProcessWorker,
     concurrency: number,
     isNetworked: boolean,
   ) {
@@ -154,7 +175,8 @@ export class Jobs implements AsyncDisposable {
     this.#workers = workers;
     this.#concurrency = concurrency;
     this.#isNetworked = isNetworked;
-    this.#ownWorkers = OwnWorkers.of(lifetime.group);
+    this.#queues = new QueueClient(lifetime, isNetworked);
+    this.#ownWorkers = workers instanceof ProcessWorker ? undefined : OwnWorkers.of(lifetime.group);
     this.#ownWorkers?.use();
   }
 
@@ -188,13 +210,14 @@ export class Jobs implements AsyncDisposable {
     const stored = toStored(input);
     using call = this.#lifetime.call(options);
     using _counted = this.#countCall();
-    if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
+    if (this.#mayLackWorkers) await requireWorkers(this.#lifetime.group, call);
     const owner = id === undefined ? await this.#ownedByLease(call) : ownedById(id, work.module, stored);
     const job = new JobClient(this.#lifetime, { ...owner, ...work }, [stored], call);
     let finished: Finished | undefined;
     try {
       while (finished === undefined) [finished] = await job.read(onProgress);
     } catch (error) {
+      if (id !== undefined && isEnqueued(error)) return await this.#queues.waitAsRun(id, call);
       if (id === undefined || signal?.aborted === true) await job.cancel();
       throw error;
     }
@@ -233,6 +256,117 @@ export class Jobs implements AsyncDisposable {
   }
 
   /**
+   * Stores a job, and resolves with its id as soon as the job is durable. The job outlives its caller.
+   *
+   * With `transaction`, the call resolves immediately, and the job exists if and only if that transaction commits.
+   *
+   * @param task The URL of a module whose default export was created by {@link defineTask}.
+   * @throws `ERR_CONFLICT` if a job with this `id` exists with a different task or input.
+   * @throws `ERR_OVERLOADED` if 2,000,000 jobs are unfinished, or they take 1 GiB.
+   * @throws `ERR_OUTCOME_UNKNOWN` if the job may have been stored. With an `id`, you can repeat the call.
+   * @throws `ERR_OPTION_INVALID` if an argument is invalid.
+   *
+   * @example
+   * ```ts
+   * const id = await jobs.enqueue(sendMail, { to: 'ada@example.com' }, { queue: 'mail', delayMs: 60_000 });
+   * ```
+   */
+  enqueue(task: URL, input: unknown, options: EnqueueOptions = {}): Promise<string> {
+    return this.#queues.enqueue(task, input, options);
+  }
+
+  /** Reads a job that was enqueued, or run with an `id`. Resolves with `undefined` if it does not exist or is no longer kept. */
+  get<Out = unknown>(id: string, options: CallOptions = {}): Promise<JobInfo<Out> | undefined> {
+    return this.#queues.get(id, options);
+  }
+
+  /**
+   * Iterates over the jobs that have an id, oldest first. It reads a page at a time, and `timeoutMs` applies to each page.
+   *
+   * @example
+   * ```ts
+   * for await (const job of jobs.list({ queue: 'mail', state: 'failed' })) await jobs.retry(job.id);
+   * ```
+   */
+  list(options: ListJobsOptions = {}): AsyncIterable<JobInfo> {
+    return this.#queues.list(options);
+  }
+
+  /**
+   * Waits until a job has finished, and resolves with its result. There is no default timeout. Neither a timeout nor
+   * `signal` cancels the job.
+   *
+   * @throws `ERR_TASK_FAILED` or `ERR_MODULE_INVALID` if the job has failed, as for {@link run}.
+   * @throws `ERR_ABORTED` if the job was cancelled.
+   * @throws `ERR_NOT_FOUND` if the job does not exist or is no longer kept.
+   */
+  async wait<Out = unknown>(id: string, options: CallOptions = {}): Promise<Out> {
+    this.#lifetime.admit(options);
+    checkName('id', id);
+    using call = this.#lifetime.call(options);
+    using _counted = this.#countCall();
+    return await this.#queues.wait(id, call);
+  }
+
+  /** Cancels a job, and aborts its task if that is running. Resolves with `false` if the job has finished or does not exist. */
+  cancel(id: string, options: CallOptions = {}): Promise<boolean> {
+    return this.#queues.change(id, 'cancel', options);
+  }
+
+  /** Makes a failed or cancelled job wait again, with all its retries. Resolves with `false` for any other job. */
+  retry(id: string, options: CallOptions = {}): Promise<boolean> {
+    return this.#queues.change(id, 'retry', options);
+  }
+
+  /** Removes a finished job, so that its id can be used again. Resolves with `false` for any other job. */
+  remove(id: string, options: CallOptions = {}): Promise<boolean> {
+    return this.#queues.change(id, 'remove', options);
+  }
+
+  /**
+   * Stores the limits of a queue, which apply to its enqueued jobs in the whole cluster.
+   *
+   * @example
+   * ```ts
+   * await jobs.configure('mail', { concurrency: 5, rateLimit: { max: 100, perMs: 60_000 } });
+   * ```
+   */
+  configure(queue: string, options: QueueOptions): Promise<void> {
+    return this.#queues.configure(queue, options);
+  }
+
+  /** Returns the queues that have enqueued jobs or settings, with their counts, in the order of their names. */
+  queues(options: CallOptions = {}): Promise<QueueInfo[]> {
+    return this.#queues.queues(options);
+  }
+
+  /**
+   * Creates or replaces a schedule. A call with the same arguments changes nothing, so every process can make it at
+   * every start.
+   *
+   * Each tick creates one job, unless the job of the previous tick has not finished. All the ticks that were missed
+   * during an outage create one job together.
+   *
+   * @example
+   * ```ts
+   * await jobs.schedule('digest', sendDigest, null, { cron: '0 9 * * MON-FRI', timezone: 'Europe/Berlin' });
+   * ```
+   */
+  schedule(name: string, task: URL, input: unknown, options: ScheduleOptions): Promise<void> {
+    return this.#queues.schedule(name, task, input, options);
+  }
+
+  /** Removes a schedule, and resolves with whether it existed. The jobs that it has created stay. */
+  unschedule(name: string, options: CallOptions = {}): Promise<boolean> {
+    return this.#queues.unschedule(name, options);
+  }
+
+  /** Returns all schedules, in the order of their names. */
+  schedules(options: CallOptions = {}): Promise<ScheduleInfo[]> {
+    return this.#queues.schedules(options);
+  }
+
+  /**
    * Closes this object and drains the workers of this process: they take no further tasks, and the running ones get
    * `drainMs` to finish. The rest are aborted, get a second to clean up, and are handed back without using up a retry.
    * Jobs of this object that have no `id` and have not finished by then are cancelled.
@@ -254,7 +388,8 @@ export class Jobs implements AsyncDisposable {
     const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
     this.#isReleased = true;
     this.#lifetime.stopAdmitting();
-    const drained = isLast || drainMs !== undefined ? this.#drain(drainMs ?? 0, limits) : undefined;
+    const drains = isLast || drainMs !== undefined || this.#workers instanceof ProcessWorker;
+    const drained = drains ? this.#drain(drainMs ?? 0, limits) : undefined;
     if (drainMs) await drained?.catch(() => undefined);
     await Promise.all([drained, this.#cancelCalls(limits)]);
   }
@@ -271,7 +406,10 @@ export class Jobs implements AsyncDisposable {
     using call = new Call(clock, options);
     call.lateError = () =>
       new CodedError('ERR_ASK_TIMEOUT', 'timed out waiting for the running tasks to end', {});
-    await call.unlessAborted(async () => this.#ownWorkers?.drain(drainMs));
+    const workers = this.#workers;
+    await call.unlessAborted(async () =>
+      workers instanceof ProcessWorker ? workers.close(drainMs) : this.#ownWorkers?.drain(drainMs),
+    );
     if (drainMs > 0 && this.#calls > 0 && !stopped.aborted)
       await call.atMost(lastResultsMsMax, this.#callsEnded.changed());
   }
@@ -280,12 +418,22 @@ export class Jobs implements AsyncDisposable {
     this.#lifetime.close();
     if (this.#lifetime.group.stopped.aborted) return;
     // An ask, because a tell to a node that is down would be reported as a dead letter.
-    for (const node of this.#workers.nodes)
-      this.#workers
-        .at(node)
-        .ask('end-when-idle', { timeoutMs: 1_000 })
-        .catch(() => undefined);
+    const workers = this.#workers;
+    if (!(workers instanceof ProcessWorker))
+      for (const node of workers.nodes)
+        workers
+          .at(node)
+          .ask('end-when-idle', { timeoutMs: 1_000 })
+          .catch(() => undefined);
     await this.#lease?.revoke(options);
+  }
+
+  get #mayLackWorkers(): boolean {
+    const workers = this.#workers;
+    return (
+      isClient(this.#lifetime.group) &&
+      !(workers instanceof ProcessWorker && workers.queues.includes(defaultQueue))
+    );
   }
 
   #countCall(): Disposable {
@@ -314,9 +462,10 @@ export class Jobs implements AsyncDisposable {
     const { ordered = true, onProgress } = options;
     using call = this.#lifetime.call(options);
     using _counted = this.#countCall();
-    if (isClient(this.#lifetime.group)) await requireWorkers(this.#lifetime.group, call);
+    if (this.#mayLackWorkers) await requireWorkers(this.#lifetime.group, call);
     const job = new JobClient(this.#lifetime, { ...(await this.#ownedByLease(call)), ...work }, [], call);
-    const threads = this.#concurrency * this.#workers.nodes.length;
+    const threads =
+      this.#concurrency * (this.#workers instanceof ProcessWorker ? 1 : this.#workers.nodes.length);
     const { clock } = this.#lifetime.group;
     yield* new Mapping({ job, call, clock, ordered, onProgress, threads }).over<Out>(inputs);
   }
@@ -347,6 +496,10 @@ function isClient(cluster: Pick<ActorSource, 'stopped'>): boolean {
   return networkRoleOf(cluster)?.ownMembers.length === 0;
 }
 
+function isEnqueued(error: unknown): boolean {
+  return hasCode(error, 'ERR_CONFLICT') && 'isEnqueued' in (error as CodedError).details;
+}
+
 /** The clients that have suspended the jobs which they found. */
 const haveSuspended = new WeakSet<ServiceGroup>();
 
@@ -364,8 +517,5 @@ type Work = Pick<JobOrder, 'module' | 'retries' | 'attemptTimeoutMs'>;
 type Owner = Omit<JobTerms, keyof Work>;
 
 function ownedById(id: string, module: string, input: StoredValue): Owner {
-  // A job that an earlier release has begun with a Buffer is the same job here.
-  const work = [module, asEarlierReleases(input) ?? input];
-  const hash = createHash('sha256').update(encodeValue(work)).digest('base64');
-  return { key: `id ${JSON.stringify(id)}`, lease: 0, hash };
+  return { key: `id ${JSON.stringify(id)}`, lease: 0, hash: hashOfJob(module, input) };
 }

@@ -1,22 +1,28 @@
 /** Reads files of the store for the tasks of one node. */
-import type { ServiceContext } from '@quorate/consensus';
+import type { ActorSource, ServiceContext } from '@quorate/consensus';
 import { notOnEtcd, serviceActorsOf } from '@quorate/consensus/internal';
 import { Call } from '../client/call.ts';
 import { Lifetime } from '../client/lifetime.ts';
 import { ServiceGroup } from '../client/service-group.ts';
 import { BlockClient } from '../files/block-client.ts';
-import { blockActorName } from '../files/block-message.ts';
+import { type BlockActors, blockActorName } from '../files/block-message.ts';
 import { type ByteRange, Download, type DownloadParts } from '../files/download.ts';
 import { FileTree } from '../files/file-tree.ts';
 import { filesGroupName } from '../files/needed-blocks.ts';
+import { spawnBlockActors } from '../files/repair/upkeep.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 
+/** Where tasks run: on a node, or in a process that was opened with `work`. */
+export type TaskHost =
+  | ServiceContext
+  | (Pick<ServiceContext, 'clock' | 'log' | 'isNetworked'> & { readonly cluster: ActorSource });
+
 export class NodeFiles {
-  readonly #context: ServiceContext;
+  readonly #context: TaskHost;
   #parts: DownloadParts | undefined;
 
-  constructor(context: ServiceContext) {
+  constructor(context: TaskHost) {
     this.#context = context;
   }
 
@@ -33,16 +39,17 @@ export class NodeFiles {
   }
 
   async #open(call: Call): Promise<DownloadParts> {
-    const { cluster, clock, peers, actor } = this.#context;
+    const context = this.#context;
+    const { cluster, clock } = context;
+    const actors: BlockActors =
+      'peers' in context
+        ? serviceActorsOf(blockActorName, () => context.peers.nodes, context.actor)
+        : await spawnBlockActors(context.cluster, call.remaining());
     const group = await ServiceGroup.open(cluster, filesGroupName, call.remaining());
     return {
       group,
       tree: new FileTree(group),
-      blocks: new BlockClient(
-        serviceActorsOf(blockActorName, () => peers.nodes, actor),
-        clock,
-        cluster.stopped,
-      ),
+      blocks: new BlockClient(actors, clock, cluster.stopped),
       leases: new OwnLeases(new Lifetime(group, 'Files'), Number.POSITIVE_INFINITY),
       ttlMs: ttlMsOf({}),
     };

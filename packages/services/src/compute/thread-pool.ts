@@ -1,7 +1,6 @@
 /** Runs attempts in a piscina pool beside a node, each alone in its thread. `task-thread.ts` is the thread's side. */
 import { EventEmitter } from 'node:events';
 import { MessagePort, type Worker } from 'node:worker_threads';
-import type { ServiceContext } from '@quorate/consensus';
 import { messageOf, type Timer } from '@quorate/core';
 import { heapLimitsOf } from '@quorate/core/internal';
 import { Piscina } from 'piscina';
@@ -10,7 +9,7 @@ import { ownCopyOf, type StoredValue } from '../value.ts';
 import { sendBytes } from './byte-port.ts';
 import { failureOfThrown } from './failure.ts';
 import { requireInsideRoot } from './module-path.ts';
-import { NodeFiles } from './node-files.ts';
+import { NodeFiles, type TaskHost } from './node-files.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
 import { threadFlagsOf } from './thread-flags.ts';
@@ -38,14 +37,14 @@ export function tasksWithEndingThreads(): string[] {
 }
 
 export class ThreadPool implements TaskRunner {
-  readonly #context: ServiceContext;
+  readonly #context: TaskHost;
   readonly #settings: WorkerSettings;
   readonly #files: NodeFiles;
   readonly #runs = new Map<number, Run>();
   #pool: Piscina<ThreadOrder, ThreadAnswer> | undefined;
   #lastRun = 0;
 
-  constructor(context: ServiceContext, settings: WorkerSettings) {
+  constructor(context: TaskHost, settings: WorkerSettings) {
     this.#context = context;
     this.#settings = settings;
     this.#files = new NodeFiles(context);

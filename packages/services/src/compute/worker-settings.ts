@@ -46,10 +46,10 @@ export interface WorkerSettings extends Required<Omit<WorkerOptions, 'root'>> {
 
 const decided = new WeakMap<GroupSource, WorkerSettings>();
 
-/** @throws CodedError ERR_OPTION_INVALID */
+/** With `work`, the settings are those of one worker, and independent of all others. @throws CodedError ERR_OPTION_INVALID */
 export async function settingsOf(
   cluster: GroupSource,
-  wanted: WorkerOptions,
+  wanted: WorkerOptions & { readonly work?: unknown },
   call: Call,
 ): Promise<WorkerSettings> {
   const { concurrency, ttlMs = 5_000, heapMiB = 1_024 } = wanted;
@@ -63,6 +63,7 @@ export async function settingsOf(
     ...(root !== undefined && { root }),
     ...(appRoot !== undefined && { appRoot }),
   };
+  if (wanted.work !== undefined) return { ...given, concurrency: concurrency ?? Math.ceil(usableCores()) };
   const { length } =
     networkRoleOf(cluster)?.ownMembers ?? (await call.step((options) => cluster.members(options)));
   const settings = decided.get(cluster) ?? {

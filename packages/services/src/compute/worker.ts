@@ -1,16 +1,18 @@
 /**
- * A node's worker while there are tasks: under one lease it takes them and reports on them, both in one command.
+ * A worker while there are tasks: under one lease it takes them and reports on them, both in one command.
  *
- * It runs in the node's thread and the tasks do not, so nothing that a task does keeps the lease from being renewed.
+ * The tasks run in other threads than it does, so nothing that a task does keeps the lease from being renewed.
  */
+import type { GroupSource } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import type { Taken } from '../job-messages.ts';
+import type { Report, Taken } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
-import { commandKind } from '../message.ts';
+import { commandKind, type Query } from '../message.ts';
 import { HeldTasks } from './held-tasks.ts';
+import { ShardedPuts } from './sharded-puts.ts';
 import type { TaskRunner } from './task-runner.ts';
 import { Wakeup } from './wakeup.ts';
 import type { WorkerSettings } from './worker-settings.ts';
@@ -19,6 +21,23 @@ import type { WorkerSettings } from './worker-settings.ts';
 const reviewEveryMs = 100;
 /** After this long without a task, the worker releases its lease and its threads. */
 const idleMsMax = 5_000;
+/** It takes no tasks while so many completed ones wait for their transactions. */
+const transactionsMax = 64;
+
+export interface WorkerParts {
+  readonly cluster: GroupSource;
+  readonly root: ServiceGroup;
+  readonly runner: TaskRunner;
+  readonly settings: WorkerSettings;
+  /** Null for all. */
+  readonly queues: readonly string[] | null;
+  readonly stopped: AbortSignal;
+}
+
+/** The query that waits until there is a task. Workers of all queues use the one that every version has. */
+export function readyQueryOf(queues: WorkerParts['queues']): Query {
+  return queues === null ? ['queuedTasks'] : ['readyJobs', queues];
+}
 
 export class Worker {
   readonly #root: ServiceGroup;
@@ -26,16 +45,25 @@ export class Worker {
   readonly #call: Call;
   readonly #wakeup = new Wakeup();
   readonly #tasks: HeldTasks;
+  readonly #queues: WorkerParts['queues'];
+  readonly #puts: ShardedPuts;
+  /** It uses the command of the first version until it learns that there are enqueued jobs. */
+  #knowsQueues: boolean;
+  /** The next job is of a queue with a limit, and such jobs are not taken ahead. */
+  #needsIdleThread = false;
   #mayFindTasks = true;
   #isReportDue = false;
   #idleMsMax = idleMsMax;
   #busyAtMs: number;
 
-  constructor(root: ServiceGroup, runner: TaskRunner, settings: WorkerSettings, stopped: AbortSignal) {
+  constructor({ cluster, root, runner, settings, queues, stopped }: WorkerParts) {
     this.#root = root;
     this.#ttlMs = settings.ttlMs;
     this.#call = new Call(root.clock, {}).endsWith(stopped);
     this.#tasks = new HeldTasks(root, runner, settings.concurrency, () => this.#wakeup.wake());
+    this.#queues = queues;
+    this.#knowsQueues = queues !== null;
+    this.#puts = new ShardedPuts(cluster, root, this.#call);
     this.#busyAtMs = root.clock.nowMs();
   }
 
@@ -77,31 +105,52 @@ export class Worker {
     const [call, tasks, { clock }] = [this.#call, this.#tasks, this.#root];
     for (;;) {
       call.throwIfAborted();
-      if (!tasks.isEmpty) this.#busyAtMs = clock.nowMs();
-      const takes = this.#mayFindTasks && tasks.wanted > 0;
+      const isEmpty = tasks.isEmpty && this.#puts.count === 0;
+      if (!isEmpty) this.#busyAtMs = clock.nowMs();
+      const takes = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
       if ((tasks.isRunningLow && (takes || tasks.hasReports)) || (this.#isReportDue && tasks.hasReports))
         await this.#exchange(lease);
-      else if (tasks.isEmpty && clock.nowMs() - this.#busyAtMs >= this.#idleMsMax) return;
+      else if (isEmpty && clock.nowMs() - this.#busyAtMs >= this.#idleMsMax) return;
       else await this.#wakeup.changed();
     }
   }
 
+  get #wanted(): number {
+    return this.#puts.count < transactionsMax ? this.#tasks.wanted : 0;
+  }
+
   async #exchange(lease: number): Promise<void> {
     this.#isReportDue = false;
-    const command = [commandKind.work, lease, this.#tasks.takeReports(), this.#tasks.wanted] as const;
-    const { assignments, hasMore } = await this.#call.step((options) =>
+    const all = this.#tasks.takeReports();
+    const withPuts = new Set(await this.#puts.among(all));
+    const reports = withPuts.size === 0 ? all : all.filter((report) => !withPuts.has(report));
+    const count = this.#wanted;
+    const command = this.#knowsQueues
+      ? ([commandKind.workOn, lease, reports, count, this.#tasks.idle, this.#queues] as const)
+      : ([commandKind.work, lease, reports, count] as const);
+    const { assignments, hasMore, hasJobs } = await this.#call.step((options) =>
       this.#root.propose<Taken>(command, options),
     );
+    // After the other reports, because the last progress of a task comes before its result.
+    for (const report of withPuts) void this.#commit(report);
+    this.#needsIdleThread = this.#knowsQueues && hasMore && count > 0 && assignments.length === 0;
+    this.#knowsQueues ||= hasJobs === true;
     this.#tasks.add(assignments);
     if (hasMore || !this.#mayFindTasks) return;
     this.#mayFindTasks = false;
-    this.#root.waitFor(['queuedTasks'], this.#call).then(
+    this.#root.waitFor(readyQueryOf(this.#queues), this.#call).then(
       () => {
         this.#mayFindTasks = true;
         this.#wakeup.wake();
       },
       (error: unknown) => this.#call.abort(error),
     );
+  }
+
+  async #commit(report: Report): Promise<void> {
+    const news = await this.#puts.commit(report);
+    if (news !== undefined) this.#tasks.addReport([report[0], report[1], report[2], news]);
+    this.#wakeup.wake();
   }
 
   async #reviewOften(): Promise<void> {

@@ -95,7 +95,7 @@ export class KeyCalls {
   }
 
   #write<T>(command: KeyCommand, limits: Limits): Promise<T> {
-    return this.#shards.count === 1
+    return this.#shards.isRootAlone
       ? this.#shards.at(0).propose(command, limits as CallOptions)
       : this.#writePastLocks(command, limits);
   }
@@ -113,7 +113,7 @@ export class KeyCalls {
     const shard = this.#shards.shardOf(key);
     const group = this.#shards.at(shard);
     const first = attempt(group, limits as CallOptions, null);
-    if (this.#shards.count === 1) return first;
+    if (this.#shards.isRootAlone) return first;
     const deadlineMs = group.clock.nowMs() + limits.timeoutMs;
     return first.catch(async (error: unknown) => {
       if (!isLocked(error)) throw error;

@@ -13,6 +13,9 @@ import { shardOf, tagOf } from './shard-of.ts';
 const leadersMsMax = 3_000;
 const rememberedMax = 16_384;
 
+/** The number that stands for the root group in a transaction that has effects on jobs. */
+export const rootShard = -1;
+
 const opened = new WeakMap<ServiceGroup, Shards>();
 
 export class Shards {
@@ -57,7 +60,12 @@ export class Shards {
   }
 
   at(shard: number): ServiceGroup {
-    return this.#groups[shard] as ServiceGroup;
+    return shard === rootShard ? this.root : (this.#groups[shard] as ServiceGroup);
+  }
+
+  /** Whether the root group has the keys, so that no transaction needs two-phase commit. */
+  get isRootAlone(): boolean {
+    return this.#groups[0] === this.root;
   }
 
   shardOf(name: string): number {

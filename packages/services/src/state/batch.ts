@@ -1,6 +1,6 @@
 /** How much of a job goes into one command or answer. */
 
-const batchBytesMax = 2 ** 20;
+export const batchBytesMax = 2 ** 20;
 /** Counted for each item, so that small ones are bounded in number too: a command holds the thread of its nodes. */
 export const itemBytes = 1_024;
 

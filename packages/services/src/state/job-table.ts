@@ -21,13 +21,14 @@ import { type Refusal, refusal } from '../message.ts';
 import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
 import { firstBatch } from './batch.ts';
 import { Deadlines } from './deadlines.ts';
-import { Job, type JobRow, type Task } from './job.ts';
+import { Job, type JobRecord, type JobRow, type Task } from './job.ts';
 import type { MachineContext } from './machine-context.ts';
 
 export type JobTableRow =
   | readonly ['job', row: JobRow]
   | readonly ['task', task: Task]
   | readonly ['event', job: number, event: JobEvent]
+  | readonly ['record', job: number, record: JobRecord]
   | readonly ['turn', job: number]
   | readonly ['suspended', job: number];
 
@@ -37,11 +38,11 @@ export type TimeoutRow = readonly [job: number, attemptTimeoutMs: number];
 export type WritePuts = (puts: readonly Put[]) => Failure | undefined;
 
 // These decide the results of commands, so they never change.
-const resultKeptMs = 3_600_000;
-const lossesMax = 10;
-const backOffMs = { first: 100, max: 10_000 };
+export const resultKeptMs = 3_600_000;
+export const lossesMax = 10;
+export const backOffMs = { first: 100, max: 10_000 };
 
-const queuedTopic = 'jobs/queued';
+export const queuedTopic = 'jobs/queued';
 
 export class JobTable {
   readonly #context: MachineContext;
@@ -69,6 +70,8 @@ export class JobTable {
     if (known === undefined) {
       const job = new Job([this.#context.nextRevision(), terms, 0, 0, null]);
       job.attemptTimeoutMs = attemptTimeoutMs;
+      const { version, wall } = this.#context;
+      if (terms.lease === 0 && version >= 2) job.record = { openedAtMs: wall.startMs };
       this.#addJob(job);
       this.#addInputs(job, inputs);
       return job.number;
@@ -89,7 +92,16 @@ export class JobTable {
   /** Cancels what is unfinished. The result of a job with an id stays, or its effect could be had twice. */
   end(number: number): void {
     const job = this.#jobs.get(number);
-    if (job?.endsAtMs === null) this.#remove(job);
+    if (job?.endsAtMs === null) this.remove(job);
+  }
+
+  /** In the order of their numbers. */
+  get jobs(): Iterable<Job> {
+    return this.#jobs.values();
+  }
+
+  withId(id: string): Job | undefined {
+    return this.#byKey.size === 0 ? undefined : this.#byKey.get(`id ${JSON.stringify(id)}`);
   }
 
   /** Suspends the jobs that belong to a caller, and tells the callers. */
@@ -153,8 +165,14 @@ export class JobTable {
     return failures <= this.#jobOf(task).terms.retries;
   }
 
-  hasQueued(): true | NotYet {
-    return this.#turns.size > 0 || new NotYet(queuedTopic);
+  get hasTurns(): boolean {
+    return this.#turns.size > 0;
+  }
+
+  /** Whether the report is of the current attempt of a task. */
+  awaits([number, index, attempt]: Report): boolean {
+    const task = this.#jobs.get(number)?.tasks.get(index);
+    return task !== undefined && this.isPresentAttempt(task, attempt);
   }
 
   endedAmong(numbers: readonly number[]): number[] {
@@ -169,12 +187,12 @@ export class JobTable {
 
   dropDueResults(): void {
     for (const job of this.#deadlines.dueAt(this.#context.entry.leaseTimeMs))
-      this.#remove(this.#jobOf({ job }));
+      this.remove(this.#jobOf({ job }));
   }
 
   /** The jobs of a caller end, and the tasks of a worker go to others. */
   leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
-    for (const job of this.#byCaller.get(lease) ?? []) this.#remove(job);
+    for (const job of this.#byCaller.get(lease) ?? []) this.remove(job);
     // Sorted, because a replica that has restored a snapshot has them in another order.
     const tasks = [...(this.#byWorker.get(lease) ?? [])].sort((a, b) => a.job - b.job || a.index - b.index);
     for (const task of tasks) {
@@ -195,6 +213,7 @@ export class JobTable {
     const rows: JobTableRow[] = [];
     for (const job of this.#jobs.values()) {
       rows.push(['job', job.row]);
+      if (job.record !== undefined) rows.push(['record', job.number, job.record]);
       for (const task of job.tasks.values()) rows.push(['task', { ...task }]);
       for (const event of job.events.values()) rows.push(['event', job.number, event]);
     }
@@ -206,6 +225,11 @@ export class JobTable {
   add(row: JobTableRow): void {
     if (row[0] === 'job') this.#addJob(new Job(row[1]));
     else if (row[0] === 'event') this.#jobOf({ job: row[1] }).addEvent(row[2]);
+    else if (row[0] === 'record')
+      this.#jobOf({ job: row[1] }).record = {
+        ...row[2],
+        ...('input' in row[2] && { input: ownCopyOf(row[2].input ?? null) }),
+      };
     else if (row[0] === 'turn') this.#turns.add(this.#jobOf({ job: row[1] }));
     else if (row[0] === 'suspended') this.#suspended.add(this.#jobOf({ job: row[1] }));
     else {
@@ -303,16 +327,17 @@ export class JobTable {
 
   #finish(task: Task): void {
     const job = this.#jobOf(task);
-    const { entry } = this.#context;
+    const { entry, version, wall } = this.#context;
     this.#byWorker.get(task.worker)?.delete(task);
     job.tasks.delete(task.index);
     entry.notify(topicOf(job.number));
     if (job.terms.lease !== 0) return;
+    if (version >= 2) job.recordEnd(task, wall.startMs);
     job.endsAtMs = entry.leaseTimeMs + resultKeptMs;
     this.#deadlines.add(job.endsAtMs, job.number);
   }
 
-  #remove(job: Job): void {
+  remove(job: Job): void {
     for (const task of job.tasks.values()) this.#byWorker.get(task.worker)?.delete(task);
     this.#jobs.delete(job.number);
     this.#byKey.delete(job.terms.key);
@@ -328,7 +353,7 @@ function addTo<Item>(sets: Map<number, Set<Item>>, lease: number, item: Item): v
   sets.set(lease, (sets.get(lease) ?? new Set<Item>()).add(item));
 }
 
-function topicOf(job: number): string {
+export function topicOf(job: number): string {
   return `job/${job}`;
 }
 

@@ -28,6 +28,15 @@ export type JobRow = readonly [
   endsAtMs: number | null,
 ];
 
+/** What the calls of queues need to know of a job with an id. The first version does not keep it. A stored format. */
+export interface JobRecord {
+  readonly openedAtMs: number;
+  readonly finishedAtMs?: number;
+  readonly attempts?: number;
+  /** Of a job that has failed, for `retry`. */
+  readonly input?: StoredValue;
+}
+
 export class Job {
   readonly number: number;
   readonly terms: JobTerms;
@@ -40,6 +49,7 @@ export class Job {
   /** When the result of a job with an id goes; null until there is one. */
   endsAtMs: number | null;
   attemptTimeoutMs: number | undefined;
+  record: JobRecord | undefined;
   #lastPosition: number;
 
   constructor([number, terms, submitted, lastPosition, endsAtMs]: JobRow) {
@@ -60,6 +70,12 @@ export class Job {
 
   addFailure({ index, failures, losses }: Task, type: 'fail' | 'invalid', failure: Failure): void {
     this.addEvent([++this.#lastPosition, index, type, failure, failures + losses]);
+  }
+
+  recordEnd({ failures, losses, input }: Task, finishedAtMs: number): void {
+    const hasCompleted = this.events.get(this.#lastPosition)?.[2] === 'result';
+    const outcome = hasCompleted ? { attempts: failures + losses + 1 } : { input };
+    this.record = { openedAtMs: this.record?.openedAtMs ?? 0, finishedAtMs, ...outcome };
   }
 
   /** Only the latest of a task is kept. */

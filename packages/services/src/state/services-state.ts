@@ -12,6 +12,7 @@ import {
   type Command,
   type Conditions,
   commandKind,
+  type Decision,
   type HistoryLimits,
   type HistoryName,
   isRefusal,
@@ -35,6 +36,8 @@ import { type LockRow, LockTable } from './lock-table.ts';
 import { MachineContext } from './machine-context.ts';
 import { Participant } from './participant.ts';
 import type { Prepared } from './prepared-table.ts';
+import { JobQueues, type QueuesRow } from './queue/job-queues.ts';
+import type { QueuedJobRow } from './queue/queued-job.ts';
 import { readEntries } from './read-entries.ts';
 import type { ReservationRow } from './reservations.ts';
 import { entryRowOf, Store, type StoreRow } from './store.ts';
@@ -51,6 +54,11 @@ export class ServicesState {
   readonly #participant: Participant;
   readonly #keys: KeyCommands;
   readonly #jobs = new JobTable(this.#context, (puts) => this.#writePuts(puts));
+  readonly #queues = new JobQueues(this.#context, {
+    leases: this.#leases,
+    tasks: this.#jobs,
+    writePuts: (puts) => this.#writePuts(puts),
+  });
   /** In the root group. Null: a client has asked, and none has fixed it yet. */
   #layout: Layout | null | undefined;
   /** In a restored cluster. It is saved because a history without changes has no rows that say where it stands. */
@@ -181,7 +189,11 @@ export class ServicesState {
       case commandKind.openTimedJob: {
         const [, terms, inputs] = command;
         const timeoutMs = command[0] === commandKind.openTimedJob ? command[3] : undefined;
-        return this.#leases.check(terms.lease || undefined) ?? this.#jobs.open(terms, inputs, timeoutMs);
+        return (
+          this.#leases.check(terms.lease || undefined) ??
+          this.#queues.checkNotEnqueued(terms.key, terms.hash) ??
+          this.#jobs.open(terms, inputs, timeoutMs)
+        );
       }
       case commandKind.submit:
         return this.#jobs.submit(command[1], command[2], command[3], command[4]);
@@ -194,8 +206,18 @@ export class ServicesState {
       case commandKind.work: {
         const [, lease, reports, count] = command;
         for (const report of reports) this.#jobs.report(report);
-        return this.#leases.check(lease) ?? this.#jobs.take(lease, count);
+        return this.#leases.check(lease) ?? this.#queues.withHint(this.#jobs.take(lease, count));
       }
+      case commandKind.enqueue:
+      case commandKind.workOn:
+      case commandKind.changeJob:
+      case commandKind.configureQueue:
+      case commandKind.schedule:
+      case commandKind.unschedule:
+      case commandKind.planTick:
+        return this.#queues.apply(command);
+      case commandKind.commitWithJobs:
+        return this.#queues.commitWith(command[1], () => this.#commit(command[2], entry));
       default:
         throw optionInvalid('command', (command satisfies never)[0], 'a command of the services');
     }
@@ -273,9 +295,17 @@ export class ServicesState {
       case 'jobEvents':
         return this.#jobs.eventsAfter(query[1], query[2]);
       case 'queuedTasks':
-        return this.#jobs.hasQueued();
+        return this.#queues.hasReady(null);
       case 'endedJobs':
-        return this.#jobs.endedAmong(query[1]);
+        return this.#jobs.endedAmong(query[1]).filter((ticket) => !this.#queues.isCurrent(ticket));
+      case 'job':
+      case 'jobs':
+      case 'finishedJobs':
+      case 'readyJobs':
+      case 'queues':
+      case 'schedules':
+      case 'unplannedTicks':
+        return this.#queues.query(query);
       default:
         throw optionInvalid('query', (query satisfies never)[0], 'a query of the services');
     }
@@ -303,7 +333,7 @@ export class ServicesState {
 
   /** The wall time at which the earliest part has work to do; 0 if work is left over. */
   wallWakeAtMs(): number {
-    return this.#keys.wakeAtMs;
+    return Math.min(this.#keys.wakeAtMs, this.#queues.wakeAtMs);
   }
 
   /** See `WallTimeUser`. Each part does a bounded share of its work, and asks for another entry if more is due. */
@@ -312,6 +342,7 @@ export class ServicesState {
     this.#context.wall.advance(stamp, !this.#kv.hasExpired);
     if (!isWake) return;
     this.#keys.wake();
+    this.#queues.wake();
   }
 
   takeValidUntilMs(): number {
@@ -355,6 +386,8 @@ export class ServicesState {
       endedLeases: [...this.#participant.endedLeases],
       jobs: this.#jobs.rows(),
       attemptTimeouts: this.#jobs.timeoutRows(),
+      queuedJobs: this.#queues.jobRows(),
+      queues: this.#queues.rows(),
     });
   }
 
@@ -386,8 +419,19 @@ export class ServicesState {
       endedLeases: (lease: number) => void this.#participant.endedLeases.add(lease),
       jobs: (row: JobTableRow) => this.#jobs.add(row),
       attemptTimeouts: (row: TimeoutRow) => this.#jobs.addTimeout(row),
+      queuedJobs: (row: QueuedJobRow) => this.#queues.addJob(row),
+      queues: (row: QueuesRow) => this.#queues.add(row),
     });
     this.#kv.restored();
+    this.#queues.restored();
+  }
+
+  #commit(command: Command, entry: WakeContext): readonly [result: unknown, hasCommitted: boolean] {
+    const kind = command[0];
+    if (kind !== commandKind.commit && kind !== commandKind.decide)
+      throw optionInvalid('command', kind, 'a commit or a decision');
+    const result = this.apply(command, entry);
+    return [result, !isRefusal(result) && (kind === commandKind.commit || (result as Decision)[0])];
   }
 
   #checkWrite(key: string, conditions: Conditions): Refusal | undefined {
@@ -446,6 +490,7 @@ export class ServicesState {
       this.#participant.leaseEnded(lease);
       this.#tree.store.leaseEnded(lease);
       this.#jobs.leaseEnded(lease, cause);
+      this.#queues.leaseEnded(lease, cause);
     }
     this.#locks.leasesEnded(leases, cause);
   }

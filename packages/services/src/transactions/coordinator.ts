@@ -55,8 +55,7 @@ export class Coordinator {
       commits = await this.decide(id, conditions, call);
     } catch (error) {
       void this.#recovery.end(id, shards);
-      const onlyReads = [home, ...others].every(({ writes }) => writes.length === 0);
-      throw onlyReads && hasCode(error, 'ERR_OUTCOME_UNKNOWN')
+      throw this.onlyReads([home, ...others]) && hasCode(error, 'ERR_OUTCOME_UNKNOWN')
         ? aborted("the validation of the transaction's reads got no response")
         : error;
     }
@@ -65,6 +64,10 @@ export class Coordinator {
       throw aborted(`the transaction took more than ${overdueAfterMs} ms to commit, and was aborted`);
     // It is committed whatever happens now. The wait keeps its changes out of a watch that begins next.
     await call.atMost(overdueAfterMs, finished);
+  }
+
+  onlyReads(accessed: readonly ShardAccess[]): boolean {
+    return accessed.every(({ writes }) => writes.length === 0);
   }
 
   /**

@@ -50,8 +50,8 @@ export class Recovery {
 
   /** Repeats a call of a shard until it meets no lock. */
   pastLocks<T>(shard: number, call: Call, attempt: () => Promise<T>): Promise<T> {
-    // Only transactions over several shards lock keys.
-    if (this.#shards.count === 1) return attempt();
+    // Only transactions over several groups lock keys.
+    if (this.#shards.isRootAlone) return attempt();
     return attempt().catch((error: unknown) => this.#againPastLocks(shard, call, attempt, error));
   }
 
@@ -154,7 +154,7 @@ export class Recovery {
 
   /** The shard is swept until it has no unfinished transaction. */
   sweepSoon(shard: number): void {
-    if (this.#toSweep.has(shard) || this.#closed.aborted || this.#shards.count === 1) return;
+    if (this.#toSweep.has(shard) || this.#closed.aborted || this.#shards.isRootAlone) return;
     if (this.#toSweep.size === 0)
       void pause(this.#shards.at(shard).clock, overdueAfterMs, this.#closed).then(() => this.#sweepAll());
     this.#toSweep.add(shard);

@@ -10,6 +10,7 @@ import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { isClaimed, lastAttemptMs } from '../client/claimed.ts';
 import type { Conditions } from '../message.ts';
+import type { JobEffects } from '../queue-messages.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { ShardAccess } from './coordinator.ts';
 import { Priority } from './priority.ts';
@@ -24,6 +25,8 @@ export interface TransactParts {
   readonly call: Call;
   readonly random: Random;
   readonly conditions: Conditions;
+  /** Set for the commit of an attempt that has any. */
+  readonly jobs?: JobEffects;
 }
 
 export interface FailedAttempt {
@@ -68,9 +71,9 @@ export class Retries {
   }
 
   /** What remains to be validated or committed of the attempt that has just ended. */
-  toFinish(accessed: readonly ShardAccess[]): readonly ShardAccess[] {
+  toFinish(accessed: readonly ShardAccess[], attempt: Attempt): readonly ShardAccess[] {
     if (this.#reader === this.#priority) return this.#asClaimant(accessed);
-    if (!(this.#reader instanceof Snapshot && this.#reader.isComplete && onlyReads(accessed)))
+    if (!(this.#reader instanceof Snapshot && this.#reader.isComplete && onlyReads(accessed, attempt)))
       return accessed;
     // The moment of the snapshot lies within the call. Only a lock that guards the transaction is left to check.
     const guarded = this.#parts.conditions.lock === undefined ? [] : accessed.slice(0, 1);
@@ -86,7 +89,7 @@ export class Retries {
     call.lateError = this.#outOfTime;
     this.#spareMs(tookMs);
     const hasLostOften = this.#reader === this.#priority || this.#conflicts >= claimsFromConflicts;
-    const takesSnapshot = onlyReads(accessed) && !hasLostOften;
+    const takesSnapshot = onlyReads(accessed, attempt) && !hasLostOften;
     // Behind a claim there is a queue, which an optimistic attempt cannot pass.
     const claims = hasLostOften || isClaimed(error) || call.leftMs < claimsBelowAttemptsLeft * tookMs;
     this.#reader = undefined;
@@ -158,6 +161,8 @@ export class Retries {
 
   #noteConflict(error: unknown): void {
     if (!(hasCode(error, 'ERR_CONFLICT') || isLocked(error) || isClaimed(error))) throw error;
+    // A job that exists with another task or input would be in the way of every further attempt.
+    if ('job' in (error as CodedError).details) throw error;
     this.#lastConflict = error as CodedError;
   }
 
@@ -168,6 +173,6 @@ export class Retries {
   };
 }
 
-function onlyReads(accessed: readonly ShardAccess[]): boolean {
-  return accessed.every(({ writes }) => writes.length === 0);
+function onlyReads(accessed: readonly ShardAccess[], attempt: Attempt): boolean {
+  return attempt.jobEffects === undefined && accessed.every(({ writes }) => writes.length === 0);
 }

@@ -10,6 +10,7 @@ import type { Shards } from '../shard/shards.ts';
 import { Coordinator, type ShardAccess } from './coordinator.ts';
 import { isLocked } from './recovery.ts';
 import { Retries, type TransactParts } from './retries.ts';
+import { RootCoordinator, rootAccess } from './root-coordinator.ts';
 import { Attempt, type Transaction } from './transaction.ts';
 
 export async function transact<R>(parts: TransactParts, run: (t: Transaction) => R | Promise<R>): Promise<R> {
@@ -41,7 +42,8 @@ export async function transact<R>(parts: TransactParts, run: (t: Transaction) =>
       }
       const accessed = attempt.end(outcome.status === 'fulfilled', parts.conditions.lock?.[0]);
       try {
-        await finish(parts, retries?.toFinish(accessed) ?? accessed);
+        const jobs = outcome.status === 'fulfilled' ? attempt.jobEffects : undefined;
+        await finish(jobs ? { ...parts, jobs } : parts, retries?.toFinish(accessed, attempt) ?? accessed);
       } catch (error) {
         retries ??= new Retries(parts, (reads) => validate({ ...parts, conditions: {} }, reads));
         await retries.prepareNext({ attempt, accessed, error, tookMs: leftAtStartMs - call.leftMs });
@@ -105,7 +107,8 @@ function notEnded(): CodedError {
  */
 function finish(parts: TransactParts, accessed: readonly ShardAccess[]): Promise<unknown> {
   parts.call.throwIfAborted();
-  if (accessed.every(({ writes }) => writes.length === 0)) return validate(parts, accessed);
+  if (parts.jobs === undefined && accessed.every(({ writes }) => writes.length === 0))
+    return validate(parts, accessed);
   return accessed.some(namesLease) ? commitWithLeases(parts, accessed) : commit(parts, accessed);
 }
 
@@ -114,34 +117,43 @@ function finish(parts: TransactParts, accessed: readonly ShardAccess[]): Promise
  * Another shard may lose a lease before home does, but not before this process has stopped holding it.
  */
 async function commitWithLeases(parts: TransactParts, accessed: readonly ShardAccess[]): Promise<unknown> {
-  const { shards, recovery, call, conditions } = parts;
+  const { shards, call, conditions } = parts;
   const leased = await withLeases(parts, accessed);
-  if (leased.length === 1) return commit(parts, leased);
+  if (isOneCommand(parts, leased)) return commit(parts, leased);
   const home = leased[0] as ShardAccess;
   const ids = [...new Set(accessed.flatMap(({ writes }) => writes.flatMap((write) => leaseOf(write) ?? [])))];
   const leases = await Promise.all(ids.map((id) => leaseIn(shards, home.shard, id, call)));
-  return new Coordinator(shards, recovery).commit(
-    home,
-    leased.slice(1),
-    { ...conditions, leases },
-    call,
-    () => {
-      for (const id of ids) heldLease(shards, id).signal.throwIfAborted();
-    },
-  );
+  return coordinatorOf(parts).commit(home, leased.slice(1), { ...conditions, leases }, call, () => {
+    for (const id of ids) heldLease(shards, id).signal.throwIfAborted();
+  });
 }
 
-function commit(
-  { shards, recovery, call, conditions }: TransactParts,
-  accessed: readonly ShardAccess[],
-): Promise<unknown> {
-  const home = accessed[0] as ShardAccess;
-  if (accessed.length > 1)
-    return new Coordinator(shards, recovery).commit(home, accessed.slice(1), conditions, call);
+function commit(parts: TransactParts, accessed: readonly ShardAccess[]): Promise<unknown> {
+  const { shards, recovery, call, conditions, jobs } = parts;
+  const home = accessed[0] ?? rootAccess;
+  if (!isOneCommand(parts, accessed))
+    return coordinatorOf(parts).commit(home, accessed.slice(1), conditions, call);
   const command = [commandKind.commit, home.reads, home.writes, conditions] as const;
+  if (jobs !== undefined) {
+    const withJobs = [commandKind.commitWithJobs, jobs, command] as const;
+    const { claimant } = home;
+    return shards.root.propose(
+      claimant ? [commandKind.asClaimant, claimant, withJobs] : withJobs,
+      call.remaining(),
+    );
+  }
   return recovery.pastLocks(home.shard, call, () =>
     shards.at(home.shard).proposeIn(call, command, home.claimant),
   );
+}
+
+/** Jobs are in the root group, which in a sharded store is one more group than those of the keys. */
+function isOneCommand({ shards, jobs }: TransactParts, accessed: readonly ShardAccess[]): boolean {
+  return accessed.length + Number(jobs !== undefined && !shards.isRootAlone) <= 1;
+}
+
+function coordinatorOf({ shards, recovery, jobs }: TransactParts): Coordinator {
+  return jobs === undefined ? new Coordinator(shards, recovery) : new RootCoordinator(shards, recovery, jobs);
 }
 
 /**

@@ -18,9 +18,12 @@ import {
   restOf,
 } from '../client/key-range.ts';
 import type { Receiver } from '../client/outcome.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import type { Put, Report } from '../job-messages.ts';
 import type { Lease } from '../lease/lease.ts';
 import { checkName, invalid } from '../limits.ts';
 import type { EntryRow, Page, Query, ReadRange, Write } from '../message.ts';
+import type { JobEffects, JobOrder } from '../queue-messages.ts';
 import { byKey, byKeyReversed, mergedPages } from '../shard/merged-pages.ts';
 import type { Shards } from '../shard/shards.ts';
 import { sizeOf, toStored } from '../value.ts';
@@ -121,6 +124,7 @@ export class Attempt implements Transaction {
     writtenBytes: 0,
   };
   #unanswered = 0;
+  #jobs: { readonly orders: JobOrder[] } | { readonly completion: Report } | undefined;
 
   constructor(shards: Shards, recovery: Recovery, call: Call, reader?: Reader) {
     this.#reader = reader;
@@ -138,7 +142,33 @@ export class Attempt implements Transaction {
   }
 
   get hasWrites(): boolean {
-    return this.#openNotes().writes.length > 0;
+    return this.#openNotes().writes.length > 0 || this.#jobs !== undefined;
+  }
+
+  get jobEffects(): JobEffects | undefined {
+    return this.#jobs;
+  }
+
+  belongsTo(root: ServiceGroup): boolean {
+    return this.#shards.root === root;
+  }
+
+  /** The job is created if the transaction commits. */
+  enqueue(order: JobOrder): void {
+    const notes = this.#openNotes();
+    const orders = this.#jobs !== undefined && 'orders' in this.#jobs ? this.#jobs.orders : [];
+    const bytes = notes.writtenBytes + bytesOf([order[0], order[2]]);
+    if (orders.length === keysMax || bytes > bytesMax)
+      throw tooLarge(`at most ${keysMax} jobs and ${bytesMax} bytes`);
+    notes.writtenBytes = bytes;
+    orders.push(order);
+    this.#jobs = { orders };
+  }
+
+  /** The transaction writes the puts of a task, and commits only together with its completion. */
+  complete(completion: Report, puts: readonly Put[]): void {
+    for (const put of puts) this.#write(put);
+    this.#jobs = { completion };
   }
 
   get<T>(key: string): Promise<Entry<T> | undefined> {

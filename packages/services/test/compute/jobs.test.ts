@@ -260,14 +260,14 @@ calmTest('after close no lease is left, so nothing is renewed', async ({ cluster
 });
 
 calmTest(
-  'jobs leave the layout open, and a put into a sharded store fails',
+  'jobs leave the layout open, and a task can put into a sharded store',
   async ({ cluster, open, task }) => {
     await using jobs = await open();
     const write = task((key: string | null, { put }) => (key === null ? 'nothing' : put(key, 1)));
     await jobs.run(write, null);
     await using kv = await Kv.open(cluster, { shards: 2 });
-    await expect(jobs.run(write, 'key')).rejects.toThrow(/1 attempt: a task cannot put into a sharded store/);
-    expect([await jobs.run(write, null), await kv.get('key')]).toEqual(['nothing', undefined]);
+    await jobs.run(write, 'key');
+    expect((await kv.get('key'))?.value).toBe(1);
   },
 );
 

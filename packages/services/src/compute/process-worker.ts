@@ -1,0 +1,53 @@
+/** The worker of a `Jobs` that was opened with `work`. It runs in the caller's thread, so its process need not be a member. */
+import type { ActorSource } from '@quorate/consensus';
+import { ownProcessOf, registerStopStep } from '@quorate/consensus/internal';
+import { inTime, silentLog } from '@quorate/core';
+import { handBackMsMax } from './draining.ts';
+import { WorkerLoop } from './worker-loop.ts';
+import type { WorkerSettings } from './worker-settings.ts';
+
+/** By the signal `stopped` of their cluster. */
+const running = new WeakMap<AbortSignal, Set<ProcessWorker>>();
+
+registerStopStep(({ stopped }) => {
+  const workers = [...(running.get(stopped) ?? [])];
+  return workers.length === 0 ? undefined : Promise.all(workers.map((worker) => worker.close(0)));
+});
+
+export class ProcessWorker {
+  readonly queues: readonly string[];
+  readonly #cluster: ActorSource;
+  readonly #loop: WorkerLoop;
+
+  static async start(
+    cluster: ActorSource,
+    settings: WorkerSettings,
+    queues: readonly string[],
+  ): Promise<ProcessWorker> {
+    // Loaded on demand, because most processes never start a thread of their own.
+    const { ThreadPool } = await import('./thread-pool.ts');
+    const warn = (line: string, error: string): void => ownProcessOf(cluster)?.warn(`${line}: ${error}`);
+    const log = {
+      ...silentLog,
+      warn: (line: string, fields?: { error?: unknown }) => warn(line, String(fields?.error)),
+    };
+    const context = { cluster, clock: cluster.clock, log, isNetworked: cluster.isNetworked === true };
+    const newRunner = () => new ThreadPool(context, settings);
+    return new ProcessWorker(cluster, queues, new WorkerLoop({ cluster, settings, queues, newRunner, warn }));
+  }
+
+  private constructor(cluster: ActorSource, queues: readonly string[], loop: WorkerLoop) {
+    this.queues = queues;
+    this.#cluster = cluster;
+    this.#loop = loop;
+    running.set(cluster.stopped, (running.get(cluster.stopped) ?? new Set<ProcessWorker>()).add(this));
+  }
+
+  /** Resolves when it has handed back its tasks, or has had the time for it. */
+  async close(drainMs: number): Promise<void> {
+    this.#loop.drain(drainMs);
+    await inTime(this.#cluster.clock, drainMs + handBackMsMax, this.#loop.drained(), () => undefined);
+    this.#loop.stop();
+    running.get(this.#cluster.stopped)?.delete(this);
+  }
+}

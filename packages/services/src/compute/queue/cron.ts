@@ -1,0 +1,84 @@
+/** Evaluates cron expressions. This happens outside the state machine, because time zone data differs between machines. */
+import { createRequire } from 'node:module';
+import { messageOf } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import type { Call } from '../../client/call.ts';
+import type { ServiceGroup } from '../../client/service-group.ts';
+import { checkName, invalid } from '../../limits.ts';
+import { commandKind } from '../../message.ts';
+import type { Unplanned } from '../../queue-messages.ts';
+
+const retryAfterMs = 1_000;
+
+interface Croner {
+  readonly Cron: new (cron: string, options: { timezone: string }) => { nextRun(after: Date): Date | null };
+}
+
+let croner: Croner | undefined;
+
+/** The first tick later than `afterMs`, or null if there is none. */
+export function nextTickOf(cron: string, timezone: string, afterMs: number): number | null {
+  // Loaded on demand because every task thread imports this package, and synchronously because a simulation cannot wait.
+  croner ??= createRequire(import.meta.url)('croner') as Croner;
+  return new croner.Cron(cron, { timezone }).nextRun(new Date(afterMs))?.getTime() ?? null;
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkCron(cron: unknown, timezone: unknown, nowMs: number): void {
+  const allowed = "an expression with five or six fields, such as '30 9 * * MON-FRI'";
+  // The library would take a text with a colon for a single date.
+  if (typeof cron !== 'string' || cron.includes(':')) throw invalid('cron', cron, allowed);
+  checkName('cron', cron);
+  checkName('timezone', timezone);
+  try {
+    new Intl.DateTimeFormat('en', { timeZone: timezone }).format(nowMs);
+  } catch {
+    throw invalid('timezone', timezone, "an IANA time zone, such as 'Europe/Berlin'");
+  }
+  let nextAtMs: number | null;
+  try {
+    nextAtMs = nextTickOf(cron, timezone, nowMs);
+  } catch (error) {
+    throw invalid(
+      'cron',
+      cron,
+      allowed,
+      `the cron expression ${JSON.stringify(cron)} is invalid: ${messageOf(error)}`,
+    );
+  }
+  if (nextAtMs === null)
+    throw invalid(
+      'cron',
+      cron,
+      allowed,
+      `the cron expression ${JSON.stringify(cron)} matches no future date`,
+    );
+}
+
+export async function planTick(root: ServiceGroup, unplanned: Unplanned, call: Call): Promise<void> {
+  const [name, hash, afterMs, cron, timezone] = unplanned;
+  const command = [commandKind.planTick, name, hash, afterMs, nextTickOf(cron, timezone, afterMs)] as const;
+  await call.step((options) => root.proposeUntilKnown(command, options));
+}
+
+/** Plans the next tick of each cron schedule that has had one, until the call ends. Every worker does this. */
+export async function keepPlanning(
+  root: ServiceGroup,
+  call: Call,
+  warn: (line: string, error: string) => void,
+): Promise<void> {
+  let warned = '';
+  while (!call.signal.aborted) {
+    try {
+      const due = await root.waitFor<Unplanned[]>(['unplannedTicks'], call);
+      // An expression that this machine cannot evaluate must not hold up the others.
+      const plans = await Promise.allSettled(due.map((unplanned) => planTick(root, unplanned, call)));
+      for (const plan of plans) if (plan.status === 'rejected') throw plan.reason;
+    } catch (error) {
+      if (!call.signal.aborted && messageOf(error) !== warned)
+        warn('the next tick of a schedule could not be planned', messageOf(error));
+      warned = messageOf(error);
+      await pause(root.clock, retryAfterMs, call.signal);
+    }
+  }
+}

@@ -1,0 +1,294 @@
+/** The caller's side of job queues. `Jobs` documents these calls. */
+import { createHash, randomBytes } from 'node:crypto';
+import type { CallOptions } from '@quorate/consensus';
+import { defaultSessionLimitsOfClient } from '@quorate/consensus/internal';
+import { CodedError, encodeValue } from '@quorate/core';
+import { Batcher } from '../../client/batcher.ts';
+import type { Call } from '../../client/call.ts';
+import type { Lifetime } from '../../client/lifetime.ts';
+import { callOptionsOf, type ServiceGroup } from '../../client/service-group.ts';
+import { checkName, checkWhole, invalid } from '../../limits.ts';
+import { type Command, commandKind, type Query } from '../../message.ts';
+import {
+  haveSameTerms,
+  type JobOrder,
+  type JobPage,
+  type JobView,
+  jobStates,
+  type QueueTerms,
+  type QueueView,
+  type ScheduleView,
+  type Timing,
+  type Unplanned,
+} from '../../queue-messages.ts';
+import { Attempt } from '../../transactions/transaction.ts';
+import { asEarlierReleases, fromStored, type StoredValue, sizeOf, toStored } from '../../value.ts';
+import { taskErrorOf } from '../failure.ts';
+import { cancelMsMax } from '../job-client.ts';
+import { modulePathOf } from '../module-path.ts';
+import { checkCron, nextTickOf, planTick } from './cron.ts';
+import { JobWaits } from './job-waits.ts';
+import {
+  allowedOptions,
+  durationMsMax,
+  type EnqueueOptions,
+  type JobInfo,
+  type ListJobsOptions,
+  type QueueInfo,
+  type QueueOptions,
+  queueSettingsOf,
+  type ScheduleInfo,
+  type ScheduleOptions,
+  startOf,
+  termsOf,
+} from './queue-options.ts';
+
+const pageJobsMax = 1_000;
+/** The id of a tick's job is the name, an @ and a time, and has to be a valid id. */
+const scheduleNameBytesMax = 1_000;
+
+export class QueueClient {
+  readonly #lifetime: Lifetime;
+  readonly #root: ServiceGroup;
+  readonly #isNetworked: boolean;
+  readonly #orders: Batcher<JobOrder, JobOrder>;
+  readonly #waits: JobWaits;
+  /** The caller makes the ids, because a job in a transaction has one before it exists. */
+  readonly #idPrefix = randomBytes(10).toString('hex');
+  #lastId = 0;
+  /** Finding the path of a module costs more than the rest of an `enqueue`. */
+  #lastTask: readonly [href: string, module: string] | undefined;
+
+  constructor(lifetime: Lifetime, isNetworked: boolean) {
+    const root = lifetime.group;
+    let lastTerms: QueueTerms | undefined;
+    this.#lifetime = lifetime;
+    this.#root = root;
+    this.#isNetworked = isNetworked;
+    this.#waits = new JobWaits(root);
+    this.#orders = new Batcher<JobOrder, JobOrder>({
+      clock: root.clock,
+      outstandingMax: defaultSessionLimitsOfClient.outstandingMax,
+      mayWait: () => false,
+      write(order, orders) {
+        const terms = order[5] as QueueTerms;
+        const isRepeated = orders.length > 0 && haveSameTerms(terms, lastTerms);
+        lastTerms = terms;
+        orders.push(isRepeated ? [order[0], order[1], order[2], order[3], order[4], null] : order);
+        return order[0].length + sizeOf(order[2]) + (isRepeated ? 0 : terms[0].length + terms[1].length);
+      },
+      send: (orders, options) => root.propose([commandKind.enqueue, orders], options),
+    });
+  }
+
+  enqueue(task: URL, input: unknown, options: EnqueueOptions): Promise<string> {
+    // An error in the executor rejects the promise. The job joins a transaction before this returns.
+    return new Promise((resolve, reject) => {
+      const timeoutMs = this.#lifetime.admit(options, allowedOptions.enqueue);
+      const terms = termsOf(this.#moduleOf(task), options);
+      const { 0: delayMs, 1: runAtMs } = startOf(options);
+      if (options.id !== undefined) checkName('id', options.id);
+      const stored = toStored(input);
+      const { id = `${this.#idPrefix}-${(++this.#lastId).toString(36)}`, transaction, signal } = options;
+      const hash = options.id === undefined ? '' : hashOfJob(terms[1], stored);
+      const order = [id, hash, stored, delayMs, runAtMs, terms] as const;
+      if (transaction === undefined)
+        return this.#orders.add(
+          order,
+          { resolve: () => resolve(id), reject },
+          this.#root.clock.nowMs() + timeoutMs,
+          signal,
+        );
+      if (!(transaction instanceof Attempt) || !transaction.belongsTo(this.#root))
+        throw invalid(
+          'transaction',
+          transaction,
+          'the argument of a kv.transact() function of the same cluster',
+        );
+      transaction.enqueue(order);
+      resolve(id);
+    });
+  }
+
+  async get<Out>(id: string, options: CallOptions): Promise<JobInfo<Out> | undefined> {
+    checkName('id', id);
+    using call = this.#call(options);
+    const view = await this.#query<JobView | null>(['job', id], call);
+    return view === null ? undefined : infoOf(view);
+  }
+
+  list(options: ListJobsOptions): AsyncIterable<JobInfo> {
+    this.#lifetime.admit(options, allowedOptions.list);
+    const { queue, state, limit } = options;
+    if (queue !== undefined) checkName('queue', queue);
+    if (state !== undefined && !jobStates.includes(state))
+      throw invalid('state', state, jobStates.join(', '));
+    if (limit !== undefined) checkWhole('limit', limit, 0);
+    return this.#list(options);
+  }
+
+  async wait<Out>(id: string, call: Call): Promise<Out> {
+    this.#orders.flush();
+    const { 1: result, 2: view } = await this.#waits.finished(id, call);
+    if (view === undefined) return fromStored(result);
+    const job = `the job ${JSON.stringify(id)}`;
+    if (view === null)
+      throw new CodedError('ERR_NOT_FOUND', `${job} does not exist, or has finished and is no longer kept`, {
+        id,
+      });
+    const error = view.state === 'failed' ? infoOf(view).error : undefined;
+    throw error ?? new CodedError('ERR_ABORTED', `${job} was cancelled`, { id });
+  }
+
+  /** For a `run` whose id is that of an enqueued job. Its signal cancels the job, as it does any other of `run`. */
+  async waitAsRun<Out>(id: string, call: Call): Promise<Out> {
+    try {
+      return await this.wait(id, call);
+    } catch (error) {
+      if (call.callersSignal?.aborted === true)
+        await this.change(id, 'cancel', { timeoutMs: cancelMsMax }).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  async change(id: string, change: 'cancel' | 'retry' | 'remove', options: CallOptions): Promise<boolean> {
+    this.#lifetime.admit(options);
+    checkName('id', id);
+    return this.#propose([commandKind.changeJob, id, change], options);
+  }
+
+  async configure(queue: string, options: QueueOptions): Promise<void> {
+    this.#lifetime.admit(options, allowedOptions.configure);
+    checkName('queue', queue);
+    await this.#propose([commandKind.configureQueue, queue, queueSettingsOf(options)], options);
+  }
+
+  async queues(options: CallOptions): Promise<QueueInfo[]> {
+    using call = this.#call(options);
+    const views = await this.#query<QueueView[]>(['queues'], call);
+    return views.map((view) => queueInfoOf(view, this.#root.clock.wallMs()));
+  }
+
+  async schedule(name: string, task: URL, input: unknown, options: ScheduleOptions): Promise<void> {
+    using call = this.#call(options, allowedOptions.schedule);
+    checkName('name', name);
+    if (Buffer.byteLength(name) > scheduleNameBytesMax)
+      throw invalid('name', name, `at most ${scheduleNameBytesMax} bytes of UTF-8`);
+    const [delayMs, runAtMs] = startOf(options);
+    const job = { terms: termsOf(this.#moduleOf(task), options), input: toStored(input), delayMs, runAtMs };
+    const fields = { ...job, timing: timingOf(options, this.#root.clock.wallMs()) };
+    const order = { name, hash: hashOf(fields), ...fields };
+    const unplanned = await this.#propose<Unplanned | null>([commandKind.schedule, order], call.remaining());
+    if (unplanned) await planTick(this.#root, unplanned, call);
+  }
+
+  async unschedule(name: string, options: CallOptions): Promise<boolean> {
+    this.#lifetime.admit(options);
+    checkName('name', name);
+    return this.#propose([commandKind.unschedule, name], options);
+  }
+
+  async schedules(options: CallOptions): Promise<ScheduleInfo[]> {
+    using call = this.#call(options);
+    const found: ScheduleInfo[] = [];
+    for (;;) {
+      const page = await this.#query<ScheduleView[]>(['schedules', found.at(-1)?.name ?? null], call);
+      if (page.length === 0) return found;
+      found.push(...page.map(scheduleInfoOf));
+    }
+  }
+
+  async *#list({ queue, state, limit, ...limits }: ListJobsOptions): AsyncGenerator<JobInfo> {
+    let left = limit ?? Number.POSITIVE_INFINITY;
+    for (let after: number | null = 0; after !== null && left > 0; ) {
+      using call = this.#call(limits);
+      const query: Query = ['jobs', queue ?? null, state ?? null, after, Math.min(left, pageJobsMax)];
+      const page: JobPage = await this.#query(query, call);
+      left -= page.jobs.length;
+      after = page.next;
+      for (const view of page.jobs) yield infoOf(view);
+    }
+  }
+
+  #moduleOf(task: URL): string {
+    if (!(task instanceof URL) || task.href !== this.#lastTask?.[0]) {
+      const module = modulePathOf(task, this.#isNetworked);
+      this.#lastTask = [task.href, module];
+    }
+    return this.#lastTask[1];
+  }
+
+  #call(options: CallOptions, names?: readonly string[]): Call {
+    const timeoutMs = this.#lifetime.admit(options, names);
+    return this.#lifetime.call({ timeoutMs, signal: options.signal });
+  }
+
+  #query<Answer>(query: Query, call: Call): Promise<Answer> {
+    // The group's own error for the deadline tells a pending upgrade from a missing leader.
+    return this.#root.query(query, call.remaining());
+  }
+
+  /** After the jobs that were enqueued before, even if those calls were not awaited. */
+  #propose<Result>(command: Command, options: CallOptions): Promise<Result> {
+    this.#orders.flush();
+    return this.#root.propose(command, callOptionsOf(options));
+  }
+}
+
+export function hashOfJob(module: string, input: StoredValue): string {
+  // A job that an earlier release has begun with a Buffer is the same job here.
+  return hashOf([module, asEarlierReleases(input) ?? input]);
+}
+
+function hashOf(value: unknown): string {
+  return createHash('sha256').update(encodeValue(value)).digest('base64');
+}
+
+function timingOf({ cron, timezone, everyMs }: ScheduleOptions, nowMs: number): Timing {
+  if (cron !== undefined && everyMs === undefined) {
+    checkCron(cron, timezone ?? 'UTC', nowMs);
+    return [cron, timezone ?? 'UTC'];
+  }
+  if (everyMs === undefined || cron !== undefined || timezone !== undefined)
+    throw invalid('cron', cron, '{ cron, timezone } or { everyMs }', 'a schedule needs exactly one timing');
+  checkWhole('everyMs', everyMs, 1, durationMsMax);
+  return everyMs;
+}
+
+function infoOf<Out>(view: JobView): JobInfo<Out> {
+  const { id, queue, state, module, attempts, progress, failure, enqueuedAtMs } = view;
+  return {
+    id,
+    queue,
+    state,
+    attempts,
+    progress: progress.length === 0 ? undefined : fromStored(progress[0]),
+    result: state === 'completed' ? fromStored<Out>(view.result) : undefined,
+    error: failure === null ? undefined : taskErrorOf(...failure, { module, index: 0, attempts }),
+    enqueuedAtMs,
+    finishedAtMs: view.finishedAtMs ?? undefined,
+  };
+}
+
+export function queueInfoOf(view: QueueView, nowMs: number): QueueInfo {
+  const { name, counts, oldestSinceMs, failedAttempts, settings } = view;
+  const [max, perMs] = settings.rateLimit;
+  return {
+    name,
+    ...counts,
+    oldestWaitingMs: Math.max(0, Math.round(nowMs - (oldestSinceMs ?? nowMs))),
+    failedAttempts,
+    concurrency: settings.concurrency || undefined,
+    rateLimit: max === 0 ? undefined : { max, perMs },
+    paused: settings.paused,
+  };
+}
+
+function scheduleInfoOf(view: ScheduleView): ScheduleInfo {
+  const { name, queue, module, timing, afterMs, nextAtMs, lastJob } = view;
+  const shared = { name, queue, module, lastJobId: lastJob ?? undefined };
+  if (typeof timing === 'number') return { ...shared, everyMs: timing, nextAtMs: nextAtMs as number };
+  const [cron, timezone] = timing;
+  const next = nextAtMs === 'unplanned' ? nextTickOf(cron, timezone, afterMs) : nextAtMs;
+  return { ...shared, cron, timezone, nextAtMs: next ?? undefined };
+}

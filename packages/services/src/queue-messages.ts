@@ -1,0 +1,173 @@
+/** The commands and queries of job queues. These are stored formats, as those of `message.ts` are. */
+import type { Failure, Report } from './job-messages.ts';
+import type { StoredValue } from './value.ts';
+
+export const queueCommandKind = {
+  enqueue: 50,
+  workOn: 51,
+  changeJob: 52,
+  configureQueue: 53,
+  schedule: 54,
+  unschedule: 55,
+  planTick: 56,
+  commitWithJobs: 57,
+} as const;
+
+type Kind = typeof queueCommandKind;
+
+export const jobStates = ['delayed', 'waiting', 'running', 'completed', 'failed', 'cancelled'] as const;
+
+/** The state of a job. A job is `delayed` also while it waits for a retry. The last three states are final. */
+export type JobState = (typeof jobStates)[number];
+
+/** The queue of jobs that name none, and of the jobs of `run` and `map`. */
+export const defaultQueue = 'default';
+
+/** What many jobs have in common. */
+export type QueueTerms = readonly [
+  queue: string,
+  module: string,
+  priority: number,
+  retries: number,
+  backOffMs: number,
+  backOffMsMax: number,
+  /** 0 for none. */
+  attemptTimeoutMs: number,
+  keepMs: number,
+];
+
+/** A job to create. It starts no earlier than `delayMs` from now, and no earlier than `runAtMs`. */
+export type JobOrder = readonly [
+  id: string,
+  /** Of the module and the input if the caller chose the id; otherwise empty. */
+  hash: string,
+  input: StoredValue,
+  delayMs: number,
+  runAtMs: number,
+  /** Null in a list of orders: the same as in the order before. */
+  terms: QueueTerms | null,
+];
+
+/** A field that is missing stays as it is, and 0 removes a limit. */
+export interface QueueSettings {
+  readonly concurrency?: number;
+  readonly rateLimit?: readonly [max: number, perMs: number];
+  readonly paused?: boolean;
+}
+
+/** An interval in milliseconds, or a cron expression with its time zone. */
+export type Timing = number | readonly [cron: string, timezone: string];
+
+export interface ScheduleOrder {
+  readonly name: string;
+  /** Of all the other fields, so that a repeated call is recognized. */
+  readonly hash: string;
+  readonly timing: Timing;
+  readonly terms: QueueTerms;
+  readonly input: StoredValue;
+  /** As in a `JobOrder`, for the first tick. */
+  readonly delayMs: number;
+  readonly runAtMs: number;
+}
+
+/** A cron schedule whose next tick has to be computed: the first one later than `afterMs`. */
+export type Unplanned = readonly [
+  name: string,
+  hash: string,
+  afterMs: number,
+  cron: string,
+  timezone: string,
+];
+
+/** What happens to jobs if a transaction commits. */
+export type JobEffects =
+  | { readonly orders: readonly JobOrder[] }
+  /** The transaction holds the puts of this attempt. */
+  | { readonly completion: Report };
+
+export type QueueCommand =
+  /** The result has a rejection or null for each order. */
+  | readonly [Kind['enqueue'], orders: readonly JobOrder[]]
+  /**
+   * As `work`, for enqueued jobs too. Null stands for all queues. `idle` is the number of tasks that the worker can start
+   * immediately.
+   */
+  | readonly [
+      Kind['workOn'],
+      lease: number,
+      reports: readonly Report[],
+      count: number,
+      idle: number,
+      queues: readonly string[] | null,
+    ]
+  | readonly [Kind['changeJob'], id: string, change: 'cancel' | 'retry' | 'remove']
+  | readonly [Kind['configureQueue'], queue: string, settings: QueueSettings]
+  | readonly [Kind['schedule'], order: ScheduleOrder]
+  | readonly [Kind['unschedule'], name: string]
+  /** Null: the expression has no further tick. */
+  | readonly [Kind['planTick'], name: string, hash: string, afterMs: number, nextAtMs: number | null];
+
+export type QueueQuery =
+  | readonly ['job', id: string]
+  /** Returns the jobs whose numbers follow `after`. */
+  | readonly ['jobs', queue: string | null, state: JobState | null, after: number, limit: number]
+  /** Waits until one of the jobs has finished or does not exist. */
+  | readonly ['finishedJobs', ids: readonly string[]]
+  /** Waits until a worker of these queues can take a task. */
+  | readonly ['readyJobs', queues: readonly string[]]
+  | readonly ['queues']
+  | readonly ['schedules', after: string | null]
+  /** Waits until there is one. */
+  | readonly ['unplannedTicks'];
+
+export type FinalFailure = readonly [type: 'fail' | 'invalid', failure: Failure];
+
+/** A job as callers see it. */
+export interface JobView {
+  readonly id: string;
+  readonly queue: string;
+  readonly module: string;
+  readonly state: JobState;
+  readonly attempts: number;
+  readonly progress: readonly [] | readonly [StoredValue];
+  readonly result: StoredValue;
+  /** Of the latest attempt that failed, unless the job has completed. */
+  readonly failure: FinalFailure | null;
+  /** 0 for a job that `run` created under the first version. */
+  readonly enqueuedAtMs: number;
+  readonly finishedAtMs: number | null;
+}
+
+export interface JobPage {
+  readonly jobs: readonly JobView[];
+  /** The `after` of the next page; null if there is none. */
+  readonly next: number | null;
+}
+
+/** The result of a completed job, or the view of any other finished one, which is null if the job does not exist. */
+export type FinishedJob =
+  | readonly [id: string, result: StoredValue]
+  | readonly [id: string, result: null, view: JobView | null];
+
+export interface QueueView {
+  readonly name: string;
+  readonly counts: Readonly<Record<JobState, number>>;
+  /** Since when the job that has waited longest is waiting. */
+  readonly oldestSinceMs: number | null;
+  readonly failedAttempts: number;
+  readonly settings: Required<QueueSettings>;
+}
+
+export interface ScheduleView {
+  readonly name: string;
+  readonly timing: Timing;
+  readonly queue: string;
+  readonly module: string;
+  readonly afterMs: number;
+  readonly nextAtMs: number | 'unplanned' | null;
+  readonly lastJob: string | null;
+}
+
+export function haveSameTerms(one: QueueTerms, other: QueueTerms | undefined): boolean {
+  return one === other || (other !== undefined && one.every((field, at) => field === other[at]));
+}

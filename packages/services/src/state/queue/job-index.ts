@@ -1,0 +1,95 @@
+/**
+ * The enqueued jobs with all their indexes, and the queues that they are in. No operation depends on the number of jobs by
+ * more than a logarithm. A snapshot holds only the records, and the indexes are rebuilt from them.
+ */
+import { SortedMap } from '@quorate/consensus';
+import { invariant } from '@quorate/core';
+import { RankedSet } from '../../collections/ranked-set.ts';
+import { haveSameTerms, type QueueTerms } from '../../queue-messages.ts';
+import { NamedQueue } from './named-queue.ts';
+import { bytesOfJob, isFinished, type QueuedJob } from './queued-job.ts';
+
+export class JobIndex {
+  readonly byNumber = new SortedMap<number, QueuedJob>();
+  readonly queues = new SortedMap<string, NamedQueue>();
+  /** By the time at which they are due. */
+  readonly delayed = new RankedSet();
+  /** The finished jobs, by the time at which they are removed, and by the time at which they finished. */
+  readonly expiring = new RankedSet();
+  readonly finished = new RankedSet();
+  unfinishedCount = 0;
+  unfinishedBytes = 0;
+  finishedBytes = 0;
+  readonly #numbers = new SortedMap<string, number>();
+  /** The latest terms for each module, which jobs share instead of keeping a copy each. */
+  readonly #terms = new Map<string, QueueTerms>();
+
+  withId(id: string): QueuedJob | undefined {
+    const number = this.#numbers.get(id);
+    return number === undefined ? undefined : this.at(number);
+  }
+
+  at(number: number | undefined): QueuedJob {
+    const job = this.byNumber.get(number ?? 0);
+    invariant(job !== undefined, 'an index names only jobs that exist');
+    return job;
+  }
+
+  /** Creates the queue if it does not exist. */
+  queue(name: string): NamedQueue {
+    let queue = this.queues.get(name);
+    if (queue === undefined) {
+      queue = new NamedQueue(name);
+      this.queues.set(name, queue);
+    }
+    return queue;
+  }
+
+  shared(terms: QueueTerms): QueueTerms {
+    const known = this.#terms.get(terms[1]);
+    if (known !== undefined && haveSameTerms(terms, known)) return known;
+    if (this.#terms.size >= 1_024) this.#terms.clear();
+    this.#terms.set(terms[1], terms);
+    return terms;
+  }
+
+  /** Adds a job, or replaces its record. */
+  set(job: QueuedJob): NamedQueue {
+    const queue = this.queue(job.terms[0]);
+    const former = this.byNumber.exchange(job.number, job);
+    if (former === undefined) this.#numbers.set(job.id, job.number);
+    else this.#unlink(former, queue);
+    queue.add(job);
+    if (isFinished(job)) {
+      this.finishedBytes += bytesOfJob(job.id, job.value, job.failure);
+      this.finished.add(job.atMs, job.number);
+      this.expiring.add(job.atMs + job.terms[7], job.number);
+    } else {
+      this.unfinishedCount += 1;
+      this.unfinishedBytes += bytesOfJob(job.id, job.value);
+      if (job.state === 'delayed') this.delayed.add(job.atMs, job.number);
+    }
+    return queue;
+  }
+
+  delete(job: QueuedJob): NamedQueue {
+    const queue = this.queue(job.terms[0]);
+    this.byNumber.delete(job.number);
+    this.#numbers.delete(job.id);
+    this.#unlink(job, queue);
+    return queue;
+  }
+
+  #unlink(job: QueuedJob, queue: NamedQueue): void {
+    queue.delete(job);
+    if (isFinished(job)) {
+      this.finishedBytes -= bytesOfJob(job.id, job.value, job.failure);
+      this.finished.delete(job.atMs, job.number);
+      this.expiring.delete(job.atMs + job.terms[7], job.number);
+    } else {
+      this.unfinishedCount -= 1;
+      this.unfinishedBytes -= bytesOfJob(job.id, job.value);
+      if (job.state === 'delayed') this.delayed.delete(job.atMs, job.number);
+    }
+  }
+}

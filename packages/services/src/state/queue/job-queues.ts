@@ -1,0 +1,338 @@
+/**
+ * The commands and queries of job queues. They see the jobs that `run` has created with an id too, because all jobs share one
+ * space of ids. Such a job moves to the queue table when it is cancelled or retried.
+ */
+import { NotYet } from '@quorate/consensus';
+import { flag, integer, list, tuple } from '@quorate/core';
+import type { Report, Taken } from '../../job-messages.ts';
+import { type Refusal, refusal } from '../../message.ts';
+import {
+  defaultQueue,
+  type FinishedJob,
+  type JobEffects,
+  type JobPage,
+  type JobState,
+  type JobView,
+  type QueueCommand,
+  type QueueQuery,
+  type QueueSettings,
+  queueCommandKind,
+} from '../../queue-messages.ts';
+import { sizeOf } from '../../value.ts';
+import { firstBatch } from '../batch.ts';
+import { type JobTable, queuedTopic, topicOf, type WritePuts } from '../job-table.ts';
+import type { LeaseTable } from '../lease-table.ts';
+import type { MachineContext } from '../machine-context.ts';
+import { finishedTopicOf, openTopicOf, QueueTable, type QueueTableRow, queueLimits } from './queue-table.ts';
+import {
+  bytesOfJob,
+  type CheckedOrder,
+  checkOrders,
+  isFinished,
+  nameSchema,
+  type QueuedJobRow,
+  rowsOf,
+  viewOf,
+} from './queued-job.ts';
+import { idOfKey, orderOfRunJob, viewOfRunJob } from './run-jobs.ts';
+import { type Schedule, ScheduleTable } from './schedule-table.ts';
+
+export type QueuesRow =
+  | QueueTableRow
+  | readonly ['schedule', schedule: Schedule]
+  /** The tasks of `run` and `map` have the next turn. */
+  | readonly ['tasksFirst'];
+
+/** One page of a list looks at so many jobs at most. */
+const scannedMax = 10_000;
+
+const queuesSchema = list(nameSchema, 1_000);
+const rateLimitSchema = tuple(integer(), integer());
+
+export class JobQueues {
+  readonly #context: MachineContext;
+  readonly #leases: LeaseTable;
+  readonly #tasks: JobTable;
+  readonly #table: QueueTable;
+  readonly #schedules: ScheduleTable;
+  #areTasksFirst = false;
+
+  constructor(
+    context: MachineContext,
+    parts: { readonly leases: LeaseTable; readonly tasks: JobTable; readonly writePuts: WritePuts },
+    limits = queueLimits,
+  ) {
+    this.#context = context;
+    this.#schedules = new ScheduleTable(context);
+    this.#leases = parts.leases;
+    this.#tasks = parts.tasks;
+    this.#table = new QueueTable(context, parts.writePuts, limits);
+  }
+
+  apply(command: QueueCommand): unknown {
+    switch (command[0]) {
+      case queueCommandKind.enqueue:
+        return checkOrders(command[1]).map((order) => this.#enqueue(order) ?? null);
+      case queueCommandKind.workOn: {
+        const [, lease, reports, count, idle, queues] = command;
+        const names = queues === null ? null : queuesSchema(queues, 'queues');
+        for (const report of reports) this.#report(report);
+        return this.#leases.check(integer()(lease, 'lease')) ?? this.#take(lease, count, idle, names);
+      }
+      case queueCommandKind.changeJob:
+        return this.#change(command[1], command[2]);
+      case queueCommandKind.configureQueue:
+        return this.#table.configure(nameSchema(command[1], 'queue'), checkSettings(command[2]));
+      case queueCommandKind.schedule:
+        return this.#schedules.set(command[1]);
+      case queueCommandKind.unschedule:
+        return this.#schedules.delete(command[1]);
+      case queueCommandKind.planTick:
+        return this.#schedules.plan(command[1], command[2], command[3], command[4]);
+    }
+  }
+
+  /**
+   * Commits a transaction together with its effects on jobs, or does neither.
+   * @param commit returns the result of the transaction's own command, and whether it has committed
+   */
+  commitWith(effects: JobEffects, commit: () => readonly [result: unknown, hasCommitted: boolean]): unknown {
+    const orders = 'orders' in effects ? checkOrders(effects.orders) : [];
+    const refused = 'orders' in effects ? this.#checkAll(orders) : this.checkAttempt(effects.completion);
+    if (refused !== undefined) return refused;
+    const [result, hasCommitted] = commit();
+    if (!hasCommitted) return result;
+    for (const order of orders) if (this.hashOf(order[0]) === undefined) this.#table.create(order);
+    if ('completion' in effects) this.#report(effects.completion);
+    return result;
+  }
+
+  query(query: QueueQuery): unknown {
+    switch (query[0]) {
+      case 'job':
+        return this.#viewOf(query[1]);
+      case 'jobs':
+        return this.#page(query[1], query[2], query[3], query[4]);
+      case 'finishedJobs':
+        return this.#finishedAmong(query[1]);
+      case 'readyJobs':
+        return this.hasReady(query[1]);
+      case 'queues':
+        return Array.from(this.#table.index.queues, ([, queue]) => queue.view);
+      case 'schedules':
+        return this.#schedules.page(query[1]);
+      case 'unplannedTicks':
+        return this.#schedules.unplanned();
+    }
+  }
+
+  // --- where the commands and queries of the first version meet enqueued jobs -------------------
+
+  /** Whether a worker of these queues can take a task. Null stands for all queues. */
+  hasReady(queues: readonly string[] | null): true | NotYet {
+    if (this.#hasMore(queues)) return true;
+    return new NotYet(queuedTopic, ...(queues?.map(openTopicOf) ?? [{ prefix: openTopicOf('') }]));
+  }
+
+  /** Tells a worker that still uses `work` to change to `workOn`. */
+  withHint(taken: Taken): Taken {
+    return this.#table.hasOpen(null) ? { ...taken, hasMore: true, hasJobs: true } : taken;
+  }
+
+  isCurrent(ticket: number): boolean {
+    return this.#table.isCurrent(ticket);
+  }
+
+  /** For `run`, which waits for the enqueued job if that has the same task and input. */
+  checkNotEnqueued(key: string, hash: string): Refusal | undefined {
+    const { index } = this.#table;
+    const id = index.byNumber.size === 0 ? undefined : idOfKey(key);
+    const job = id === undefined ? undefined : index.withId(id);
+    if (job === undefined) return undefined;
+    return job.hash === hash
+      ? refusal('ERR_CONFLICT', `the job with ${key} was enqueued`, { isEnqueued: true })
+      : otherJob(job.id);
+  }
+
+  leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
+    if (this.#table.holdsAttempts) this.#table.leaseEnded(lease, cause);
+  }
+
+  // --- time -------------------------------------------------------------------------------------
+
+  /** By the wall clock; 0 if work is left over. */
+  get wakeAtMs(): number {
+    const dueAtMs = Math.min(this.#table.dueAtMs, this.#schedules.dueAtMs);
+    return dueAtMs <= this.#context.wall.nowMs ? 0 : dueAtMs;
+  }
+
+  wake(): void {
+    this.#table.advance();
+    this.#schedules.tick((schedule, atMs) => this.#createTick(schedule, atMs));
+  }
+
+  // --- snapshots --------------------------------------------------------------------------------
+
+  jobRows(): Iterable<QueuedJobRow> {
+    return rowsOf(this.#table.index.byNumber.range());
+  }
+
+  rows(): QueuesRow[] {
+    const schedules = this.#schedules.rows().map((schedule) => ['schedule', schedule] as const);
+    return [...this.#table.rows(), ...schedules, ...(this.#areTasksFirst ? [['tasksFirst'] as const] : [])];
+  }
+
+  addJob(row: QueuedJobRow): void {
+    this.#table.addJob(row);
+  }
+
+  add(row: QueuesRow): void {
+    if (row[0] === 'schedule') this.#schedules.add(row[1]);
+    else if (row[0] === 'tasksFirst') this.#areTasksFirst = true;
+    else this.#table.add(row);
+  }
+
+  restored(): void {
+    this.#table.restored();
+  }
+
+  /** Undefined if no job has the id. */
+  hashOf(id: string): string | undefined {
+    return this.#table.index.withId(id)?.hash ?? this.#tasks.withId(id)?.terms.hash;
+  }
+
+  /** It is not subject to the limits, since a schedule has at most one unfinished job. */
+  #createTick({ name, input, terms, lastJob }: Schedule, atMs: number): string | null {
+    const last = lastJob === null ? undefined : this.#table.index.withId(lastJob);
+    const id = `${name}@${atMs}`;
+    if ((last !== undefined && !isFinished(last)) || this.hashOf(id) !== undefined) return lastJob;
+    return this.#table.create([id, '', input, 0, 0, terms]).id;
+  }
+
+  #enqueue(order: CheckedOrder): Refusal | undefined {
+    const hash = this.hashOf(order[0]);
+    if (hash !== undefined) return hash === order[1] ? undefined : otherJob(order[0]);
+    const full = this.#table.checkRoom([order]);
+    if (full === undefined) this.#table.create(order);
+    return full;
+  }
+
+  #checkAll(orders: readonly CheckedOrder[]): Refusal | undefined {
+    const added = new Map<string, CheckedOrder>();
+    for (const order of orders) {
+      const hash = this.hashOf(order[0]) ?? added.get(order[0])?.[1];
+      if (hash === undefined) added.set(order[0], order);
+      else if (hash !== order[1]) return otherJob(order[0]);
+    }
+    return added.size === 0 ? undefined : this.#table.checkRoom([...added.values()]);
+  }
+
+  checkAttempt(report: Report): Refusal | undefined {
+    if (this.#table.isCurrent(report[0]) || this.#tasks.awaits(report)) return undefined;
+    return refusal('ERR_NOT_FOUND', 'the attempt has been cancelled or reassigned', { job: report[0] });
+  }
+
+  #report(report: Report): void {
+    if (!this.#table.report(report[0], report[3])) this.#tasks.report(report);
+  }
+
+  #hasMore(queues: readonly string[] | null): boolean {
+    return this.#table.hasOpen(queues) || this.#hasTasksFor(queues);
+  }
+
+  #hasTasksFor(queues: readonly string[] | null): boolean {
+    return this.#tasks.hasTurns && (queues?.includes(defaultQueue) ?? true);
+  }
+
+  /** If there are both enqueued jobs and tasks of `run` and `map`, they take turns. */
+  #take(lease: number, count: number, idle: number, queues: readonly string[] | null): Taken {
+    const [hasJobs, hasTasks] = [this.#table.hasOpen(queues), this.#hasTasksFor(queues)];
+    const takesJobs = hasJobs && !(hasTasks && this.#areTasksFirst);
+    const assignments = takesJobs
+      ? this.#table.take(lease, count, idle, queues)
+      : this.#tasks.take(lease, hasTasks ? count : 0).assignments;
+    if (hasJobs && hasTasks && assignments.length > 0) this.#areTasksFirst = takesJobs;
+    return { assignments, hasMore: this.#hasMore(queues) };
+  }
+
+  #change(id: string, change: 'cancel' | 'retry' | 'remove'): boolean | Refusal {
+    const table = this.#table;
+    const job = table.index.withId(id);
+    if (job !== undefined) {
+      if (change === 'cancel') return table.cancel(job);
+      return change === 'retry' ? table.retry(job) : table.remove(job);
+    }
+    const runJob = this.#tasks.withId(id);
+    if (runJob === undefined) return false;
+    const view = viewOfRunJob(id, runJob);
+    const applies = change === 'retry' ? view.state === 'failed' : isFinished(view) === (change === 'remove');
+    const order = change === 'remove' ? undefined : orderOfRunJob(id, runJob);
+    if (!applies || (change !== 'remove' && order === undefined)) return false;
+    this.#tasks.remove(runJob);
+    const moved = order === undefined ? undefined : table.create(order);
+    return moved !== undefined && change === 'cancel' ? table.cancel(moved) : true;
+  }
+
+  #viewOf(id: string): JobView | null {
+    const job = this.#table.index.withId(id);
+    if (job !== undefined) return viewOf(job);
+    const runJob = this.#tasks.withId(id);
+    return runJob === undefined ? null : viewOfRunJob(id, runJob);
+  }
+
+  #finishedAmong(ids: readonly string[]): FinishedJob[] | NotYet {
+    const finished: FinishedJob[] = [];
+    const topics: string[] = [];
+    for (const id of ids) {
+      const view = this.#viewOf(id);
+      if (view?.state === 'completed') finished.push([id, view.result]);
+      else if (view === null || isFinished(view)) finished.push([id, null, view]);
+      else if (finished.length === 0) {
+        const number = this.#tasks.withId(id)?.number;
+        topics.push(number === undefined ? finishedTopicOf(id) : topicOf(number));
+      }
+    }
+    if (finished.length === 0) return new NotYet(...(topics as [string]));
+    return firstBatch(finished, (row) => (row[2] ? bytesOfView(row[2]) : sizeOf(row[1])));
+  }
+
+  #page(queue: string | null, state: JobState | null, after: number, limit: number): JobPage {
+    const found: (readonly [number: number, view: JobView])[] = [];
+    let through = Number.POSITIVE_INFINITY;
+    let scanned = 0;
+    for (const { 0: number, 1: job } of this.#table.index.byNumber.range(after + 1)) {
+      if ((queue ?? job.terms[0]) === job.terms[0] && (state ?? job.state) === job.state)
+        found.push([number, viewOf(job)]);
+      if (++scanned < scannedMax && found.length < limit) continue;
+      through = number;
+      break;
+    }
+    for (const job of (queue ?? defaultQueue) === defaultQueue ? this.#tasks.jobs : []) {
+      const id = job.number > after && job.number <= through ? idOfKey(job.terms.key) : undefined;
+      const view = id === undefined ? undefined : viewOfRunJob(id, job);
+      if (view !== undefined && (state ?? view.state) === view.state) found.push([job.number, view]);
+    }
+    found.sort((one, other) => one[0] - other[0]);
+    const page = firstBatch(found.slice(0, limit), ([, view]) => bytesOfView(view));
+    const next = page.length < found.length ? (page.at(-1)?.[0] ?? after) : through;
+    return { jobs: page.map(([, view]) => view), next: Number.isFinite(next) ? next : null };
+  }
+}
+
+function bytesOfView({ id, result, failure }: JobView): number {
+  return bytesOfJob(id, result, failure);
+}
+
+function otherJob(id: string): Refusal {
+  return refusal('ERR_CONFLICT', `the job with id ${JSON.stringify(id)} has another task or input`, {
+    job: id,
+  });
+}
+
+function checkSettings({ concurrency, rateLimit, paused }: QueueSettings): QueueSettings {
+  return {
+    ...(concurrency !== undefined && { concurrency: integer()(concurrency, 'concurrency') }),
+    ...(rateLimit !== undefined && { rateLimit: rateLimitSchema(rateLimit, 'rateLimit') }),
+    ...(paused !== undefined && { paused: flag(paused, 'paused') }),
+  };
+}

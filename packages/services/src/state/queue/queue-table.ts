@@ -1,0 +1,360 @@
+/**
+ * The life of enqueued jobs in the replicated state: they are created, become due, are taken by workers, finish and are removed.
+ *
+ * Each attempt has a ticket, a number that no other has or will have, and its worker knows it only by that. So a report of
+ * an attempt that was cancelled or reassigned finds nothing to change.
+ */
+import { SortedMap } from '@quorate/consensus';
+import { type Assignment, failureOf, type News } from '../../job-messages.ts';
+import { type Refusal, refusal } from '../../message.ts';
+import type { FinalFailure, QueueSettings, QueueTerms } from '../../queue-messages.ts';
+import { type StoredValue, sizeOf } from '../../value.ts';
+import { batchBytesMax, itemBytes } from '../batch.ts';
+import { lossesMax, type WritePuts } from '../job-table.ts';
+import type { MachineContext } from '../machine-context.ts';
+import { JobIndex } from './job-index.ts';
+import type { NamedQueue, NamedQueueRow } from './named-queue.ts';
+import {
+  bytesOfJob,
+  type CheckedOrder,
+  failureSchema,
+  isFinished,
+  jobOfRow,
+  noProgress,
+  type QueuedJob,
+  type QueuedJobRow,
+  valueSchema,
+} from './queued-job.ts';
+
+/** They decide the results of commands, so they never change. Only tests use others. */
+export const queueLimits = {
+  unfinishedMax: 2_000_000,
+  unfinishedBytesMax: 2 ** 30,
+  finishedBytesMax: 2 ** 27,
+  queuesMax: 10_000,
+};
+
+/** One log entry makes at most so many jobs due, and removes at most so many, because it holds the thread of its nodes. */
+const stepsMax = 1_024;
+
+/** `job` is 0 once the job has been cancelled. A stored format. */
+type HeldAttempt = readonly [ticket: number, job: number, queue: string, worker: number];
+
+export type QueueTableRow =
+  | readonly ['turn', lastQueue: string]
+  | readonly ['queue', row: NamedQueueRow]
+  | readonly ['starts', queue: string, atMs: number, count: number]
+  | readonly ['attempt', attempt: HeldAttempt];
+
+export class QueueTable {
+  readonly index = new JobIndex();
+  readonly #context: MachineContext;
+  readonly #writePuts: WritePuts;
+  readonly #limits: typeof queueLimits;
+  /** In the order of their tickets. */
+  readonly #attempts = new SortedMap<number, HeldAttempt>();
+  readonly #ticketOfJob = new SortedMap<number, number>();
+  /** The queues from which a job may start now. They take turns in the order of their names. */
+  readonly #open = new SortedMap<string, NamedQueue>();
+  #lastQueue = '';
+  /** The queues that only their rate limit holds back, with the time at which they open. */
+  readonly #throttled = new Map<NamedQueue, number>();
+  #restoredTerms: QueueTerms | undefined;
+
+  constructor(context: MachineContext, writePuts: WritePuts, limits = queueLimits) {
+    this.#context = context;
+    this.#writePuts = writePuts;
+    this.#limits = limits;
+  }
+
+  /** For the times of jobs. Whether a time has passed is decided by `wall.nowMs`, which stands still while the clocks disagree. */
+  get nowMs(): number {
+    return this.#context.wall.startMs;
+  }
+
+  // --- callers ----------------------------------------------------------------------------------
+
+  /** Undefined if there is room for all these jobs. */
+  checkRoom(orders: readonly CheckedOrder[]): Refusal | undefined {
+    const { unfinishedMax, unfinishedBytesMax } = this.#limits;
+    let bytes = this.index.unfinishedBytes;
+    for (const order of orders) {
+      bytes += bytesOfJob(order[0], order[2]);
+      const tooMany = this.#checkQueue(order[5][0]);
+      if (tooMany !== undefined) return tooMany;
+    }
+    if (this.index.unfinishedCount + orders.length <= unfinishedMax && bytes <= unfinishedBytesMax)
+      return undefined;
+    const line = `too many jobs are unfinished (the limit is ${unfinishedMax} jobs and ${unfinishedBytesMax} bytes)`;
+    return refusal('ERR_OVERLOADED', line, { unfinishedMax, unfinishedBytesMax });
+  }
+
+  create(order: CheckedOrder): QueuedJob {
+    const { nowMs } = this;
+    const atMs = Math.max(nowMs + order[3], order[4]);
+    const job: QueuedJob = {
+      number: this.#context.nextRevision(),
+      id: order[0],
+      hash: order[1],
+      terms: this.index.shared(order[5]),
+      state: order[3] > 0 || order[4] > this.#context.wall.nowMs ? 'delayed' : 'waiting',
+      value: order[2],
+      enqueuedAtMs: nowMs,
+      atMs,
+      attempts: 0,
+      failures: 0,
+      losses: 0,
+      progress: noProgress,
+      failure: null,
+    };
+    this.#set(job);
+    return job;
+  }
+
+  cancel(job: QueuedJob): boolean {
+    if (isFinished(job)) return false;
+    const ticket = this.#ticketOfJob.get(job.number);
+    const attempt = this.#attempts.get(ticket ?? 0);
+    if (attempt !== undefined) this.#attempts.set(attempt[0], [attempt[0], 0, attempt[2], attempt[3]]);
+    this.#ticketOfJob.delete(job.number);
+    this.#finish({ ...job, state: 'cancelled', atMs: this.nowMs });
+    return true;
+  }
+
+  retry(job: QueuedJob): boolean | Refusal {
+    if (job.state !== 'failed' && job.state !== 'cancelled') return false;
+    const full = this.checkRoom([[job.id, job.hash, job.value, 0, 0, job.terms]]);
+    if (full !== undefined) return full;
+    const reset = { failures: 0, losses: 0, progress: noProgress, failure: null };
+    this.#set({ ...job, ...reset, state: 'waiting', atMs: this.nowMs });
+    return true;
+  }
+
+  remove(job: QueuedJob): boolean {
+    if (!isFinished(job)) return false;
+    this.#refresh(this.index.delete(job));
+    return true;
+  }
+
+  configure(name: string, settings: QueueSettings): Refusal | undefined {
+    const tooMany = this.#checkQueue(name);
+    if (tooMany !== undefined) return tooMany;
+    const queue = this.index.queue(name);
+    queue.settings = { ...queue.settings, ...settings };
+    this.#refresh(queue);
+    return undefined;
+  }
+
+  // --- workers ----------------------------------------------------------------------------------
+
+  /** @param names null for all queues */
+  hasOpen(names: readonly string[] | null): boolean {
+    return names === null ? this.#open.size > 0 : names.some((name) => this.#open.has(name));
+  }
+
+  /**
+   * @param idle so many start immediately. A queue with a limit keeps its turn until then, because a job that was taken
+   * ahead would count against the limit without running
+   */
+  take(worker: number, count: number, idle: number, names: readonly string[] | null): Assignment[] {
+    const assignments: Assignment[] = [];
+    let bytes = 0;
+    while (assignments.length < count) {
+      const queue = this.#nextQueue(names);
+      if (queue === undefined || (queue.hasLimit && assignments.length >= idle)) break;
+      const job = this.index.at(queue.next);
+      bytes += itemBytes + sizeOf(job.value);
+      if (bytes > batchBytesMax && assignments.length > 0) break;
+      const ticket = this.#context.nextRevision();
+      this.#lastQueue = queue.name;
+      this.#hold([ticket, job.number, queue.name, worker]);
+      queue.addStarts(this.nowMs, 1);
+      this.#set({ ...job, state: 'running', attempts: job.attempts + 1 });
+      assignments.push([ticket, 0, 1, job.terms[1], job.value, 0, job.terms[6]]);
+    }
+    return assignments;
+  }
+
+  get holdsAttempts(): boolean {
+    return this.#attempts.size > 0;
+  }
+
+  /** Whether a worker holds this attempt, and its job still wants it. */
+  isCurrent(ticket: number): boolean {
+    return (this.#attempts.get(ticket)?.[1] ?? 0) !== 0;
+  }
+
+  /** @returns false if the ticket is none of this table's */
+  report(ticket: number, news: News): boolean {
+    const attempt = this.#attempts.get(ticket);
+    if (attempt === undefined) return false;
+    const job = attempt[1] === 0 ? undefined : this.index.at(attempt[1]);
+    if (news[0] === 'progress') {
+      if (job !== undefined) this.index.set({ ...job, progress: [valueSchema(news[1], 'progress')] });
+    } else if (job === undefined) this.#refresh(this.#letGo(attempt));
+    else if (news[0] === 'complete') {
+      const result = valueSchema(news[1], 'result');
+      const refused = news[2].length === 0 ? undefined : this.#writePuts(news[2]);
+      if (refused === undefined) this.#complete(attempt, job, result);
+      else this.#fail(attempt, job, ['fail', refused], false);
+    } else if (news[0] === 'release') {
+      this.#letGo(attempt);
+      this.#set({ ...job, state: 'waiting', attempts: job.attempts - 1 });
+    } else this.#fail(attempt, job, [news[0], failureSchema(news[1])], news[0] === 'fail');
+    return true;
+  }
+
+  /** The attempts of the worker go to others. A worker that has revoked its lease has handed them back in good order. */
+  leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
+    for (const [ticket, attempt] of this.#attempts.range()) {
+      if (attempt[3] !== lease) continue;
+      if (cause === 'revoked' || attempt[1] === 0) {
+        this.report(ticket, ['release']);
+        continue;
+      }
+      const job = this.index.at(attempt[1]);
+      const losses = job.losses + 1;
+      this.#letGo(attempt);
+      if (losses < lossesMax) this.#set({ ...job, losses, state: 'waiting' });
+      else {
+        const failure = ['fail', failureOf(`its worker was lost ${lossesMax} times`)] as const;
+        this.#finish({ ...job, losses, failure, state: 'failed', atMs: this.nowMs });
+      }
+    }
+  }
+
+  // --- time -------------------------------------------------------------------------------------
+
+  /** Removals wait for a full second, so that jobs which finished together do not cost a command each. */
+  get dueAtMs(): number {
+    const { delayed, expiring } = this.index;
+    let atMs = Math.min(delayed.firstRank, Math.ceil(expiring.firstRank / 1_000) * 1_000);
+    for (const opensAtMs of this.#throttled.values()) atMs = Math.min(atMs, opensAtMs);
+    return atMs;
+  }
+
+  advance(): void {
+    const { index } = this;
+    const { nowMs } = this.#context.wall;
+    for (let steps = 0; steps < stepsMax && index.delayed.firstRank <= nowMs; steps++)
+      this.#set({ ...index.at(index.delayed.first), state: 'waiting' });
+    for (let steps = 0; steps < stepsMax && index.expiring.firstRank <= nowMs; steps++)
+      this.remove(index.at(index.expiring.first));
+    for (const [queue, opensAtMs] of this.#throttled) if (opensAtMs <= nowMs) this.#refresh(queue);
+  }
+
+  // --- snapshots --------------------------------------------------------------------------------
+
+  /** All but the jobs, which are restored first. */
+  rows(): QueueTableRow[] {
+    const rows: QueueTableRow[] = this.#lastQueue === '' ? [] : [['turn', this.#lastQueue]];
+    for (const [name, queue] of this.index.queues) {
+      rows.push(['queue', queue.row]);
+      for (const [atMs, count] of queue.starts()) rows.push(['starts', name, atMs, count]);
+    }
+    for (const [, attempt] of this.#attempts) rows.push(['attempt', attempt]);
+    return rows;
+  }
+
+  addJob(row: QueuedJobRow): void {
+    this.#restoredTerms = this.index.shared(row[3] ?? (this.#restoredTerms as QueueTerms));
+    this.index.set(jobOfRow(row, this.#restoredTerms));
+  }
+
+  add(row: QueueTableRow): void {
+    if (row[0] === 'turn') this.#lastQueue = row[1];
+    else if (row[0] === 'attempt') this.#hold(row[1]);
+    else if (row[0] === 'starts') this.index.queue(row[1]).addStarts(row[2], row[3]);
+    else {
+      const queue = this.index.queue(row[1][0]);
+      [, queue.settings, queue.failedAttempts] = row[1];
+    }
+  }
+
+  /** After the last row. */
+  restored(): void {
+    for (const [, queue] of this.index.queues) this.#classify(queue);
+  }
+
+  #checkQueue(name: string): Refusal | undefined {
+    const { queuesMax } = this.#limits;
+    if (this.index.queues.size < queuesMax || this.index.queues.has(name)) return undefined;
+    return refusal('ERR_OVERLOADED', `too many queues are in use (the limit is ${queuesMax})`, { queuesMax });
+  }
+
+  /** The first open queue after the one that had the last turn. */
+  #nextQueue(names: readonly string[] | null): NamedQueue | undefined {
+    const open = this.#open;
+    if (names !== null) {
+      const name =
+        names.find((one) => one > this.#lastQueue && open.has(one)) ?? names.find((one) => open.has(one));
+      return open.get(name ?? '');
+    }
+    const [following] = open.size > 1 ? open.range(`${this.#lastQueue}\0`) : [];
+    return (following ?? open.first())?.[1];
+  }
+
+  #hold(attempt: HeldAttempt): void {
+    this.#attempts.set(attempt[0], attempt);
+    if (attempt[1] !== 0) this.#ticketOfJob.set(attempt[1], attempt[0]);
+    this.index.queue(attempt[2]).attempts += 1;
+  }
+
+  #letGo(attempt: HeldAttempt): NamedQueue {
+    const queue = this.index.queue(attempt[2]);
+    this.#attempts.delete(attempt[0]);
+    this.#ticketOfJob.delete(attempt[1]);
+    queue.attempts -= 1;
+    return queue;
+  }
+
+  #complete(attempt: HeldAttempt, job: QueuedJob, result: StoredValue): void {
+    this.#letGo(attempt);
+    this.#finish({ ...job, state: 'completed', value: result, failure: null, atMs: this.nowMs });
+  }
+
+  #fail(attempt: HeldAttempt, job: QueuedJob, failure: FinalFailure, mayRetry: boolean): void {
+    this.#letGo(attempt).failedAttempts += 1;
+    const { 3: retries, 4: backOffMs, 5: backOffMsMax } = job.terms;
+    const failed = { ...job, failure, failures: job.failures + 1 };
+    if (!mayRetry || job.failures >= retries)
+      return this.#finish({ ...failed, state: 'failed', atMs: this.nowMs });
+    const delayMs = Math.min(backOffMs * 2 ** Math.min(job.failures, 60), backOffMsMax);
+    this.#set({ ...failed, state: delayMs > 0 ? 'delayed' : 'waiting', atMs: this.nowMs + delayMs });
+  }
+
+  #finish(job: QueuedJob): void {
+    const { index } = this;
+    this.#set(job);
+    this.#context.entry.notify(finishedTopicOf(job.id));
+    while (index.finishedBytes > this.#limits.finishedBytesMax) this.remove(index.at(index.finished.first));
+  }
+
+  #set(job: QueuedJob): void {
+    this.#refresh(this.index.set(job));
+  }
+
+  /** Called after every change of a queue. */
+  #refresh(queue: NamedQueue): void {
+    queue.slideTo(this.#context.wall.nowMs);
+    this.#classify(queue);
+  }
+
+  #classify(queue: NamedQueue): void {
+    const { opensAtMs } = queue;
+    if (opensAtMs > 0 && opensAtMs < Number.POSITIVE_INFINITY) this.#throttled.set(queue, opensAtMs);
+    else this.#throttled.delete(queue);
+    if (opensAtMs > 0) this.#open.delete(queue.name);
+    else if (this.#open.exchange(queue.name, queue) === undefined)
+      this.#context.entry.notify(openTopicOf(queue.name));
+    if (queue.isUnused) this.index.queues.delete(queue.name);
+  }
+}
+
+export function openTopicOf(queue: string): string {
+  return `queue/${queue}`;
+}
+
+export function finishedTopicOf(id: string): string {
+  return `finished/${id}`;
+}

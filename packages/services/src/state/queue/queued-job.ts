@@ -1,0 +1,162 @@
+/** One enqueued job in the replicated state. A change replaces the record, so that a snapshot in progress keeps the old one. */
+import { integer, schemaViolation, text, tuple } from '@quorate/core';
+import type { Failure } from '../../job-messages.ts';
+import {
+  type FinalFailure,
+  haveSameTerms,
+  type JobOrder,
+  type JobState,
+  type JobView,
+  jobStates,
+  type QueueTerms,
+} from '../../queue-messages.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../../value.ts';
+
+export interface QueuedJob {
+  /** The revision at which it was created. */
+  readonly number: number;
+  readonly id: string;
+  readonly hash: string;
+  readonly terms: QueueTerms;
+  readonly state: JobState;
+  /** The input, which the result replaces when the job completes. */
+  readonly value: StoredValue;
+  readonly enqueuedAtMs: number;
+  /** When a delayed job is due, since when a job has been waiting, or when it finished. */
+  readonly atMs: number;
+  readonly attempts: number;
+  /** These two count from the latest `retry`. */
+  readonly failures: number;
+  readonly losses: number;
+  readonly progress: JobView['progress'];
+  readonly failure: FinalFailure | null;
+}
+
+/** A stored format. Terms that are null are those of the row before. */
+export type QueuedJobRow = readonly [
+  number: number,
+  id: string,
+  hash: string,
+  terms: QueueTerms | null,
+  state: number,
+  value: StoredValue,
+  enqueuedAtMs: number,
+  atMs: number,
+  attempts: number,
+  failures: number,
+  losses: number,
+  progress: JobView['progress'],
+  failure: FinalFailure | null,
+];
+
+export const noProgress = [] as const;
+
+export const nameSchema = text(2_048);
+export const timeSchema = integer();
+export const termsSchema = tuple(
+  nameSchema,
+  nameSchema,
+  integer(Number.MIN_SAFE_INTEGER),
+  integer(),
+  timeSchema,
+  timeSchema,
+  timeSchema,
+  timeSchema,
+);
+
+/** A client can send anything, and whatever is kept has to be fit for every later command and snapshot. */
+export function valueSchema(value: unknown, path: string): StoredValue {
+  if (value === null || value instanceof Uint8Array) return ownCopyOf(value);
+  if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return value;
+  throw schemaViolation(path, 'a scalar or bytes', value);
+}
+
+export function failureSchema(failure: Failure): Failure {
+  if (typeof failure?.message === 'string') return failure;
+  throw schemaViolation('failure', 'an object with a message', failure);
+}
+
+export type CheckedOrder = readonly [
+  id: string,
+  hash: string,
+  input: StoredValue,
+  delayMs: number,
+  runAtMs: number,
+  terms: QueueTerms,
+];
+
+/** @throws CodedError ERR_FRAME_INVALID */
+export function checkOrders(orders: readonly JobOrder[]): CheckedOrder[] {
+  let terms: QueueTerms | undefined;
+  return orders.map((order) => {
+    if (order[5] !== null || terms === undefined) terms = termsSchema(order[5], 'terms');
+    return [
+      nameSchema(order[0], 'id'),
+      nameSchema(order[1], 'hash'),
+      valueSchema(order[2], 'input'),
+      timeSchema(order[3], 'delayMs'),
+      timeSchema(order[4], 'runAtMs'),
+      terms,
+    ];
+  });
+}
+
+export function isFinished({ state }: Pick<QueuedJob, 'state'>): boolean {
+  return state === 'completed' || state === 'failed' || state === 'cancelled';
+}
+
+/** What a job counts against the budgets. It decides the results of commands, so it never changes. */
+export function bytesOfJob(id: string, value: StoredValue, failure: FinalFailure | null = null): number {
+  const { message, stack, details } = failure?.[1] ?? {};
+  const failureBytes = failure === null ? 0 : sizeOf(message) + sizeOf(stack) + sizeOf(details);
+  return 256 + id.length + sizeOf(value) + failureBytes;
+}
+
+export function viewOf(job: QueuedJob): JobView {
+  const { id, terms, state, attempts, progress, failure, enqueuedAtMs } = job;
+  const result = state === 'completed' ? job.value : null;
+  const finishedAtMs = isFinished(job) ? job.atMs : null;
+  const { 0: queue, 1: module } = terms;
+  return { id, queue, module, state, attempts, progress, result, failure, enqueuedAtMs, finishedAtMs };
+}
+
+export function* rowsOf(jobs: Iterable<readonly [number, QueuedJob]>): Generator<QueuedJobRow> {
+  let before: QueueTerms | undefined;
+  for (const { 1: job } of jobs) {
+    const terms = haveSameTerms(job.terms, before) ? null : job.terms;
+    before = job.terms;
+    yield [
+      job.number,
+      job.id,
+      job.hash,
+      terms,
+      jobStates.indexOf(job.state),
+      job.value,
+      job.enqueuedAtMs,
+      job.atMs,
+      job.attempts,
+      job.failures,
+      job.losses,
+      job.progress,
+      job.failure,
+    ];
+  }
+}
+
+export function jobOfRow(row: QueuedJobRow, terms: QueueTerms): QueuedJob {
+  return {
+    number: row[0],
+    id: row[1],
+    hash: row[2],
+    terms,
+    state: jobStates[row[4]] as JobState,
+    value: ownCopyOf(row[5]),
+    enqueuedAtMs: row[6],
+    atMs: row[7],
+    attempts: row[8],
+    failures: row[9],
+    losses: row[10],
+    progress: row[11].length === 0 ? noProgress : [ownCopyOf(row[11][0])],
+    failure: row[12],
+  };
+}

@@ -1,0 +1,61 @@
+/** The jobs that `run` has created with an id, as the calls of queues see them. */
+import { defaultQueue, type JobState, type JobView } from '../../queue-messages.ts';
+import type { Job } from '../job.ts';
+import { backOffMs, resultKeptMs } from '../job-table.ts';
+import type { CheckedOrder } from './queued-job.ts';
+
+/** Undefined unless `key` is that of a job with an id. */
+export function idOfKey(key: string): string | undefined {
+  try {
+    const id: unknown = key.startsWith('id ') ? JSON.parse(key.slice('id '.length)) : undefined;
+    return typeof id === 'string' ? id : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function viewOfRunJob(id: string, job: Job): JobView {
+  const task = job.tasks.get(0);
+  const isRunning = task !== undefined && task.worker !== 0;
+  const state: JobState = isRunning ? 'running' : 'waiting';
+  let view: JobView = {
+    id,
+    queue: defaultQueue,
+    module: job.terms.module,
+    state,
+    attempts:
+      task === undefined ? (job.record?.attempts ?? 1) : task.failures + task.losses + Number(isRunning),
+    progress: [],
+    result: null,
+    failure: null,
+    enqueuedAtMs: job.record?.openedAtMs ?? 0,
+    finishedAtMs: task === undefined ? (job.record?.finishedAtMs ?? 0) : null,
+  };
+  for (const event of job.events.values()) {
+    if (event[2] === 'progress') view = { ...view, progress: [event[3]] };
+    else if (event[2] === 'result') view = { ...view, state: 'completed', result: event[3] };
+    else if (event.length === 5)
+      view = { ...view, state: 'failed', failure: [event[2], event[3]], attempts: event[4] };
+  }
+  return view;
+}
+
+/** The same job for the queue table. Undefined if it has failed under the first version, which did not keep its input. */
+export function orderOfRunJob(id: string, job: Job): CheckedOrder | undefined {
+  const task = job.tasks.get(0);
+  const input = task === undefined ? job.record?.input : task.input;
+  if (input === undefined) return undefined;
+  const { module, retries, hash } = job.terms;
+  const { attemptTimeoutMs = 0 } = job;
+  const terms = [
+    defaultQueue,
+    module,
+    0,
+    retries,
+    backOffMs.first,
+    backOffMs.max,
+    attemptTimeoutMs,
+    resultKeptMs,
+  ] as const;
+  return [id, hash, input, 0, 0, terms];
+}

@@ -1,0 +1,132 @@
+/**
+ * The schedules in the replicated state. A tick is part of applying a log entry, so it happens once.
+ *
+ * Time zone data differs between machines, so the state never evaluates a cron expression. After each tick such a schedule is
+ * unplanned until a worker has computed the next tick and sent it in a command.
+ */
+import { NotYet, SortedMap } from '@quorate/consensus';
+import { integer, tuple } from '@quorate/core';
+import { type Refusal, refusal } from '../../message.ts';
+import type { ScheduleOrder, ScheduleView, Unplanned } from '../../queue-messages.ts';
+import { ownCopyOf } from '../../value.ts';
+import { firstBatch } from '../batch.ts';
+import { Deadlines } from '../deadlines.ts';
+import type { MachineContext } from '../machine-context.ts';
+import { nameSchema, termsSchema, timeSchema, valueSchema } from './queued-job.ts';
+
+/** Its fields are a stored format. */
+export interface Schedule extends Omit<ScheduleOrder, 'delayMs' | 'runAtMs'> {
+  /** The next tick is the first one later than this. */
+  readonly afterMs: number;
+  readonly nextAtMs: ScheduleView['nextAtMs'];
+  readonly lastJob: string | null;
+}
+
+const schedulesMax = 10_000;
+const unplannedTopic = 'jobs/unplanned';
+
+const intervalSchema = integer(1);
+const cronSchema = tuple(nameSchema, nameSchema);
+
+export class ScheduleTable {
+  readonly #context: MachineContext;
+  readonly #schedules = new SortedMap<string, Schedule>();
+  readonly #unplanned = new SortedMap<string, Unplanned>();
+  readonly #due = new Deadlines<string>();
+
+  constructor(context: MachineContext) {
+    this.#context = context;
+  }
+
+  get dueAtMs(): number {
+    return this.#due.earliestMs;
+  }
+
+  unplanned(): Unplanned[] | NotYet {
+    if (this.#unplanned.size === 0) return new NotYet(unplannedTopic);
+    return firstBatch(this.#unplanned.range(), () => 8_192).map(([, unplanned]) => unplanned);
+  }
+
+  /** @returns what the caller has to plan, if anything */
+  set(order: ScheduleOrder): Unplanned | Refusal | undefined {
+    const nowMs = this.#context.wall.startMs;
+    const name = nameSchema(order.name, 'name');
+    const former = this.#schedules.get(name);
+    if (former === undefined && this.#schedules.size >= schedulesMax)
+      return refusal('ERR_OVERLOADED', `there are too many schedules (the limit is ${schedulesMax})`, {});
+    if (former?.hash !== order.hash) {
+      const timing = (typeof order.timing === 'number' ? intervalSchema : cronSchema)(order.timing, 'timing');
+      const hasStart = timeSchema(order.delayMs, 'delayMs') + timeSchema(order.runAtMs, 'runAtMs') > 0;
+      const startMs = Math.max(nowMs + order.delayMs, order.runAtMs);
+      this.add({
+        name,
+        hash: nameSchema(order.hash, 'hash'),
+        timing,
+        terms: termsSchema(order.terms, 'terms'),
+        input: valueSchema(order.input, 'input'),
+        afterMs: startMs > nowMs ? startMs - 1 : nowMs,
+        nextAtMs: typeof timing === 'number' ? startMs + (hasStart ? 0 : timing) : 'unplanned',
+        lastJob: former?.lastJob ?? null,
+      });
+    }
+    return this.#unplanned.get(name);
+  }
+
+  delete(name: string): boolean {
+    const nextAtMs = this.#schedules.get(name)?.nextAtMs;
+    if (typeof nextAtMs === 'number') this.#due.delete(nextAtMs, name);
+    this.#unplanned.delete(name);
+    return this.#schedules.delete(name);
+  }
+
+  /** Every worker may send a plan, also late. Only the first for the latest tick counts. */
+  plan(name: string, hash: string, afterMs: number, nextAtMs: number | null): void {
+    const schedule = this.#schedules.get(name);
+    if (schedule?.hash !== hash || !this.awaitsPlan(schedule, afterMs)) return;
+    this.add({
+      ...schedule,
+      nextAtMs: nextAtMs === null ? null : integer(afterMs + 1)(nextAtMs, 'nextAtMs'),
+    });
+  }
+
+  awaitsPlan(schedule: Schedule, afterMs: number): boolean {
+    return schedule.nextAtMs === 'unplanned' && schedule.afterMs === afterMs;
+  }
+
+  /**
+   * The next tick is later than now, so all the ticks that were missed make one job together.
+   * @param createJob returns the id of the schedule's latest job
+   */
+  tick(createJob: (schedule: Schedule, atMs: number) => string | null): void {
+    const nowMs = this.#context.wall.nowMs;
+    for (const name of this.#due.dueAt(nowMs)) {
+      const schedule = this.#schedules.get(name) as Schedule;
+      const [atMs, { timing }] = [schedule.nextAtMs as number, schedule];
+      const nextAtMs = typeof timing === 'number' ? nowMs + timing - ((nowMs - atMs) % timing) : 'unplanned';
+      this.add({ ...schedule, afterMs: nowMs, nextAtMs, lastJob: createJob(schedule, atMs) });
+    }
+  }
+
+  page(after: string | null): ScheduleView[] {
+    return firstBatch(this.#schedules.range(after === null ? undefined : `${after}\0`), () => 0).map(
+      ([, { name, timing, terms, afterMs, nextAtMs, lastJob }]) => {
+        return { name, timing, queue: terms[0], module: terms[1], afterMs, nextAtMs, lastJob };
+      },
+    );
+  }
+
+  rows(): Schedule[] {
+    return Array.from(this.#schedules.range(), ([, schedule]) => schedule);
+  }
+
+  add(schedule: Schedule): void {
+    const { name, hash, timing, afterMs, nextAtMs } = schedule;
+    this.delete(name);
+    this.#schedules.set(name, { ...schedule, input: ownCopyOf(schedule.input) });
+    if (typeof nextAtMs === 'number') this.#due.add(nextAtMs, name);
+    else if (nextAtMs !== null && typeof timing !== 'number') {
+      this.#unplanned.set(name, [name, hash, afterMs, ...timing]);
+      this.#context.entry.notify(unplannedTopic);
+    }
+  }
+}

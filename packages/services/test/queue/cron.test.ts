@@ -1,0 +1,31 @@
+/** Cron schedules on the two days on which clocks change. */
+import { expect, test } from 'vitest';
+import { nextTickOf } from '../../src/compute/queue/cron.ts';
+
+function ticksOf(cron: string, from: string, count: number): string[] {
+  const ticks: string[] = [];
+  for (let afterMs = Date.parse(from); ticks.length < count; ) {
+    // A tick is applied a little after its time.
+    afterMs = (nextTickOf(cron, 'Europe/Berlin', afterMs) ?? 0) + 7;
+    ticks.push(new Date(afterMs).toISOString().slice(5, 16));
+  }
+  return ticks;
+}
+
+test('a time that is skipped in spring has its tick when the clocks change', () => {
+  expect(ticksOf('30 2 * * *', '2027-03-27T00:00Z', 3)).toEqual([
+    '03-27T01:30',
+    '03-28T01:00',
+    '03-29T00:30',
+  ]);
+  expect(ticksOf('0 * * * *', '2027-03-27T23:30Z', 3)).toEqual(['03-28T00:00', '03-28T01:00', '03-28T02:00']);
+});
+
+test('a time that occurs twice in autumn has one tick, and an hourly schedule has one every hour', () => {
+  expect(ticksOf('30 2 * * *', '2027-10-30T00:00Z', 3)).toEqual([
+    '10-30T00:30',
+    '10-31T00:30',
+    '11-01T01:30',
+  ]);
+  expect(ticksOf('0 * * * *', '2027-10-30T23:30Z', 3)).toEqual(['10-31T00:00', '10-31T01:00', '10-31T02:00']);
+});

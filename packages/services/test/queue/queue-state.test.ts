@@ -1,0 +1,178 @@
+// @module-tag slow
+/** The replicated state of job queues: its limits, and that a snapshot holds all of it. */
+import { createHash } from 'node:crypto';
+import { seededRandom } from '@quorate/core';
+import { expect, test } from 'vitest';
+import type { News, Report, Taken } from '../../src/job-messages.ts';
+import { failureOf } from '../../src/job-messages.ts';
+import { type Command, commandKind } from '../../src/message.ts';
+import type { JobOrder, QueueTerms } from '../../src/queue-messages.ts';
+import { defaultHistoryLimits } from '../../src/state/history.ts';
+import { MachineContext } from '../../src/state/machine-context.ts';
+import { QueueTable, queueLimits } from '../../src/state/queue/queue-table.ts';
+import { ServicesState } from '../../src/state/services-state.ts';
+
+const terms: QueueTerms = ['mail', 'task.js', 0, 0, 0, 0, 0, 60_000];
+
+function tableWith(limits: Partial<typeof queueLimits>) {
+  const context = new MachineContext();
+  const table = new QueueTable(context, () => undefined, { ...queueLimits, ...limits });
+  const setTime = (ms: number): void => {
+    context.wall.advance({ ms, isAgreed: true }, true);
+    table.advance();
+  };
+  setTime(1_000);
+  return { table, setTime };
+}
+
+const orderOf = (id: string, input = '', queue = 'mail') =>
+  [id, '', input, 0, 0, terms.with(0, queue) as never] as const;
+
+test('there is no room past the limits on jobs, bytes and queues, until a job has finished', () => {
+  const { table } = tableWith({ unfinishedMax: 2, unfinishedBytesMax: 2_000, queuesMax: 1 });
+  const first = table.create(orderOf('a'));
+  const codeOf = (...orders: ReturnType<typeof orderOf>[]) => table.checkRoom(orders)?.refused;
+  expect(codeOf(orderOf('b'))).toBeUndefined();
+  expect(codeOf(orderOf('b'), orderOf('c'))).toBe('ERR_OVERLOADED');
+  expect(codeOf(orderOf('b', 'x'.repeat(1_600)))).toBe('ERR_OVERLOADED');
+  expect(codeOf(orderOf('b', '', 'other'))).toBe('ERR_OVERLOADED');
+  table.cancel(first);
+  expect(codeOf(orderOf('b'), orderOf('c'))).toBeUndefined();
+});
+
+test('the jobs that finished first go when the results exceed their budget', () => {
+  const { table, setTime } = tableWith({ finishedBytesMax: 3_000 });
+  for (const id of 'abc') table.create(orderOf(id));
+  for (const [at, [ticket]] of table.take(7, 3, 3, null).reverse().entries()) {
+    setTime(2_000 + at);
+    table.report(ticket, ['complete', 'x'.repeat(1_000), []]);
+  }
+  expect([...'abc'].map((id) => table.index.withId(id)?.state)).toEqual([
+    'completed',
+    'completed',
+    undefined,
+  ]);
+});
+
+test('the window of a rate limit slides', () => {
+  const { table, setTime } = tableWith({});
+  table.configure('mail', { rateLimit: [3, 1_000] });
+  for (const id of 'abcdefghi') table.create(orderOf(id));
+  const takenAt = (ms: number, count: number): number => {
+    setTime(ms);
+    return table.take(7, count, count, null).length;
+  };
+  expect([takenAt(1_000, 1), takenAt(1_900, 9), takenAt(1_999, 9), table.dueAtMs]).toEqual([1, 2, 0, 2_000]);
+  expect([takenAt(2_000, 9), takenAt(2_899, 9), takenAt(2_900, 9)]).toEqual([1, 0, 2]);
+});
+
+/** @returns all results and answers */
+async function runRandomQueueCommands(seed: number, restores: boolean): Promise<string> {
+  const random = seededRandom(seed);
+  const below = (count: number): number => Math.floor(random.next() * count);
+  const oneOf = <Item>(...items: Item[]): Item => items[below(items.length)] as Item;
+  const id = (): string => `job ${below(25)}`;
+  const queue = (): string => oneOf('default', 'mail', 'video');
+  const someTerms = (): QueueTerms => [
+    queue(),
+    'task.js',
+    below(3),
+    below(3),
+    below(2) * 50,
+    80,
+    0,
+    oneOf(0, 400, 9_000),
+  ];
+  const order = (): JobOrder => [id(), 'hash', Uint8Array.of(below(9)), oneOf(0, 0, 300), 0, someTerms()];
+  const news = (): News =>
+    oneOf<News>(['complete', below(9), []], ['fail', failureOf('no')], ['progress', below(9)], ['release']);
+  const held: Report[] = [];
+  const reports = (): Report[] =>
+    held.splice(below(3), 3).map(([job, index, attempt]) => [job, index, attempt, news()]);
+  let state = new ServicesState(defaultHistoryLimits);
+  let lease = 0;
+  const told: unknown[] = [];
+  for (let step = 0, ms = 1_000; step < 600; step++, ms += below(60)) {
+    const entry = { leaseTimeMs: ms, notify: () => undefined };
+    state.advanceWallTime({ ms, isAgreed: below(9) > 0 }, entry, below(2) === 0);
+    if (state.wakeAtMs() <= ms) state.wake(entry);
+    if (step % 30 === 0) lease = state.apply([commandKind.grant, 1_000], entry) as number;
+    const work = (): Command => [
+      commandKind.workOn,
+      lease,
+      reports(),
+      below(4),
+      below(3),
+      oneOf(null, ['mail', 'video']),
+    ];
+    const command = oneOf<() => Command>(
+      work,
+      work,
+      work,
+      () => [commandKind.enqueue, [order(), order()]],
+      () => [commandKind.changeJob, id(), oneOf('cancel', 'retry', 'remove')],
+      () => [
+        commandKind.configureQueue,
+        queue(),
+        { concurrency: below(3), rateLimit: [below(3), 500], paused: below(5) === 0 },
+      ],
+      () => [
+        commandKind.openJob,
+        { key: `id "${id()}"`, module: 'task.js', retries: 0, lease: 0, hash: 'hash' },
+        [1],
+      ],
+      () => [
+        commandKind.schedule,
+        { name: queue(), hash: 'hash', timing: 700, terms: someTerms(), input: 1, delayMs: 0, runAtMs: 0 },
+      ],
+    )();
+    const result = state.apply(command, entry);
+    for (const [job, index, attempt] of (result as Partial<Taken>)?.assignments ?? [])
+      held.push([job, index, attempt, ['release']]);
+    told.push(result, state.wallWakeAtMs());
+    if (step % 7 !== 0) continue;
+    told.push(
+      state.query(['queues']),
+      state.query(['jobs', null, null, 0, 99]),
+      state.query(['schedules', null]),
+    );
+    if (!restores) continue;
+    const snapshot = state.snapshot();
+    // Nothing of this may get into the snapshot, which is read afterwards.
+    for (let number = 0; number < 25; number++)
+      state.apply([commandKind.changeJob, `job ${number}`, 'cancel'], entry);
+    state = new ServicesState(defaultHistoryLimits);
+    await state.restore(snapshot);
+  }
+  return JSON.stringify(told);
+}
+
+test.each([1, 2])(
+  'a replica that restores snapshots continues like one that never does, seed %i',
+  async (seed) => {
+    expect(await runRandomQueueCommands(seed, true)).toBe(await runRandomQueueCommands(seed, false));
+  },
+);
+
+test('the commands of queues have the results that they had when logs were written', async () => {
+  const told = await runRandomQueueCommands(1, false);
+  for (const state of ['delayed', 'running', 'completed', 'failed', 'cancelled'])
+    expect(told).toContain(`"state":"${state}"`);
+  expect(createHash('sha256').update(told).digest('hex')).toMatchInlineSnapshot(
+    `"945d45fd2e9556cccb5e0f2337d0829b9ed913907a7ee6d1df9c4fa8360eaaab"`,
+  );
+});
+
+test('a malformed order changes nothing', () => {
+  const state = new ServicesState(defaultHistoryLimits);
+  const entry = { leaseTimeMs: 0, notify: () => undefined };
+  const good = orderOf('good');
+  for (const bad of [
+    good.with(0, 7),
+    good.with(2, {} as never),
+    good.with(3, Number.NaN),
+    good.with(5, [] as never),
+  ])
+    expect(() => state.apply([commandKind.enqueue, [good, bad as never]], entry)).toThrow(/expected/);
+  expect(state.query(['queues'])).toEqual([]);
+});
