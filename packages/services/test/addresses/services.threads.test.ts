@@ -276,7 +276,7 @@ test('a new member needs every module, and gets its data in a change that a clie
 }, async () => {
   // The slow tests may run without the others.
   c.process.send(['import']);
-  await using files = await Files.open(client, { ...patient, blockBytes: 1_024, replicas: 4 });
+  await using files = await Files.open(admin, { ...patient, blockBytes: 1_024, replicas: 4 });
   await files.writeFile('/everywhere', content, patient);
   await expect.poll(() => admin.health(), polling).toMatchObject({ status: 'ok' });
   nodes['d'] = await spareAddress();
@@ -289,9 +289,8 @@ test('a new member needs every module, and gets its data in a change that a clie
   await admin.removeGroup('lonely', patient);
   await admin.reconfigure({ members }, patient);
   // The change fills the new member, unless the controller's repair is quicker.
-  await using checking = await Files.open(admin, patient);
   await expect
-    .poll(() => checking.check({ ...patient, repair: false }), polling)
+    .poll(() => files.check({ ...patient, repair: false }), polling)
     .toMatchObject({ lacking: [], unreachable: [] });
   await d.ready(patient);
 });
