@@ -155,10 +155,10 @@ function lossIn(value: unknown): Loss | undefined {
   return undefined;
 }
 
-/** @param value a Date, Map or Set */
+/** @param value a date, a map or a set */
 function lossInInstance(value: object): Loss | undefined {
   const [field] = Object.keys(value);
-  if (field !== undefined) return { path: `.${field}`, what: 'a field of a Date, Map or Set' };
+  if (field !== undefined) return { path: `.${field}`, what: 'a field of a built-in object' };
   const kind = kindOf(value);
   if (kind === 'date') return undefined;
   for (const method of kind === 'map' ? (['keys', 'values'] as const) : (['values'] as const)) {

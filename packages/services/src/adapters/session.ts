@@ -14,7 +14,8 @@ export interface SessionStoreOptions {
 
 /** What a store reads of a session. */
 export interface StoredSession {
-  readonly cookie?: { readonly expires?: Date | string | null | undefined };
+  /** Both libraries compute `maxAge` as the milliseconds that are left until the cookie expires. */
+  readonly cookie?: { readonly maxAge?: number | null | undefined };
 }
 
 /** The methods that both libraries call. */
@@ -45,8 +46,9 @@ export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): 
   }
 
   async function write(id: string, session: StoredSession, conditions = {}): Promise<void> {
-    const expires = session.cookie?.expires;
-    const leftMs = expires ? new Date(expires).getTime() - Date.now() : ttlMs;
+    const maxAge = session.cookie?.maxAge;
+    // express-session gives `false` for a cookie that ends with the browser's session.
+    const leftMs = typeof maxAge === 'number' ? maxAge : ttlMs;
     await kv.put(prefix + id, JSON.stringify(session), { ...expiringIn(leftMs), ...conditions });
   }
 
