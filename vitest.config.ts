@@ -59,7 +59,7 @@ const setupFiles = ['build/fixed-seed.js'];
 
 /** `--mode=ci` leaves these out to stay within its time. They test measurements, or repeat what other files check. */
 const tooLongForCi = [
-  'packages/bench/test/{check,failover,groups,own-protocol,shards,sharing,swap,sweep,workloads}.threads.test.ts',
+  'packages/bench/test/{check,failover,groups,link,own-protocol,shards,sharing,swap,sweep,workloads}.threads.test.ts',
   'packages/bench/test/limit/limit.threads.test.ts',
   'packages/simulation/test/{duelling-odds,planted-guards-alone}.test.ts',
 ];

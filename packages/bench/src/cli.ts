@@ -15,6 +15,7 @@ import { compareCommand } from './commands/compare.ts';
 import { failoverCommand } from './commands/failover.ts';
 import { groupsCommand } from './commands/groups.ts';
 import { limitCommand } from './commands/limit.ts';
+import { linkCommand } from './commands/link.ts';
 import { peersCommand } from './commands/peers.ts';
 import { runCommand } from './commands/run.ts';
 import { sharedCommand } from './commands/sharing.ts';
@@ -37,6 +38,7 @@ const subcommands: readonly Command[] = [
   swapCommand(),
   groupsCommand(),
   sharedCommand(),
+  linkCommand(),
   peersCommand(),
   actorsCommand(),
   checkCommand(),

@@ -16,7 +16,13 @@ const startMsMax = 60_000;
 export class MemberProcesses {
   readonly #running = new Map<string, Member>();
   readonly #options = new Map<string, MemberOptions>();
+  readonly #routeTo: (address: string) => Promise<string>;
   #isStopped = false;
+
+  /** @param routeTo gives the address at which the other members reach one. The client uses the member's own. */
+  constructor(routeTo = (address: string) => Promise.resolve(address)) {
+    this.#routeTo = routeTo;
+  }
 
   /** The faults of threads and links, which each member injects for itself. */
   readonly faults: Scene['faults'] = {
@@ -40,9 +46,15 @@ export class MemberProcesses {
       ports.map((port, at) => [String.fromCharCode(97 + at), `127.0.0.1:${port}`]),
     );
     const secret = newSecret();
-    for (const here of Object.keys(nodes)) {
-      const own = { here, storage: { directory: join(storage.directory, here) } };
-      this.#options.set(here, { ...options, ...own, nodes, secret, stateMachine: stateMachine?.href });
+    const routes: Record<string, string> = {};
+    for (const [node, address] of Object.entries(nodes)) routes[node] = await this.#routeTo(address);
+    for (const [here, address] of Object.entries(nodes)) {
+      const own = {
+        here,
+        nodes: { ...routes, [here]: address },
+        storage: { directory: join(storage.directory, here) },
+      };
+      this.#options.set(here, { ...options, ...own, secret, stateMachine: stateMachine?.href });
     }
     await Promise.all(Object.keys(nodes).map((node) => this.restart(node)));
     await this.#onAll((member) => member.ask('ready'));

@@ -7,6 +7,7 @@ import { compareCommand } from '../../src/commands/compare.ts';
 import { failoverCommand } from '../../src/commands/failover.ts';
 import { groupsCommand } from '../../src/commands/groups.ts';
 import { limitCommand } from '../../src/commands/limit.ts';
+import { linkCommand } from '../../src/commands/link.ts';
 import { peersCommand } from '../../src/commands/peers.ts';
 import { runCommand } from '../../src/commands/run.ts';
 import { sharedCommand } from '../../src/commands/sharing.ts';
@@ -63,6 +64,7 @@ const commands = [
   sharedCommand,
   groupsCommand,
   limitCommand,
+  linkCommand,
   peersCommand,
   runCommand,
   simCommand,

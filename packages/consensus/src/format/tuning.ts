@@ -15,6 +15,8 @@ export interface ReplicaTuning {
   readonly segmentBytes: number;
   /** Bytes of a snapshot in one message. */
   readonly snapshotChunkBytes: number;
+  /** Chunks double up to this size while the link is fast enough. Default: they do not grow. */
+  readonly snapshotChunkBytesMax?: number;
   /**
    * Whether the members have addresses. A lost link then hastens an election, although the leader may still run, so
    * leaders hold no lease. It is also set on etcd, whose log other machines write. Default false.
@@ -43,6 +45,7 @@ export const networkTuning: ReplicaTuning = {
   electionTimeoutMs: [500, 1_000],
   heartbeatMs: 100,
   appendsInFlightMax: 8,
+  snapshotChunkBytesMax: 2 << 20,
   isNetworked: true,
 };
 

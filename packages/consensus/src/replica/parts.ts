@@ -168,6 +168,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     clients,
     replica,
   });
+  const { snapshotChunkBytesMax: bytesMax } = tuning;
   const exchange = new SnapshotExchange({
     group,
     clock,
@@ -177,6 +178,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     repair,
     firstTransfer: random.below(2 ** 32) * 2 ** 20,
     chunkBytes: tuning.snapshotChunkBytes,
+    growth: bytesMax === undefined ? undefined : { bytesMax, heartbeatMs: tuning.heartbeatMs },
     retryAfterMs: 4 * tuning.heartbeatMs,
     replica,
     warn,

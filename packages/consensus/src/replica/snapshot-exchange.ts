@@ -10,6 +10,7 @@ import type { Epoch } from '../format/epoch.ts';
 import type { ReplicaMessage, SnapshotOffer } from '../format/message.ts';
 import type { ProtocolStatus, Reign } from '../protocol.ts';
 import type { Epochs } from './epochs.ts';
+import type { ChunkGrowth } from './snapshots/chunk-size.ts';
 import type { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import { SnapshotReceiver, SnapshotSender } from './snapshots/snapshot-transfer.ts';
 import type { StateRepair } from './state-repair.ts';
@@ -24,6 +25,7 @@ export interface SnapshotExchangeParts {
   /** See `SnapshotSenderOptions`. */
   readonly firstTransfer: number;
   readonly chunkBytes: number;
+  readonly growth?: ChunkGrowth | undefined;
   readonly retryAfterMs: number;
   readonly replica: {
     send(to: NodeId, message: ReplicaMessage): void;
@@ -52,6 +54,7 @@ export class SnapshotExchange {
       snapshots,
       firstTransfer,
       chunkBytes,
+      growth: parts.growth,
       retryAfterMs,
       offeredAt: (snapshot) => {
         const status = epochs.runOf(snapshot.epoch)?.status();

@@ -33,6 +33,7 @@ const openStore = (): Promise<SnapshotStore> =>
 function life(
   snapshots: SnapshotStore,
   offeredAt: SnapshotSenderOptions['offeredAt'] = () => ({ brings: 1, reign: 4 as Reign, leads: true }),
+  growth?: SnapshotSenderOptions['growth'],
 ): {
   readonly sender: SnapshotSender;
   readonly sent: ReplicaMessage[];
@@ -48,6 +49,7 @@ function life(
     snapshots,
     firstTransfer: 1,
     chunkBytes: 256 * 1024,
+    growth,
     retryAfterMs: 10,
     send: (_, message) => sent.push(message),
     warn: () => undefined,
@@ -340,3 +342,21 @@ test.each(['create', 'write', 'datasync', 'rename'] as const)(
     expect(memory.paths()).toHaveLength(1);
   },
 );
+
+test('between machines, chunks grow, and the second answer after a retry sends none again', async () => {
+  const growth = { bytesMax: 2 ** 20, heartbeatMs: 100 };
+  const { sender, sent } = life(await storeWith(10, 1, 2 ** 21), undefined, growth);
+  const after = async (act: () => void): Promise<unknown[]> => {
+    act();
+    for (let turn = 0; turn < 100; turn++) await settled();
+    return sent.splice(0).map((one) => (one.type === 'snapshot-chunk' ? one.chunk.length / 1_024 : one.type));
+  };
+  const asked = (kibibytes: number) => after(() => sender.progress(lagging, 1, kibibytes * 1_024));
+  expect(await after(() => sender.start(lagging))).toEqual(['snapshot-offer']);
+  expect([await asked(0), await asked(256)]).toEqual([[256], [512]]);
+  expect(await after(() => sender.tick(10))).toEqual(['snapshot-offer']);
+  expect([await asked(768), await asked(768)]).toEqual([[256], []]);
+  // A chunk that was lost is sent again.
+  expect(await after(() => sender.tick(10))).toEqual(['snapshot-offer']);
+  expect(await asked(768)).toEqual([256]);
+});

@@ -32,6 +32,8 @@ const silenceMsDefault = 10_000;
 const pingsPerSilence = 5;
 /** With more unsent bytes than this, no further requests of a guest are read, and frames to a member are dropped. */
 const throttleBytes = 8 * 2 ** 20;
+/** A frame to a member up to this size is dropped only at twice that limit, so that bulk data does not cost heartbeats. */
+const smallFrameBytesMax = 4_096;
 /** Smaller buffers are not reported, which keeps the accounting off the path of small frames. */
 const reportedBytesMin = 2 ** 18;
 
@@ -117,7 +119,8 @@ export class Connection {
   send(frame: Uint8Array): void {
     const member = this.#terms?.member;
     if (this.#cause !== undefined || member?.isCut() === true) return;
-    if (member !== undefined && this.#stream.unsentBytes > throttleBytes) return member.onDropped();
+    const unsentMax = frame.length <= smallFrameBytesMax ? 2 * throttleBytes : throttleBytes;
+    if (member !== undefined && this.#stream.unsentBytes > unsentMax) return member.onDropped();
     this.#hasWritten = true;
     this.#stream.write(frame);
     const unsent = this.#stream.unsentBytes;

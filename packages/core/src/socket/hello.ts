@@ -12,8 +12,9 @@ import { decodeControlFrame, encodeControlFrame, frameTypeOf, frameTypes } from 
 import { integer, optional, type Schema, schemaViolation, text, tuple } from '../wire/schema.ts';
 import type { Access } from './transport.ts';
 
-/** The lowest and the highest wire version that this release speaks. */
-const wireVersions = [1, 1] as const;
+const wireVersion = 1;
+/** A release also speaks the version before its own, so that the members can be updated one at a time. */
+const wireVersions = [Math.max(1, wireVersion - 1), wireVersion] as const;
 
 /** The longest frame before the handshake is complete, and the longest ping. */
 export const helloBytesMax = 4_096;

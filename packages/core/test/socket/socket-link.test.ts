@@ -322,6 +322,25 @@ test('an actor that rejects a tell with a coded error survives it only from a gu
 });
 
 describe('back-pressure', () => {
+  test('a full link to a member drops large frames at 8 MiB, and small ones only at 16 MiB', async () => {
+    let dropped = 0;
+    const member = { ping: () => 0, onPing() {}, onDropped: () => void dropped++, isCut: () => false };
+    const { clock, runtime, raw } = world({ admit: () => ({ terms: { isGuest: false, member } }) });
+    const { far } = raw(encodeHello({ role: 'member', name: 'b' as NodeId, peer: a, clusterId: 'one' }));
+    await clock.settle();
+    far.allow(0);
+    const droppedAfter = async (bytes: number): Promise<number> => {
+      runtime.ref('b/any').tell(new Uint8Array(bytes));
+      await clock.settle();
+      return dropped;
+    };
+    expect([await droppedAfter(9 * mib), await droppedAfter(5_000), await droppedAfter(100)]).toEqual([
+      0, 1, 1,
+    ]);
+    far.write(new Uint8Array(7 * mib));
+    expect(await droppedAfter(100)).toBe(2);
+  });
+
   test('a slow reader gets every answer, and its further requests wait', async () => {
     const { clock, guest, senders, settled } = world();
     const one = guest('app~1');

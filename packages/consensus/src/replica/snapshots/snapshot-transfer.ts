@@ -9,6 +9,7 @@ import { type Clock, CodedError, type NodeId } from '@quorate/core';
 import type { SnapshotMeta, SnapshotReader, SnapshotStore, SnapshotWriter } from '@quorate/storage';
 import type { ReplicaMessage, SnapshotOffer } from '../../format/message.ts';
 import type { LogIndex, Reign } from '../../protocol.ts';
+import { type ChunkGrowth, ChunkSize } from './chunk-size.ts';
 
 const silentRetriesMax = 20;
 
@@ -22,6 +23,7 @@ export interface SnapshotSenderOptions {
    */
   readonly firstTransfer: number;
   readonly chunkBytes: number;
+  readonly growth?: ChunkGrowth | undefined;
   /**
    * The epoch in which the receiver will be, and the reign of this replica in the epoch of the snapshot: 0 if it does not
    * serve that any more.
@@ -42,6 +44,7 @@ interface Transfer {
   readonly to: NodeId;
   readonly meta: SnapshotMeta;
   readonly reader: SnapshotReader;
+  readonly chunkSize: ChunkSize;
   offset: number;
   resendAtMs: number;
   silentRetries: number;
@@ -75,10 +78,12 @@ export class SnapshotSender {
     if (transfer === undefined || transfer === 'opening' || transfer.id !== id) return;
     if (nextOffset < 0) return this.#end(from, false);
     if (nextOffset >= transfer.meta.sizeBytes) return this.#end(from, true);
-    const isDuplicate = nextOffset === transfer.offset && transfer.isReading;
+    const isDuplicate =
+      nextOffset === transfer.offset && (transfer.isReading || transfer.chunkSize.isTimingChunk);
     if (isDuplicate) return;
     transfer.offset = nextOffset;
     transfer.silentRetries = 0;
+    transfer.chunkSize.answered(this.#options.clock.nowMs());
     this.#sendChunk(transfer);
   }
 
@@ -92,6 +97,7 @@ export class SnapshotSender {
     for (const transfer of this.#transfers.values()) {
       if (transfer === 'opening' || nowMs < transfer.resendAtMs) continue;
       transfer.silentRetries += 1;
+      transfer.chunkSize.unanswered();
       if (transfer.silentRetries > silentRetriesMax) this.#interrupt(transfer.to);
       else this.#offer(transfer);
     }
@@ -106,7 +112,7 @@ export class SnapshotSender {
     const meta = this.#choose(to);
     if (meta === undefined)
       throw new CodedError('ERR_LOG_CORRUPT', 'the log is compacted, but its snapshot is missing', {});
-    const { snapshots } = this.#options;
+    const { snapshots, chunkBytes, growth, clock } = this.#options;
     const reader = await snapshots.reader(meta).catch((error: unknown) => {
       this.#cannotBeRead(meta, error);
       throw error;
@@ -122,6 +128,7 @@ export class SnapshotSender {
       to,
       meta,
       reader,
+      chunkSize: new ChunkSize(chunkBytes, growth, clock.nowMs()),
       offset: 0,
       resendAtMs: 0,
       silentRetries: 0,
@@ -171,12 +178,13 @@ export class SnapshotSender {
   #sendChunk(transfer: Transfer): void {
     if (transfer.isReading) return;
     transfer.isReading = true;
-    const { to, id, offset, reader } = transfer;
-    reader.read(offset, this.#options.chunkBytes).then(
+    const { to, id, offset, reader, chunkSize } = transfer;
+    reader.read(offset, chunkSize.bytes).then(
       (chunk) => {
         transfer.isReading = false;
         if (this.#transfers.get(to) !== transfer) return;
         transfer.resendAtMs = this.#options.clock.nowMs() + this.#options.retryAfterMs;
+        chunkSize.sent(this.#options.clock.nowMs());
         this.#options.send(to, { type: 'snapshot-chunk', transfer: id, offset, chunk });
       },
       (error: unknown) => {

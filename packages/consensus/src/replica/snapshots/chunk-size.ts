@@ -1,0 +1,62 @@
+/**
+ * Chooses the size of the next chunk of a snapshot.
+ *
+ * One chunk is in flight at a time, so a long round trip needs large chunks. But heartbeats wait behind a chunk on the same
+ * connection, so it may take only about one heartbeat longer than the quickest answer did.
+ */
+
+export interface ChunkGrowth {
+  readonly bytesMax: number;
+  readonly heartbeatMs: number;
+}
+
+export class ChunkSize {
+  readonly #bytesMin: number;
+  readonly #growth: ChunkGrowth | undefined;
+  #bytes: number;
+  #sentAtMs: number | undefined;
+  #hasSent = false;
+  #quickestMs = Number.POSITIVE_INFINITY;
+
+  /** Without `growth`, the size stays at `bytesMin`. @param offeredAtMs the answer to the offer shows the round trip */
+  constructor(bytesMin: number, growth: ChunkGrowth | undefined, offeredAtMs: number) {
+    this.#bytesMin = bytesMin;
+    this.#growth = growth;
+    this.#bytes = bytesMin;
+    this.#sentAtMs = offeredAtMs;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /**
+   * Whether a chunk is being timed. Another request for it is then the second answer after a retry. Sending the chunk again
+   * would cause a further one, so that every later chunk went twice.
+   */
+  get isTimingChunk(): boolean {
+    return this.#sentAtMs !== undefined && this.#hasSent && this.#growth !== undefined;
+  }
+
+  sent(nowMs: number): void {
+    this.#hasSent = true;
+    this.#sentAtMs = nowMs;
+  }
+
+  answered(nowMs: number): void {
+    if (this.#growth === undefined || this.#sentAtMs === undefined) return;
+    const { bytesMax, heartbeatMs } = this.#growth;
+    const tookMs = nowMs - this.#sentAtMs;
+    this.#sentAtMs = undefined;
+    this.#quickestMs = Math.min(this.#quickestMs, tookMs);
+    const extraMs = tookMs - this.#quickestMs;
+    if (extraMs > heartbeatMs) this.#bytes = Math.max(this.#bytesMin, this.#bytes / 2);
+    else if (extraMs < heartbeatMs / 2 && this.#hasSent) this.#bytes = Math.min(bytesMax, this.#bytes * 2);
+  }
+
+  /** The next answer may be to the chunk or to its retry, so its time says nothing. */
+  unanswered(): void {
+    this.#bytes = this.#bytesMin;
+    this.#sentAtMs = undefined;
+  }
+}
