@@ -15,6 +15,7 @@
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
  * Files named `*.nats.test.ts` need nats-server installed. Only `npm run test:nats` runs them.
  * Files named `*.deploy.test.ts` need the tools that check `deploy/`. Only `npm run test:deploy` runs them.
+ * Files named `*.redis.test.ts` need redis-server installed. Only `npm run test:redis` runs them.
  * Files named `*.install.test.ts` need the npm registry. Only `npm run test:install` runs them.
  * Files named `*.network.test.ts` take many minutes, and some need network namespaces. Only `npm run test:network` runs them.
  */
@@ -81,7 +82,7 @@ function onSources(
     test: {
       name,
       include,
-      exclude: ['**/*.{threads,deploy,etcd,nats,install,network}.test.ts', ...exclude, ...skipped],
+      exclude: ['**/*.{threads,deploy,etcd,nats,redis,install,network}.test.ts', ...exclude, ...skipped],
       isolate,
       setupFiles,
       // In CI the slow ones get only the processor time that the tests on real threads leave.
@@ -167,6 +168,6 @@ const onNetwork = defineConfig({
 
 export default defineConfig(({ mode }) => {
   if (mode === 'network') return onNetwork;
-  if (mode === 'deploy' || mode === 'etcd' || mode === 'nats') return needingServer(mode);
+  if (mode === 'deploy' || mode === 'etcd' || mode === 'nats' || mode === 'redis') return needingServer(mode);
   return mode === 'install' ? needingRegistry : selfContained;
 });

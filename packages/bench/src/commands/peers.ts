@@ -1,4 +1,4 @@
-/** `quorate-bench peers`: the same work on Quorate, etcd and NATS JetStream. */
+/** `quorate-bench peers`: the same work on Quorate, etcd, NATS JetStream and BullMQ. */
 
 import { Command } from 'commander';
 import { loadAlgorithmNames } from '../algorithm-names.ts';
@@ -19,6 +19,10 @@ import {
   workloadsOption,
 } from '../options.ts';
 import { etcd } from '../peers/etcd.ts';
+import { bullmq } from '../peers/jobs/bullmq.ts';
+import { jobRunCount, measureJobs } from '../peers/jobs/measure-jobs.ts';
+import { quorateJobsWith } from '../peers/jobs/quorate-jobs.ts';
+import { jobTables } from '../peers/jobs/result.ts';
 import { measurePeers, type PeerWorkload, peerWorkloads } from '../peers/measure-peers.ts';
 import { nats } from '../peers/nats.ts';
 import { members } from '../peers/peer.ts';
@@ -34,7 +38,8 @@ import { print, printError } from '../terminal/lines.ts';
 interface PeersFlags extends OperationFlags {
   readonly algorithm: string[];
   readonly peer: (keyof typeof others)[];
-  readonly workload: PeerWorkload[];
+  readonly workload: (PeerWorkload | 'jobs')[];
+  readonly repeat: number;
   readonly clients: number[];
   readonly duration: number;
   readonly warmUp: number;
@@ -45,6 +50,8 @@ interface PeersFlags extends OperationFlags {
 
 const others = { etcd, 'on-etcd': quorateOnEtcd, nats };
 const otherNames = Object.keys(others) as (keyof typeof others)[];
+
+const jobClientsDefault = [64, 1_024];
 
 /** For the progress bar: about how long a cluster takes to start and to stop. */
 const startMsUsual = 1_500;
@@ -67,6 +74,10 @@ etcd and on-etcd need:
 JetStream needs:
   apt install nats-server; npm install nats
 
+The workload jobs compares Quorate with BullMQ, whatever --peer says. It runs
+with 64 and 1,024 in flight unless --clients is given, and needs:
+  apt install redis-server; npm install bullmq ioredis
+
 With --cas, JetStream up to 2.9.20 can fail the check (nats-server #4320).
 
 Exit code:
@@ -79,7 +90,7 @@ Example:
 
 export function peersCommand(): Command {
   const command = new Command('peers')
-    .description('Run the same key-value and lock workloads on Quorate, etcd and NATS JetStream.')
+    .description('Run the same workloads on Quorate, etcd, NATS JetStream and BullMQ.')
     .addOption(algorithmsOption())
     .addOption(
       option(
@@ -89,7 +100,7 @@ export function peersCommand(): Command {
         otherNames.join(','),
       ),
     )
-    .addOption(workloadsOption(peerWorkloads, peerWorkloads.join(',')))
+    .addOption(workloadsOption([...peerWorkloads, 'jobs'], peerWorkloads.join(',')))
     .addOption(
       option(
         '--clients <list>',
@@ -99,7 +110,8 @@ export function peersCommand(): Command {
       ),
     )
     .addOption(runDurationOption('4s'))
-    .addOption(warmUpOption());
+    .addOption(warmUpOption())
+    .addOption(option('--repeat <count>', 'runs for each row of the workload jobs', count(1, 100), '3'));
   for (const one of operationOptions()) command.addOption(one);
   return command
     .addOption(option('--seed <number>', 'seed for keys and operations (default: random)', count(0, seedMax)))
@@ -109,7 +121,7 @@ export function peersCommand(): Command {
     .action(run);
 }
 
-async function run(flags: PeersFlags): Promise<void> {
+async function run(flags: PeersFlags, command: Command): Promise<void> {
   if (flags.json !== undefined) requireWritable('--json', flags.json);
   const conditions: PeerConditions = {
     nodes: members,
@@ -124,17 +136,38 @@ async function run(flags: PeersFlags): Promise<void> {
   const context = describeContext(process.argv.slice(2));
   await loadAlgorithmNames(flags.algorithm);
   const peers = [...flags.algorithm.map(quorateWith), ...flags.peer.map((name) => others[name])];
-  const options = { peers, workloads: flags.workload, clients: flags.clients, conditions };
-  const rowCount = peers.length * flags.workload.length * flags.clients.length;
-  const expectedMs = rowCount * (startMsUsual + flags.warmUp + flags.duration);
-  const rows = await withProgress(({ update }) => measurePeers(options, update), { expectedMs });
-  const result: PeersResult = { ...context, conditions, rows };
+  const workloads = flags.workload.filter((workload) => workload !== 'jobs');
+  const options = { peers, workloads, clients: flags.clients, conditions };
+  const jobOptions = {
+    ...conditions,
+    systems: flags.workload.includes('jobs') ? [...flags.algorithm.map(quorateJobsWith), bullmq] : [],
+    clients: command.getOptionValueSource('clients') === 'default' ? jobClientsDefault : flags.clients,
+    repeat: flags.repeat,
+  };
+  const rowCount = peers.length * workloads.length * flags.clients.length;
+  const runCount = rowCount + jobRunCount(jobOptions);
+  const share = rowCount / runCount;
+  const [rows, jobRows] = await withProgress(
+    async ({ update }) =>
+      [
+        await measurePeers(options, (done, step) => update(done * share, step)),
+        await measureJobs(jobOptions, (done, step) => update(share + done * (1 - share), step)),
+      ] as const,
+    { expectedMs: runCount * (startMsUsual + flags.warmUp + flags.duration) },
+  );
+  const result: PeersResult = { ...context, conditions, rows, ...(jobRows.length > 0 && { jobRows }) };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
   print(showMachine(context.machine));
   print(
     `${members} members · ${showWarmUp(flags.warmUp / 1_000)} · ${flags.duration / 1_000} s · seed ${conditions.seed}`,
   );
-  print(`\n${peerTables(result)}\n\n${difference}`);
+  if (rows.length > 0) print(`\n${peerTables(result)}\n\n${difference}`);
+  if (jobRows.length > 0) print(`\n${jobTables(jobRows, flags.repeat)}`);
+  for (const row of jobRows) {
+    if (!('failure' in row)) continue;
+    printError(`${row.system}, ${row.operation} with ${row.clients}: ${row.failure}`);
+    process.exitCode = 1;
+  }
   for (const row of rows) {
     if ('install' in row) continue;
     const failure = 'failure' in row ? row.failure : whatDoesNotHold(row, conditions);

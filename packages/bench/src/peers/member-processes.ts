@@ -14,8 +14,10 @@ export interface Server {
   readonly name: string;
   readonly command: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Part of the line that a member writes to stderr when it serves. */
+  /** Part of the line that a member logs when it serves. */
   readonly readyText: string;
+  /** Default: `stderr`. */
+  readonly logsTo?: 'stdout' | 'stderr';
 }
 
 export interface MemberPlan {
@@ -54,10 +56,11 @@ export function withMembers<T>(
 }
 
 export function startMember(
-  { name, command, env, readyText }: Server,
+  { name, command, env, readyText, logsTo = 'stderr' }: Server,
   { clientUrl, args }: MemberPlan,
 ): Member {
-  const child = spawn(command, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  child[logsTo === 'stdout' ? 'stderr' : 'stdout'].resume();
   killIfLeft(child);
   const closed = new Promise((resolve) => child.once('close', resolve));
   let lastLine = '';
@@ -66,7 +69,7 @@ export function startMember(
     const late = (): void =>
       reject(new CodedError('ERR_NO_QUORUM', `${name} did not start within ${startMsMax} ms: ${lastLine}`));
     const timer = setTimeout(late, startMsMax);
-    createInterface(child.stderr).on('line', (line) => {
+    createInterface(child[logsTo]).on('line', (line) => {
       lastLine = line;
       if (line.includes(readyText)) resolve();
     });

@@ -13,6 +13,7 @@ import type { RunConditions } from '../run/plan.ts';
 import { wrapped } from '../terminal/lines.ts';
 import { clientsColumn } from '../terminal/run-tables.ts';
 import { type Column, renderTable } from '../terminal/table.ts';
+import type { JobRow } from './jobs/result.ts';
 import type { Acknowledgement } from './peer.ts';
 
 export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults' | 'spread'> & {
@@ -42,6 +43,8 @@ export type PeerRow = { readonly system: string; readonly workload: string; read
 export interface PeersResult extends ResultContext {
   readonly conditions: PeerConditions;
   readonly rows: readonly PeerRow[];
+  /** Only with the workload `jobs`. */
+  readonly jobRows?: readonly JobRow[];
 }
 
 /** A table for each workload, and at the end what acknowledgements mean and what is to be installed. */

@@ -1,0 +1,102 @@
+/** Gives each job queue the same work from this process. The systems take turns, each run on a new queue. */
+import { join } from 'node:path';
+import { CodedError, messageOf, systemClock } from '@quorate/core';
+import { isInterrupted, withTemporaryDirectory } from '../../cleanup.ts';
+import { closedLoop } from '../../load/loops.ts';
+import type { Workload } from '../../load/workload.ts';
+import { figuresOf, measureLoad } from '../../measurement/measure-load.ts';
+import { median } from '../../measurement/samples.ts';
+import type { OnProgress } from '../../progress.ts';
+import { type JobLoad, type JobSystem, jobOperations } from './job-system.ts';
+import type { JobRow, JobRun } from './result.ts';
+
+export interface JobsOptions {
+  readonly systems: readonly JobSystem[];
+  readonly clients: readonly number[];
+  readonly repeat: number;
+  readonly warmUpMs: number;
+  readonly durationMs: number;
+}
+
+export function jobRunCount({ systems, clients, repeat }: JobsOptions): number {
+  return jobOperations.length * clients.length * systems.length * repeat;
+}
+
+/** A system that is missing or fails has a row that says so, and the others run. */
+export async function measureJobs(options: JobsOptions, onProgress: OnProgress): Promise<JobRow[]> {
+  const found = await Promise.all(
+    options.systems.map(async (system) => ({ system, status: await system.find() })),
+  );
+  const rows: JobRow[] = [];
+  let done = 0;
+  for (const load of jobOperations.flatMap((operation) =>
+    options.clients.map((clients) => ({ operation, clients })),
+  )) {
+    const series = found.map((one) => ({ ...one, runs: [] as (JobRun | CodedError)[] }));
+    for (let round = 0; round < options.repeat; round++) {
+      for (const { system, status, runs } of series) {
+        onProgress(done++ / jobRunCount(options), `${system.name}, ${load.operation}, ${load.clients}`);
+        if ('system' in status) runs.push(await runOnce(system, load, options));
+      }
+    }
+    for (const { system, status, runs } of series) {
+      const { name, acknowledgement, copies } = system;
+      if ('install' in status) rows.push({ system: name, ...load, ...status });
+      else rows.push({ ...status, ...load, acknowledgement, copies, ...summaryOf(runs) });
+    }
+  }
+  return rows;
+}
+
+function summaryOf(
+  outcomes: readonly (JobRun | CodedError)[],
+): { failure: string } | (JobRun & { runs: JobRun[] }) {
+  const runs: JobRun[] = [];
+  for (const outcome of outcomes) {
+    if (outcome instanceof CodedError) return { failure: outcome.message };
+    runs.push(outcome);
+  }
+  const of = (figure: keyof JobRun): number => median(runs.map((run) => run[figure]));
+  return { perSecond: of('perSecond'), p50Ms: of('p50Ms'), p99Ms: of('p99Ms'), runs };
+}
+
+async function runOnce(system: JobSystem, load: JobLoad, options: JobsOptions): Promise<JobRun | CodedError> {
+  // A cluster that started now would be too late for the cleanup.
+  if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
+  try {
+    return await withTemporaryDirectory('peers', (directory) =>
+      system.withQueue(join(directory, 'queue'), load, (operate) => measure(operate, load.clients, options)),
+    );
+  } catch (error) {
+    if (!(error instanceof CodedError) || isInterrupted()) throw error;
+    return error;
+  }
+}
+
+/** @throws CodedError if an operation fails, because the rate of the others would mislead */
+async function measure(
+  operate: () => Promise<unknown>,
+  clients: number,
+  { warmUpMs, durationMs }: JobsOptions,
+): Promise<JobRun> {
+  const clock = systemClock;
+  let failure: CodedError | undefined;
+  const workload: Workload<null> = {
+    next: () => null,
+    ask: operate,
+    succeeded: () => undefined,
+    failed(_, error) {
+      failure ??= new CodedError('ERR_TASK_FAILED', `a job has failed: ${messageOf(error)}`);
+      return 'failed';
+    },
+  };
+  const measured = await measureLoad({
+    drive: (meter, signal) => closedLoop({ clients, workload, meter, clock, signal }),
+    warmUpMs,
+    durationMs,
+    clock,
+  });
+  if (failure !== undefined) throw failure;
+  const { throughputPerSecond, latencyMs } = figuresOf(measured);
+  return { perSecond: throughputPerSecond, p50Ms: latencyMs.p50 ?? 0, p99Ms: latencyMs.p99 ?? 0 };
+}

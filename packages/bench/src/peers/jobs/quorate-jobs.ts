@@ -1,0 +1,37 @@
+/** Quorate's job queue among its peers. */
+import { Cluster } from '@quorate/consensus';
+import { Jobs } from '@quorate/services';
+import { withStarted } from '../../cleanup.ts';
+import { unhurried } from '../../workloads/kind.ts';
+import { members } from '../peer.ts';
+import { quorateWith } from '../quorate.ts';
+import type { JobSystem } from './job-system.ts';
+
+const task = new URL('./empty-task.js', import.meta.url);
+
+export function quorateJobsWith(algorithm: string): JobSystem {
+  const { name, acknowledgement, find } = quorateWith(algorithm);
+  return {
+    name,
+    acknowledgement,
+    find,
+    copies: 'synced on 2 of 3',
+    withQueue: (directory, { operation }, work) =>
+      withStarted(
+        Cluster.start({ algorithm, nodes: members, storage: { directory } }),
+        (cluster) => cluster.stop(),
+        async (cluster) => {
+          const jobs = await Jobs.open(cluster, {
+            ...unhurried,
+            ...(operation === 'enqueue' && { work: [] }),
+          });
+          const enqueue = (): Promise<string> => jobs.enqueue(task, null, unhurried);
+          const complete = async (): Promise<unknown> => jobs.wait(await enqueue(), unhurried);
+          const operate = operation === 'enqueue' ? enqueue : complete;
+          // The first job waits for the upgrade of a new cluster, and for the start of a thread.
+          await operate();
+          return work(operate);
+        },
+      ),
+  };
+}

@@ -1,0 +1,75 @@
+/** The rows of `peers --workload jobs`: their shape in `--json` (fields are added, never renamed), and their tables. */
+import { absent, showCount, showMs } from '../../report/figures.ts';
+import { wrapped } from '../../terminal/lines.ts';
+import { type Column, renderTable } from '../../terminal/table.ts';
+import type { Acknowledgement } from '../peer.ts';
+import { type JobLoad, type JobOperation, jobOperations } from './job-system.ts';
+
+export interface JobRun {
+  readonly perSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+}
+
+/** The medians of its runs. */
+export interface JobFigures extends JobRun {
+  readonly runs: readonly JobRun[];
+}
+
+export type JobRow = JobLoad & { readonly system: string } & (
+    | ({ readonly acknowledgement: Acknowledgement; readonly copies: string } & (
+        | JobFigures
+        | { readonly failure: string }
+      ))
+    | { readonly install: string }
+  );
+
+const titles: Readonly<Record<JobOperation, string>> = {
+  enqueue: 'jobs, enqueue: acknowledged when the job is stored; no worker runs',
+  complete: 'jobs, complete: acknowledged when the job has run and its result is stored',
+};
+
+const difference = `Quorate keeps three replicas in this process, and runs each job in a thread.
+BullMQ has one Redis process, and runs each job in the calling thread.`;
+
+export function jobTables(rows: readonly JobRow[], repeat: number): string {
+  const tables = jobOperations.map(
+    (operation) => `${titles[operation]}\n${tableOf(rows.filter((row) => row.operation === operation))}`,
+  );
+  const notes = rows.map((row) =>
+    'install' in row
+      ? `${row.system} is not installed: ${row.install}`
+      : `${row.system} acknowledges ${row.acknowledgement.meaning}.`,
+  );
+  const method = repeat === 1 ? 'Each row is one run.' : `Each row has the medians of ${repeat} runs.`;
+  return wrapped([...tables, [method, ...new Set(notes), difference].join('\n')].join('\n\n'));
+}
+
+function tableOf(rows: readonly JobRow[]): string {
+  const figure = (head: string, show: (figures: JobFigures) => string): Column<JobRow> => ({
+    head,
+    align: 'right',
+    cell: (row) => ('runs' in row ? show(row) : absent),
+  });
+  const rate = (perSecond: number): string => showCount(Math.round(perSecond));
+  return renderTable<JobRow>(
+    [
+      {
+        head: 'system\n  acknowledgement',
+        align: 'left',
+        cell: (row) => `${row.system}\n  ${'install' in row ? 'not installed' : row.copies}`,
+      },
+      { head: 'in\nflight', align: 'right', cell: ({ clients }) => showCount(clients) },
+    ],
+    [
+      figure('jobs/s', ({ perSecond }) => rate(perSecond)),
+      figure('lowest\nhighest', ({ runs }) => {
+        const rates = runs.map(({ perSecond }) => perSecond);
+        return `${rate(Math.min(...rates))}\n${rate(Math.max(...rates))}`;
+      }),
+      figure('p50\nms', ({ p50Ms }) => showMs(p50Ms)),
+      figure('p99\nms', ({ p99Ms }) => showMs(p99Ms)),
+    ],
+    rows,
+  );
+}

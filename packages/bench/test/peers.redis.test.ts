@@ -1,0 +1,51 @@
+/** Needs `redis-server` (Debian: `apt install redis-server`). `npm run test:redis` runs it. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { bullmq } from '../dist/peers/jobs/bullmq.js';
+import type { PeersResult } from '../src/peers/result.ts';
+import { cleanExit, startBench, temporaryDirectory } from './start-bench.ts';
+
+const line = 'peers --workload jobs --algorithm raft --clients 8 --duration 300ms --warm-up 100ms';
+
+test('both systems enqueue and complete jobs, and each row has the median of its runs', async () => {
+  const { exit, stdout, result } = await startBench<PeersResult>(`${line} --repeat 3`).ended;
+  expect(exit).toEqual(cleanExit);
+  expect(stdout).toMatch(/BullMQ \S+ acknowledges after fdatasync on one Redis server/);
+  const rows = result?.jobRows ?? [];
+  expect(rows.map(({ system, operation }) => `${system.split(' ')[0]} ${operation}`)).toEqual([
+    'Quorate enqueue',
+    'BullMQ enqueue',
+    'Quorate complete',
+    'BullMQ complete',
+  ]);
+  for (const row of rows) {
+    const rates = 'runs' in row ? row.runs.map(({ perSecond }) => perSecond).sort((a, b) => a - b) : [];
+    expect([rates.length, Math.min(...rates) > 0]).toEqual([3, true]);
+    expect(row).toHaveProperty('perSecond', rates[1]);
+  }
+});
+
+test('without Redis its rows say what to install, and Quorate runs', async () => {
+  const { exit, stdout } = await startBench(`${line} --repeat 1`, { PATH: temporaryDirectory() }).ended;
+  expect(exit).toEqual(cleanExit);
+  expect(stdout).toContain('BullMQ is not installed: apt install redis-server');
+});
+
+test.each([
+  ['enqueue', false],
+  ['complete', true],
+] as const)(
+  'when %s is acknowledged, the log of Redis has that and no more',
+  async (operation, hasResult) => {
+    const directory = temporaryDirectory();
+    await bullmq.withQueue(directory, { operation, clients: 1 }, async (operate) => {
+      await operate();
+      const folder = join(directory, 'appendonlydir');
+      const log = readdirSync(folder)
+        .map((name) => readFileSync(join(folder, name), 'latin1'))
+        .join('');
+      expect([log.includes('bull:peers:1'), log.includes('returnvalue')]).toEqual([true, hasResult]);
+    });
+  },
+);
