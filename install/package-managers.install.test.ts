@@ -201,6 +201,20 @@ describe("Yarn 4 with Plug'n'Play, its default", () => {
     expect(stdout).toBe('count 1\nrefused true\nbuy milk\nsquare 49\n');
     await runsCommands(app, 'yarn');
   });
+
+  test('tasks are named relative to the project, and not to the cache', async () => {
+    const app = await appOn(20, name, managers['Yarn 4'].from);
+    app.write(
+      'missing.js',
+      `import { Cluster } from 'quorate';
+      import { Jobs } from 'quorate/services';
+      const cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
+      const jobs = await Jobs.open(cluster);
+      await jobs.run(new URL('./app/none.js', import.meta.url), 0).catch(({ details }) => console.log(details.module));
+      await cluster.stop();`,
+    );
+    expect((await app.run('yarn', 'node', 'missing.js')).stdout).toBe('app/none.js\n');
+  });
 });
 
 describe('the failures that the install page describes', () => {
