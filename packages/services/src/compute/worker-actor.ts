@@ -1,5 +1,6 @@
 /** The actor that runs tasks on each node. */
 import { defineServiceActor, type ServiceActorDefinition, type ServiceContext } from '@quorate/consensus';
+import { isFromGuest } from '@quorate/core/internal';
 import type { TaskRunner } from './task-runner.ts';
 import { WorkerLoop } from './worker-loop.ts';
 import type { WorkerSettings } from './worker-settings.ts';
@@ -35,10 +36,11 @@ export function defineWorkerActor(
       warn: (line, error) => log.warn(line, { error }),
     });
     return {
-      receive(message) {
-        if (message === 'end-when-idle') loop.endWhenIdle();
+      receive(message, from) {
+        // Only the process of this node decides whether it takes tasks.
+        if (message === 'end-when-idle' || isFromGuest(from)) loop.endWhenIdle();
         else if (message === 'resume') loop.resume();
-        else if (message !== 'status') loop.drain(message[1]);
+        else if (Array.isArray(message) && Number.isSafeInteger(message[1])) loop.drain(message[1]);
         return { isDraining: loop.isDraining, ending: ending() };
       },
       stopped: () => loop.stop(),

@@ -109,3 +109,18 @@ test('stop waits for a task in a child process, and names it', async () => {
   await cluster.stop();
   expect(warnings).toEqual([expect.stringMatching(/waiting for the task \S+task\.mjs on node a/)]);
 });
+
+test("in a shared directory, only the owner's stop drains the workers, also if a guest has started them", async () => {
+  const [file, storage] = [
+    join(directory, 'of-guest'),
+    { directory: join(directory, 'shared'), shared: true },
+  ];
+  await using owner = await Cluster.start({ nodes: 1, storage });
+  await using guest = await Cluster.connect({ directory: storage.directory });
+  await using jobs = await Jobs.open(guest, patient);
+  await (await Jobs.open(guest, patient)).close({ drainMs: 0 });
+  await begin(jobs, ['cleanUp', file]);
+  await owner.stop();
+  expect(readFileSync(file, 'utf8')).toContain('shutting down');
+  await guest.stop();
+});
