@@ -22,7 +22,9 @@ const guards: Readonly<Record<string, readonly [file: string, code: RegExp, repl
 
 export function installRelease(build: string, folder: string, withoutGuard?: string): void {
   const parts = readdirSync(join(build, 'packages')).flatMap((name) =>
-    ['package.json', 'bin', 'dist', 'msgpackr-copy.cjs'].map((part) => join('packages', name, part)),
+    ['package.json', 'bin', 'dist', 'msgpackr-copy.cjs', 'task-entry.cjs'].map((part) =>
+      join('packages', name, part),
+    ),
   );
   for (const part of ['package.json', ...parts].filter((one) => existsSync(join(build, one))))
     cpSync(join(build, part), join(folder, part), {

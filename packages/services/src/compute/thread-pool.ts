@@ -122,7 +122,7 @@ export class ThreadPool implements TaskRunner {
 
   #open(): Piscina<ThreadOrder, ThreadAnswer> {
     const pool = new Piscina<ThreadOrder, ThreadAnswer>({
-      filename: new URL('./task-thread.js', import.meta.url).href,
+      filename: new URL('../../task-entry.cjs', import.meta.url).href,
       minThreads: 0,
       maxThreads: this.#settings.concurrency,
       idleTimeout: idleThreadMs,

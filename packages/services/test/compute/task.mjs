@@ -1,6 +1,7 @@
 /** A task for real threads that does what its input names. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, resourceLimits, threadId } from 'node:worker_threads';
 import { defineTask, NonRetryableError } from '@quorate/services';
@@ -66,6 +67,7 @@ const behaviors = {
     throw new NonRetryableError('declined', { cause: { status: 402 } });
   },
   environment: (name) => process.env[name],
+  required: () => Object.keys(createRequire(import.meta.url).cache),
   limits: () => resourceLimits,
   thread: () => threadId,
   ignore({ looksAtSignal }, context) {
