@@ -55,18 +55,21 @@ export const loserWins: ContractTest = {
   async run(cluster) {
     const [slow, fast] = [await open(cluster), await open(cluster)];
     let [runs, additions] = [0, 0];
+    const puts: Promise<unknown>[] = [];
     const steps = [
       () => fast.transact((t) => add(t, 'ann', 1), patient).then(() => ++additions),
-      () => Promise.all([fast.put(`item/${runs}`, 1, patient), fast.put('list/last', 1, patient)]),
+      () => fast.put('list/last', 1, patient),
     ].map((step) => () => step().then(() => sleep(cluster, 25)));
     await beside(steps, () =>
       slow.transact(async (t) => {
         assert(++runs <= 12, 'it keeps losing');
         await Promise.all([add(t, 'ann', 1_000_000), add(t, 'bob', 1), t.get(`item/${runs}`)]);
+        puts.push(begun(fast.put(`item/${runs}`, 1, patient)));
         for await (const { key } of t.list('list/')) t.put('cyd', key);
         await sleep(cluster, 200);
       }, patient),
     );
+    await Promise.all(puts);
     expect((await slow.get('ann', patient))?.value).toBe(1_000_000 + additions);
   },
 };
@@ -85,7 +88,7 @@ export const putPassesQueue: ContractTest = {
       range(6).map(() => () => rivals.transact(slowly, patient)),
       async () => {
         await queued.reached;
-        await within(cluster, 20_000, 'the put has starved', kv.put('ann', 1_000_000, patient));
+        await within(cluster, 10_000, 'the put has starved', kv.put('ann', 1_000_000, patient));
       },
     );
     expect((await kv.get<number>('ann', patient))?.value).toBeGreaterThanOrEqual(1_000_000);

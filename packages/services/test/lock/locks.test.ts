@@ -234,3 +234,14 @@ test.each([
     expect([await withLostAnswer(3), await first]).toEqual(['ERR_LOCK_HELD', 'ERR_LOCK_HELD']);
   })(),
 );
+
+test(
+  'a list of locks continues over pages',
+  onCalmCluster(async ({ locks }) => {
+    const names = Array.from({ length: 600 }, (_, at) => `${at}`.padEnd(1_000, '.'));
+    await Promise.all(names.map((name) => locks.acquire(name, { value: 'x'.repeat(1_000) })));
+    const listed: string[] = [];
+    for await (const { name } of locks.list('')) listed.push(name);
+    expect(listed).toEqual(names.sort());
+  }),
+);
