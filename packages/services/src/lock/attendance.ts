@@ -6,7 +6,7 @@ import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind } from '../message.ts';
 
 const retryAfterMs = 250;
-const upgradeCheckEveryMs = 10_000;
+const upgradeCheckEveryMs = 1_000;
 
 /** Runs until the lease ends, and never rejects. */
 export async function answerRollCalls(group: ServiceGroup, { id, ended }: LeaseKeeper): Promise<void> {

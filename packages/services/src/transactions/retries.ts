@@ -40,6 +40,8 @@ type Validate = (accessed: readonly ShardAccess[]) => Promise<unknown>;
 
 const pauseMsMax = 500;
 const claimsFromConflicts = 3;
+/** The second has what a function reads only sometimes. One that reads other keys in every run needs claims. */
+const snapshotsMax = 2;
 /** A slow transaction claims earlier: when the time that is left would not suffice for this many attempts. */
 const claimsBelowAttemptsLeft = 6;
 const holdMsMin = 1_000;
@@ -51,6 +53,7 @@ export class Retries {
   /** Undefined while attempts are optimistic. */
   #reader: Priority | Snapshot | undefined;
   #conflicts = 0;
+  #snapshots = 0;
   #lastConflict: CodedError | undefined;
   #longestMs = 0;
 
@@ -89,7 +92,8 @@ export class Retries {
     call.lateError = this.#outOfTime;
     this.#spareMs(tookMs);
     const hasLostOften = this.#reader === this.#priority || this.#conflicts >= claimsFromConflicts;
-    const takesSnapshot = onlyReads(accessed, attempt) && !hasLostOften;
+    const takesSnapshot =
+      onlyReads(accessed, attempt) && this.#reader !== this.#priority && this.#snapshots < snapshotsMax;
     // Behind a claim there is a queue, which an optimistic attempt cannot pass.
     const claims = hasLostOften || isClaimed(error) || call.leftMs < claimsBelowAttemptsLeft * tookMs;
     this.#reader = undefined;
@@ -116,6 +120,7 @@ export class Retries {
   /** Undefined if the reads could not be repeated without a conflict. */
   async #takeSnapshot(earlier: Attempt, accessed: readonly ShardAccess[]): Promise<Snapshot | undefined> {
     const { shards, recovery, call } = this.#parts;
+    this.#snapshots += 1;
     const keys = accessed.flatMap(({ reads }) => reads.keys.map(([key]) => key));
     for (let tries = 0; tries < claimsFromConflicts; tries++) {
       await this.#priority.claim(accessed, this.#holdMs);

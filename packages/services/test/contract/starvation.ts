@@ -8,7 +8,13 @@ import { onShards } from './layouts.ts';
 import { begun, range, sleep, within } from './steps.ts';
 import { type ContractTest, patient, type TestCluster } from './test-cluster.ts';
 
-const open = (cluster: TestCluster): Promise<Kv> => Kv.open(cluster.addClient(), patient);
+/** A new group needs a moment to reach version 2, without which attempts stay optimistic. A count waits for that. */
+async function open(cluster: TestCluster): Promise<Kv> {
+  const kv = await Kv.open(cluster.addClient(), patient);
+  await kv.count('', patient);
+  return kv;
+}
+
 const numberAt = async (t: Transaction, key: string): Promise<number> =>
   (await t.get<number>(key))?.value ?? 0;
 
@@ -62,11 +68,11 @@ export const loserWins: ContractTest = {
     ].map((step) => () => step().then(() => sleep(cluster, 25)));
     await beside(steps, () =>
       slow.transact(async (t) => {
-        assert(++runs <= 12, 'it keeps losing');
+        assert(++runs <= 8, 'it keeps losing');
         await Promise.all([add(t, 'ann', 1_000_000), add(t, 'bob', 1), t.get(`item/${runs}`)]);
         puts.push(begun(fast.put(`item/${runs}`, 1, patient)));
         for await (const { key } of t.list('list/')) t.put('cyd', key);
-        await sleep(cluster, 200);
+        await sleep(cluster, 120);
       }, patient),
     );
     await Promise.all(puts);
