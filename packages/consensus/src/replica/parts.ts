@@ -191,6 +191,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     source: clocks,
     mayWake: () => !epochs.isMoving && epochs.run.status().role === 'leader',
     wake: () => replica.proposals.proposeWake(),
+    release: () => replica.proposals.release(),
   });
   const leaseClock = new LeaseClock({ clock, state, epochs, applyQueue, wallClock, replica });
   const waitingReads = new WaitingReads({ clock, state, applyQueue });
@@ -230,6 +231,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
     clients,
     logTime,
     leaseClock,
+    wallClock,
     epochs,
     applyQueue,
     reconfiguration,

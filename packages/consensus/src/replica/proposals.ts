@@ -42,6 +42,7 @@ import type { CurrentOrder } from './order.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { Upgrade } from './upgrade.ts';
 import type { VersionGate } from './version-gate.ts';
+import type { WallClock } from './wall-time/wall-clock.ts';
 
 export interface ProposalsParts {
   readonly node: NodeId;
@@ -49,6 +50,7 @@ export interface ProposalsParts {
   readonly clients: WaitingClients;
   readonly logTime: Pick<LogTime, 'stampMs'>;
   readonly leaseClock: Pick<LeaseClock, 'stamped'>;
+  readonly wallClock?: Pick<WallClock, 'holdsCommands'>;
   readonly epochs: CurrentOrder;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
@@ -191,7 +193,7 @@ export class Proposals {
     if (epochs.isMoving || this.#isEnding) return this.#hold(held);
     const { run } = epochs;
     if (run.isStopped || run.status().role !== 'leader') return this.#refuseAsFollower(asker);
-    if (this.#pauses > 0) return this.#hold(held);
+    if (this.#pauses > 0 || this.#parts.wallClock?.holdsCommands() === true) return this.#hold(held);
     const key = this.#keyOf(asker, payload);
     if (key !== undefined && isBatch(payload) && !gate.admits(asker, version)) return;
     if (key !== undefined && this.#awaitsTypes(payload))

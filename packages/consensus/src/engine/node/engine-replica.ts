@@ -107,6 +107,7 @@ export class EngineReplica {
       source: parts.clocks,
       mayWake: () => this.#mayWrite,
       wake,
+      release: () => this.proposals.release(),
       standByMs: () => (this.#hasWrittenLast ? 0 : (standByMsMin * standInMs) / standInMsMin),
     });
     const leaseClock = new SharedLeaseClock({ clock, random, state, wallClock, wake });
@@ -138,6 +139,7 @@ export class EngineReplica {
       clients,
       logTime,
       leaseClock,
+      wallClock,
       upgrade,
       applyQueue: {
         get waitingBytes() {

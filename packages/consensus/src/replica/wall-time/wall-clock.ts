@@ -19,6 +19,8 @@ export interface WallClockParts {
   readonly mayWake: () => boolean;
   /** Proposes an entry without commands. */
   readonly wake: () => void;
+  /** Takes up the commands that were held. */
+  readonly release: () => void;
   /** How long it leaves a deadline to another proposer. */
   readonly standByMs?: () => number;
 }
@@ -29,6 +31,9 @@ const lookEveryMs = 500;
 const wakeApartMs = 25;
 /** An entry that has not been applied by then is proposed again. */
 const wakeAgainMs = 200;
+/** Commands wait no longer than this for the first comparison of the clocks. */
+const holdMsMax = 2_000;
+const holdStepMs = 5;
 
 export class WallClock {
   readonly #parts: WallClockParts;
@@ -40,6 +45,9 @@ export class WallClock {
   /** When the entry that is in flight was proposed. */
   #proposedAtMs = Number.NEGATIVE_INFINITY;
   #isReadWaiting = false;
+  /** Set while commands are held. */
+  #hold: Timer | undefined;
+  #heldSinceMs: number | undefined;
   #isStopped = false;
 
   constructor(parts: WallClockParts) {
@@ -51,6 +59,28 @@ export class WallClock {
     if (this.#parts.state.wallTime === undefined) return undefined;
     const { ms, verdict } = this.#parts.source.read(true);
     return { ms: Math.max(0, ms), isAgreed: verdict === 'agreed' };
+  }
+
+  /**
+   * Whether a command has to wait for a moment. After a start, or after the clock was set, its entry would have no agreed
+   * time yet, and so the command would see keys that have expired.
+   */
+  holdsCommands(): boolean {
+    if (this.#hold !== undefined) return true;
+    const { clock, state, source, release } = this.#parts;
+    const wakeAtMs = state.wallTime?.wakeAtMs() ?? Number.POSITIVE_INFINITY;
+    const reading = wakeAtMs === Number.POSITIVE_INFINITY ? undefined : source.read(true);
+    if (reading?.verdict !== 'pending' || reading.ms < wakeAtMs) {
+      this.#heldSinceMs = undefined;
+      return false;
+    }
+    this.#heldSinceMs ??= clock.nowMs();
+    if (clock.nowMs() - this.#heldSinceMs > holdMsMax) return false;
+    this.#hold = clock.after(holdStepMs, () => {
+      this.#hold = undefined;
+      release();
+    });
+    return true;
   }
 
   /**
@@ -83,6 +113,7 @@ export class WallClock {
 
   stop(): void {
     this.#isStopped = true;
+    this.#hold?.cancel();
     this.#timer?.cancel();
   }
 
