@@ -28,6 +28,21 @@ async function increment(key: string): Promise<number> {
 await Promise.all([increment('visits'), increment('visits')]);
 console.log('visits:', await increment('visits'));
 
+await kv.put('sessions/42', { user: 'ann' }, { ttlMs: 30 * 60_000 });
+const session = await kv.get('sessions/42');
+console.log(session?.expiresAtMs !== undefined); // true
+
+const requests = await kv.increment('rate/ann', 1, { ttlMs: 60_000 });
+if (requests > 100) throw new Error('too many requests in this minute');
+
+for (const day of ['01', '02', '03']) await kv.put(`log/05-${day}`, 'sunny');
+let last: string | undefined;
+for await (const { key } of kv.list('log/', { reverse: true, limit: 2 })) last = key;
+for await (const { key } of kv.list('log/', { reverse: true, limit: 2, after: last })) {
+  console.log(key); // log/05-01
+}
+console.log(await kv.count('log/'), await kv.deletePrefix('log/')); // 3 3
+
 await using changes = kv.watch('orders/');
 await kv.put('orders/1', 'new');
 await kv.put('orders/1', 'paid');

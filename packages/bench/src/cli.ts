@@ -14,6 +14,7 @@ import { checkCommand } from './commands/check.ts';
 import { compareCommand } from './commands/compare.ts';
 import { failoverCommand } from './commands/failover.ts';
 import { groupsCommand } from './commands/groups.ts';
+import { keysCommand } from './commands/keys.ts';
 import { limitCommand } from './commands/limit.ts';
 import { linkCommand } from './commands/link.ts';
 import { peersCommand } from './commands/peers.ts';
@@ -39,6 +40,7 @@ const subcommands: readonly Command[] = [
   groupsCommand(),
   sharedCommand(),
   linkCommand(),
+  keysCommand(),
   peersCommand(),
   actorsCommand(),
   checkCommand(),

@@ -124,3 +124,32 @@ test.concurrent.for(['raft', 'multi-paxos'])(
     ]);
   },
 );
+
+test.concurrent.for(['raft', 'multi-paxos'])(
+  'expiring keys and counters under %s, also after a backup and a restore',
+  async (algorithm, { expect, onTestFinished }) => {
+    const entriesOf = async (cluster: Cluster) => {
+      await using kv = await Kv.open(cluster, { timeoutMs: 30_000 });
+      const entries = [];
+      for await (const { key, value, expiresAtMs } of kv.list('')) entries.push([key, value, expiresAtMs]);
+      return entries;
+    };
+    await using cluster = await startOnCopy('expiring', algorithm, onTestFinished);
+    const entries = await entriesOf(cluster);
+    // The lasting keys have the longest time there is, so the folder has to be written again in 2036.
+    const inTenYears = expect.toSatisfy((atMs: number) => new Date(atMs).getUTCFullYear() === 2036);
+    const values = Object.entries({ conditional: 1, counter: 3, listed: 1, put: 1 });
+    expect(entries).toEqual(
+      ['early', 'late'].flatMap((part) =>
+        values.map(([name, value]) => [`${part}/${name}`, value, inTenYears]),
+      ),
+    );
+    const folder = mkdtempSync(join(tmpdir(), 'quorate-stored-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const storage = { directory: join(folder, 'restored') };
+    await cluster.backup(join(folder, 'backup'), { timeoutMs: 60_000 });
+    await Cluster.restore(join(folder, 'backup'), storage);
+    await using restored = await Cluster.start({ storage });
+    expect(await entriesOf(restored)).toEqual(entries);
+  },
+);

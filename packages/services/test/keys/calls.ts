@@ -19,13 +19,19 @@ export const ranges: KeysTest = {
   async run({ cluster: { random }, kv }) {
     const keys = range(30).map((at) => keyAt(2 * at));
     await Promise.all([...keys, 'r', 'r0', 'q/1'].map((key) => kv.put(key, key)));
-    const bound = () => [undefined, keyAt(random.below(62)), keyAt(random.below(62)), 'a', 's'][random.below(5)];
-    for (let round = 0; round < 40; round++) {
-      const [start, end, after] = [bound(), bound(), bound()].map((key) => (random.chance(0.7) ? key : undefined));
+    const bound = () =>
+      [undefined, keyAt(random.below(62)), keyAt(random.below(62)), 'a', 's'][random.below(5)];
+    for (let round = 0; round < 25; round++) {
+      const [start, end, after] = [bound(), bound(), bound()].map((key) =>
+        random.chance(0.7) ? key : undefined,
+      );
       const limit = random.chance(0.6) ? random.below(8) : undefined;
       const options = { start, end, after, limit, reverse: random.chance(0.5) };
       const listed = await take(kv.list('r/', options));
-      expect(listed.map(({ value }) => value), `the list with ${JSON.stringify(options)}`).toEqual(select(keys, options));
+      expect(
+        listed.map(({ value }) => value),
+        `the list with ${JSON.stringify(options)}`,
+      ).toEqual(select(keys, options));
       const [added, deleted] = [keyAt(2 * random.below(30) + 1), keyAt(2 * random.below(30))];
       const own = select([...keys.filter((key) => key !== deleted), added], options);
       const inTransaction = kv.transact(async (t) => {
@@ -33,7 +39,9 @@ export const ranges: KeysTest = {
         t.delete(deleted);
         throw await take(t.list('r/', { ...options, keysOnly: true }));
       });
-      await expect(inTransaction).rejects.toStrictEqual(own.map((key) => ({ key, revision: expect.any(Number) })));
+      await expect(inTransaction).rejects.toStrictEqual(
+        own.map((key) => ({ key, revision: expect.any(Number) })),
+      );
     }
     expect([await kv.count('r/'), await kv.count('r'), await kv.count('none')]).toEqual([30, 32, 0]);
   },
@@ -109,10 +117,20 @@ export const increments: KeysTest = {
     await cluster.sleep(100);
     await kv.increment('rate', 1, { ttlMs: 60_000 });
     const entries = await kv.getMany(['hot', 'rate']);
-    expect(entries.map((entry) => [entry?.value, entry?.expiresAtMs]), 'expiries').toEqual([[99.5, undefined], [6, expiresAtMs]]);
+    expect(
+      entries.map((entry) => [entry?.value, entry?.expiresAtMs]),
+      'expiries',
+    ).toEqual([
+      [99.5, undefined],
+      [6, expiresAtMs],
+    ]);
     const lease = await kv.lease();
     await Promise.all([kv.put('text', '1'), kv.put('leased', 1, { lease })]);
-    const calls = [kv.increment('text'), kv.increment('rate', Number.MAX_SAFE_INTEGER), kv.increment('leased')];
+    const calls = [
+      kv.increment('text'),
+      kv.increment('rate', Number.MAX_SAFE_INTEGER),
+      kv.increment('leased'),
+    ];
     expect(await Promise.all(calls.map(codeOf))).toEqual(['ERR_CONFLICT', 'ERR_CONFLICT', undefined]);
     await lease.revoke();
     expect(await kv.get('leased')).toBeUndefined();

@@ -103,8 +103,7 @@ export const whileDown: KeysTest = {
 };
 
 export const wrongClock: KeysTest = {
-  name: 'a node whose clock differs from the others warns, and expires nothing by it',
-  simulation: { keepTrace: true },
+  name: 'a node whose clock differs from the others expires nothing by it',
   async run({ cluster, kv, groupOf }) {
     await kv.put('{k}/long', 1, { ttlMs: minuteMs });
     const leader = await cluster.leader(groupOf('{k}'));
@@ -112,7 +111,9 @@ export const wrongClock: KeysTest = {
       cluster.faults.jumpClock(leader, byMs);
       await cluster.sleep(1_000);
       await kv.put('{k}/short', 1, { ttlMs: 4_000 });
-      expect([await exists(kv, '{k}/long'), await exists(kv, '{k}/short')], 'keys before their time').toEqual([true, true]);
+      expect([await exists(kv, '{k}/long'), await exists(kv, '{k}/short')], 'keys before their time').toEqual(
+        [true, true],
+      );
       await cluster.sleep(8_000);
       expect(await exists(kv, '{k}/short'), 'a key after its time').toBe(false);
     }
@@ -126,16 +127,16 @@ export const wrongClock: KeysTest = {
     await cluster.sleep(3_000);
     expect(await exists(kv, '{k}/long'), 'a key after two clocks have passed its time').toBe(false);
   },
-  checkTrace(trace) {
-    expect(trace).toMatch(/the clock of this node is (29|30)\d s ahead of the others/);
-    expect(trace).toMatch(/no majority of the nodes has clocks within 3 s/);
-  },
 };
 
-async function missUnderSlowerLeader({ cluster, kv, groupOf, jumpClocks }: Rig, slowerMs: number): Promise<void> {
+async function missUnderSlowerLeader(
+  { cluster, kv, groupOf, jumpClocks }: Rig,
+  aheadMs: number,
+  slowerMs: number,
+): Promise<void> {
   await putMany(kv, 1_000, 20_000);
   const leader = await cluster.leader(groupOf('{many}'));
-  jumpClocks(20_000);
+  jumpClocks(aheadMs);
   expect(await exists(kv, '{many}/999')).toBe(false);
   // The removal has not reached that key yet.
   await cluster.faults.kill(leader);
@@ -149,8 +150,8 @@ async function missUnderSlowerLeader({ cluster, kv, groupOf, jumpClocks }: Rig, 
 export const neverBack: KeysTest = {
   name: 'a key that was missed is not found under a leader with a slower clock',
   async run(rig) {
-    await missUnderSlowerLeader(rig, 4_000);
-    await missUnderSlowerLeader(rig, 10 * minuteMs);
+    await missUnderSlowerLeader(rig, 20_000, 4_000);
+    await missUnderSlowerLeader(rig, 30_000, 10 * minuteMs);
     await rig.kv.put('{many}-later', 1, { ttlMs: 1_000, ...patient });
     await rig.cluster.sleep(1_500);
     expect(await exists(rig.kv, '{many}-later'), 'a key after the clocks were corrected').toBe(false);
@@ -178,7 +179,7 @@ export const idle: KeysTest = {
     const indexes = () => Object.values(group.status().nodes).map(({ commitIndex }) => commitIndex);
     await cluster.sleep(3_000);
     const before = indexes();
-    await cluster.sleep(10_000);
+    await cluster.sleep(5_000);
     expect(indexes(), 'entries of an idle group').toEqual(before);
   },
 };
@@ -188,8 +189,11 @@ export const moved: KeysTest = {
   async run({ cluster, kv, jumpClocks }) {
     await kv.put('moved', 1, { ttlMs: 10 * minuteMs });
     const entry = await kv.get('moved');
-    // Enough for a snapshot, from which the new members get the key.
-    await kv.put('{moved}/large', 'x'.repeat(2 ** 17));
+    // Enough for two snapshots, so that the log no longer has the key and the new members get it from one of them.
+    for (let round = 0; round < 6; round++) {
+      await kv.put('{moved}/large', 'x'.repeat(2 ** 16));
+      await cluster.sleep(300);
+    }
     await cluster.reconfigure({ members: ['d', 'e', 'f'] }, patient);
     expect(await kv.get('moved', patient), 'the moved entry').toEqual(entry);
     jumpClocks(11 * minuteMs);

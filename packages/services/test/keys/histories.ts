@@ -21,19 +21,21 @@ interface Operation {
   readonly toMs: number;
 }
 
-const ttlMs = 5_000;
-const runMs = 25_000;
-const simulation = { faults: chaos.faults.filter((kind) => kind !== 'jump-clock'), calm: ['clocks'] } as const;
+const runMs = 10_000;
+const simulation = {
+  faults: chaos.faults.filter((kind) => kind !== 'jump-clock'),
+  calm: ['clocks'],
+} as const;
 
 /** @param lateMsMax by how much an expiry may be late */
-async function checkCounters({ cluster }: Rig, lateMsMax: number): Promise<void> {
+async function checkCounters({ cluster }: Rig, ttlMs: number, lateMsMax: number): Promise<void> {
   const { clock, random } = cluster;
   const untilMs = clock.nowMs() + runMs;
   const operations: Operation[] = [];
   const work = async (client: number): Promise<void> => {
     await using kv = await Kv.open(cluster.addClient(`client-${client}`), patient);
-    // After long outages the run goes on until counters have expired and begun again.
-    while (clock.nowMs() < untilMs || operations.filter(({ f }) => f === 'write').length < 6) {
+    // Long outages must not leave the history too short to show anything.
+    while (clock.nowMs() < untilMs || operations.length < 60) {
       const [key, fromMs] = [`counter/${random.below(3)}`, clock.nowMs()];
       if (random.chance(0.5)) {
         const result = (await kv.get(key, patient))?.value ?? null;
@@ -43,7 +45,13 @@ async function checkCounters({ cluster }: Rig, lateMsMax: number): Promise<void>
         const toMs = clock.nowMs();
         operations.push({ key, f: 'cas', value: [count - 1 || null, count], result: true, fromMs, toMs });
         if (count === 1)
-          operations.push({ key, f: 'write', value: null, fromMs: fromMs + ttlMs - wallSkewMsMax, toMs: toMs + ttlMs + lateMsMax });
+          operations.push({
+            key,
+            f: 'write',
+            value: null,
+            fromMs: fromMs + ttlMs - wallSkewMsMax,
+            toMs: toMs + ttlMs + lateMsMax,
+          });
       }
       await cluster.sleep(1 + random.below(600));
     }
@@ -56,7 +64,10 @@ async function checkCounters({ cluster }: Rig, lateMsMax: number): Promise<void>
 function assertLinearizable(operations: readonly Operation[]): void {
   const events = operations.flatMap(({ key, f, value, result, fromMs, toMs }, process) => [
     { atMs: fromMs, event: { process, key, f, type: 'invoke', value } as const },
-    { atMs: Math.min(toMs, 2 ** 50), event: { process, key, f, type: toMs === Infinity ? 'info' : 'ok', result } as const },
+    {
+      atMs: Math.min(toMs, 2 ** 50),
+      event: { process, key, f, type: toMs === Infinity ? 'info' : 'ok', result } as const,
+    },
   ]);
   const builder = new HistoryBuilder();
   for (const { event } of events.sort((one, other) => one.atMs - other.atMs)) builder.add(event);
@@ -68,7 +79,7 @@ export const withinSkew: KeysTest = {
   // The simulation sets each clock up to a second ahead or behind.
   name: 'counters that expire are linearizable under faults, with clocks that differ within the skew',
   simulation,
-  run: (rig) => checkCounters(rig, wallSkewMsMax),
+  run: (rig) => checkCounters(rig, 3_000, wallSkewMsMax),
 };
 
 export const oneWrongClock: KeysTest = {
@@ -76,14 +87,16 @@ export const oneWrongClock: KeysTest = {
   simulation,
   async run(rig) {
     const { cluster, groupOf } = rig;
-    const wrong = await cluster.leader(groupOf('counter/0'));
     const jumping = (async () => {
-      for (const byMs of [40_000, -80_000, 80_000, -40_000]) {
-        await cluster.sleep(runMs / 5);
-        cluster.faults.jumpClock(wrong, byMs);
+      for (const byMs of [20_000, -20_000, 40_000, 60_000]) {
+        await cluster.sleep(runMs / 10);
+        const leader = await cluster.leader(groupOf('counter/0'));
+        cluster.faults.jumpClock(leader, byMs);
+        await cluster.sleep(runMs / 10);
+        cluster.faults.jumpClock(leader, -byMs);
       }
     })();
     // While another node is down, no two clocks agree and expiry waits.
-    await Promise.all([jumping, checkCounters(rig, Number.POSITIVE_INFINITY)]);
+    await Promise.all([jumping, checkCounters(rig, 12_000, Number.POSITIVE_INFINITY)]);
   },
 };

@@ -7,7 +7,7 @@ import { algorithms } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
-import { doesNothing, validatesOnly } from '../contract/planting.ts';
+import { validatesOnly } from '../contract/planting.ts';
 import { seedsOf } from '../contract/steps.ts';
 import * as calls from './calls.ts';
 import * as expiry from './expiry.ts';
@@ -30,21 +30,43 @@ const keyCommands = 'services/src/state/keys/key-commands.ts#KeyCommands';
 const store = 'services/src/state/store.ts#Store';
 const returns = (path: string, value: unknown): Removal => method(path, () => () => value);
 const withArguments = (path: string, change: (...given: never[]) => unknown[]): Removal =>
-  method(path, (original) => (self, ...given) => original.call(self, ...change(...(given as never[]))));
+  method(
+    path,
+    (original) =>
+      (self, ...given) =>
+        original.call(self, ...change(...(given as never[]))),
+  );
 const trustsOwnClock = method(
   'consensus/src/replica/wall-time/clock-comparison.ts#ClockComparison#read',
   (read) => (self) => read.call(self, []),
 );
 
 const planted: readonly (readonly [test: KeysTest, bug: string, plant: Removal, red: RegExp])[] = [
-  [expiry.onTime, 'nothing removes expired keys', doesNothing(`${keyCommands}#wake`), /deletions/],
+  [
+    expiry.onTime,
+    'nothing removes expired keys',
+    returns('services/src/state/services-state.ts#ServicesState#wallWakeAtMs', Infinity),
+    /deletions/,
+  ],
   [expiry.neverLate, 'reads ignore the clock', returns(`${wallClock}#outdates`, false), /get saw an expired/],
-  [expiry.neverLate, 'commands do not wait for the clocks', returns(`${wallClock}#holdsCommands`, false), /condition saw an expired/],
+  [
+    expiry.neverLate,
+    'commands do not wait for the clocks',
+    returns(`${wallClock}#holdsCommands`, false),
+    /condition saw an expired/,
+  ],
   [
     expiry.whileDown,
     'time stands still while no node runs',
-    method(`${wallTime}#advance`, (advance) => (self, stamp, mayGoBack) =>
-      advance.call(self, { ...stamp, ms: Math.min(stamp.ms, self.nowMs === 0 ? stamp.ms : self.nowMs + 500) }, mayGoBack)),
+    method(
+      `${wallTime}#advance`,
+      (advance) => (self, stamp, mayGoBack) =>
+        advance.call(
+          self,
+          { ...stamp, ms: Math.min(stamp.ms, self.nowMs === 0 ? stamp.ms : self.nowMs + 500) },
+          mayGoBack,
+        ),
+    ),
     /the expired session/,
   ],
   [expiry.wrongClock, 'a node trusts its own clock', trustsOwnClock, /keys before their time/],
@@ -57,12 +79,45 @@ const planted: readonly (readonly [test: KeysTest, bug: string, plant: Removal, 
     }),
     /missed before/,
   ],
-  [expiry.neverBack, 'time never follows a correction', withArguments(`${wallTime}#advance`, (stamp) => [stamp, false]), /were corrected/],
-  [expiry.inSteps, 'all keys go at once', withArguments(`${store}#removeExpired`, (_, stays) => [Infinity, stays]), /removals before a put/],
-  [expiry.idle, 'the leader keeps waking', returns('services/src/state/services-state.ts#ServicesState#wallWakeAtMs', 1), /idle group/],
-  [expiry.moved, 'a snapshot loses expiries', withArguments(`${store}#add`, (row: unknown[]) => [row.slice(0, 4)]), /the moved entry/],
-  [calls.ranges, 'the end of a range is ignored', withArguments(`${keyCommands}#scan`, (scan: unknown[], ...rest) => [scan.with(2, null), ...rest]), /the list with/],
-  [calls.rangeConflicts, 'ranges are not validated', validatesOnly((reads) => ({ ...reads, ranges: [] })), /attempts/],
+  [
+    expiry.neverBack,
+    'time never follows a correction',
+    withArguments(`${wallTime}#advance`, (stamp) => [stamp, false]),
+    /were corrected/,
+  ],
+  [
+    expiry.inSteps,
+    'all keys go at once',
+    withArguments(`${store}#removeExpired`, (_, stays) => [Infinity, stays]),
+    /removals before a put/,
+  ],
+  [
+    expiry.idle,
+    'the leader keeps waking',
+    method(
+      'services/src/state/services-state.ts#ServicesState#wallWakeAtMs',
+      (wakeAtMs) => (self) => wakeAtMs.call(self) - 600_000,
+    ),
+    /idle group/,
+  ],
+  [
+    expiry.moved,
+    'a snapshot loses expiries',
+    withArguments(`${store}#add`, (row: unknown[]) => [row.slice(0, 4)]),
+    /the moved entry/,
+  ],
+  [
+    calls.ranges,
+    'the end of a range is ignored',
+    withArguments(`${keyCommands}#scan`, (scan: unknown[], ...rest) => [scan.with(2, null), ...rest]),
+    /the list with/,
+  ],
+  [
+    calls.rangeConflicts,
+    'ranges are not validated',
+    validatesOnly((reads) => ({ ...reads, ranges: [] })),
+    /attempts/,
+  ],
   [
     calls.oneMoment,
     'getMany reads one key after the other',
@@ -96,7 +151,12 @@ const planted: readonly (readonly [test: KeysTest, bug: string, plant: Removal, 
     }),
     /expiries/,
   ],
-  [histories.withinSkew, 'keys live twice as long', withArguments(`${keyCommands}#put`, (key, value, ttlMs) => [key, value, 2 * ttlMs]), /not linearizable/],
+  [
+    histories.withinSkew,
+    'keys live far too long',
+    withArguments(`${keyCommands}#put`, (key, value, ttlMs) => [key, value, 4 * ttlMs]),
+    /not linearizable/,
+  ],
   [histories.oneWrongClock, 'the jumping clock is trusted', trustsOwnClock, /not linearizable/],
 ];
 

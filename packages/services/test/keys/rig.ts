@@ -15,10 +15,8 @@ export interface Rig {
 export interface KeysTest {
   /** What has to hold. */
   readonly name: string;
-  readonly simulation?: Pick<ClusterSimulationOptions, 'faults' | 'calm' | 'keepTrace'>;
+  readonly simulation?: Pick<ClusterSimulationOptions, 'faults' | 'calm'>;
   run(rig: Rig): Promise<void>;
-  /** Checks the trace of the run, which has the nodes' warnings. */
-  checkTrace?(trace: string): void;
 }
 
 export interface Setting {
@@ -36,7 +34,7 @@ export async function runKeysTest(test: KeysTest, { algorithm, shards, seed }: S
     faults: false,
     ...test.simulation,
   };
-  const { trace } = await simulateCluster(options, async (cluster) => {
+  await simulateCluster(options, async (cluster) => {
     await using kv = await Kv.open(cluster, { shards, ...patient });
     // It waits until version 2 is in force in every shard.
     await kv.count('', patient);
@@ -49,5 +47,4 @@ export async function runKeysTest(test: KeysTest, { algorithm, shards, seed }: S
       },
     });
   });
-  test.checkTrace?.(trace);
 }

@@ -141,8 +141,8 @@ export class WallClock {
       this.#proposedAtMs = Number.NEGATIVE_INFINITY;
     }
     const earliestMs = this.#proposedAtMs + wakeAgainMs;
-    if (this.#isReadWaiting) return earliestMs;
     const { ms, verdict } = source.read(false);
+    if (this.#isReadWaiting) return verdict === 'pending' ? nowMs + holdStepMs : earliestMs;
     if (verdict !== 'agreed' && wakeAtMs > 0) {
       // The comparison has to go on while something may be due, or it would never show that a clock was corrected.
       if (ms >= wakeAtMs) source.read(true);
