@@ -33,7 +33,7 @@ export interface KeysFigures {
 export const fewKeys = 1_000;
 export const pageSize = 20;
 const turnMs = 200;
-const pages = 1_000;
+const pages = 300;
 const value = 'x'.repeat(16);
 const unhurried = { timeoutMs: 60_000 };
 

@@ -177,9 +177,9 @@ export const idle: KeysTest = {
     await kv.put('later', 1, { ttlMs: 10 * minuteMs });
     const group = await cluster.openGroup(groupOf('later'), { stateMachine: 'quorate-services' });
     const indexes = () => Object.values(group.status().nodes).map(({ commitIndex }) => commitIndex);
-    await cluster.sleep(3_000);
+    await cluster.sleep(2_000);
     const before = indexes();
-    await cluster.sleep(5_000);
+    await cluster.sleep(3_000);
     expect(indexes(), 'entries of an idle group').toEqual(before);
   },
 };

@@ -21,7 +21,7 @@ interface Operation {
   readonly toMs: number;
 }
 
-const runMs = 10_000;
+const runMs = 11_000;
 const simulation = {
   faults: chaos.faults.filter((kind) => kind !== 'jump-clock'),
   calm: ['clocks'],
@@ -79,7 +79,7 @@ export const withinSkew: KeysTest = {
   // The simulation sets each clock up to a second ahead or behind.
   name: 'counters that expire are linearizable under faults, with clocks that differ within the skew',
   simulation,
-  run: (rig) => checkCounters(rig, 3_000, wallSkewMsMax),
+  run: (rig) => checkCounters(rig, 4_000, wallSkewMsMax),
 };
 
 export const oneWrongClock: KeysTest = {
