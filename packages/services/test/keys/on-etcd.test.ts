@@ -8,22 +8,24 @@ import { patient } from '../contract/test-cluster.ts';
 
 const options = { seed: 1, stateMachines: serviceStateMachines, drifts: false };
 
-test.each([1, 2])('keys in %i shards expire once for all instances, also after their writer has died', (shards) =>
-  simulateInstances(options, async (run) => {
-    const [writer, reader] = [await run.start(), await run.start({ wallSkewMs: -1_000 })];
-    const [written, read] = [await Kv.open(writer, { shards }), await Kv.open(reader)];
-    await written.put('later', 1, { ttlMs: 3_600_000, ...patient });
-    await using changes = read.watch('rate');
-    expect(await written.increment('rate', 2, { ttlMs: 5_000, ...patient })).toBe(2);
-    expect(await read.increment('rate', 2, patient)).toBe(4);
-    writer.kill();
-    expect((await take(changes, 3)).map(({ type }) => type)).toEqual(['put', 'put', 'delete']);
-    expect((await take(read.list('', { reverse: true }))).map(({ key }) => key)).toEqual(['later']);
-    await run.sleep(15_000);
-    const { revision } = run.etcd.data;
-    await run.sleep(30_000);
-    expect(run.etcd.data.revision, 'writes of an idle instance').toBe(revision);
-  }),
+test.each([1, 2])(
+  'keys in %i shards expire once for all instances, also after their writer has died',
+  (shards) =>
+    simulateInstances(options, async (run) => {
+      const [writer, reader] = [await run.start(), await run.start({ wallSkewMs: -1_000 })];
+      const [written, read] = [await Kv.open(writer, { shards }), await Kv.open(reader)];
+      await written.put('later', 1, { ttlMs: 3_600_000, ...patient });
+      await using changes = read.watch('rate');
+      expect(await written.increment('rate', 2, { ttlMs: 5_000, ...patient })).toBe(2);
+      expect(await read.increment('rate', 2, patient)).toBe(4);
+      writer.kill();
+      expect((await take(changes, 3)).map(({ type }) => type)).toEqual(['put', 'put', 'delete']);
+      expect((await take(read.list('', { reverse: true }))).map(({ key }) => key)).toEqual(['later']);
+      await run.sleep(15_000);
+      const { revision } = run.etcd.data;
+      await run.sleep(30_000);
+      expect(run.etcd.data.revision, 'writes of an idle instance').toBe(revision);
+    }),
 );
 
 test('a key that expires while no instance runs is gone for the first call', () =>
@@ -35,17 +37,21 @@ test('a key that expires while no instance runs is gone for the first call', () 
     expect(await (await Kv.open(await run.start())).increment('session')).toBe(1);
   }));
 
-test.each([1, 2])('an instance whose clock differs from %i others warns, and expires nothing by it', (others) =>
-  simulateInstances(options, async (run) => {
-    const kv = await Kv.open(await run.start());
-    if (others === 2) await Kv.open(await run.start());
-    await kv.put('session', 1, { ttlMs: 60_000, ...patient });
-    await run.sleep(1_000);
-    const ahead = await run.start({ wallSkewMs: 600_000 });
-    const wrong = await Kv.open(ahead);
-    await wrong.put('other', 1);
-    await run.sleep(3_000);
-    expect([(await wrong.get('session'))?.value, (await kv.get('session'))?.value]).toEqual([1, 1]);
-    expect(ahead.warnings.join()).toMatch(others === 1 ? /no majority of the nodes/ : /600 s ahead of the others/);
-  }),
+test.each([1, 2])(
+  'an instance whose clock differs from %i others warns, and expires nothing by it',
+  (others) =>
+    simulateInstances(options, async (run) => {
+      const kv = await Kv.open(await run.start());
+      if (others === 2) await Kv.open(await run.start());
+      await kv.put('session', 1, { ttlMs: 60_000, ...patient });
+      await run.sleep(1_000);
+      const ahead = await run.start({ wallSkewMs: 600_000 });
+      const wrong = await Kv.open(ahead);
+      await wrong.put('other', 1);
+      await run.sleep(3_000);
+      expect([(await wrong.get('session'))?.value, (await kv.get('session'))?.value]).toEqual([1, 1]);
+      expect(ahead.warnings.join()).toMatch(
+        others === 1 ? /no majority of the nodes/ : /600 s ahead of the others/,
+      );
+    }),
 );
