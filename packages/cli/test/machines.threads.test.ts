@@ -2,6 +2,7 @@
 /** The commands with members that have addresses, in the steps of docs/guides/machines.md. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Cluster } from '@quorate/consensus';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { Jobs, Kv } from '@quorate/services';
@@ -183,4 +184,17 @@ test('secrets, help, and the exit code of wrong usage', async () => {
     stderr: expect.stringContaining('milliseconds'),
   });
   expect(folder.output.split('\n').filter((line) => line.length > 80)).toEqual([]);
+});
+
+test('restore and recover take the protocols from the file, and a script confirms with --yes', async () => {
+  const folder = new Folder();
+  const raft = new URL('../../consensus/dist/raft/raft.js', import.meta.url);
+  folder.write('mine.mjs', `export { raft as default } from '${raft}';`);
+  folder.write('quorate.json', { protocols: { mine: './mine.mjs' } });
+  const protocols = { mine: pathToFileURL(join(folder.path, 'mine.mjs')) };
+  await using cluster = await Cluster.start({ nodes: 2, storage: 'memory', algorithm: 'mine', protocols });
+  await cluster.backup(join(folder.path, 'friday'), slowly);
+  expect(await folder.run('restore friday data --config quorate.json')).toMatchObject({ code: 0 });
+  const { stdout } = await folder.run('recover data out --from b --yes --json --count-from 4000000000000000');
+  expect(JSON.parse(stdout)).toMatchObject({ member: 'b', formerMembers: ['a'], countFrom: 4e15 });
 });

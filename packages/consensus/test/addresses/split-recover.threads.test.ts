@@ -146,7 +146,7 @@ test('a recovery applies the entries that the survivor has not seen committed, u
     ...place,
     clock: systemClock,
     segmentBytes: 4_096,
-    onFailure: expect.unreachable,
+    onFailure: ({ message }) => expect.unreachable(message),
   });
   const { epoch = 0, entries = [] } = log.recovered.at(-1) ?? {};
   const { index = 0, reign = 0 } = entries.at(-1) ?? {};

@@ -1,6 +1,7 @@
 // @module-tag slow
 /** The data of the services through a backup, a restore and a split, and through the loss of a majority. */
-import { renameSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { recover } from '@quorate/consensus/internal';
@@ -85,11 +86,15 @@ test(
     // The shard of this name is the one that b and c share, so it can grant a token that a never sees.
     const token = await tokenOf(b, lost[0] as string);
     await stopAll([b, c]);
+    // A slow write leaves an extra copy, so the placement alone does not decide which blocks a lacks.
+    const block = createHash('sha256').update('key-0').digest('hex');
+    for (const file of readdirSync(path('a'), { recursive: true, encoding: 'utf8' }))
+      if (file.endsWith(block)) rmSync(join(path('a'), file));
 
     const stateMachine = new URL('../../../consensus/test/cluster/machines/ledger.mjs', import.meta.url);
     const plan = await recover(path('a'), path('new'), { stateMachine, confirm: async () => undefined });
     expect(plan).toMatchObject({ member: 'a', formerMembers: ['b', 'c'], lostGroups });
-    expect(plan.lostFiles.length).toBeGreaterThan(0);
+    expect(plan.lostFiles).toContain('/key-0');
     await expect(site.start('a')).rejects.toThrow(/was recovered into/);
     const survivor = await site.start('a', {}, 'new');
     const former = await site.start('b');
