@@ -24,6 +24,9 @@ export class Child {
   isEnding = false;
   /** The number of workloads that are in the middle of a step with this process. */
   users = 0;
+  /** The events that it has logged. */
+  readonly events = new Set<string | undefined>();
+  hasEnded = false;
   /** The last lines that it printed. */
   tail = '';
   readonly ended: Promise<number | null>;
@@ -42,6 +45,7 @@ export class Child {
         this.tail = `${this.tail}${text}\n`.slice(-2_000);
         if (!/^\{".*\}$/.test(text)) return;
         const line: LogLine = JSON.parse(text);
+        this.events.add(line.event);
         if (line.event === 'ready') this.isServing = !this.isEnding;
         onLog?.(line);
       });
@@ -49,6 +53,7 @@ export class Child {
     this.#process.on('message', (reply: Reply) => this.#pending.get(reply.id)?.(reply));
     this.ended = once(this.#process, 'close').then(([code]) => {
       this.isServing = false;
+      this.hasEnded = true;
       for (const id of this.#pending.keys()) this.#abandon(id);
       return code;
     });

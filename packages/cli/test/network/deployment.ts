@@ -116,11 +116,9 @@ export class Deployment {
     if (child === undefined) return;
     child.isServing = false;
     await until(`the requests of ${name}`, () => child.users > 0 && `${child.users} are in flight`);
-    let code: number | null | undefined;
-    void child.end('SIGTERM').then((ended) => {
-      code = ended;
-    });
-    await until(`${name} to stop`, () => code === undefined && child.tail);
+    const ended = child.end('SIGTERM');
+    await until(`${name} to stop`, () => !child.hasEnded && `its log: ${child.tail}`);
+    const code = await ended;
     if (code !== 0) this.problems.push(`${name} stopped with code ${code}: ${child.tail}`);
   }
 

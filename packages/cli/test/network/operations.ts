@@ -8,10 +8,15 @@ import { until } from './until.ts';
 async function change(stage: Stage, ...given: string[]): Promise<void> {
   const { deployment, random, note } = stage;
   const hindrances = [...Object.values(cuts), outages['kill of a member'], outages['pause of a member']];
-  const [draw, delayMs, hindrance] = [random.next(), 500 + random.below(2_000), pick(random, hindrances)];
+  const [draw, delayMs, hindrance] = [random.next(), random.below(400), pick(random, hindrances)];
   note(`quorate ${given.join(' ')}`);
   const first = deployment.command(...given);
   if (draw < 0.6) {
+    await until(
+      'the first progress of the command',
+      () => !first.hasEnded && first.tail === '' && 'none',
+      10,
+    );
     await sleep(delayMs);
     if (draw < 0.2) {
       note('kill the command');
@@ -25,11 +30,20 @@ async function change(stage: Stage, ...given: string[]): Promise<void> {
       const attempt = attempts++ === 0 ? first : deployment.command(...given);
       const code = await Promise.race([attempt.ended, sleep(180_000, 'none', { ref: false })]);
       if (code === 0) return undefined;
-      const failure = `exit code ${code}: ${attempt.tail.trim().slice(-400)}`;
+      const failure = `exit code ${code}: ${attempt.tail.replaceAll('\n', ' ').slice(-600)}`;
       note(failure);
       return failure;
     },
     1_000,
+  );
+}
+
+/** Starts a member on a blank disk, and waits until it has found the cluster. */
+function startLearner({ deployment }: Stage, member: Machine): Promise<void> {
+  deployment.start(member);
+  return until(
+    `${member.name} to join`,
+    () => !member.child?.events.has('leader') && `its log: ${member.child?.tail}`,
   );
 }
 
@@ -41,7 +55,7 @@ const replace: Fault = async (stage) => {
   note(`wipe ${member.name}`);
   await member.child?.end('SIGKILL');
   deployment.wipe(member);
-  deployment.start(member);
+  await startLearner(stage, member);
   await change(stage, 'replace', member.name);
   return true;
 };
@@ -58,7 +72,7 @@ const addAndRemove: Fault = async (stage) => {
   const joiner: Machine = { name, role, quorate, app, ...router.addMachine(name) };
   note(`start ${name} to succeed ${leaver.name}`);
   deployment.machines.push(joiner);
-  deployment.start(joiner);
+  await startLearner(stage, joiner);
   const all = deployment.members.map((member) => member.name);
   if (random.chance(0.5)) await change(stage, 'members', all.join(','));
   await change(stage, 'members', all.filter((member) => member !== leaver.name).join(','));
