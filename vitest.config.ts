@@ -160,7 +160,7 @@ const onNetwork = defineConfig({
     include: ['packages/*/test/**/*.network.test.ts'],
     setupFiles: ['packages/cli/test/network/end-with-vitest.ts'],
     reporters: ['verbose'],
-    testTimeout: 600_000,
+    testTimeout: 1_200_000,
     hookTimeout: 120_000,
     maxWorkers: 1,
   },
