@@ -131,7 +131,8 @@ function invalidIn({ chain }: Certificates): string | undefined {
 
 function endsSoon({ validFrom, validTo }: X509Certificate): boolean {
   const endMs = Date.parse(validTo);
-  return endMs - Date.now() < Math.min(noticeMsMax, noticeShare * (endMs - Date.parse(validFrom)));
+  const leftMs = endMs - systemClock.wallMs();
+  return leftMs < Math.min(noticeMsMax, noticeShare * (endMs - Date.parse(validFrom)));
 }
 
 /** Only the code is shown, because the "path" may be a key that was given in place of its file. */

@@ -2,6 +2,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
+import { systemClock } from '../clock.ts';
 import { CodedError, messageOf } from '../coded-error.ts';
 import { printable } from '../printable.ts';
 import type { Access } from './transport.ts';
@@ -88,8 +89,9 @@ export function judgePeer(socket: TLSSocket, host: string | undefined): Access |
 
 /** @returns the end of a sentence, or undefined while the certificate is valid */
 export function outsideValidity({ validFrom, validTo }: X509Certificate): string | undefined {
-  if (Date.now() > Date.parse(validTo)) return `expired at ${new Date(validTo).toISOString()}`;
-  if (Date.now() < Date.parse(validFrom)) return `is not valid before ${new Date(validFrom).toISOString()}`;
+  const nowMs = systemClock.wallMs();
+  if (nowMs > Date.parse(validTo)) return `expired at ${new Date(validTo).toISOString()}`;
+  if (nowMs < Date.parse(validFrom)) return `is not valid before ${new Date(validFrom).toISOString()}`;
   return undefined;
 }
 
