@@ -186,6 +186,7 @@ export const mayImportInProtocols = [
   'snapshotTables',
   'text',
   'tuple',
+  'wallSkewMsMax',
 ];
 
 /** Replicated code that also streams snapshots, and so may await. It still has no clock and no randomness. */

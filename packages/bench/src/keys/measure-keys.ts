@@ -64,7 +64,7 @@ export function measureKeys(options: KeysOptions): Promise<KeysFigures> {
 /** The loads take short turns, because the speed of a machine changes more from one second to the next than they differ. */
 async function measureRates(kv: Kv, { clients, durationMs }: KeysOptions) {
   const names = Array.from({ length: fewKeys }, (_, at) => keyAt(at));
-  const ttl = { ttlMs: 3_600_000 };
+  const ttl = { ...unhurried, ttlMs: 3_600_000 };
   const rateOf = async (call: (key: string) => Promise<unknown>): Promise<number> => {
     const beganMs = performance.now();
     let [calls, isOver] = [0, false];
@@ -78,9 +78,9 @@ async function measureRates(kv: Kv, { clients, durationMs }: KeysOptions) {
     return (1_000 * calls) / (performance.now() - beganMs);
   };
   const round = async () => ({
-    puts: await rateOf((key) => kv.put(key, value)),
+    puts: await rateOf((key) => kv.put(key, value, unhurried)),
     ttlPuts: await rateOf((key) => kv.put(key, value, ttl)),
-    increments: await rateOf(() => kv.increment('hot')),
+    increments: await rateOf(() => kv.increment('hot', 1, unhurried)),
   });
   await kv.increment('hot', 1, unhurried);
   const rounds: Awaited<ReturnType<typeof round>>[] = [];

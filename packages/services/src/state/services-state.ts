@@ -31,6 +31,7 @@ import { History } from './history.ts';
 import { JobTable, type JobTableRow, type TimeoutRow } from './job-table.ts';
 import { boundsOf } from './key-range.ts';
 import { KeyCommands } from './keys/key-commands.ts';
+import { readEntries } from './keys/read-entries.ts';
 import { type LeaseRow, LeaseTable } from './lease-table.ts';
 import { type LockRow, LockTable } from './lock-table.ts';
 import { MachineContext } from './machine-context.ts';
@@ -38,7 +39,6 @@ import { Participant } from './participant.ts';
 import type { Prepared } from './prepared-table.ts';
 import { JobQueues, type QueuesRow } from './queue/job-queues.ts';
 import type { QueuedJobRow } from './queue/queued-job.ts';
-import { readEntries } from './read-entries.ts';
 import type { ReservationRow } from './reservations.ts';
 import { entryRowOf, Store, type StoreRow } from './store.ts';
 import { Tree } from './tree.ts';
@@ -392,8 +392,8 @@ export class ServicesState {
   }
 
   /** Fills a state that is new. */
-  async restore(saved: unknown): Promise<void> {
-    await restoreTables(saved, {
+  restore(saved: unknown): Promise<void> {
+    return restoreTables(saved, {
       revision: (revision: number) => {
         this.#context.revision = revision;
       },
@@ -421,9 +421,10 @@ export class ServicesState {
       attemptTimeouts: (row: TimeoutRow) => this.#jobs.addTimeout(row),
       queuedJobs: (row: QueuedJobRow) => this.#queues.addJob(row),
       queues: (row: QueuesRow) => this.#queues.add(row),
+    }).then(() => {
+      this.#kv.restored();
+      this.#queues.restored();
     });
-    this.#kv.restored();
-    this.#queues.restored();
   }
 
   #commit(command: Command, entry: WakeContext): readonly [result: unknown, hasCommitted: boolean] {

@@ -1,8 +1,8 @@
 /** Answers the reads that transactions have made together. */
-import type { EntryColumns } from '../message.ts';
-import { type StoredValue, sizeOf } from '../value.ts';
-import type { Participant } from './participant.ts';
-import type { Store } from './store.ts';
+import type { EntryColumns } from '../../message.ts';
+import { type StoredValue, sizeOf } from '../../value.ts';
+import type { Participant } from '../participant.ts';
+import type { Store } from '../store.ts';
 
 const answerBytesMax = 4 * 2 ** 20;
 
