@@ -8,6 +8,7 @@ import { quorateWith } from '../quorate.ts';
 import type { JobSystem } from './job-system.ts';
 
 const task = new URL('./empty-task.js', import.meta.url);
+const starting = { timeoutMs: 120_000 };
 
 export function quorateJobsWith(algorithm: string): JobSystem {
   const { name, acknowledgement, find } = quorateWith(algorithm);
@@ -29,7 +30,8 @@ export function quorateJobsWith(algorithm: string): JobSystem {
           const complete = async (): Promise<unknown> => jobs.wait(await enqueue(), unhurried);
           const operate = operation === 'enqueue' ? enqueue : complete;
           // The first job waits for the upgrade of a new cluster, and for the start of a thread.
-          await operate();
+          const id = await jobs.enqueue(task, null, starting);
+          if (operation === 'complete') await jobs.wait(id, starting);
           return work(operate);
         },
       ),
