@@ -10,9 +10,9 @@ import { sendBytes } from './byte-port.ts';
 import { failureOfThrown } from './failure.ts';
 import { requireInsideRoot } from './module-path.ts';
 import { NodeFiles, type TaskHost } from './node-files.ts';
+import { threadFlagsOf } from './process/thread-flags.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
 import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
-import { threadFlagsOf } from './thread-flags.ts';
 import type { WorkerSettings } from './worker-settings.ts';
 
 interface Run {

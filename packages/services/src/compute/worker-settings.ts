@@ -7,7 +7,7 @@ import type { Call } from '../client/call.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
 import { linkedAppRoot } from './module-path.ts';
-import { usableCores } from './usable-cores.ts';
+import { usableCores } from './process/usable-cores.ts';
 
 /**
  * The settings of the workers. The first {@link Jobs.open} after the cluster starts sets them. Later calls

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { heapLimitWarning } from '@quorate/core/internal';
 import { expect, onTestFinished, test } from 'vitest';
-import { threadFlagsOf } from '../../src/compute/thread-flags.ts';
-import { cpuQuota } from '../../src/compute/usable-cores.ts';
+import { threadFlagsOf } from '../../src/compute/process/thread-flags.ts';
+import { cpuQuota } from '../../src/compute/process/usable-cores.ts';
 
 test.each<[string, number, string, Record<string, string>]>([
   ['a container', 1.5, '0::/', { 'cpu.max': '150000 100000\n' }],
