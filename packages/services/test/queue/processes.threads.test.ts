@@ -6,11 +6,16 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
-import { take } from '../calm-cluster.ts';
 import { Children, patient } from '../processes/child.ts';
 
 const task = new URL('../compute/task.mjs', import.meta.url);
 const polling = { timeout: patient.timeoutMs };
+
+async function take<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
 
 test('when the owner and a guest are killed, each committed order has one job, which completes once', async () => {
   const children = new Children<string>(onTestFinished);

@@ -2,6 +2,7 @@
  * Writes the folder `queues` for later versions to open, after a build: `npx tsx write-queues.ts`. As in `write.ts`, `early` is
  * in snapshots and `late` only in the log. One node keeps it small.
  */
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Jobs, Kv } from '@quorate/services';
@@ -34,13 +35,13 @@ for (const algorithm of ['raft', 'multi-paxos'] as const) {
     algorithm,
     nodes: 1,
     storage,
-    snapshotEveryBytes: 32_768,
+    snapshotEveryBytes: 65_536,
     segmentBytes: 4_096,
   });
   const jobs = await Jobs.open(cluster, { concurrency: 1 });
   const kv = await Kv.open(cluster);
   await writeAll(jobs, kv, 'early');
-  await kv.put('filler', 'x'.repeat(32_768));
-  await jobs.run(task, ['compute', 200]);
+  const snapshots = () => readdirSync(join(storage.directory, 'a', 'snapshots')).filter((name) => name.endsWith('snap')).join();
+  for (const before = snapshots(); snapshots() === before; ) await kv.put('filler', 0);
   await writeAll(jobs, kv, 'late');
 }
