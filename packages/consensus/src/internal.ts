@@ -19,6 +19,7 @@ export { foundOrJoin } from './cluster/machines/founder.ts';
 export { registerMemberService } from './cluster/machines/member-services.ts';
 export { reachMembers, reachOthers } from './cluster/machines/reach-members.ts';
 export { ClusterMonitor } from './cluster/monitoring/cluster-monitor.ts';
+export { family, type Sample, setMetricsSource } from './cluster/monitoring/prometheus.ts';
 export { type RecoveryPlan, recover } from './cluster/move/recover.ts';
 export { InstanceNode } from './cluster/on-etcd/instance-node.ts';
 export { checkOptions, clusterOptionNames } from './cluster/options.ts';

@@ -1,6 +1,6 @@
 /** The body of `/metrics`: the metrics of the cluster, and the verdicts and the free space that alerts need. */
 import { statfs } from 'node:fs/promises';
-import { type Cluster, prometheusText } from '@quorate/consensus';
+import type { Cluster } from '@quorate/consensus';
 import { inTime, systemClock } from '@quorate/core';
 
 export interface Measured {
@@ -14,7 +14,7 @@ export interface Measured {
 
 export async function metricsText({ cluster, directory, ready, timeoutMs }: Measured): Promise<string> {
   const [metrics, health, isReady, disk] = await Promise.all([
-    cluster.metrics({ timeoutMs }),
+    cluster.prometheus({ timeoutMs }),
     cluster.health({ timeoutMs }),
     ready.then(
       () => true,
@@ -23,7 +23,7 @@ export async function metricsText({ cluster, directory, ready, timeoutMs }: Meas
     directory === undefined ? undefined : diskOf(directory, timeoutMs),
   ]);
   return [
-    prometheusText(metrics),
+    metrics,
     gauge(
       'available',
       'Whether every group can commit, as this process sees it.',

@@ -32,7 +32,7 @@ test('when the owner and a guest are killed, each committed order has one job, w
     startTimeoutMs: 120_000,
   });
   await using kv = await Kv.open(cluster, patient);
-  await using jobs = await Jobs.open(cluster, { ...patient, work: ['ticks'], concurrency: 1, ttlMs: 1_000 });
+  await using jobs = await Jobs.open(cluster, { ...patient, work: ['ticks'], concurrency: 1, ttlMs: 3_000 });
   await (await start(6)).end('SIGKILL');
   await owner.end('SIGKILL');
   await start(12);
@@ -63,6 +63,11 @@ test('a Jobs with `work` takes only those queues, reads files, and hands back it
   const other = await producer.enqueue(task, ['echo', 1], patient);
   const reading = await producer.enqueue(task, ['read', { path: '/letter' }], { ...patient, queue: 'mail' });
   const long = await producer.enqueue(task, ['linger', 600_000], { ...patient, queue: 'mail', retries: 0 });
+  await producer.configure('a "b"', { ...patient, paused: true });
+  const metrics = await cluster.prometheus(patient);
+  expect(metrics).toContain('quorate_jobs{queue="mail",state="waiting"} 2\n');
+  expect(metrics).toContain('quorate_jobs_failed_attempts_total{queue="a \\"b\\""} 0\n');
+  expect(metrics).toMatch(/^quorate_jobs_oldest_waiting_seconds\{queue="mail"\} \d/m);
 
   const worker = await Jobs.open(cluster, { ...patient, work: ['mail'], concurrency: 1, ttlMs: 600_000 });
   expect(await producer.wait(reading, patient)).toEqual([5, 'hello']);

@@ -11,7 +11,7 @@ const cluster = await Cluster.start({
   startTimeoutMs: 120_000,
 });
 const kv = await Kv.open(cluster, { ...patient, shards: 2 });
-const jobs = await Jobs.open(cluster, { ...patient, work: ['orders'], concurrency: 2, ttlMs: 1_000 });
+const jobs = await Jobs.open(cluster, { ...patient, work: ['orders'], concurrency: 2, ttlMs: 3_000 });
 await jobs.schedule('tick', task, ['echo', 1], { ...patient, queue: 'ticks', everyMs: 200 });
 
 for (let number = 0; number < 12; number++) {

@@ -2,7 +2,7 @@
  * Writes the folder `queues` for later versions to open, after a build: `npx tsx write-queues.ts`. As in `write.ts`, `early` is
  * in snapshots and `late` only in the log. One node keeps it small.
  */
-import { readdirSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Jobs, Kv } from '@quorate/services';
@@ -41,7 +41,14 @@ for (const algorithm of ['raft', 'multi-paxos'] as const) {
   const jobs = await Jobs.open(cluster, { concurrency: 1 });
   const kv = await Kv.open(cluster);
   await writeAll(jobs, kv, 'early');
-  const snapshots = () => readdirSync(join(storage.directory, 'a', 'snapshots')).filter((name) => name.endsWith('snap')).join();
+  const snapshots = () =>
+    readdirSync(join(storage.directory, 'a', 'snapshots'))
+      .filter((name) => name.endsWith('snap'))
+      .join();
   for (const before = snapshots(); snapshots() === before; ) await kv.put('filler', 0);
+  const early = snapshots().split(',');
   await writeAll(jobs, kv, 'late');
+  await cluster.stop();
+  for (const name of snapshots().split(','))
+    if (!early.includes(name)) rmSync(join(storage.directory, 'a', 'snapshots', name));
 }

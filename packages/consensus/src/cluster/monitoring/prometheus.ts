@@ -1,10 +1,27 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
+import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
 import type { ClusterMetrics } from './cluster-monitor.ts';
 
-/** Names of nodes consist of letters, digits and . _ -, so no label needs escaping. */
 type Labels = Readonly<Record<string, string>>;
-type Sample = readonly [labels: Labels, value: number, suffix?: string];
+export type Sample = readonly [labels: Labels, value: number, suffix?: string];
+
+/** Resolves with more metrics, made by {@link family}. */
+export type MetricsSource = (options: CallOptions) => Promise<string>;
+
+/** By the signal `stopped`, which a wrapper of a cluster shares with it, and then by service. */
+const sources = new WeakMap<AbortSignal, Map<string, MetricsSource>>();
+
+/** `Cluster.prometheus` includes these metrics from now on. It replaces an earlier source of the same service. */
+export function setMetricsSource(stopped: AbortSignal, service: string, source: MetricsSource): void {
+  sources.set(stopped, (sources.get(stopped) ?? new Map<string, MetricsSource>()).set(service, source));
+}
+
+/** Never rejects: a service without a leader must not take the metrics with it that show why. */
+export async function serviceMetricsText(stopped: AbortSignal, options: CallOptions): Promise<string> {
+  const asked = Array.from(sources.get(stopped)?.values() ?? [], (source) => source(options).catch(() => ''));
+  return (await Promise.all(asked)).join('');
+}
 
 /**
  * Formats the result of `Cluster.metrics` for Prometheus. Serve it with the content type `text/plain; version=0.0.4`.
@@ -58,9 +75,11 @@ function summary(labels: Labels, { total, totalMs, perSecond, latencyMs }: Opera
   ];
 }
 
-function family(name: string, type: string, help: string, samples: readonly Sample[]): string {
+export function family(name: string, type: string, help: string, samples: readonly Sample[]): string {
   const lines = samples.map(([labels, value, suffix = '']) => {
-    const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text}"`);
+    const pairs = Object.entries(labels).map(
+      ([label, text]) => `${label}="${text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`,
+    );
     return `quorate_${name}${suffix}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
   });
   return `# HELP quorate_${name} ${help}\n# TYPE quorate_${name} ${type}\n${lines.join('')}`;

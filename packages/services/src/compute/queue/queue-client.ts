@@ -28,6 +28,7 @@ import { cancelMsMax } from '../job-client.ts';
 import { modulePathOf } from '../module-path.ts';
 import { checkCron, nextTickOf, planTick } from './cron.ts';
 import { JobWaits } from './job-waits.ts';
+import { oldestWaitingMsOf, reportQueueMetrics } from './queue-metrics.ts';
 import {
   allowedOptions,
   durationMsMax,
@@ -65,6 +66,7 @@ export class QueueClient {
     this.#lifetime = lifetime;
     this.#root = root;
     this.#isNetworked = isNetworked;
+    reportQueueMetrics(root);
     this.#waits = new JobWaits(root);
     this.#orders = new Batcher<JobOrder, JobOrder>({
       clock: root.clock,
@@ -270,13 +272,13 @@ function infoOf<Out>(view: JobView): JobInfo<Out> {
   };
 }
 
-export function queueInfoOf(view: QueueView, nowMs: number): QueueInfo {
-  const { name, counts, oldestSinceMs, failedAttempts, settings } = view;
+function queueInfoOf(view: QueueView, nowMs: number): QueueInfo {
+  const { name, counts, failedAttempts, settings } = view;
   const [max, perMs] = settings.rateLimit;
   return {
     name,
     ...counts,
-    oldestWaitingMs: Math.max(0, Math.round(nowMs - (oldestSinceMs ?? nowMs))),
+    oldestWaitingMs: oldestWaitingMsOf(view, nowMs),
     failedAttempts,
     concurrency: settings.concurrency || undefined,
     rateLimit: max === 0 ? undefined : { max, perMs },
