@@ -129,7 +129,7 @@ export interface JobView {
   readonly module: string;
   readonly state: JobState;
   readonly attempts: number;
-  readonly progress: readonly [] | readonly [StoredValue];
+  readonly progress: readonly [] | readonly [value: StoredValue];
   readonly result: StoredValue;
   /** Of the latest attempt that failed, unless the job has completed. */
   readonly failure: FinalFailure | null;

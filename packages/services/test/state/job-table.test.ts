@@ -70,5 +70,5 @@ test('a suspended job gets no turn until it is resumed, also after a snapshot, a
   expect(take()).toEqual(['taken', 'queued']);
   table.suspendAll();
   table.leaseEnded(1, 'expired');
-  expect(table.rows().map(([type]) => type)).toEqual(['job', 'task']);
+  expect(table.rows().map(([type]) => type)).toEqual(['job', 'record', 'task']);
 });
