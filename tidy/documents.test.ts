@@ -236,7 +236,9 @@ test('every function and test in the table of rules exists', () => {
 });
 
 test('every function of a protocol that cites a paper stands in the table of rules', () => {
-  const files = paths.filter((path) => protocolFolders.some((folder) => path.startsWith(`${folder}/`)));
+  const files = paths.filter(
+    (path) => path.endsWith('.ts') && protocolFolders.some((folder) => path.startsWith(`${folder}/`)),
+  );
   const citing = files.flatMap((path) =>
     [...read(path).matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*(?:export )?function (\w+)/g)]
       .filter((match) => /\[(Raft|Paxos|Lampson|Flexible)/.test(match[1] as string))
