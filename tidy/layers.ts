@@ -98,6 +98,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'cluster/backup/etcd-backup.ts -> engine/node/replay-actor.ts',
       // A restore writes the first snapshot of each node, before any node runs.
       'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
+      // An inspection replays the log of a node that does not run.
+      'cluster/inspection/stored-cluster.ts -> node/survivor.ts',
       // This is the URL that a thread is told to load, not an import.
       'cluster/local/local-nodes.ts -> node/node-actor.ts',
       // A recovery reads the folder of a node that does not run.
@@ -129,6 +131,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       transactions: services,
       kv: [...services, 'transactions'],
       adapters: ['kv'],
+      stored: ['state', 'machine.ts', 'client', 'files'],
+      'metrics.ts': ['client', 'shard', 'compute'],
       lock: services,
       names: [...services, 'lock'],
       files: [...services, 'lock'],

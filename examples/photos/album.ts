@@ -6,6 +6,7 @@ import type { Files, Jobs, Kv } from 'quorate/services';
 import type { Photo, Upload } from './thumbnail.ts';
 
 const thumbnailTask = new URL('./thumbnail.js', import.meta.url);
+const newest = { reverse: true, limit: 100 };
 
 export class Album {
   readonly #kv: Kv;
@@ -32,11 +33,10 @@ export class Album {
     return id;
   }
 
-  /** The newest first. */
   async list(): Promise<Photo[]> {
     const photos: Photo[] = [];
-    for await (const { value } of this.#kv.list<Photo>('photos/', { timeoutMs: 5_000 })) photos.push(value);
-    return photos.reverse();
+    for await (const { value } of this.#kv.list<Photo>('photos/', newest)) photos.push(value);
+    return photos;
   }
 
   /** Each visitor counts once, however many like the photo at the same time. */

@@ -28,7 +28,7 @@ const sideMax = 400;
 const megapixelsMax = 50;
 
 export default defineTask<Upload, void>(async ({ id, title, path }, { readFile, put }) => {
-  const bytes = Buffer.from(await readFile(path));
+  const bytes = await readFile(path);
   const isPng = bytes.toString('latin1', 1, 4) === 'PNG';
   if (!isPng && bytes[0] !== 0xff) throw new Error('it is neither a JPEG nor a PNG image');
   const image = isPng ? decodePng(bytes) : jpeg.decode(bytes, { maxResolutionInMP: megapixelsMax });

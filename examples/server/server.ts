@@ -1,7 +1,7 @@
 /** The routes of the server, and the status codes of its errors. */
 
 import { type FastifyBaseLogger, type FastifyInstance, fastify } from 'fastify';
-import { type Cluster, CodedError, type ErrorCode, prometheusText } from 'quorate';
+import { type Cluster, CodedError, type ErrorCode } from 'quorate';
 import type { Kv } from 'quorate/services';
 
 /** After 503 a write has had no effect. After 504 it may have: read the key, or retry with `ifRevision`. */
@@ -37,7 +37,7 @@ const conditional = {
 };
 
 export function kvServer(
-  cluster: Pick<Cluster, 'health' | 'metrics'>,
+  cluster: Pick<Cluster, 'health' | 'prometheus'>,
   kv: Kv,
   log: FastifyBaseLogger,
 ): FastifyInstance {
@@ -64,10 +64,9 @@ export function kvServer(
     return reply.code(health.status === 'unavailable' ? 503 : 200).send(health);
   });
 
-  server.get('/metrics', async (_, reply) => {
-    const text = prometheusText(await cluster.metrics());
-    return reply.type('text/plain; version=0.0.4; charset=utf-8').send(text);
-  });
+  server.get('/metrics', async (_, reply) =>
+    reply.type('text/plain; version=0.0.4').send(await cluster.prometheus()),
+  );
 
   server.setErrorHandler((error, request, reply) => {
     // Fastify's own errors, such as that for invalid JSON, have their status codes.

@@ -13,10 +13,16 @@ import { addSplit } from './commands/split.ts';
 import { addStatus } from './commands/status.ts';
 import { addTransfer } from './commands/transfer.ts';
 import { withoutSecrets } from './config/text-file.ts';
+import { addExport } from './data/export.ts';
+import { addFiles } from './data/files.ts';
+import { addJobs } from './data/jobs.ts';
+import { addKeys } from './data/keys.ts';
+import { addLocks } from './data/locks.ts';
 import { columns } from './layout.ts';
 import { errorText } from './output.ts';
 
 /** Each imports the library only when it runs, so that `--help` and `secret` answer quickly. */
+const dataCommands = [addKeys, addExport, addLocks, addJobs, addFiles];
 const commands = [
   addServe,
   addSecret,
@@ -36,6 +42,7 @@ Examples:
   quorate secret > secret
   quorate serve quorate.json --here a
   quorate status
+  quorate list users/ --limit 20
   quorate inspect ./data
 
 Run "quorate help COMMAND" for the options of a command.`;
@@ -74,6 +81,9 @@ function newProgram(): Command {
     .exitOverride()
     .configureHelp({ helpWidth: columns, subcommandTerm: (command) => command.name() })
     .configureOutput({ outputError: (text, write) => write(errorText(withoutSecrets(oneLine(text)))) });
+  program.commandsGroup('Data:');
+  for (const add of dataCommands) add(program);
+  program.commandsGroup('Operation:');
   for (const add of commands) add(program);
   return program;
 }

@@ -7,10 +7,17 @@ const everyMs = { terminal: 100, log: 5_000 };
 export class ProgressLine implements Disposable {
   readonly #isTerminal = process.stderr.isTTY;
   readonly #begun = new Set<string>();
+  readonly #isShown: boolean;
   #shownAtMs = 0;
+
+  /** @param isForTerminal whether a log gets nothing */
+  constructor({ isForTerminal = false } = {}) {
+    this.#isShown = this.#isTerminal || !isForTerminal;
+  }
 
   /** @param total undefined if it is not known */
   show(step: string, done: number, total?: number): void {
+    if (!this.#isShown) return;
     const nowMs = performance.now();
     const isDue = nowMs - this.#shownAtMs >= everyMs[this.#isTerminal ? 'terminal' : 'log'];
     if (!isDue && this.#begun.has(step)) return;

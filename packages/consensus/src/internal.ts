@@ -12,6 +12,11 @@ export { backUp } from './cluster/backup/back-up.ts';
 export { checkConnectOptions } from './cluster/connect-options.ts';
 export { Controller } from './cluster/controller.ts';
 export type { Host } from './cluster/host.ts';
+export {
+  isDirectoryInUse,
+  readStoredCluster,
+  type StoredCluster,
+} from './cluster/inspection/stored-cluster.ts';
 export { nodeArgument } from './cluster/local/node-argument.ts';
 export { NodeLifecycle } from './cluster/local/node-lifecycle.ts';
 export { OwnMembers } from './cluster/local/own-members.ts';
@@ -19,7 +24,7 @@ export { foundOrJoin } from './cluster/machines/founder.ts';
 export { registerMemberService } from './cluster/machines/member-services.ts';
 export { reachMembers, reachOthers } from './cluster/machines/reach-members.ts';
 export { ClusterMonitor } from './cluster/monitoring/cluster-monitor.ts';
-export { family, type Sample, setMetricsSource } from './cluster/monitoring/prometheus.ts';
+export { type MetricFamily, registerMetrics } from './cluster/monitoring/prometheus.ts';
 export { type RecoveryPlan, recover } from './cluster/move/recover.ts';
 export { InstanceNode } from './cluster/on-etcd/instance-node.ts';
 export { checkOptions, clusterOptionNames } from './cluster/options.ts';

@@ -5,6 +5,8 @@
  * @module
  */
 
+import './metrics.ts';
+
 export { availableActor, availableActorName } from './available/actor.ts';
 export {
   AvailableKv,

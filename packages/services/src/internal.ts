@@ -1,2 +1,6 @@
 /** For the other packages of Quorate only. Anything here may change in any version. */
+
+export { checkEntry } from './kv/check-entry.ts';
 export { tuneShardUpkeep } from './kv/tune-upkeep.ts';
+export { isLaidOut } from './shard/layout.ts';
+export { StoredServices } from './stored/stored-services.ts';

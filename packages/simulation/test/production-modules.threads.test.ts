@@ -107,6 +107,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/inspection/group-names.js',
     'consensus/cluster/inspection/inspect-directory.js',
     'consensus/cluster/inspection/inspect-node.js',
+    'consensus/cluster/inspection/stored-cluster.js',
     'consensus/cluster/move/recover.js',
     'consensus/cluster/move/source-directory.js',
     'consensus/cluster/move/split.js',

@@ -2,7 +2,7 @@
 import type { Cluster } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { delayMsMax } from '@quorate/core/internal';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, type CommandOptions, InvalidArgumentError } from 'commander';
 import type { EtcdData } from '../config/cluster-options.ts';
 import { fileError } from '../config/text-file.ts';
 import { endingSignal } from '../ending-signal.ts';
@@ -20,21 +20,32 @@ export interface Limits {
 }
 
 /** Adds a subcommand with the {@link ClientFlags}. */
-export function clientCommand(program: Command, name: string): Command {
+export function clientCommand(program: Command, name: string, options?: CommandOptions): Command {
   return program
-    .command(name)
+    .command(name, options)
     .option('--config <file>', 'the configuration file', 'quorate.json')
     .option('--timeout <ms>', 'deadline of the command (default: 10000 to connect)', parseTimeout)
     .option('--json', 'print the result as JSON');
 }
 
+/** Starts the time of `--timeout`. @returns a function that tells what is left of it */
+export function limitsOf({ timeout }: ClientFlags): () => Limits {
+  const signal = endingSignal();
+  const startMs = performance.now();
+  return () =>
+    timeout === undefined
+      ? { signal }
+      : { signal, timeoutMs: Math.max(1, Math.round(timeout - (performance.now() - startMs))) };
+}
+
 /** Connects to the cluster that the configuration file describes, and disconnects after `use`.
  * @param onEtcd is called instead if the file has `storage.etcd`, where there is no cluster to connect to */
 export async function withCluster<Result>(
-  { config, timeout }: ClientFlags,
+  flags: ClientFlags,
   use: (cluster: Cluster, limits: Limits) => Promise<Result>,
   onEtcd?: (data: EtcdData, limits: Limits) => Promise<Result>,
 ): Promise<Result> {
+  const { config } = flags;
   const { readConfig } = await import('../config/config.ts');
   const { connectOptionsOf, etcdDataOf } = await import('../config/cluster-options.ts');
   const file = readConfig(config);
@@ -42,12 +53,7 @@ export async function withCluster<Result>(
   // The services register their part in backups, in health reports and in changes of members.
   await import('@quorate/services');
   const { Cluster } = await import('@quorate/consensus');
-  const signal = endingSignal();
-  const startMs = performance.now();
-  const limits = (): Limits =>
-    timeout === undefined
-      ? { signal }
-      : { signal, timeoutMs: Math.max(1, Math.round(timeout - (performance.now() - startMs))) };
+  const limits = limitsOf(flags);
   if ('etcd' in options) {
     if (onEtcd !== undefined) return onEtcd(options, limits());
     throw fileError(

@@ -15,6 +15,11 @@ export function fileError(path: string, problem: string): CodedError {
   return new CodedError('ERR_OPTION_INVALID', `${path}: ${problem}`, { path });
 }
 
+export function unreadable(path: string, error: unknown): CodedError {
+  const { code = '' } = error as NodeJS.ErrnoException;
+  return fileError(withoutSecrets(path), `cannot read the file: ${reasons[code] ?? code}`);
+}
+
 /** Hides what looks like a secret, which a user may have put where a path or an address belongs. */
 export function withoutSecrets(text: string): string {
   const isHostName = (word: string): boolean => /^[a-z]{1,20}(-[a-z\d]{1,20})+$/.test(word);
@@ -35,7 +40,7 @@ export function readText(path: string): string {
 }
 
 /** Both kinds of file begin with an ASCII character, which has a zero byte in UTF-16. */
-function encodingOf([first, second]: Uint8Array): string {
+export function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
   return (first === 0xff && second === 0xfe) || second === 0 ? 'utf-16le' : 'utf-8';
 }
@@ -52,8 +57,7 @@ function readBytes(path: string): Uint8Array {
       length += count;
     }
   } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    throw fileError(withoutSecrets(path), `cannot read the file: ${reasons[code] ?? code}`);
+    throw unreadable(path, error);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

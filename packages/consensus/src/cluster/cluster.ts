@@ -58,7 +58,7 @@ import { type ClusterEvents, tellListeners } from './monitoring/cluster-events.t
 import type { ClusterHealth } from './monitoring/cluster-health.ts';
 import { type ClusterLogger, logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
-import { prometheusText, serviceMetricsText } from './monitoring/prometheus.ts';
+import { librariesText, prometheusText } from './monitoring/prometheus.ts';
 import type { ReadyOptions } from './monitoring/readiness.ts';
 import { type SplitSummary, split } from './move/split.ts';
 import { EtcdHost } from './on-etcd/etcd-host.ts';
@@ -515,18 +515,16 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
   }
 
   /**
-   * Returns the {@link metrics} in Prometheus's text format, with those of the services that this process has opened.
-   * Serve it with the content type `text/plain; version=0.0.4`. A service that does not answer within `timeoutMs`
-   * (default 1,000) is left out.
+   * The metrics in Prometheus's text format, with those of the services that this process has imported. Serve it with the
+   * content type `text/plain; version=0.0.4`. What has no answer within `timeoutMs` (default 1,000) is omitted.
    *
    * @throws CodedError `ERR_ABORTED`, `ERR_STOPPED`, `ERR_OPTION_INVALID`
    */
   async prometheus(options: CallOptions = {}): Promise<string> {
-    const [metrics, services] = await Promise.all([
-      this.metrics(options),
-      serviceMetricsText(this.stopped, { ...options, timeoutMs: options?.timeoutMs ?? 1_000 }),
-    ]);
-    return prometheusText(metrics) + services;
+    const own = this.metrics(options).then(prometheusText);
+    const groups = (limits: CallOptions) => this.#app.connection.named.refresh(limits);
+    const limits = { ...options, timeoutMs: options?.timeoutMs ?? 1_000 };
+    return (await Promise.all([own, librariesText(this, groups, limits)])).join('');
   }
 
   /**

@@ -60,14 +60,7 @@ export interface SurvivingGroup {
  */
 export async function* survivingGroups(parts: SurvivorParts): AsyncGenerator<SurvivingGroup> {
   const { clock } = parts;
-  const { segmentBytes } = defaultTuning;
-  // The disk has its id, so nothing is drawn; and a log that fails was only read.
-  const store = await openNodeStore({
-    ...parts,
-    segmentBytes,
-    random: seededRandom(0),
-    onFailure: () => undefined,
-  });
+  const store = await openStore(parts);
   try {
     const wanted: { number: number; entry?: CatalogEntry }[] = Array.from(
       { length: parts.groups },
@@ -92,6 +85,25 @@ export async function* survivingGroups(parts: SurvivorParts): AsyncGenerator<Sur
   } finally {
     await store.close();
   }
+}
+
+/** The snapshot of one group, for which `loadMachine` gives the state machine. @throws CodedError as `survivingGroups` */
+export async function survivingState(
+  parts: SurvivorParts,
+  group: number,
+): Promise<AsyncIterable<Uint8Array>> {
+  const store = await openStore(parts);
+  try {
+    return (await stateOf(group, undefined, store, parts)).state.trials.take({ clock: parts.clock });
+  } finally {
+    await store.close();
+  }
+}
+
+/** The disk has its id, so nothing is drawn; and a log that fails was only read. */
+function openStore(parts: SurvivorParts): Promise<NodeStore> {
+  const { segmentBytes } = defaultTuning;
+  return openNodeStore({ ...parts, segmentBytes, random: seededRandom(0), onFailure: () => undefined });
 }
 
 /** The files of the service actors. */

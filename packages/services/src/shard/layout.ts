@@ -2,9 +2,9 @@
  * How the store is divided into shards. The root group stores the layout, and the first `Kv.open` or lock
  * request fixes it permanently.
  */
-import type { GroupSource } from '@quorate/consensus';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { hasCode } from '@quorate/core';
-import type { Call } from '../client/call.ts';
+import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { checkWhole, invalid } from '../limits.ts';
 import { commandKind, type Layout, unsharded } from '../message.ts';
@@ -42,6 +42,17 @@ export async function openRoot(cluster: GroupSource, call: Call): Promise<Servic
 /** Whether keys and locks are in groups of their own, as far as this client knows. */
 export function isSharded(root: ServiceGroup): boolean {
   return (layouts.get(root) ?? unsharded).replicas !== null;
+}
+
+/** Whether some client has fixed the layout. This does not fix it. */
+export async function hasLayout(root: ServiceGroup, call: Call): Promise<boolean> {
+  return (layouts.get(root) ?? (await layOut(root, null, call))) !== null;
+}
+
+/** As {@link hasLayout}, for the command line. */
+export async function isLaidOut(cluster: GroupSource, options: CallOptions): Promise<boolean> {
+  using call = new Call(cluster.clock, { timeoutMs: 30_000, ...options });
+  return await hasLayout(await openRoot(cluster, call), call);
 }
 
 /** @throws CodedError ERR_OPTION_INVALID if the store has another layout */

@@ -345,6 +345,11 @@ export class ServicesState {
     this.#queues.wake();
   }
 
+  /** For a copy that is only read: lets readers settle the prepared transactions, and ends no lease. */
+  markOverdue(): void {
+    this.#participant.markOverdue();
+  }
+
   takeValidUntilMs(): number {
     return this.#context.wall.takeValidUntilMs();
   }

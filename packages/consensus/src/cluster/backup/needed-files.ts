@@ -28,6 +28,13 @@ export function registerNeededFiles(group: string, neededBy: NeededFiles): void 
   registered.set(group, neededBy);
 }
 
+/** The bytes of the state machine in a snapshot. */
+export async function withoutHeader(chunks: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
+  const snapshot = new SnapshotChunks(chunks);
+  await snapshot.take(new DataView((await snapshot.take(4)).buffer).getUint32(0));
+  return snapshot.rest();
+}
+
 /** The `neededBy` of each needed file of which the manifest has no intact copy. */
 export async function lackingFiles(
   manifest: Pick<Manifest, 'groups' | 'files'>,
@@ -40,9 +47,7 @@ export async function lackingFiles(
     if (neededIn === undefined) continue;
     const chunks = folder.read(group);
     try {
-      const snapshot = new SnapshotChunks(chunks);
-      await snapshot.take(new DataView((await snapshot.take(4)).buffer).getUint32(0));
-      for await (const { path, sha256, neededBy } of neededIn(snapshot.rest()))
+      for await (const { path, sha256, neededBy } of neededIn(await withoutHeader(chunks)))
         if (!held.has(`${sha256} ${path}`)) lost.add(neededBy);
     } finally {
       await chunks.return(undefined);

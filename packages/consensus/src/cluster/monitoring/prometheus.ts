@@ -1,26 +1,54 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
 import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
+import type { GroupSource } from '../../groups/group-source.ts';
 import type { ClusterMetrics } from './cluster-monitor.ts';
 
 type Labels = Readonly<Record<string, string>>;
-export type Sample = readonly [labels: Labels, value: number, suffix?: string];
+type Sample = readonly [labels: Labels, value: number, suffix?: string];
 
-/** Resolves with more metrics, made by {@link family}. */
-export type MetricsSource = (options: CallOptions) => Promise<string>;
-
-/** By the signal `stopped`, which a wrapper of a cluster shares with it, and then by service. */
-const sources = new WeakMap<AbortSignal, Map<string, MetricsSource>>();
-
-/** `Cluster.prometheus` includes these metrics from now on. It replaces an earlier source of the same service. */
-export function setMetricsSource(stopped: AbortSignal, service: string, source: MetricsSource): void {
-  sources.set(stopped, (sources.get(stopped) ?? new Map<string, MetricsSource>()).set(service, source));
+/** A metric of a library. Its name gets the prefix `quorate_`. */
+export interface MetricFamily {
+  readonly name: string;
+  readonly type: 'counter' | 'gauge';
+  readonly help: string;
+  readonly samples: readonly Sample[];
 }
 
-/** Never rejects: a service without a leader must not take the metrics with it that show why. */
-export async function serviceMetricsText(stopped: AbortSignal, options: CallOptions): Promise<string> {
-  const asked = Array.from(sources.get(stopped)?.values() ?? [], (source) => source(options).catch(() => ''));
-  return (await Promise.all(asked)).join('');
+type Measure = (cluster: GroupSource, options: CallOptions) => Promise<readonly MetricFamily[]>;
+
+const registered = new Map<string, Measure>();
+
+/** Adds a library's metrics to `Cluster.prometheus`, in every cluster that has a named group called `group`. */
+export function registerMetrics(group: string, measure: Measure): void {
+  registered.set(group, measure);
+}
+
+/**
+ * The metrics of the libraries. These need a quorum, and are left out without one.
+ * @param groups reads the names of the groups that exist
+ */
+export async function librariesText(
+  cluster: GroupSource,
+  groups: (options: CallOptions) => Promise<readonly { readonly name: string }[]>,
+  options: CallOptions & { readonly timeoutMs: number },
+): Promise<string> {
+  if (registered.size === 0) return '';
+  const deadlineMs = cluster.clock.nowMs() + options.timeoutMs;
+  const existing = await groups(options).catch(() => []);
+  const rest = { ...options, timeoutMs: Math.max(1, deadlineMs - cluster.clock.nowMs()) };
+  const measured = await Promise.all(
+    existing.map(
+      ({ name }) =>
+        registered
+          .get(name)?.(cluster, rest)
+          .catch(() => []) ?? [],
+    ),
+  );
+  return measured
+    .flat()
+    .map(({ name, type, help, samples }) => family(name, type, help, samples))
+    .join('');
 }
 
 /**
@@ -75,12 +103,14 @@ function summary(labels: Labels, { total, totalMs, perSecond, latencyMs }: Opera
   ];
 }
 
-export function family(name: string, type: string, help: string, samples: readonly Sample[]): string {
+function family(name: string, type: string, help: string, samples: readonly Sample[]): string {
   const lines = samples.map(([labels, value, suffix = '']) => {
-    const pairs = Object.entries(labels).map(
-      ([label, text]) => `${label}="${text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`,
-    );
+    const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escaped(text)}"`);
     return `quorate_${name}${suffix}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
   });
   return `# HELP quorate_${name} ${help}\n# TYPE quorate_${name} ${type}\n${lines.join('')}`;
+}
+
+function escaped(label: string): string {
+  return label.replaceAll(/["\\\n]/g, (char) => (char === '\n' ? '\\n' : `\\${char}`));
 }

@@ -28,7 +28,6 @@ import { cancelMsMax } from '../job-client.ts';
 import { modulePathOf } from '../module-path.ts';
 import { checkCron, nextTickOf, planTick } from './cron.ts';
 import { JobWaits } from './job-waits.ts';
-import { oldestWaitingMsOf, reportQueueMetrics } from './queue-metrics.ts';
 import {
   allowedOptions,
   durationMsMax,
@@ -66,7 +65,6 @@ export class QueueClient {
     this.#lifetime = lifetime;
     this.#root = root;
     this.#isNetworked = isNetworked;
-    reportQueueMetrics(root);
     this.#waits = new JobWaits(root);
     this.#orders = new Batcher<JobOrder, JobOrder>({
       clock: root.clock,
@@ -272,13 +270,13 @@ function infoOf<Out>(view: JobView): JobInfo<Out> {
   };
 }
 
-function queueInfoOf(view: QueueView, nowMs: number): QueueInfo {
-  const { name, counts, failedAttempts, settings } = view;
+export function queueInfoOf(view: QueueView, nowMs: number): QueueInfo {
+  const { name, counts, oldestSinceMs, failedAttempts, settings } = view;
   const [max, perMs] = settings.rateLimit;
   return {
     name,
     ...counts,
-    oldestWaitingMs: oldestWaitingMsOf(view, nowMs),
+    oldestWaitingMs: Math.max(0, Math.round(nowMs - (oldestSinceMs ?? nowMs))),
     failedAttempts,
     concurrency: settings.concurrency || undefined,
     rateLimit: max === 0 ? undefined : { max, perMs },

@@ -1,0 +1,108 @@
+/** What the commands for keys, locks, files and jobs have in common: where the data is, and how results are printed. */
+import { once } from 'node:events';
+import type { ActorSource, Cluster } from '@quorate/consensus';
+import { CodedError, hasCode, onAbort } from '@quorate/core';
+import type { Kv } from '@quorate/services';
+import type { StoredServices } from '@quorate/services/internal';
+import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander';
+import { type ClientFlags, clientCommand, type Limits, limitsOf } from '../commands/client-command.ts';
+import { errorText } from '../output.ts';
+
+export interface DataFlags extends ClientFlags {
+  readonly directory?: string;
+}
+
+/** A running cluster, or the data of a stopped one. */
+export type DataSource = Cluster | StoredServices;
+
+/** `reads` also works on a stopped directory and on a backup. */
+export type Need = 'reads' | 'running';
+
+/** How long a directory that is locked has to answer. */
+const sharedMs = 10_000;
+
+export function dataCommand(parent: Command, name: string, options?: CommandOptions): Command {
+  const directory = new Option('--directory <dir>', 'the directory of a cluster, or a backup');
+  return clientCommand(parent, name, options).addOption(directory.conflicts('config'));
+}
+
+export async function withData<Result>(
+  flags: DataFlags,
+  need: Need,
+  use: (source: DataSource, limits: Limits) => Promise<Result>,
+): Promise<Result> {
+  const { StoredServices } = await import('@quorate/services/internal');
+  const { Cluster } = await import('@quorate/consensus');
+  const { isDirectoryInUse, readStoredCluster } = await import('@quorate/consensus/internal');
+  const limits = limitsOf(flags);
+  const target =
+    flags.directory === undefined ? await targetIn(flags.config) : { directory: flags.directory };
+  const directory = 'directory' in target ? target.directory : undefined;
+  if (directory !== undefined && !(await isDirectoryInUse(directory))) {
+    if (need === 'running') {
+      const line = `no cluster runs in ${directory}, and this command needs one: start the app with storage.shared, or run quorate serve`;
+      throw new CodedError('ERR_STOPPED', line, { directory });
+    }
+    const stored = await readStoredCluster(directory);
+    const note = `note: this is the data of ${stored.partOf?.join(', ')} alone, which may lack the latest writes`;
+    if (stored.partOf !== undefined) process.stderr.write(errorText(note));
+    const services = new StoredServices(stored);
+    return use(services, limits()).finally(() => services.stop());
+  }
+  await import('@quorate/services');
+  const { signal } = limits();
+  const cluster = await ('storage' in target
+    ? Cluster.start({ ...target, signal })
+    : Cluster.connect({ timeoutMs: sharedMs, ...target, ...limits() }));
+  try {
+    return await use(cluster, limits());
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** On etcd there is no cluster to connect to, so the command runs an instance of its own. */
+async function targetIn(path: string) {
+  const { readConfig } = await import('../config/config.ts');
+  const { connectOptionsOf, etcdDataOf, startOptionsOf } = await import('../config/cluster-options.ts');
+  const file = readConfig(path);
+  return etcdDataOf(file) === undefined
+    ? connectOptionsOf(file, process.env)
+    : startOptionsOf(file, process.env);
+}
+
+/** A command that only reads must not fix the layout of a store that the app has not opened yet. */
+export async function openKeys(source: ActorSource, limits: Limits): Promise<Kv> {
+  const { Kv } = await import('@quorate/services');
+  const { isLaidOut, StoredServices } = await import('@quorate/services/internal');
+  if (await isLaidOut(source, limits)) return Kv.open(source, limits);
+  const empty = new StoredServices(undefined);
+  onAbort(source.stopped, () => empty.stop());
+  return Kv.open(empty, limits);
+}
+
+/** Writes a line for each item, as fast as the reader takes them. It ends early if the reader has gone. */
+export async function printEach<T>(
+  items: AsyncIterable<T> | Iterable<T>,
+  lineOf: (item: T) => string,
+): Promise<void> {
+  const { stdout } = process;
+  let isGone = false;
+  stdout.once('error', () => (isGone = true));
+  for await (const item of items) {
+    if (!stdout.write(`${lineOf(item)}\n`) && !isGone) await once(stdout, 'drain').catch(() => undefined);
+    if (isGone) return;
+  }
+}
+
+/** For commands that run until they are interrupted. */
+export function unlessInterrupted(error: unknown): void {
+  if (!hasCode(error, 'ERR_ABORTED')) throw error;
+}
+
+export function parseWhole(least: number): (text: string) => number {
+  return (text) => {
+    if (/^\d{1,15}$/.test(text) && Number(text) >= least) return Number(text);
+    throw new InvalidArgumentError(`Allowed: a whole number of at least ${least}.`);
+  };
+}

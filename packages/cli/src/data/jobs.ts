@@ -1,0 +1,130 @@
+/** `quorate jobs`: the queues, and the jobs in them. */
+import { CodedError, printable } from '@quorate/core';
+import type { JobInfo, JobState, Jobs } from '@quorate/services';
+import { type Command, Option } from 'commander';
+import type { Limits } from '../commands/client-command.ts';
+import { field, table, wrapped } from '../layout.ts';
+import { print } from '../output.ts';
+import { type DataFlags, dataCommand, type Need, parseWhole, printEach, withData } from './data-command.ts';
+import { typedJson } from './typed-json.ts';
+
+interface ListFlags extends DataFlags {
+  readonly queue?: string;
+  readonly state?: JobState;
+  readonly limit?: number;
+}
+
+const states = ['delayed', 'waiting', 'running', 'completed', 'failed', 'cancelled'] as const;
+
+const changes = {
+  retry: ['Run a failed or cancelled job again.', 'is waiting again', 'failed or cancelled'],
+  cancel: ['Cancel a job that has not finished.', 'is cancelled', 'delayed, waiting or running'],
+  remove: ['Remove a finished job.', 'is removed', 'finished'],
+} as const;
+
+export function addJobs(program: Command): void {
+  const jobs = program.command('jobs').description('Show queues and jobs, and retry or cancel a job.');
+  dataCommand(jobs, 'queues', { isDefault: true })
+    .description('Show how many jobs each queue has (the default).')
+    .action(async (flags: DataFlags) => {
+      const queues = await withJobs(flags, 'reads', (opened, limits) => opened.queues(limits));
+      const rows = queues.map((queue) => [
+        `${queue.name}${queue.paused ? ' (paused)' : ''}`,
+        ...states.map((state) => queue[state]),
+      ]);
+      print(
+        flags,
+        queues,
+        rows.length === 0 ? ['There are no jobs.'] : table([['queue', ...states], ...rows]),
+      );
+    });
+  dataCommand(jobs, 'list')
+    .description('List jobs, oldest first.')
+    .option('--queue <name>', 'only this queue')
+    .addOption(new Option('--state <state>', 'only this state').choices(states))
+    .option('--limit <n>', 'at most this many jobs', parseWhole(1))
+    .addHelpText('after', '\nA line has the id, queue, state and attempts. --json prints JSON Lines.')
+    .action((flags: ListFlags) => {
+      const { queue, state, limit } = flags;
+      const wanted = {
+        ...(queue !== undefined && { queue }),
+        ...(state && { state }),
+        ...(limit && { limit }),
+      };
+      const lineOf = (job: JobInfo): string =>
+        flags.json === true
+          ? typedJson(dataOf(job))
+          : [job.id, job.queue, job.state, `${job.attempts}`].map(printable).join('\t');
+      return withJobs(flags, 'reads', (opened, limits) =>
+        printEach(opened.list({ ...limits, ...wanted }), lineOf),
+      );
+    });
+  dataCommand(jobs, 'get')
+    .description('Show a job, with its result or error.')
+    .argument('<id>')
+    .action(async (id: string, flags: DataFlags) => {
+      const job = await withJobs(flags, 'reads', (opened, limits) => existing(opened, id, limits));
+      await printEach(flags.json === true ? [typedJson(dataOf(job))] : linesOf(job), String);
+    });
+  for (const name of ['retry', 'cancel', 'remove'] as const) {
+    const [description, done, allowed] = changes[name];
+    dataCommand(jobs, name)
+      .description(description)
+      .argument('<id>')
+      .action(async (id: string, flags: DataFlags) => {
+        await withJobs(flags, 'running', async (opened, limits) => {
+          if (await opened[name](id, limits)) return;
+          const { state } = await existing(opened, id, limits);
+          throw new CodedError('ERR_CONFLICT', `job ${id} is ${state}; allowed: a job that is ${allowed}`);
+        });
+        print(flags, { id }, wrapped(`Job ${id} ${done}.`));
+      });
+  }
+}
+
+function withJobs<Result>(
+  flags: DataFlags,
+  need: Need,
+  use: (jobs: Jobs, limits: Limits) => Promise<Result>,
+): Promise<Result> {
+  return withData(flags, need, async (source, limits) => {
+    const { Jobs } = await import('@quorate/services');
+    await using jobs = await Jobs.open(source, { ...limits, work: [] });
+    return await use(jobs, limits);
+  });
+}
+
+async function existing(jobs: Jobs, id: string, limits: Limits): Promise<JobInfo> {
+  const job = await jobs.get(id, limits);
+  if (job !== undefined) return job;
+  throw new CodedError('ERR_NOT_FOUND', `there is no job ${JSON.stringify(id)}`, { id });
+}
+
+/** The error and its causes, outermost first. */
+function causesOf(error: unknown): { readonly code: unknown; readonly message: string }[] {
+  if (!(error instanceof Error))
+    return error === undefined ? [] : [{ code: undefined, message: typedJson(error) }];
+  return [{ code: (error as { code?: unknown }).code, message: error.message }, ...causesOf(error.cause)];
+}
+
+function dataOf(job: JobInfo): object {
+  const [error, ...causes] = causesOf(job.error);
+  return { ...job, error: error && { ...error, causes } };
+}
+
+function linesOf(job: JobInfo): string[] {
+  const { id, queue, state, attempts, progress, result, error, enqueuedAtMs, finishedAtMs } = job;
+  return [
+    ...field('Job', id),
+    ...field('Queue', queue),
+    ...field('State', state),
+    ...field('Attempts', `${attempts}`),
+    ...field('Enqueued', new Date(enqueuedAtMs).toISOString()),
+    ...(finishedAtMs === undefined ? [] : field('Finished', new Date(finishedAtMs).toISOString())),
+    ...(progress === undefined || progress === null ? [] : field('Progress', typedJson(progress))),
+    ...(state === 'completed' ? field('Result', typedJson(result ?? null)) : []),
+    ...causesOf(error).flatMap(({ code, message }, at) =>
+      field(at === 0 ? 'Error' : 'Cause', code === undefined ? message : `${code}: ${message}`),
+    ),
+  ];
+}

@@ -1,0 +1,180 @@
+/** `quorate get`, `put`, `delete`, `list` and `watch`. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CodedError, messageOf, printable } from '@quorate/core';
+import type { Change, KeyEntry } from '@quorate/services';
+import { type Command, InvalidArgumentError } from 'commander';
+import { counted } from '../layout.ts';
+import { print } from '../output.ts';
+import {
+  type DataFlags,
+  dataCommand,
+  openKeys,
+  parseWhole,
+  printEach,
+  unlessInterrupted,
+  withData,
+} from './data-command.ts';
+import { bytesOf, textOf } from './input.ts';
+import { fromTagged, typedJson } from './typed-json.ts';
+
+interface PutFlags extends DataFlags {
+  readonly ttl?: number;
+  readonly ifRevision?: number;
+  readonly text?: boolean;
+}
+
+interface ListFlags extends DataFlags {
+  readonly limit?: number;
+  readonly reverse?: boolean;
+  readonly keysOnly?: boolean;
+}
+
+const typesHelp = `
+Values that JSON lacks are written as {"$date":"2030-01-31T12:00:00Z"},
+{"$bigint":"1"}, {"$buffer":"BASE64"}, {"$set":[1]} or {"$map":[["a",1]]}.`;
+
+const putHelp = `${typesHelp}
+
+Examples:
+  quorate put config/retries 3
+  quorate put greeting hello --text --ttl 10m
+  quorate put config/limits - < limits.json`;
+
+/** JSON takes up to six characters for a byte of the largest value. */
+export const jsonLengthMax = 8 * 2 ** 20;
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
+
+export function addKeys(program: Command): void {
+  dataCommand(program, 'get')
+    .description('Print the value of a key as JSON.')
+    .argument('<key>')
+    .addHelpText(
+      'after',
+      `\n--json adds the revision and the expiry. A missing key exits with 1.${typesHelp}`,
+    )
+    .action(get);
+  dataCommand(program, 'put')
+    .description('Set the value of a key.')
+    .argument('<key>')
+    .argument('<value>', 'JSON, or - to read it from the standard input')
+    .option('--text', 'store the value as a string, as it is')
+    .option('--ttl <duration>', 'let the key expire, such as 30s, 10m, 2h or 7d', parseDuration)
+    .option('--if-revision <n>', 'only if the key has this revision (0: is missing)', parseWhole(0))
+    .addHelpText('after', putHelp)
+    .action(put);
+  dataCommand(program, 'delete')
+    .description('Delete a key, or all keys with a prefix.')
+    .argument('<key>')
+    .option('--prefix', 'delete all keys that begin with it')
+    .option('--all', 'with --prefix: allow the empty prefix')
+    .action(remove);
+  dataCommand(program, 'list')
+    .description('List keys and their values, in order.')
+    .argument('[prefix]', 'default: all keys')
+    .option('--limit <n>', 'at most this many keys', parseWhole(1))
+    .option('--reverse', 'begin with the last key')
+    .option('--keys-only', 'leave out the values')
+    .addHelpText('after', '\nA line has the key, a tab and the value as JSON. --json prints JSON Lines.')
+    .action(list);
+  dataCommand(program, 'watch')
+    .description('Print changes of keys until Ctrl-C.')
+    .argument('[prefix]', 'default: all keys')
+    .addHelpText('after', '\nA line has put or delete, the key and the value. --json prints JSON Lines.')
+    .action(watch);
+}
+
+async function get(key: string, flags: DataFlags): Promise<void> {
+  const entry = await withData(flags, 'reads', async (source, limits) =>
+    (await openKeys(source, limits)).get(key, limits),
+  );
+  if (entry === undefined) throw missing(key);
+  await printEach([entry], (one) => typedJson(flags.json === true ? one : one.value));
+}
+
+async function put(key: string, given: string, flags: PutFlags): Promise<void> {
+  const { ttl: ttlMs, ifRevision, text = false } = flags;
+  const written = given === '-' ? await readInput(text) : given;
+  const value = text ? written : parseValue(written);
+  const revision = await withData(flags, 'running', async (source, limits) => {
+    const { Kv } = await import('@quorate/services');
+    const kv = await Kv.open(source, limits);
+    return kv.put(key, value, { ...limits, ttlMs, ...(ifRevision !== undefined && { ifRevision }) });
+  });
+  print(flags, { key, revision }, [`Revision ${revision}`]);
+}
+
+async function remove(key: string, flags: DataFlags & { prefix?: boolean; all?: boolean }): Promise<void> {
+  const { prefix = false, all = false } = flags;
+  if (prefix && key === '' && !all)
+    throw new CodedError('ERR_OPTION_INVALID', 'the empty prefix deletes every key: confirm it with --all');
+  const deleted = await withData(flags, 'running', async (source, limits) => {
+    const kv = await openKeys(source, limits);
+    return prefix ? kv.deletePrefix(key, { ...limits, all }) : Number(await kv.delete(key, limits));
+  });
+  if (!prefix && deleted === 0) throw missing(key);
+  print(flags, { deleted }, [`Deleted ${counted(deleted, 'key')}`]);
+}
+
+function list(prefix: string | undefined, flags: ListFlags): Promise<void> {
+  const { limit, reverse, keysOnly } = flags;
+  const lineOf = (entry: KeyEntry & { readonly value?: unknown }): string => {
+    if (flags.json === true) return typedJson(entry);
+    return keysOnly === true ? printable(entry.key) : `${printable(entry.key)}\t${typedJson(entry.value)}`;
+  };
+  return withData(flags, 'reads', async (source, limits) => {
+    const kv = await openKeys(source, limits);
+    await printEach(kv.list(prefix ?? '', { ...limits, limit, reverse, keysOnly }), lineOf);
+  });
+}
+
+function watch(prefix: string | undefined, flags: DataFlags): Promise<void> {
+  const lineOf = (change: Change): string => {
+    if (flags.json === true) return typedJson(change);
+    const line = `${change.type}\t${printable(change.key)}`;
+    return change.type === 'put' ? `${line}\t${typedJson(change.value)}` : line;
+  };
+  return withData(flags, 'running', async (source, limits) => {
+    const { isLaidOut } = await import('@quorate/services/internal');
+    // In a store that the app opens only later, every key is new.
+    let initial = false;
+    for (; !(await isLaidOut(source, limits)); initial = true) await sleep(500);
+    await printEach((await openKeys(source, limits)).watch(prefix ?? '', { ...limits, initial }), lineOf);
+  }).catch(unlessInterrupted);
+}
+
+function missing(key: string): CodedError {
+  return new CodedError('ERR_NOT_FOUND', `there is no key ${JSON.stringify(key)}`, { key });
+}
+
+/** @param isText whether to keep a byte order mark, and to accept only UTF-8 */
+async function readInput(isText: boolean): Promise<string> {
+  const parts: Buffer[] = [];
+  let length = 0;
+  for await (const part of isText ? bytesOf('-') : textOf('-')) {
+    length += part.length;
+    if (length > jsonLengthMax)
+      throw new CodedError('ERR_OPTION_INVALID', 'the value is too large; allowed: at most 1 MiB');
+    parts.push(Buffer.from(part));
+  }
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(Buffer.concat(parts));
+  } catch {
+    throw new CodedError('ERR_OPTION_INVALID', 'the text is not UTF-8; store bytes as {"$buffer":"BASE64"}');
+  }
+}
+
+function parseValue(text: string): unknown {
+  try {
+    return fromTagged(JSON.parse(text));
+  } catch (error) {
+    const line = `the value is not valid JSON (${messageOf(error)}). To store a string, add --text`;
+    throw new CodedError('ERR_OPTION_INVALID', line);
+  }
+}
+
+function parseDuration(text: string): number {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text) ?? [];
+  const durationMs = Math.round(Number(count) * (unitsMs[unit] ?? 0));
+  if (durationMs >= 1) return durationMs;
+  throw new InvalidArgumentError('Allowed: at least 1ms, as a number with ms, s, m, h or d, such as 10m.');
+}

@@ -1,0 +1,22 @@
+/** The JSON in which the commands print and read values. */
+import { expect, test } from 'vitest';
+import { fromTagged, typedJson } from '../src/data/typed-json.ts';
+
+test('every type comes back, also in objects that look like a tag', () => {
+  const value = {
+    date: new Date(0),
+    numbers: [2n ** 70n, Number.NaN, -0, Number.NEGATIVE_INFINITY, 1.5],
+    bytes: [Buffer.from('hi'), new Uint8Array([1])],
+    map: new Map<unknown, unknown>([[new Date(1), new Set([1n])]]),
+    plain: [{ $date: 'no date' }, { $object: { $set: 1 } }, { $other: 1 }, JSON.parse('{"__proto__":1}')],
+    text: '\u001b[2J\u009b\u202e\n',
+  };
+  const line = typedJson(value);
+  expect(line).toMatch(/^[ -~]+$/);
+  expect(fromTagged(JSON.parse(line))).toStrictEqual(value);
+});
+
+test.each(['{"$date":"soon"}', '{"$bigint":1}', '{"$buffer":"?"}', '{"$map":[1]}', '{"$number":"1"}'])(
+  '%s is rejected',
+  (line) => expect(() => fromTagged(JSON.parse(line))).toThrow(/the content of \$\w+ is invalid/),
+);

@@ -1,0 +1,54 @@
+/** The metrics of the services, for `Cluster.prometheus`. They are read from the groups, so every process reports the same. */
+import type { GroupSource } from '@quorate/consensus';
+import { type MetricFamily, registerMetrics } from '@quorate/consensus/internal';
+import { Call } from './client/call.ts';
+import { type ServiceGroup, servicesGroupName } from './client/service-group.ts';
+import { queueInfoOf } from './compute/queue/queue-client.ts';
+import type { QueueInfo } from './compute/queue/queue-options.ts';
+import { commandKind } from './message.ts';
+import { jobStates, type QueueView } from './queue-messages.ts';
+import { hasLayout, openRoot } from './shard/layout.ts';
+import { Shards } from './shard/shards.ts';
+
+registerMetrics(servicesGroupName, async (cluster, options) => {
+  using call = new Call(cluster.clock, options);
+  const root = await openRoot(cluster, call);
+  const parts = await Promise.allSettled([ofKeys(cluster, root, call), ofQueues(root, call)]);
+  return parts.flatMap((part) => (part.status === 'fulfilled' ? part.value : []));
+});
+
+async function ofKeys(cluster: GroupSource, root: ServiceGroup, call: Call): Promise<MetricFamily[]> {
+  if (!(await hasLayout(root, call))) return [];
+  const shards = await Shards.open(cluster, root, {}, call);
+  const sizes = shards.under('').map((shard) => shards.at(shard).queryIn<number>(call, ['size']));
+  const samples = (await Promise.allSettled(sizes)).flatMap((size, shard) =>
+    size.status === 'fulfilled' ? [[{ shard: `${shard}` }, size.value] as const] : [],
+  );
+  return [{ name: 'kv_keys', type: 'gauge', help: 'Keys in a shard.', samples }];
+}
+
+async function ofQueues(root: ServiceGroup, call: Call): Promise<MetricFamily[]> {
+  if (!(await root.supports([commandKind.unschedule, ''], call))) return [];
+  const views = await root.queryIn<QueueView[]>(call, ['queues']);
+  const queues = views.map((view) => queueInfoOf(view, root.clock.wallMs()));
+  const byQueue = (pick: (queue: QueueInfo) => number): MetricFamily['samples'] =>
+    queues.map((queue) => [{ queue: queue.name }, pick(queue)]);
+  const byState = queues.flatMap((queue) =>
+    jobStates.map((state) => [{ queue: queue.name, state }, queue[state]] as const),
+  );
+  return [
+    { name: 'jobs', type: 'gauge', help: 'Jobs of a queue, by state.', samples: byState },
+    {
+      name: 'jobs_oldest_waiting_seconds',
+      type: 'gauge',
+      help: 'How long the oldest waiting job of a queue has waited.',
+      samples: byQueue((queue) => queue.oldestWaitingMs / 1_000),
+    },
+    {
+      name: 'jobs_failed_attempts_total',
+      type: 'counter',
+      help: 'Attempts of the jobs of a queue that have failed.',
+      samples: byQueue((queue) => queue.failedAttempts),
+    },
+  ];
+}
