@@ -168,9 +168,9 @@ test('a malformed order changes nothing', () => {
   const entry = { leaseTimeMs: 0, notify: () => undefined };
   const good = orderOf('good');
   for (const bad of [
-    good.with(0, 7),
+    good.with(0, 7 as never),
     good.with(2, {} as never),
-    good.with(3, Number.NaN),
+    good.with(3, Number.NaN as never),
     good.with(5, [] as never),
   ])
     expect(() => state.apply([commandKind.enqueue, [good, bad as never]], entry)).toThrow(/expected/);
