@@ -50,7 +50,9 @@ Run "quorate help COMMAND" for the options of a command.`;
 export async function runProgram(): Promise<void> {
   // A reader such as `head` may close the pipe before all is written.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
+    if (error.code === 'EPIPE') return;
+    process.stderr.write(errorText(`ERR_DISK_FAILED: cannot write the standard output: ${error.message}`));
+    process.exit(1);
   });
   try {
     await newProgram().parseAsync();

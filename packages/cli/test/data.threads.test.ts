@@ -1,7 +1,7 @@
 // @module-tag slow
 /** The commands for keys, locks, jobs and files: on a running directory, on a stopped one, and on a backup. */
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv, Locks, servicesGroupName } from '@quorate/services';
@@ -108,5 +108,10 @@ test('keys, locks, jobs and files are read and changed, and still read after a s
     expect(fingerprintOf(join(folder.path, source))).toBe(before);
   }
   expect(await printed('files ls /docs')).toMatch(/^ +7 {2}\S+Z {2}\/docs\/a.txt\n$/);
+  const secret = join(folder.path, 'secret.txt');
+  writeFileSync(secret, 'old', { mode: 0o600 });
+  symlinkSync(secret, join(folder.path, 'link.txt'));
+  await printed('files get /docs/a.txt link.txt');
+  expect([readFileSync(secret, 'utf8'), statSync(secret).mode & 0o777]).toEqual(['content', 0o600]);
   expect(await run('put key 1')).toMatchObject({ code: 1, stderr: expect.stringContaining('ERR_STOPPED') });
 }, 900_000);

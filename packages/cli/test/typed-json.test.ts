@@ -1,6 +1,6 @@
 /** The JSON in which the commands print and read values. */
 import { expect, test } from 'vitest';
-import { fromTagged, typedJson } from '../src/data/typed-json.ts';
+import { fromTagged, recordJson, typedJson } from '../src/data/typed-json.ts';
 
 test('every type comes back, also in objects that look like a tag', () => {
   const value = {
@@ -9,6 +9,7 @@ test('every type comes back, also in objects that look like a tag', () => {
     bytes: [Buffer.from('hi'), new Uint8Array([1])],
     map: new Map<unknown, unknown>([[new Date(1), new Set([1n])]]),
     plain: [{ $date: 'no date' }, { $object: { $set: 1 } }, { $other: 1 }, JSON.parse('{"__proto__":1}')],
+    absent: [undefined, new Set([undefined, null]), { $date: 'x', b: undefined }, { $undefined: true }],
     text: '\u001b[2J\u009b\u202e\n',
   };
   const line = typedJson(value);
@@ -16,7 +17,18 @@ test('every type comes back, also in objects that look like a tag', () => {
   expect(fromTagged(JSON.parse(line))).toStrictEqual(value);
 });
 
-test.each(['{"$date":"soon"}', '{"$bigint":1}', '{"$buffer":"?"}', '{"$map":[1]}', '{"$number":"1"}'])(
-  '%s is rejected',
-  (line) => expect(() => fromTagged(JSON.parse(line))).toThrow(/the content of \$\w+ is invalid/),
+test('a record omits its own undefined fields, and keeps those of its value', () => {
+  const line = recordJson({ value: { a: undefined }, expiresAtMs: undefined });
+  expect(line).toBe('{"value":{"a":{"$undefined":true}}}');
+});
+
+test.each([
+  '{"$undefined":1}',
+  '{"$date":"soon"}',
+  '{"$bigint":1}',
+  '{"$buffer":"?"}',
+  '{"$map":[1]}',
+  '{"$number":"1"}',
+])('%s is rejected', (line) =>
+  expect(() => fromTagged(JSON.parse(line))).toThrow(/the content of \$\w+ is invalid/),
 );

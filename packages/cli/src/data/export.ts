@@ -10,7 +10,7 @@ import { ProgressLine } from '../progress.ts';
 import { type DataFlags, dataCommand, openKeys, printEach, withData } from './data-command.ts';
 import { linesOf } from './input.ts';
 import { jsonLengthMax } from './keys.ts';
-import { fromTagged, isRecord, typedJson } from './typed-json.ts';
+import { fromTagged, isRecord, recordJson } from './typed-json.ts';
 
 interface KeyRecord {
   readonly key: string;
@@ -50,7 +50,7 @@ export function addExport(program: Command): void {
         const kv = await openKeys(source, limits);
         await printEach(kv.list(prefix ?? '', limits), ({ key, value, expiresAtMs }) => {
           if (!process.stdout.isTTY) progress.show('Exported', ++count);
-          return typedJson({ key, value, expiresAtMs });
+          return recordJson({ key, value, expiresAtMs });
         });
       }),
     );

@@ -1,6 +1,6 @@
 /** `quorate files`: list, read, write, remove and check the files of a cluster. */
 import { createWriteStream } from 'node:fs';
-import { rename, rm, stat } from 'node:fs/promises';
+import { chmod, realpath, rename, rm, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { CodedError, messageOf, printable } from '@quorate/core';
 import type { CheckReport, FileInfo, Files } from '@quorate/services';
@@ -12,7 +12,7 @@ import { print } from '../output.ts';
 import { ProgressLine } from '../progress.ts';
 import { type DataFlags, dataCommand, type Need, printEach, withData } from './data-command.ts';
 import { bytesOf } from './input.ts';
-import { typedJson } from './typed-json.ts';
+import { recordJson } from './typed-json.ts';
 
 export function addFiles(program: Command): void {
   const files = program.command('files').description('List, read, write, remove and check files.');
@@ -67,7 +67,7 @@ async function list(path: string, flags: DataFlags): Promise<void> {
     'stat' in files ? files.readdir(path, { ...limits, withFileTypes: true }) : files.readdir(path),
   );
   const lineOf = (entry: FileInfo): string => {
-    if (flags.json === true) return typedJson({ ...entry, type: entry.isFile() ? 'file' : 'directory' });
+    if (flags.json === true) return recordJson({ ...entry, type: entry.isFile() ? 'file' : 'directory' });
     if (entry.isDirectory()) return `${' '.repeat(36)}${printable(entry.path)}/`;
     const time = `${new Date(entry.mtimeMs).toISOString().slice(0, 19)}Z`;
     return `${`${entry.size}`.padStart(12)}  ${time}  ${printable(entry.path)}`;
@@ -90,13 +90,22 @@ async function get(path: string, file: string, flags: DataFlags): Promise<void> 
   if (file !== '-') print(flags, { path, size }, wrapped(`Wrote ${bytesText(size)} to ${file}`));
 }
 
-/** A regular file is replaced only when all has been read, so a failure leaves what was there. */
+/**
+ * A regular file is replaced only when all has been read, so a failure leaves what was there. As with `cp`, it keeps its
+ * permissions, and a symbolic link is followed.
+ */
 async function save(chunks: AsyncIterable<Uint8Array>, file: string, signal: AbortSignal): Promise<void> {
-  const isStream = file === '-' || (await stat(file).catch(() => undefined))?.isFile() === false;
-  const written = isStream ? file : `${file}.${process.pid}.part`;
+  const existing = file === '-' ? undefined : await stat(file).catch(() => undefined);
+  const isStream = file === '-' || existing?.isFile() === false;
+  const target = isStream ? file : await realpath(file).catch(() => file);
+  const written = isStream ? file : `${target}.${process.pid}.part`;
+  const mode = (existing?.mode ?? 0o666) & 0o777;
   try {
-    await pipeline(chunks, file === '-' ? process.stdout : createWriteStream(written), { signal });
-    if (!isStream) await rename(written, file);
+    await pipeline(chunks, file === '-' ? process.stdout : createWriteStream(written, { mode }), { signal });
+    if (isStream) return;
+    // The umask has removed some of the permissions.
+    if (existing !== undefined) await chmod(written, mode);
+    await rename(written, target);
   } catch (error) {
     if (!isStream) await rm(written, { force: true }).catch(() => undefined);
     if ((error as NodeJS.ErrnoException).code === 'EPIPE') return;

@@ -6,7 +6,7 @@ import type { Limits } from '../commands/client-command.ts';
 import { field, table, wrapped } from '../layout.ts';
 import { print } from '../output.ts';
 import { type DataFlags, dataCommand, type Need, parseWhole, printEach, withData } from './data-command.ts';
-import { typedJson } from './typed-json.ts';
+import { recordJson, typedJson } from './typed-json.ts';
 
 interface ListFlags extends DataFlags {
   readonly queue?: string;
@@ -53,7 +53,7 @@ export function addJobs(program: Command): void {
       };
       const lineOf = (job: JobInfo): string =>
         flags.json === true
-          ? typedJson(dataOf(job))
+          ? recordJson(dataOf(job))
           : [job.id, job.queue, job.state, `${job.attempts}`].map(printable).join('\t');
       return withJobs(flags, 'reads', (opened, limits) =>
         printEach(opened.list({ ...limits, ...wanted }), lineOf),
@@ -64,7 +64,7 @@ export function addJobs(program: Command): void {
     .argument('<id>')
     .action(async (id: string, flags: DataFlags) => {
       const job = await withJobs(flags, 'reads', (opened, limits) => existing(opened, id, limits));
-      await printEach(flags.json === true ? [typedJson(dataOf(job))] : linesOf(job), String);
+      await printEach(flags.json === true ? [recordJson(dataOf(job))] : linesOf(job), String);
     });
   for (const name of ['retry', 'cancel', 'remove'] as const) {
     const [description, done, allowed] = changes[name];
@@ -108,7 +108,9 @@ function causesOf(error: unknown): { readonly code: unknown; readonly message: s
 }
 
 function dataOf(job: JobInfo): object {
-  const [error, ...causes] = causesOf(job.error);
+  const [error, ...causes] = causesOf(job.error).map(({ code, message }) =>
+    code === undefined ? { message } : { code, message },
+  );
   return { ...job, error: error && { ...error, causes } };
 }
 

@@ -15,7 +15,7 @@ import {
   withData,
 } from './data-command.ts';
 import { bytesOf, textOf } from './input.ts';
-import { fromTagged, typedJson } from './typed-json.ts';
+import { fromTagged, recordJson, typedJson } from './typed-json.ts';
 
 interface PutFlags extends DataFlags {
   readonly ttl?: number;
@@ -88,7 +88,7 @@ async function get(key: string, flags: DataFlags): Promise<void> {
     (await openKeys(source, limits)).get(key, limits),
   );
   if (entry === undefined) throw missing(key);
-  await printEach([entry], (one) => typedJson(flags.json === true ? one : one.value));
+  await printEach([entry], (one) => (flags.json === true ? recordJson(one) : typedJson(one.value)));
 }
 
 async function put(key: string, given: string, flags: PutFlags): Promise<void> {
@@ -118,7 +118,7 @@ async function remove(key: string, flags: DataFlags & { prefix?: boolean; all?: 
 function list(prefix: string | undefined, flags: ListFlags): Promise<void> {
   const { limit, reverse, keysOnly } = flags;
   const lineOf = (entry: KeyEntry & { readonly value?: unknown }): string => {
-    if (flags.json === true) return typedJson(entry);
+    if (flags.json === true) return recordJson(entry);
     return keysOnly === true ? printable(entry.key) : `${printable(entry.key)}\t${typedJson(entry.value)}`;
   };
   return withData(flags, 'reads', async (source, limits) => {
@@ -129,7 +129,7 @@ function list(prefix: string | undefined, flags: ListFlags): Promise<void> {
 
 function watch(prefix: string | undefined, flags: DataFlags): Promise<void> {
   const lineOf = (change: Change): string => {
-    if (flags.json === true) return typedJson(change);
+    if (flags.json === true) return recordJson(change);
     const line = `${change.type}\t${printable(change.key)}`;
     return change.type === 'put' ? `${line}\t${typedJson(change.value)}` : line;
   };
@@ -137,7 +137,12 @@ function watch(prefix: string | undefined, flags: DataFlags): Promise<void> {
     const { isLaidOut } = await import('@quorate/services/internal');
     // In a store that the app opens only later, every key is new.
     let initial = false;
-    for (; !(await isLaidOut(source, limits)); initial = true) await sleep(500);
+    const deadlineMs = performance.now() + (limits.timeoutMs ?? Number.POSITIVE_INFINITY);
+    for (; !(await isLaidOut(source, limits)); initial = true) {
+      if (performance.now() >= deadlineMs)
+        throw new CodedError('ERR_ASK_TIMEOUT', 'timed out before any app had opened the store', {});
+      await sleep(500);
+    }
     await printEach((await openKeys(source, limits)).watch(prefix ?? '', { ...limits, initial }), lineOf);
   }).catch(unlessInterrupted);
 }

@@ -7,7 +7,7 @@ import type { ListedLock, Lock } from '@quorate/services';
 import type { Command } from 'commander';
 import { errorText } from '../output.ts';
 import { type DataFlags, dataCommand, printEach, withData } from './data-command.ts';
-import { typedJson } from './typed-json.ts';
+import { recordJson } from './typed-json.ts';
 
 const lockHelp = `
 Waits for the lock, at most for --timeout. The command gets the fencing token in
@@ -47,7 +47,7 @@ export function addLocks(program: Command): void {
         const { isLaidOut } = await import('@quorate/services/internal');
         if (!(await isLaidOut(source, limits))) return;
         const locks = await Locks.open(source, limits);
-        await printEach(locks.list(prefix ?? '', limits), flags.json === true ? typedJson : lineOf);
+        await printEach(locks.list(prefix ?? '', limits), flags.json === true ? recordJson : lineOf);
       }),
     );
 }

@@ -3,11 +3,14 @@ import { printable } from '@quorate/core';
 
 const base64 = /^(?:[A-Za-z\d+/]*={0,2})$/;
 
+/** Each returns undefined for an invalid content. */
 const readers: Readonly<Record<string, (content: unknown) => unknown>> = {
   $date: (text) => (typeof text === 'string' && !Number.isNaN(Date.parse(text)) ? new Date(text) : undefined),
   $bigint: (text) => (typeof text === 'string' && /^-?\d+$/.test(text) ? BigInt(text) : undefined),
   $number: (text) =>
     ['NaN', 'Infinity', '-Infinity', '-0'].includes(text as string) ? Number(text) : undefined,
+  /** `fromTagged` handles the only valid content. */
+  $undefined: () => undefined,
   $buffer: bufferOf,
   $bytes(text) {
     const buffer = bufferOf(text);
@@ -27,18 +30,25 @@ export function typedJson(value: unknown): string {
   return printable(JSON.stringify(tagged(value)));
 }
 
+/** Like {@link typedJson}, for a record of the command's own, whose fields are left out if they are undefined. */
+export function recordJson(record: object): string {
+  return typedJson(Object.fromEntries(Object.entries(record).filter(([, field]) => field !== undefined)));
+}
+
 /** @param parsed what `JSON.parse` has returned. @throws SyntaxError for a tag with an invalid content */
 export function fromTagged(parsed: unknown): unknown {
   if (Array.isArray(parsed)) return parsed.map(fromTagged);
   if (!isRecord(parsed)) return parsed;
   const tag = tagOf(parsed);
   if (tag === undefined) return mapFields(parsed, fromTagged);
+  if (tag === '$undefined' && parsed[tag] === true) return undefined;
   const value = readers[tag]?.(parsed[tag]);
   if (value === undefined) throw new SyntaxError(`the content of ${tag} is invalid`);
   return value;
 }
 
 function tagged(value: unknown): unknown {
+  if (value === undefined) return { $undefined: true };
   if (typeof value === 'bigint') return { $bigint: `${value}` };
   if (Object.is(value, -0)) return { $number: '-0' };
   if (typeof value === 'number') return Number.isFinite(value) ? value : { $number: `${value}` };

@@ -109,8 +109,9 @@ const noOptions = {};
 /**
  * A linearizable key-value store with compare-and-set, leases, watches and transactions.
  *
- * A key is a string of 1 to 1,024 bytes of UTF-8. A value is `null`, a boolean, a number, a string, a
- * `Uint8Array`, or an array or plain object of these, and can take up to 1 MiB when encoded as MessagePack.
+ * A key is a string of 1 to 1,024 bytes of UTF-8. A value is `null`, a boolean, a number, a string, a `bigint`,
+ * a `Date`, a `Buffer`, a `Uint8Array`, or an array, plain object, `Map` or `Set` of these, and can take up to
+ * 1 MiB when encoded as MessagePack.
  *
  * Calls time out after 5 seconds unless their description says otherwise. Besides the errors listed for each
  * method, a call can fail with the errors of `Session.propose` and `Session.query`, and with these:
