@@ -177,8 +177,8 @@ test('an operator follows the manual, from one process to the loss of a majority
   await machines.serve('a', start, /^ready/);
   for (const name of ['b', 'c']) rmSync(machines.path(`${name}/data`), { recursive: true });
   add('d');
-  await Promise.all(['b', 'c', 'd'].map((name) => machines.serve(name, startEmpty, /^waiting/)));
-  await machines.ok('a', 'npx quorate members a,b,c');
+  await Promise.all(['b', 'c', 'd'].map((name) => machines.serve(name, startEmpty, /^(ready|waiting)/)));
+  expect(await machines.ok('a', 'npx quorate members a,b,c')).not.toContain('can be stopped now');
 
   expect(await machines.ok('a', 'quorate members a,b,d')).toContain('Removed c');
   await machines.kill('c');

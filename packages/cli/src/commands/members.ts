@@ -47,7 +47,9 @@ export function addMembers(program: Command): void {
         if (names === undefined) return { members: before, removed: [] };
         const members = names.split(',').map((name) => name.trim());
         await change(cluster, flags, limits, (options) => cluster.reconfigure({ members }, options));
-        const known = new Set([...before, ...Object.keys(cluster.status().nodes)]);
+        // A mere addition hands no data over, so a node whose removal was interrupted earlier may still be needed.
+        const onlyAdds = members.length > before.length && before.every((name) => members.includes(name));
+        const known = new Set(onlyAdds ? [] : [...before, ...Object.keys(cluster.status().nodes)]);
         return { members: members.sort(), removed: [...known].filter((name) => !members.includes(name)) };
       });
       const { members, removed } = result;
