@@ -21,7 +21,7 @@ export interface NetworkedNode {
 }
 
 /** The member that has noticed the loss forgets it when it restarts, so the node itself keeps the verdict. */
-const rolledBackName = 'rolled-back.json';
+export const rolledBackName = 'rolled-back.json';
 
 /** Why the node may not take part again. Former members of a recovered cluster could otherwise form a second majority. */
 interface Verdict {

@@ -5,7 +5,7 @@
  * that has accepted an entry, and it cannot learn any more whether that entry was committed.
  */
 import { type Clock, CodedError, invariant, type NodeId, seededRandom } from '@quorate/core';
-import type { FileSystem } from '@quorate/storage';
+import { type FileSystem, readSealed } from '@quorate/storage';
 import type { Part } from '../format/backup-message.ts';
 import { type EpochRecord, firstEpochRecord, type NextEpoch, recoverEpochRecord } from '../format/epoch.ts';
 import type { CatalogEntry } from '../format/group-catalog.ts';
@@ -19,6 +19,7 @@ import { noMachine } from '../state/no-machine.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { defaultSessionLimits } from '../state/session-table.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
+import { rolledBackName } from './node-network.ts';
 import { type NodeStore, openNodeStore } from './node-store.ts';
 import { partsOfFiles } from './part-stream.ts';
 
@@ -104,6 +105,15 @@ export async function survivingState(
 function openStore(parts: SurvivorParts): Promise<NodeStore> {
   const { segmentBytes } = defaultTuning;
   return openNodeStore({ ...parts, segmentBytes, random: seededRandom(0), onFailure: () => undefined });
+}
+
+/** @throws CodedError ERR_FOREIGN_DATA if the member has been told that another one was recovered */
+export async function requireNotReplaced({ fileSystem, directory }: SurvivorParts): Promise<void> {
+  const path = `${directory}/${rolledBackName}`;
+  const verdict = await readSealed(fileSystem, path);
+  if (verdict?.['isReplaced'] !== true) return;
+  const line = `${String(verdict['reason'])}, so another recovery would make a second cluster. Only if the recovered cluster is permanently lost too, remove ${path} and retry`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { directory });
 }
 
 /** The files of the service actors. */

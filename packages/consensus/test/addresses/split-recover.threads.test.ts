@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import { Cluster, type ClusterOptions, CodedError, inspectDirectory } from '@quorate/consensus';
 import { recover } from '@quorate/consensus/internal';
 import { systemClock } from '@quorate/core';
-import { type FileSystem, nodeFileSystem, readNodeDirectory, WriteAheadLog } from '@quorate/storage';
+import {
+  type FileSystem,
+  nodeFileSystem,
+  readNodeDirectory,
+  WriteAheadLog,
+  writeSealed,
+} from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { split } from '../../dist/cluster/move/split.js';
 import { ledgerUrl, startLedger, temporaryDirectory } from '../cluster/running-cluster.ts';
@@ -133,6 +139,10 @@ test('a recovery changes nothing without its confirmation, its state machine, it
   mkdirSync(join(out, 'other'));
   await expect(attempt({})).rejects.toMatchObject(foreign(/needs a folder that is empty/));
   expect(await canStart(directory)).toBe(true);
+
+  const verdict = { reason: 'b was replaced', isReplaced: true };
+  await writeSealed(nodeFileSystem(), { directory: join(directory, 'b'), name: 'rolled-back.json' }, verdict);
+  await expect(attempt({})).rejects.toMatchObject(foreign(/would make a second cluster/));
 });
 
 test('a recovery applies the entries that the survivor has not seen committed, up to a gap', async () => {

@@ -11,7 +11,12 @@ import { lockDirectory, nodeFileSystem, readNodeDirectory } from '@quorate/stora
 import { checkProtocols } from '../../algorithm.ts';
 import { ownNodesOf, readIdentity, restoringName, retire } from '../../membership/cluster-directory.ts';
 import { loadMachine } from '../../node/node-machines.ts';
-import { type SurvivorParts, survivingFiles, survivingGroups } from '../../node/survivor.ts';
+import {
+  requireNotReplaced,
+  type SurvivorParts,
+  survivingFiles,
+  survivingGroups,
+} from '../../node/survivor.ts';
 import { withRegistered } from '../app-modules.ts';
 import { BackupFolder } from '../backup/backup-folder.ts';
 import { type Content, pathOf } from '../backup/content.ts';
@@ -73,6 +78,7 @@ export function recover(
   return withSource(fileSystem, { by: 'recover', directory, out }, async (move) => {
     const survivor = await survivorOf(move, options);
     await requireUnfinished(move);
+    await requireNotReplaced(survivor);
     const scratch = `${move.out}/${scratchName}`;
     const removeScratch = () => rm(scratch, { recursive: true, force: true });
     const lock = await lockDirectory(move.out);
