@@ -20,6 +20,11 @@ export interface HandOver {
   readonly signal: AbortSignal;
   /** Call it as the work advances: by default a change fails after 30 s without progress. */
   onProgress(done: number, total: number): void;
+  /**
+   * Only in `leave`, in a cluster with addresses. It rejects if another process has changed the members again. A service
+   * that directs writes to `members` calls it once it holds its own lock, because those nodes may be gone by then.
+   */
+  readonly confirm?: () => Promise<void>;
 }
 
 /** Rejects with `ERR_DATA_LOST` if a node that leaves has the last copy of something and cannot hand it over. */

@@ -21,7 +21,7 @@ export interface HandOversParts {
 }
 
 /** The nodes of one phase. */
-interface Move {
+interface Move extends Pick<HandOver, 'confirm'> {
   readonly leaving: readonly NodeId[];
   readonly members: readonly NodeId[];
 }
@@ -84,6 +84,8 @@ export class HandOvers {
         await this.#run(name, step, phase, operation);
       } catch (error) {
         operation.check();
+        // A change that was overtaken has lost no data, and `force` would not help it.
+        if (phase.confirm !== undefined && hasCode(error, 'ERR_EPOCH_CHANGED')) throw error;
         if (phase.phase !== 'fill' && !operation.isForced) throw rejection(name, phase, error);
         const what =
           phase.phase === 'fill'

@@ -73,3 +73,29 @@ test('a dead member with the last copy of a file is removed only by force', {
   expect(a.status().members).toEqual(members);
   await site.logged(/has not handed over the data of c, and the change is forced/);
 });
+
+test('a change that was overtaken does not direct blocks to its own members', {
+  timeout: 600_000,
+}, async (context) => {
+  const site = await Site.of(['a', 'b'], context);
+  const [a, b] = await Promise.all([site.start('a'), site.start('b')]);
+  await using files = await Files.open(a, { ...patient, replicas: 1 });
+  await files.writeFile('/kept', contentOf(0), patient);
+  // The steps of actors run before that of the files.
+  const actor = new URL('../../../consensus/test/cluster/machines/visits-actor.mjs', import.meta.url);
+  await b.spawn('overtaking', actor, { ...patient, handOver: async () => undefined });
+  await a.spawn('overtaking', actor, {
+    ...patient,
+    async handOver({ phase }) {
+      if (phase === 'leave') await b.reconfigure({ members: ['a', 'b'] }, patient);
+    },
+  });
+  const phases = new Set<string>();
+  const change = a.reconfigure(
+    { members: ['a'] },
+    { ...patient, onProgress: ({ phase, name }) => void phases.add(`${phase} ${name}`) },
+  );
+  await expect(change).rejects.toThrow(/step failed: another change has made a, b the members/);
+  expect(phases).toContain('copy quorate-files');
+  expect(phases).not.toContain('leave quorate-files');
+});

@@ -146,9 +146,8 @@ export class RemoteChange {
 
   /** The caller may stop the nodes afterwards, so no other change must have taken them back meanwhile. */
   #leave(leaving: readonly NodeId[], members: readonly NodeId[]): Promise<void> {
-    return this.#handOvers.leave({ leaving, members }, this.#operation, () =>
-      this.#groups.requireMembers(members),
-    );
+    const confirm = (): Promise<void> => this.#groups.requireMembers(members);
+    return this.#handOvers.leave({ leaving, members, confirm }, this.#operation, confirm);
   }
 
   /** All groups but group 0. @throws CodedError ERR_MODULE_INVALID if one of them cannot run */

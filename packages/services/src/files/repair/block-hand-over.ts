@@ -72,6 +72,8 @@ export class BlockHandOver {
   async #drain(turn: RepairTurn): Promise<void> {
     const { group, poller } = this.#parts;
     const { call, lease } = turn;
+    // A later change may have finished while this one waited, and the fence would send blocks to a node that it has removed.
+    if (this.#step.confirm !== undefined) await this.#step.confirm();
     // Nodes that are known to be silent would each cost a timeout, so they are asked only if something is missing.
     let silent = await poller.silentNodes(call);
     for (let pass = 1; ; pass++) {
