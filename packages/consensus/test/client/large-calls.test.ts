@@ -162,11 +162,8 @@ describe('answers to queries', () => {
 });
 
 test('whatever is proposed or asked, it is settled, and its neighbours go on', async () => {
+  // A Date, Map, Set or bigint makes the session ask for the level first, which `types-and-levels` tests.
   const anything = fc.anything({
-    withBigInt: true,
-    withDate: true,
-    withMap: true,
-    withSet: true,
     withSparseArray: true,
     withTypedArray: true,
     withNullPrototype: true,

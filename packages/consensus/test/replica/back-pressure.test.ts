@@ -3,7 +3,7 @@ import type { ActorRef, NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { ReplicaMessage } from '../../src/format/message.ts';
 import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
-import { encodeOpen } from '../../src/format/payload.ts';
+import { encodeClose, encodeOpen } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { mayListen, mayPropose } from '../../src/replica/apply-queue.ts';
 import { ReplicatedState } from '../../src/state/replicated-state.ts';
@@ -54,7 +54,7 @@ test('a leader whose own state is too far behind proposes nothing new, until it 
   is.role = 'leader';
   const client = recordingClient();
   const propose = (request: number): void =>
-    tell({ type: 'propose', request, payload: encodeOpen(undefined, `${request}`) }, client.asks(1).client);
+    tell({ type: 'propose', request, payload: encodeClose(request) }, client.asks(1).client);
   commit(uncommittedBytesMax);
   propose(1);
   commit(1);

@@ -167,12 +167,13 @@ test('a malformed order changes nothing', () => {
   const state = new ServicesState(defaultHistoryLimits);
   const entry = { leaseTimeMs: 0, notify: () => undefined };
   const good = orderOf('good');
+  const fields: readonly unknown[] = good;
   for (const bad of [
-    good.with(0, 7 as never),
-    good.with(2, {} as never),
-    good.with(3, Number.NaN as never),
-    good.with(5, [] as never),
-  ])
+    fields.with(0, 7),
+    fields.with(2, {}),
+    fields.with(3, Number.NaN),
+    fields.with(5, []),
+  ] as unknown as (typeof good)[])
     expect(() => state.apply([commandKind.enqueue, [good, bad as never]], entry)).toThrow(/expected/);
   expect(state.query(['queues'])).toEqual([]);
 });

@@ -86,8 +86,9 @@ export async function playChanges(run: MachinesRun): Promise<void> {
     // An undisturbed change takes about 100 ms.
     for (let left = random.below(4); left > 0; left--) {
       await run.sleep(random.next() * oneOf(random, [10, 100]));
-      if (random.chance(0.5)) strike(run, { kind: oneOf(random, kinds) });
-      else if (random.chance(0.5)) first.end('kill');
+      const drawn = random.next();
+      if (drawn < 0.5) strike(run, { kind: oneOf(random, kinds) });
+      else if (drawn < 0.75) first.end('kill');
       else first.pause(random.next() * 3_000, { isSuspended: false });
     }
     for (const machine of run.machines) machine.start();

@@ -140,7 +140,15 @@ export class EngineReplica {
       logTime,
       leaseClock,
       wallClock,
-      upgrade,
+      upgrade: {
+        // No instance can reopen the gate while the quota is exceeded, so commands are rejected instead of held.
+        get isHolding() {
+          return upgrade.isHolding && store.full === undefined;
+        },
+        get levelObstacle() {
+          return upgrade.levelObstacle;
+        },
+      },
       applyQueue: {
         get waitingBytes() {
           return feed.waitingBytes + order.unsentBytes;
@@ -210,6 +218,7 @@ export class EngineReplica {
     if (this.#isStopped) return;
     this.reads.tick();
     this.#waitingReads.tick();
+    if (this.#parts.store.full !== undefined && this.#upgrade.isHolding) this.proposals.release();
     if (!this.#mayWrite) return;
     this.#wallClock.review();
     this.#marks.tick();
