@@ -12,9 +12,10 @@ import { decodeControlFrame, encodeControlFrame, frameTypeOf, frameTypes } from 
 import { integer, optional, type Schema, schemaViolation, text, tuple } from '../wire/schema.ts';
 import type { Access } from './transport.ts';
 
-const wireVersion = 1;
+/** Version 2 has values with types, and the messages in which replicas compare their wall clocks. */
+const wireVersion = 2;
 /** A release also speaks the version before its own, so that the members can be updated one at a time. */
-const wireVersions = [Math.max(1, wireVersion - 1), wireVersion] as const;
+const wireVersions = [wireVersion - 1, wireVersion] as const;
 
 /** The longest frame before the handshake is complete, and the longest ping. */
 export const helloBytesMax = 4_096;

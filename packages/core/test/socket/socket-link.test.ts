@@ -128,10 +128,10 @@ describe('the handshake', () => {
   });
 
   test.each([
-    [{ wire: [2, 3] }, 'ERR_INCOMPATIBLE'],
+    [{ wire: [3, 4] }, 'ERR_INCOMPATIBLE'],
     [{ role: 'member' }, 'ERR_NOT_ALLOWED'],
     [{ name: 'app~/x' }, 'ERR_FRAME_INVALID'],
-    [{ wire: [1, 2], later: 'ignored' }, undefined],
+    [{ wire: [2, 3], later: 'ignored' }, undefined],
   ])('answers a hello with %o by %s', async (change, code) => {
     const { clock, raw } = world();
     const hello = { wire: [1, 1], role: 'guest', name: 'app~1', peer: 'a', ...change };
