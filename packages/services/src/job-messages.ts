@@ -56,6 +56,8 @@ export interface Taken {
   readonly hasMore: boolean;
   /** There are enqueued jobs, which only `workOn` takes. */
   readonly hasJobs?: true;
+  /** For a worker that names its queues: the one that had the last turn. */
+  readonly lastQueue?: string;
 }
 
 /** For the caller. The positions of a job grow, with gaps where progress was replaced. */

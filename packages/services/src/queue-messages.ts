@@ -89,8 +89,8 @@ export type QueueCommand =
   /** The result has a rejection or null for each order. */
   | readonly [Kind['enqueue'], orders: readonly JobOrder[]]
   /**
-   * As `work`, for enqueued jobs too. Null stands for all queues. `idle` is the number of tasks that the worker can start
-   * immediately.
+   * As `work`, for enqueued jobs too. Null stands for all queues, and named ones take turns in the given order. `idle` is
+   * the number of tasks that the worker can start immediately.
    */
   | readonly [
       Kind['workOn'],
@@ -166,6 +166,12 @@ export interface ScheduleView {
   readonly afterMs: number;
   readonly nextAtMs: number | 'unplanned' | null;
   readonly lastJob: string | null;
+}
+
+/** The queues in the order of their next turns, after `last` has had one. */
+export function turnsAfter(names: readonly string[], last: string): readonly string[] {
+  const next = names.indexOf(last) + 1;
+  return next === 0 || next === names.length ? names : [...names.slice(next), ...names.slice(0, next)];
 }
 
 export function haveSameTerms(one: QueueTerms, other: QueueTerms | undefined): boolean {

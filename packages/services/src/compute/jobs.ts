@@ -9,7 +9,6 @@ import type { JobTerms } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
 import { commandKind } from '../message.ts';
-import { defaultQueue } from '../queue-messages.ts';
 import { openRoot } from '../shard/layout.ts';
 import { fromStored, type StoredValue, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
@@ -193,7 +192,7 @@ export class Jobs implements AsyncDisposable {
    * @throws `ERR_TASK_FAILED` if every attempt failed. `cause` describes what the last attempt threw.
    * @throws `ERR_MODULE_INVALID` if the module does not load or does not export a task.
    * @throws `ERR_CONFLICT` if a job with this `id` exists with a different task or input.
-   * @throws `ERR_NOT_FOUND` if this process is a client, and the process of no member has opened `Jobs`.
+   * @throws `ERR_NOT_FOUND` if this process is a client without `work`, and the process of no member has opened `Jobs`.
    * @throws `ERR_OVERLOADED` if too many calls are in flight.
    * @throws `ERR_OPTION_INVALID` if an argument is invalid.
    *
@@ -428,12 +427,9 @@ export class Jobs implements AsyncDisposable {
     await this.#lease?.revoke(options);
   }
 
+  /** An app that passes `work` has worker processes, which the members cannot be asked about. */
   get #mayLackWorkers(): boolean {
-    const workers = this.#workers;
-    return (
-      isClient(this.#lifetime.group) &&
-      !(workers instanceof ProcessWorker && workers.queues.includes(defaultQueue))
-    );
+    return isClient(this.#lifetime.group) && !(this.#workers instanceof ProcessWorker);
   }
 
   #countCall(): Disposable {

@@ -15,7 +15,6 @@ registerStopStep(({ stopped }) => {
 });
 
 export class ProcessWorker {
-  readonly queues: readonly string[];
   readonly #cluster: ActorSource;
   readonly #loop: WorkerLoop;
 
@@ -33,11 +32,10 @@ export class ProcessWorker {
     };
     const context = { cluster, clock: cluster.clock, log, isNetworked: cluster.isNetworked === true };
     const newRunner = () => new ThreadPool(context, settings);
-    return new ProcessWorker(cluster, queues, new WorkerLoop({ cluster, settings, queues, newRunner, warn }));
+    return new ProcessWorker(cluster, new WorkerLoop({ cluster, settings, queues, newRunner, warn }));
   }
 
-  private constructor(cluster: ActorSource, queues: readonly string[], loop: WorkerLoop) {
-    this.queues = queues;
+  private constructor(cluster: ActorSource, loop: WorkerLoop) {
     this.#cluster = cluster;
     this.#loop = loop;
     running.set(cluster.stopped, (running.get(cluster.stopped) ?? new Set<ProcessWorker>()).add(this));

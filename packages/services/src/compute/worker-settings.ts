@@ -63,16 +63,17 @@ export async function settingsOf(
     ...(root !== undefined && { root }),
     ...(appRoot !== undefined && { appRoot }),
   };
-  if (wanted.work !== undefined) return { ...given, concurrency: concurrency ?? Math.ceil(usableCores()) };
+  if (wanted.work !== undefined) {
+    warnIfOverridden(cluster, wanted);
+    return { ...given, concurrency: concurrency ?? Math.ceil(usableCores()) };
+  }
   const { length } =
     networkRoleOf(cluster)?.ownMembers ?? (await call.step((options) => cluster.members(options)));
   const settings = decided.get(cluster) ?? {
     ...given,
     concurrency: concurrency ?? Math.ceil(usableCores() / Math.max(1, length)),
   };
-  const warning =
-    decided.has(cluster) || wanted.heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
-  if (warning !== undefined) ownProcessOf(cluster)?.warn(warning);
+  if (!decided.has(cluster)) warnIfOverridden(cluster, wanted);
   decided.set(cluster, settings);
   const asked = { ...wanted, root };
   for (const option of ['concurrency', 'ttlMs', 'heapMiB', 'root'] as const) {
@@ -84,6 +85,11 @@ export async function settingsOf(
       );
   }
   return settings;
+}
+
+function warnIfOverridden(cluster: GroupSource, { heapMiB }: WorkerOptions): void {
+  const warning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
+  if (warning !== undefined) ownProcessOf(cluster)?.warn(warning);
 }
 
 function folderOf(root: unknown): string {

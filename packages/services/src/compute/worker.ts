@@ -11,6 +11,7 @@ import type { ServiceGroup } from '../client/service-group.ts';
 import type { Report, Taken } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind, type Query } from '../message.ts';
+import { turnsAfter } from '../queue-messages.ts';
 import { HeldTasks } from './held-tasks.ts';
 import { ShardedPuts } from './sharded-puts.ts';
 import type { TaskRunner } from './task-runner.ts';
@@ -45,7 +46,8 @@ export class Worker {
   readonly #call: Call;
   readonly #wakeup = new Wakeup();
   readonly #tasks: HeldTasks;
-  readonly #queues: WorkerParts['queues'];
+  /** In the order of their next turns. */
+  #queues: WorkerParts['queues'];
   readonly #puts: ShardedPuts;
   /** It uses the command of the first version until it learns that there are enqueued jobs. */
   #knowsQueues: boolean;
@@ -128,13 +130,14 @@ export class Worker {
     const command = this.#knowsQueues
       ? ([commandKind.workOn, lease, reports, count, this.#tasks.idle, this.#queues] as const)
       : ([commandKind.work, lease, reports, count] as const);
-    const { assignments, hasMore, hasJobs } = await this.#call.step((options) =>
+    const { assignments, hasMore, hasJobs, lastQueue } = await this.#call.step((options) =>
       this.#root.propose<Taken>(command, options),
     );
     // After the other reports, because the last progress of a task comes before its result.
     for (const report of withPuts) void this.#commit(report);
     this.#needsIdleThread = this.#knowsQueues && hasMore && count > 0 && assignments.length === 0;
     this.#knowsQueues ||= hasJobs === true;
+    if (this.#queues !== null && lastQueue !== undefined) this.#queues = turnsAfter(this.#queues, lastQueue);
     this.#tasks.add(assignments);
     if (hasMore || !this.#mayFindTasks) return;
     this.#mayFindTasks = false;

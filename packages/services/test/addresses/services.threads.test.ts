@@ -161,6 +161,12 @@ test('a group begins at the highest version that all members have', async () => 
   await admin.removeGroup('mixed', patient);
 });
 
+test('a client with `work` runs jobs on a worker that no member knows of', async () => {
+  await using jobs = await Jobs.open(client, { ...patient, work: [] });
+  await using _worker = await Jobs.open(client, { ...patient, work: ['default'], concurrency: 1 });
+  expect(await jobs.run(task, ['echo', 1], patient)).toBe(1);
+});
+
 test('a client is told if no member takes tasks, and runs jobs as soon as one does', async () => {
   await using jobs = await Jobs.open(client, patient);
   await expect

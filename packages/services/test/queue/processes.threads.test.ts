@@ -83,3 +83,22 @@ test('a Jobs with `work` takes only those queues, reads files, and hands back it
     2, 1,
   ]);
 });
+
+test('the queues of a worker take turns', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-queue-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  await using cluster = await Cluster.start({ nodes: 1, storage: { directory } });
+  await using producer = await Jobs.open(cluster, { ...patient, work: [] });
+  // The first job of `a` finishes. With one thread, `b` completes only if it has its turn before the second.
+  await producer.configure('a', { ...patient, concurrency: 1 });
+  await producer.enqueue(task, ['echo', 1], { ...patient, queue: 'a' });
+  await producer.enqueue(task, ['linger', 600_000], { ...patient, queue: 'a' });
+  const id = await producer.enqueue(task, ['echo', 2], { ...patient, queue: 'b' });
+  await using worker = await Jobs.open(cluster, {
+    ...patient,
+    work: ['a', 'b'],
+    concurrency: 1,
+    ttlMs: 600_000,
+  });
+  expect(await worker.wait(id, patient)).toBe(2);
+});

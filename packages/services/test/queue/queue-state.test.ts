@@ -66,6 +66,28 @@ test('the window of a rate limit slides', () => {
   expect([takenAt(2_000, 9), takenAt(2_899, 9), takenAt(2_900, 9)]).toEqual([1, 0, 2]);
 });
 
+test('workers that name their queues do not change the turn of other workers', () => {
+  const { table } = tableWith({});
+  for (const queue of 'aabbzzz') table.create(orderOf(`job ${table.index.byNumber.size}`, '', queue));
+  const queuesTaken = [null, ['z'], null, ['z'], ['b', 'a']].map((names) =>
+    table.take(7, names?.length ?? 1, 1, names).map(([ticket]) => table.queueOf(ticket)),
+  );
+  expect(queuesTaken.flat().join('')).toBe('azbzba');
+});
+
+test('a snapshot keeps the starts of a rate limit that was removed while the clocks disagreed', () => {
+  const context = new MachineContext();
+  const table = new QueueTable(context, () => undefined);
+  context.wall.advance({ ms: 1_000, isAgreed: false }, true);
+  table.configure('mail', { concurrency: 9, rateLimit: [1, 1_000] });
+  table.create(orderOf('a'));
+  table.take(7, 1, 1, null);
+  table.configure('mail', { rateLimit: [0, 0] });
+  const restored = new QueueTable(context, () => undefined);
+  for (const row of table.rows()) restored.add(row);
+  expect(restored.rows()).toEqual(table.rows());
+});
+
 /** @returns all results and answers */
 async function runRandomQueueCommands(seed: number, restores: boolean): Promise<string> {
   const random = seededRandom(seed);
@@ -159,7 +181,7 @@ test('the commands of queues have the results that they had when logs were writt
   for (const state of ['delayed', 'running', 'completed', 'failed', 'cancelled'])
     expect(told).toContain(`"state":"${state}"`);
   expect(createHash('sha256').update(told).digest('hex')).toMatchInlineSnapshot(
-    `"945d45fd2e9556cccb5e0f2337d0829b9ed913907a7ee6d1df9c4fa8360eaaab"`,
+    `"92caac9c922afd2161a83070d65721b0c61681bef2c1640b8b18378cf520fa72"`,
   );
 });
 

@@ -268,4 +268,8 @@ calmTest('invalid arguments are rejected with their names', async ({ open, task 
   await expect(jobs.schedule('name', nothing, null, { cron: '0 0 30 2 *' })).rejects.toThrow(
     /no future date/,
   );
+  await expect(
+    jobs.schedule('name', nothing, null, { cron: '* * * * *', runAt: new Date(8.64e15) }),
+  ).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+  expect(await jobs.schedules()).toEqual([]);
 });

@@ -23,21 +23,21 @@ export function nextTickOf(cron: string, timezone: string, afterMs: number): num
   return new croner.Cron(cron, { timezone }).nextRun(new Date(afterMs))?.getTime() ?? null;
 }
 
-/** @throws CodedError ERR_OPTION_INVALID */
-export function checkCron(cron: unknown, timezone: unknown, nowMs: number): void {
+/** The expression has to have a tick later than `afterMs`. @throws CodedError ERR_OPTION_INVALID */
+export function checkCron(cron: unknown, timezone: unknown, afterMs: number): void {
   const allowed = "an expression with five or six fields, such as '30 9 * * MON-FRI'";
   // The library would take a text with a colon for a single date.
   if (typeof cron !== 'string' || cron.includes(':')) throw invalid('cron', cron, allowed);
   checkName('cron', cron);
   checkName('timezone', timezone);
   try {
-    new Intl.DateTimeFormat('en', { timeZone: timezone }).format(nowMs);
+    new Intl.DateTimeFormat('en', { timeZone: timezone }).format(0);
   } catch {
     throw invalid('timezone', timezone, "an IANA time zone, such as 'Europe/Berlin'");
   }
   let nextAtMs: number | null;
   try {
-    nextAtMs = nextTickOf(cron, timezone, nowMs);
+    nextAtMs = nextTickOf(cron, timezone, afterMs);
   } catch (error) {
     throw invalid(
       'cron',

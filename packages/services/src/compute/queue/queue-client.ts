@@ -4,7 +4,7 @@ import type { CallOptions } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
 import { Batcher } from '../../client/batcher.ts';
-import type { Call } from '../../client/call.ts';
+import { abortedBy, type Call } from '../../client/call.ts';
 import type { Lifetime } from '../../client/lifetime.ts';
 import { callOptionsOf, type ServiceGroup } from '../../client/service-group.ts';
 import { checkName, checkWhole, invalid } from '../../limits.ts';
@@ -105,6 +105,7 @@ export class QueueClient {
           transaction,
           'the argument of a kv.transact() function of the same cluster',
         );
+      if (signal?.aborted === true) throw abortedBy(signal);
       transaction.enqueue(order);
       resolve(id);
     });
@@ -176,7 +177,8 @@ export class QueueClient {
       throw invalid('name', name, `at most ${scheduleNameBytesMax} bytes of UTF-8`);
     const [delayMs, runAtMs] = startOf(options);
     const job = { terms: termsOf(this.#moduleOf(task), options), input: toStored(input), delayMs, runAtMs };
-    const fields = { ...job, timing: timingOf(options, this.#root.clock.wallMs()) };
+    const afterMs = Math.max(this.#root.clock.wallMs() + delayMs, runAtMs - 1);
+    const fields = { ...job, timing: timingOf(options, afterMs) };
     const order = { name, hash: hashOf(fields), ...fields };
     const unplanned = await this.#propose<Unplanned | null>([commandKind.schedule, order], call.remaining());
     if (unplanned) await planTick(this.#root, unplanned, call);
@@ -244,9 +246,9 @@ function hashOf(value: unknown): string {
   return createHash('sha256').update(encodeValue(value)).digest('base64');
 }
 
-function timingOf({ cron, timezone, everyMs }: ScheduleOptions, nowMs: number): Timing {
+function timingOf({ cron, timezone, everyMs }: ScheduleOptions, afterMs: number): Timing {
   if (cron !== undefined && everyMs === undefined) {
-    checkCron(cron, timezone ?? 'UTC', nowMs);
+    checkCron(cron, timezone ?? 'UTC', afterMs);
     return [cron, timezone ?? 'UTC'];
   }
   if (everyMs === undefined || cron !== undefined || timezone !== undefined)

@@ -252,7 +252,9 @@ export class JobQueues {
       ? this.#table.take(lease, count, idle, queues)
       : this.#tasks.take(lease, hasTasks ? count : 0).assignments;
     if (hasJobs && hasTasks && assignments.length > 0) this.#areTasksFirst = takesJobs;
-    return { assignments, hasMore: this.#hasMore(queues) };
+    const hasMore = this.#hasMore(queues);
+    const lastQueue = queues === null ? undefined : this.#table.queueOf(assignments.at(-1)?.[0] ?? 0);
+    return lastQueue === undefined ? { assignments, hasMore } : { assignments, hasMore, lastQueue };
   }
 
   #change(id: string, change: 'cancel' | 'retry' | 'remove'): boolean | Refusal {

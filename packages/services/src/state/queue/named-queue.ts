@@ -84,7 +84,6 @@ export class NamedQueue {
   }
 
   addStarts(atMs: number, count: number): void {
-    if (this.settings.rateLimit[0] === 0) return;
     this.#starts.set(atMs, (this.#starts.get(atMs) ?? 0) + count);
     this.#started += count;
   }

@@ -7,7 +7,7 @@
 import { SortedMap } from '@quorate/consensus';
 import { type Assignment, failureOf, type News } from '../../job-messages.ts';
 import { type Refusal, refusal } from '../../message.ts';
-import type { FinalFailure, QueueSettings, QueueTerms } from '../../queue-messages.ts';
+import { type FinalFailure, type QueueSettings, type QueueTerms, turnsAfter } from '../../queue-messages.ts';
 import { type StoredValue, sizeOf } from '../../value.ts';
 import { batchBytesMax, itemBytes } from '../batch.ts';
 import { lossesMax, type WritePuts } from '../job-table.ts';
@@ -155,24 +155,30 @@ export class QueueTable {
   /**
    * @param idle so many start immediately. A queue with a limit keeps its turn until then, because a job that was taken
    * ahead would count against the limit without running
+   * @param names take turns in this order. They leave the turn of the other workers alone, whose queues could starve otherwise
    */
   take(worker: number, count: number, idle: number, names: readonly string[] | null): Assignment[] {
     const assignments: Assignment[] = [];
     let bytes = 0;
-    while (assignments.length < count) {
-      const queue = this.#nextQueue(names);
+    for (let last = names === null ? this.#lastQueue : ''; assignments.length < count; ) {
+      const queue = this.#nextQueue(names, last);
       if (queue === undefined || (queue.hasLimit && assignments.length >= idle)) break;
       const job = this.index.at(queue.next);
       bytes += itemBytes + sizeOf(job.value);
       if (bytes > batchBytesMax && assignments.length > 0) break;
       const ticket = this.#context.nextRevision();
-      this.#lastQueue = queue.name;
+      last = queue.name;
+      if (names === null) this.#lastQueue = last;
       this.#hold([ticket, job.number, queue.name, worker]);
-      queue.addStarts(this.nowMs, 1);
+      if (queue.settings.rateLimit[0] > 0) queue.addStarts(this.nowMs, 1);
       this.#set({ ...job, state: 'running', attempts: job.attempts + 1 });
       assignments.push([ticket, 0, 1, job.terms[1], job.value, 0, job.terms[6]]);
     }
     return assignments;
+  }
+
+  queueOf(ticket: number): string | undefined {
+    return this.#attempts.get(ticket)?.[2];
   }
 
   get holdsAttempts(): boolean {
@@ -283,14 +289,10 @@ export class QueueTable {
   }
 
   /** The first open queue after the one that had the last turn. */
-  #nextQueue(names: readonly string[] | null): NamedQueue | undefined {
+  #nextQueue(names: readonly string[] | null, last: string): NamedQueue | undefined {
     const open = this.#open;
-    if (names !== null) {
-      const name =
-        names.find((one) => one > this.#lastQueue && open.has(one)) ?? names.find((one) => open.has(one));
-      return open.get(name ?? '');
-    }
-    const [following] = open.size > 1 ? open.range(`${this.#lastQueue}\0`) : [];
+    if (names !== null) return open.get(turnsAfter(names, last).find((name) => open.has(name)) ?? '');
+    const [following] = open.size > 1 ? open.range(`${last}\0`) : [];
     return (following ?? open.first())?.[1];
   }
 
