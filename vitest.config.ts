@@ -58,11 +58,22 @@ const waitingFiles = [
 
 const setupFiles = ['build/fixed-seed.js'];
 
-/** `--mode=ci` leaves these out to stay within its time. They test measurements, or repeat what other files check. */
+/**
+ * `--mode=ci` leaves these out to stay within its time, and `npm run verify` runs them. They test measurements, or are among
+ * the longest files.
+ */
 const tooLongForCi = [
-  'packages/bench/test/{check,failover,groups,link,own-protocol,shards,sharing,swap,sweep,workloads}.threads.test.ts',
-  'packages/bench/test/limit/limit.threads.test.ts',
-  'packages/simulation/test/{duelling-odds,planted-guards-alone}.test.ts',
+  'packages/bench/test/**/*.threads.test.ts',
+  'packages/cli/test/{machines,manual}.threads.test.ts',
+  'packages/consensus/test/cluster/{app-errors,app-flags,changed-apply,divergence,errors,groups,hung-disk,leadership,rot}.threads.test.ts',
+  'packages/services/test/{compute/jobs,processes/services}.threads.test.ts',
+  'packages/simulation/test/production-modules.threads.test.ts',
+  'examples/{cap,shards,upgrade,workers}/*.threads.test.ts',
+  'install/tarball.threads.test.ts',
+  'packages/consensus/test/{replica/large-results,synod/chaos}.test.ts',
+  'packages/services/test/{compute/promises,files/abandoned-streams,files/faults}.test.ts',
+  'packages/simulation/test/{duelling-odds,machines/founding-and-links,planted-guards-alone}.test.ts',
+  'packages/storage/test/**/wal-crash.test.ts',
 ];
 
 const skipped = [
