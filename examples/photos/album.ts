@@ -6,7 +6,7 @@ import type { Files, Jobs, Kv } from 'quorate/services';
 import type { Photo, Upload } from './thumbnail.ts';
 
 const thumbnailTask = new URL('./thumbnail.js', import.meta.url);
-const newest = { reverse: true, limit: 100 };
+const newest = { reverse: true, limit: 100, timeoutMs: 5_000 };
 
 export class Album {
   readonly #kv: Kv;
