@@ -64,9 +64,11 @@ const setupFiles = ['build/fixed-seed.js'];
  */
 const tooLongForCi = [
   'packages/bench/test/**/*.threads.test.ts',
-  'packages/cli/test/{machines,manual}.threads.test.ts',
-  'packages/consensus/test/cluster/{app-errors,app-flags,changed-apply,divergence,errors,groups,hung-disk,leadership,rot}.threads.test.ts',
-  'packages/services/test/{compute/jobs,processes/services}.threads.test.ts',
+  'packages/cli/test/{data,machines,manual}.threads.test.ts',
+  'packages/consensus/test/cluster/{app-errors,app-flags,changed-apply,divergence,epochs,errors}.threads.test.ts',
+  'packages/consensus/test/cluster/{groups,hung-disk,leadership,lifecycle,restart,rot,shared-directory}.threads.test.ts',
+  'packages/consensus/test/addresses/{credentials,moving,split-recover}.threads.test.ts',
+  'packages/services/test/{addresses/moving,compute/jobs,files/contract,processes/services,queue/processes}.threads.test.ts',
   'packages/simulation/test/production-modules.threads.test.ts',
   'examples/{cap,shards,upgrade,workers}/*.threads.test.ts',
   'install/tarball.threads.test.ts',

@@ -32,12 +32,4 @@ export function codeOf(call: Promise<unknown>): Promise<unknown> {
   );
 }
 
-/** The first items; then the iterator is ended. */
-export async function take<Item>(
-  items: AsyncIterable<Item>,
-  count = Number.POSITIVE_INFINITY,
-): Promise<Item[]> {
-  const taken: Item[] = [];
-  for await (const item of items) if (taken.push(item) === count) break;
-  return taken;
-}
+export { take } from './contract/steps.ts';

@@ -10,14 +10,14 @@ async function* withPrefix(saved) {
 async function* withoutPrefix(saved) {
   let isFirst = true;
   for await (const chunk of saved) {
-    if (isFirst && chunk[0] !== 2) throw new Error('this is no snapshot of version 2');
+    if (isFirst && chunk[0] !== 2) throw new Error('this is no snapshot of the next version');
     yield isFirst ? chunk.subarray(1) : chunk;
     isFirst = false;
   }
 }
 
 export default defineStateMachine(
-  { version: 2, previous, migrate: withPrefix, servesPrevious: 'all' },
+  { version: previous.version + 1, previous, migrate: withPrefix, servesPrevious: 'all' },
   () => {
     const machine = previous.create();
     return {

@@ -31,11 +31,11 @@ test('stored keys, locks, history and leases outlast the upgrade, and the versio
     // The lease was taken under version 1.
     expect(changes.slice(-2)).toEqual(['put late/leased', 'delete late/leased']);
     const group = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName, version: 1 });
-    await expect.poll(() => group.followVersion(2, patient), { timeout: 30_000 }).toBe(2);
+    await expect.poll(() => group.followVersion(3, patient), { timeout: 30_000 }).toBe(3);
   }
   await using before = await Cluster.start({ storage: { directory } });
   await expect(Kv.open(before, patient)).rejects.toMatchObject({
     code: 'ERR_FOREIGN_DATA',
-    message: expect.stringContaining('written by version 2'),
+    message: expect.stringContaining('written by version 3'),
   });
 });

@@ -2,9 +2,8 @@
 import { once } from 'node:events';
 import { Locks } from '@quorate/services';
 import { expect } from 'vitest';
-import { take } from '../calm-cluster.ts';
 import { onShards } from './layouts.ts';
-import { begun, outcomeOf, range, within } from './steps.ts';
+import { begun, outcomeOf, range, take, within } from './steps.ts';
 import { type ContractTest, patient, type TestCluster } from './test-cluster.ts';
 
 const open = (cluster: TestCluster): Promise<Locks> =>

@@ -114,3 +114,13 @@ export async function repeatUnderFaults(
   });
   await Promise.all([faults, ...loops]);
 }
+
+/** The first items; then the iterator is ended. */
+export async function take<Item>(
+  items: AsyncIterable<Item>,
+  count = Number.POSITIVE_INFINITY,
+): Promise<Item[]> {
+  const taken: Item[] = [];
+  for await (const item of items) if (taken.push(item) === count) break;
+  return taken;
+}
