@@ -314,6 +314,8 @@ test('what a payload is known by is read from damaged bytes, or refused', { time
 function requireWholeNumbers(value: unknown, name = ''): void {
   // What a protocol says is opaque here, its own codec judges it.
   if (name === 'wire') return;
+  // Readings of a clock have fractions.
+  if (['askedAtMs', 'errorMs', 'wallMs'].includes(name) && Number.isFinite(value)) return;
   if (typeof value === 'number' && !Number.isSafeInteger(value)) throw new Error(`${name} is ${value}`);
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;
   for (const [field, item] of Object.entries(value)) requireWholeNumbers(item, field);
