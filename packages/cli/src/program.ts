@@ -83,10 +83,7 @@ function newProgram(): Command {
     .exitOverride()
     .configureHelp({ helpWidth: columns, subcommandTerm: (command) => command.name() })
     .configureOutput({ outputError: (text, write) => write(errorText(withoutSecrets(oneLine(text)))) });
-  program.commandsGroup('Data:');
-  for (const add of dataCommands) add(program);
-  program.commandsGroup('Operation:');
-  for (const add of commands) add(program);
+  for (const add of [...commands, ...dataCommands]) add(program);
   return program;
 }
 
