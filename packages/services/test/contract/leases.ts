@@ -90,7 +90,11 @@ export const idleGroups: ContractTest = {
     ];
     const holder = cluster.addClient();
     await replaceLeaders(cluster);
-    for (const source of inBothGroups(holder)) await putWithLease(source, 5_000);
+    for (const source of inBothGroups(holder)) {
+      const { kv } = await putWithLease(source, 5_000);
+      // This waits for the upgrade of the new group. On etcd, an instance that dies during it blocks the group for 30 s.
+      await kv.count('', patient);
+    }
     const ends = await Promise.all(
       inBothGroups(cluster.addClient()).map((source) => watchEnd(cluster, source)),
     );
