@@ -1,6 +1,7 @@
 // @module-tag slow
 /** A read with `ifRevision` gives that version of the file, or nothing. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { FileTree } from '../../src/files/file-tree.ts';
 import { Files } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
 import { codeOf, take } from '../calm-cluster.ts';
@@ -8,7 +9,7 @@ import { blockBytes, observed } from './files-cluster.ts';
 import { runInSimulation } from './in-simulation.ts';
 
 describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
-  test('a file that was replaced or removed is a conflict, also if that happens while the read opens', () =>
+  const run = () =>
     runInSimulation({ algorithm }, async (cluster) => {
       await using files = await Files.open(cluster.addClient(), { blockBytes });
       const bothReads = (ifRevision: number) =>
@@ -31,5 +32,20 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       await files.rm('/page');
       expect(await bothReads(revision)).toEqual(['ERR_CONFLICT', 'ERR_CONFLICT']);
       expect(await codeOf(files.readFile('/page', { ifRevision: -1 }))).toBe('ERR_OPTION_INVALID');
-    }));
+    });
+
+  test('a file that was replaced or removed is a conflict, also if that happens while the read opens', run);
+
+  test('a planted bug that ignores the revision is found', async () => {
+    const { file } = FileTree.prototype;
+    const planted = vi.spyOn(FileTree.prototype, 'file').mockImplementation(function (
+      this: FileTree,
+      path,
+      call,
+    ) {
+      return file.call(this, path, call);
+    });
+    onTestFinished(() => planted.mockRestore());
+    await expect(run()).rejects.toThrow(/ERR_CONFLICT/);
+  });
 });
