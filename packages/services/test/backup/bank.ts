@@ -1,4 +1,5 @@
 /** Accounts over shards, between which transfers move money: every state of one moment has the same sum. */
+import { hasCode } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 
 export const accounts = Array.from({ length: 8 }, (_, at) => `account/${at}`);
@@ -25,8 +26,9 @@ export async function keepTransferring(kv: Store, number: number, isOver: () => 
         t.put(to, (other?.value ?? Number.NaN) + 1);
       });
       transfers += 1;
-    } catch {
-      // Faults make transfers fail, which keeps the sum too.
+    } catch (error) {
+      // Faults make transfers fail, which keeps the sum too. A closed store rejects at once, so retrying would never yield.
+      if (hasCode(error, 'ERR_STOPPED')) break;
     }
   }
   return transfers;

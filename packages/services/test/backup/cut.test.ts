@@ -36,7 +36,19 @@ async function simulated<T>(
 async function sumIn(disk: MemoryFileSystem, folder: string): Promise<number> {
   const balances = new Map<string, number>();
   const prepared: Prepared[] = [];
-  const ignored = ['revision', 'leases', 'changes', 'layout', 'historyLimits', 'reservations', 'locks'];
+  const ignored = [
+    'revision',
+    'leases',
+    'wallTime',
+    'changes',
+    'layout',
+    'historyLimits',
+    'reservations',
+    'claims',
+    'locks',
+    'rollCall',
+    'endedLeases',
+  ];
   for (const group of (await readManifest(disk, folder)).groups) {
     if (group.name === undefined) continue;
     const snapshot = new SnapshotChunks(checkedChunks(disk, pathOf(folder, group), group));
