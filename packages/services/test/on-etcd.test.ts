@@ -18,6 +18,7 @@ import {
   type TaskContext,
 } from '../src/index.ts';
 import { take } from './calm-cluster.ts';
+import { simulatedRunner } from './compute/simulated-runner.ts';
 import { begun, range } from './contract/steps.ts';
 import { patient } from './contract/test-cluster.ts';
 
@@ -99,17 +100,15 @@ type Task = (input: never, context: TaskContext, instance: SimulatedInstance) =>
 
 /** Starts an instance whose worker runs `tasks`, by their index as the name of the module. */
 async function startWorker(run: InstancesRun, tasks: readonly Task[]): Promise<[Jobs, SimulatedInstance]> {
-  const workers = defineWorkerActor((actor) => ({
-    start(module, input, progress) {
-      const { signal } = new AbortController();
+  const workers = defineWorkerActor((actor) =>
+    simulatedRunner((module, input, host) => {
       const task = defineTask((given: never, context) =>
         tasks[Number(basename(module, '.js'))]?.(given, context, instance),
       );
-      const read = (path: string) => new NodeFiles(actor).read(path, {}, signal);
-      return { outcome: runAttempt(task, input, { signal, progress, read }), abort: () => undefined };
-    },
-    close: () => Promise.resolve(),
-  }));
+      const read = (path: string) => new NodeFiles(actor).read(path, {}, host.signal);
+      return runAttempt(task, input, { ...host, read });
+    }),
+  );
   const instance: SimulatedInstance = await run.start({ actors: { [workersName]: workers } });
   return [await Jobs.open(instance, { concurrency: 2, ttlMs: 2_000, ...patient }), instance];
 }

@@ -18,8 +18,25 @@ import { startTimed } from './timed-attempt.ts';
 const aheadMs = 200;
 const aheadMax = 512;
 const waitsMsMax = 500;
+/** So much work is given to a thread at once. */
+const seriesMs = 20;
+const seriesMax = 128;
 /** Counted for each put, so that small ones are bounded in number too. */
 const putBytes = itemBytes / 4;
+
+interface Waiting {
+  readonly assignment: Assignment;
+  readonly sinceMs: number;
+}
+
+/** The work of one thread. */
+interface Running {
+  readonly attempt: RunningAttempt;
+  readonly startedAtMs: number;
+  /** After the cut, only the task that began last. */
+  tasks: readonly Waiting[];
+  isAborted: boolean;
+}
 
 export class HeldTasks {
   readonly #clock: Clock;
@@ -27,9 +44,10 @@ export class HeldTasks {
   readonly #runner: TaskRunner;
   readonly #concurrency: number;
   readonly #onChange: () => void;
-  #waiting: { readonly assignment: Assignment; readonly sinceMs: number }[] = [];
-  readonly #running = new Map<Assignment, RunningAttempt>();
-  readonly #aborted = new WeakSet<Assignment>();
+  #waiting: Waiting[] = [];
+  readonly #running = new Set<Running>();
+  /** The tasks of the running series, other than their first. */
+  #following = 0;
   /** Those that have failed, until that is reported. */
   readonly #backingOff = new Map<Assignment, { readonly timer: Timer; readonly report: () => void }>();
   readonly #progress = new Map<Assignment, StoredValue>();
@@ -62,7 +80,7 @@ export class HeldTasks {
 
   /** While it is not, reports and takes can wait, and so make larger batches. */
   get isRunningLow(): boolean {
-    return this.#waiting.length <= this.#ahead / 2;
+    return this.#waiting.length + this.#following <= this.#ahead / 2;
   }
 
   get isDraining(): boolean {
@@ -72,7 +90,8 @@ export class HeldTasks {
   /** How many more it should take. */
   get wanted(): number {
     if (this.isDraining) return 0;
-    return Math.max(0, this.#concurrency + this.#ahead - this.#running.size - this.#waiting.length);
+    const held = this.#running.size + this.#following + this.#waiting.length;
+    return Math.max(0, this.#concurrency + this.#ahead - held);
   }
 
   /** How many more could start immediately. */
@@ -81,8 +100,8 @@ export class HeldTasks {
   }
 
   get jobs(): number[] {
-    const all = [...this.#running.keys(), ...this.#waiting.map(({ assignment }) => assignment)];
-    return [...new Set(all.map(([job]) => job))];
+    const all = [...[...this.#running].flatMap(({ tasks }) => tasks), ...this.#waiting];
+    return [...new Set(all.map(({ assignment }) => assignment[0]))];
   }
 
   add(assignments: readonly Assignment[]): void {
@@ -102,6 +121,13 @@ export class HeldTasks {
 
   /** Reports the latest progress, and gives back what has waited too long. */
   review(): void {
+    for (const running of this.#running) {
+      if (running.tasks.length === 1 || this.#clock.nowMs() - running.startedAtMs < 2 * seriesMs) continue;
+      // The tasks behind a long one go to other threads, and those before it are reported.
+      this.#cut(running);
+      this.#meanMs = Math.max(this.#meanMs, seriesMs);
+    }
+    this.#startWaiting();
     for (const assignment of this.#progress.keys()) this.#reportProgress(assignment);
     const [first] = this.#waiting;
     if (first === undefined || this.#clock.nowMs() - first.sinceMs < waitsMsMax) return;
@@ -112,11 +138,12 @@ export class HeldTasks {
   /** Stops the tasks of these jobs. Each is released once it has ended, and counts against the limit of its queue until then. */
   drop(jobs: readonly number[]): void {
     const dropped = new Set(jobs);
-    for (const { assignment } of this.#waiting)
-      if (dropped.has(assignment[0])) this.#report(assignment, ['release']);
-    this.#waiting = this.#waiting.filter(({ assignment }) => !dropped.has(assignment[0]));
-    for (const assignment of this.#running.keys())
-      if (dropped.has(assignment[0])) this.#abort(assignment, 'cancel');
+    const isDropped = ({ assignment }: Waiting): boolean => dropped.has(assignment[0]);
+    for (const running of this.#running)
+      if (running.tasks.some(isDropped) && isDropped(this.#cut(running))) this.#abort(running, 'cancel');
+    for (const { assignment } of this.#waiting.filter(isDropped)) this.#report(assignment, ['release']);
+    this.#waiting = this.#waiting.filter((task) => !isDropped(task));
+    this.#startWaiting();
   }
 
   /**
@@ -125,9 +152,10 @@ export class HeldTasks {
    */
   drain(drainMs: number): void {
     const abortAll = (): void => {
-      for (const assignment of this.#running.keys()) this.#abort(assignment, 'shutdown');
+      for (const running of this.#running) this.#abort(running, 'shutdown');
     };
     this.#drainTimers.push(this.#clock.after(drainMs, abortAll));
+    for (const running of this.#running) this.#cut(running);
     this.#releaseWaiting();
     for (const { report } of this.#backingOff.values()) report();
   }
@@ -136,7 +164,7 @@ export class HeldTasks {
     this.drop(this.jobs);
     for (const { timer } of this.#backingOff.values()) timer.cancel();
     for (const timer of this.#drainTimers) timer.cancel();
-    await Promise.all(Array.from(this.#running.values(), ({ outcome }) => outcome));
+    await Promise.all(Array.from(this.#running, ({ attempt }) => attempt.outcome));
     await this.#runner.close();
   }
 
@@ -144,37 +172,73 @@ export class HeldTasks {
     return Math.min(aheadMax, this.#concurrency * Math.floor(aheadMs / this.#meanMs));
   }
 
-  #abort(assignment: Assignment, cause: AbortCause): void {
-    if (this.#aborted.has(assignment)) return;
-    this.#aborted.add(assignment);
-    this.#running.get(assignment)?.abort(cause);
+  #abort(running: Running, cause: AbortCause): void {
+    if (running.isAborted) return;
+    running.isAborted = true;
+    running.attempt.abort(cause);
+  }
+
+  /** Reports the tasks of a series that have ended, and lets those wait again that have not begun. @returns the one between */
+  #cut(running: Running): Waiting {
+    const { tasks, attempt } = running;
+    if (tasks.length === 1) return tasks[0] as Waiting;
+    const outcomes = attempt.cut();
+    const current = tasks[outcomes.length] as Waiting;
+    running.tasks = [current];
+    this.#following -= tasks.length - 1;
+    this.#waiting.unshift(...tasks.slice(outcomes.length + 1));
+    for (const [at, outcome] of outcomes.entries()) this.#finish(tasks[at] as Waiting, outcome);
+    return current;
   }
 
   #releaseWaiting(): void {
     for (const { assignment } of this.#waiting.splice(0)) this.#report(assignment, ['release']);
   }
 
+  /** Each free thread gets one task before any gets a second, because jobs of a queue with a limit are taken to start at once. */
   #startWaiting(): void {
-    while (this.#running.size < this.#concurrency) {
-      const next = this.#waiting.shift();
-      if (next === undefined) return;
-      const { assignment } = next;
-      const [, , , module, input, , timeoutMs = 0] = assignment;
-      const startedAtMs = this.#clock.nowMs();
-      const start = (onBegin?: () => void): RunningAttempt =>
-        this.#runner.start(module, input, (value) => this.#progress.set(assignment, value), onBegin);
-      const attempt = timeoutMs === 0 ? start() : startTimed(this.#clock, timeoutMs, start);
-      this.#running.set(assignment, attempt);
-      void attempt.outcome.then((outcome) => {
-        this.#meanMs += (Math.min(this.#clock.nowMs() - startedAtMs, 2 * waitsMsMax) - this.#meanMs) / 4;
-        this.#running.delete(assignment);
-        this.#reportProgress(assignment);
-        if (this.#aborted.has(assignment)) this.#report(assignment, ['release']);
-        else this.#reportOutcome(assignment, this.#fitting(outcome));
-        this.#startWaiting();
-        this.#onChange();
-      });
+    const firsts = this.#waiting.splice(0, this.#concurrency - this.#running.size);
+    const followersMax = Math.min(seriesMax, Math.floor(seriesMs / this.#meanMs)) - 1;
+    for (const [at, first] of firsts.entries()) {
+      const share = Math.min(followersMax, Math.ceil(this.#waiting.length / (firsts.length - at)));
+      let count = 0;
+      while (count < share && mayFollow(first.assignment, (this.#waiting[count] as Waiting).assignment))
+        count += 1;
+      this.#start([first, ...this.#waiting.splice(0, count)]);
     }
+  }
+
+  #start(tasks: readonly [Waiting, ...Waiting[]]): void {
+    const { 3: module, 6: timeoutMs = 0 } = tasks[0].assignment;
+    const inputs = tasks.map(({ assignment }) => assignment[4]);
+    const onProgress = (value: StoredValue, at: number): void => {
+      const task = tasks[at];
+      if (task !== undefined) this.#progress.set(task.assignment, value);
+    };
+    const start = (onBegin?: () => void): RunningAttempt =>
+      this.#runner.start(module, inputs, onProgress, onBegin);
+    const startedAtMs = this.#clock.nowMs();
+    const attempt = timeoutMs === 0 ? start() : startTimed(this.#clock, timeoutMs, start);
+    const running: Running = { attempt, startedAtMs, tasks, isAborted: false };
+    this.#running.add(running);
+    this.#following += tasks.length - 1;
+    void attempt.outcome.then((outcome) => {
+      const last = this.#cut(running);
+      const count = tasks.indexOf(last) + 1;
+      const eachMs = Math.min((this.#clock.nowMs() - startedAtMs) / count, 2 * waitsMsMax);
+      this.#meanMs += (eachMs - this.#meanMs) * (1 - 0.75 ** count);
+      this.#running.delete(running);
+      this.#finish(last, running.isAborted ? undefined : outcome);
+      this.#startWaiting();
+      this.#onChange();
+    });
+  }
+
+  /** Without an outcome, the task is handed back. */
+  #finish({ assignment }: Waiting, outcome: Outcome | undefined): void {
+    this.#reportProgress(assignment);
+    if (outcome === undefined) this.#report(assignment, ['release']);
+    else this.#reportOutcome(assignment, this.#fitting(outcome));
   }
 
   /** A command that is rejected for its size would cost the worker its lease, and the task would run again for ever. */
@@ -209,6 +273,11 @@ export class HeldTasks {
   #report([job, index, attempt]: Assignment, news: News): void {
     this.#reports.push([job, index, attempt, withTypesMarked(news)]);
   }
+}
+
+/** A task with a timeout runs alone, because its timer has to know when it begins. */
+function mayFollow(first: Assignment, next: Assignment): boolean {
+  return first[3] === next[3] && !first[6] && !next[6];
 }
 
 function withTypesMarked(news: News): News {

@@ -9,21 +9,30 @@ export const loadingMsMax = 30_000;
 /** Why an attempt is aborted. After `timeout` its thread is not used again. */
 export type AbortCause = 'cancel' | 'timeout' | 'shutdown';
 
+/**
+ * A series of tasks that one thread runs in turn. `outcome` and `abort` refer to the task that began last.
+ * Short tasks run in series, because a round trip to a thread costs more than they do.
+ */
 export interface RunningAttempt {
   /** Resolves when the code has ended, in whatever way. */
   readonly outcome: Promise<Outcome>;
+  /**
+   * Lets no further task begin. It has to be called before `abort`.
+   * @returns the outcomes of the tasks before the one that began last
+   */
+  cut(): Outcome[];
   abort(cause: AbortCause): void;
 }
 
 export interface TaskRunner {
   /**
-   * At most `concurrency` attempts run at a time.
+   * At most `concurrency` series run at a time. The first task counts as begun at once.
    * @param onBegin Called when the module has been loaded and the function of the task is called.
    */
   start(
     module: string,
-    input: StoredValue,
-    onProgress: (value: StoredValue) => void,
+    inputs: readonly StoredValue[],
+    onProgress: (value: StoredValue, at: number) => void,
     onBegin?: () => void,
   ): RunningAttempt;
   /** Called when no attempt runs. */

@@ -2,20 +2,22 @@
 import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads';
 import { CodedError, hasCode, loadModule, systemClock, type Timer } from '@quorate/core';
 import type { ByteRange } from '../files/download.ts';
-import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
 import { type AttemptHost, runAttempt } from './attempt.ts';
-import { receiveBytes } from './byte-port.ts';
 import { failureOfThrown } from './failure.ts';
 import { loadTasksFrom, moduleUrlOf } from './module-path.ts';
+import { receiveBytes } from './ports/byte-port.ts';
+import { mayBeginAfter, type SeriesLink, type ThreadAnswer } from './ports/series.ts';
 import { asTask, type TaskDefinition } from './task.ts';
 import { type AbortCause, loadingMsMax } from './task-runner.ts';
 
 export interface ThreadOrder {
-  /** Tells the attempts of one pool apart. */
+  /** Tells the orders of one pool apart. */
   readonly run: number;
   readonly module: string;
-  readonly input: StoredValue;
+  readonly inputs: readonly StoredValue[];
+  /** Undefined for a single task. */
+  readonly series: SeriesLink | undefined;
   /** See `WorkerSettings`. */
   readonly root: string | undefined;
   readonly appRoot: string | undefined;
@@ -23,17 +25,11 @@ export interface ThreadOrder {
   readonly isTimed: boolean;
 }
 
-export interface ThreadAnswer {
-  readonly outcome: Outcome;
-  /** The last, which may not have been sent. */
-  readonly progress: StoredValue | undefined;
-}
-
 /** `listen`: the attempt has looked at its signal, and an `AbortCause` on the port aborts that. */
 export type ThreadMessage =
   | { readonly type: 'begin' | 'end-thread'; readonly run: number }
-  | { readonly type: 'progress'; readonly run: number; readonly value: StoredValue }
-  | { readonly type: 'listen'; readonly run: number; readonly port: MessagePort }
+  | { readonly type: 'progress'; readonly run: number; readonly at: number; readonly value: StoredValue }
+  | { readonly type: 'listen'; readonly run: number; readonly at: number; readonly port: MessagePort }
   | { readonly type: 'read'; readonly path: string; readonly range: ByteRange; readonly port: MessagePort };
 
 /** A loop that reports progress in every iteration must not flood the node. */
@@ -50,7 +46,8 @@ const loaded = new Map<string, TaskDefinition>();
 export default async function runOrder({
   run,
   module,
-  input,
+  inputs,
+  series,
   root,
   appRoot,
   isTimed,
@@ -64,8 +61,20 @@ export default async function runOrder({
     return { outcome: [type, failureOfThrown(error)], progress: undefined };
   }
   loaded.set(module, task);
-  using host = new NodeLink(run);
   if (isTimed) tellNode({ type: 'begin', run });
+  for (let at = 0; ; at++) {
+    const answer = await answerOf(task, inputs[at] as StoredValue, run, at);
+    if (series === undefined || at + 1 === inputs.length || !mayBeginAfter(series, at, answer)) return answer;
+  }
+}
+
+async function answerOf(
+  task: TaskDefinition,
+  input: StoredValue,
+  run: number,
+  at: number,
+): Promise<ThreadAnswer> {
+  using host = new NodeLink(run, at);
   const outcome = await runAttempt(task, input, host);
   if (host.abortCause === 'timeout') {
     // Whatever the task was waiting for may still be open, and must not stay behind for the next task.
@@ -81,14 +90,16 @@ class NodeLink implements AttemptHost, Disposable {
   latestProgress: StoredValue | undefined;
   abortCause: AbortCause | undefined;
   readonly #run: number;
+  readonly #at: number;
   /** Made when the task asks for it, because a port costs more than a small task. */
   #signal: AbortSignal | undefined;
   readonly #ports = new Set<MessagePort>();
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
-  constructor(run: number) {
+  constructor(run: number, at: number) {
     this.#run = run;
+    this.#at = at;
   }
 
   get signal(): AbortSignal {
@@ -99,7 +110,7 @@ class NodeLink implements AttemptHost, Disposable {
         this.abortCause = cause;
         aborting.abort(new CodedError('ERR_ABORTED', abortMessages[cause], {}));
       });
-      tellNode({ type: 'listen', run: this.#run, port: port2 });
+      tellNode({ type: 'listen', run: this.#run, at: this.#at, port: port2 });
       this.#signal = aborting.signal;
     }
     return this.#signal;
@@ -134,7 +145,7 @@ class NodeLink implements AttemptHost, Disposable {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#sentAtMs = systemClock.nowMs();
-    tellNode({ type: 'progress', run: this.#run, value: this.latestProgress ?? null });
+    tellNode({ type: 'progress', run: this.#run, at: this.#at, value: this.latestProgress ?? null });
   }
 }
 

@@ -1,4 +1,4 @@
-/** Runs attempts in a piscina pool beside a node, each alone in its thread. `task-thread.ts` is the thread's side. */
+/** Runs attempts in a piscina pool beside a node, one at a time in each thread. `task-thread.ts` is the thread's side. */
 import { EventEmitter } from 'node:events';
 import { MessagePort, type Worker } from 'node:worker_threads';
 import { messageOf, type Timer } from '@quorate/core';
@@ -6,21 +6,24 @@ import { heapLimitsOf } from '@quorate/core/internal';
 import { Piscina } from 'piscina';
 import type { Outcome } from '../job-messages.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
-import { sendBytes } from './byte-port.ts';
 import { failureOfThrown } from './failure.ts';
 import { requireInsideRoot } from './module-path.ts';
 import { NodeFiles, type TaskHost } from './node-files.ts';
+import { sendBytes } from './ports/byte-port.ts';
+import { Series, type ThreadAnswer } from './ports/series.ts';
 import { threadFlagsOf } from './process/thread-flags.ts';
 import type { RunningAttempt, TaskRunner } from './task-runner.ts';
-import type { ThreadAnswer, ThreadMessage, ThreadOrder } from './task-thread.ts';
+import type { ThreadMessage, ThreadOrder } from './task-thread.ts';
 import type { WorkerSettings } from './worker-settings.ts';
 
 interface Run {
-  readonly onProgress: (value: StoredValue) => void;
+  readonly onProgress: (value: StoredValue, at: number) => void;
   readonly onBegin: (() => void) | undefined;
   readonly endThread: () => void;
-  /** To the signal of the task, if it has looked at that. */
-  port?: MessagePort;
+  /** The place of the task that began last. It is 0 until the series is cut. */
+  at: number;
+  /** To the signal of the latest task that has looked at its own. */
+  listener?: { readonly at: number; readonly port: MessagePort };
   grace?: Timer;
 }
 
@@ -52,7 +55,7 @@ export class ThreadPool implements TaskRunner {
 
   start(
     module: string,
-    input: StoredValue,
+    inputs: readonly StoredValue[],
     onProgress: Run['onProgress'],
     onBegin?: () => void,
   ): RunningAttempt {
@@ -60,28 +63,38 @@ export class ThreadPool implements TaskRunner {
       // The caller has checked this too, but any client can write a path into the log.
       if (this.#context.isNetworked) requireInsideRoot(module);
     } catch (error) {
-      return { outcome: Promise.resolve(['invalid', failureOfThrown(error)]), abort: () => undefined };
+      const outcome = Promise.resolve<Outcome>(['invalid', failureOfThrown(error)]);
+      return { outcome, cut: () => [], abort: () => undefined };
     }
     const signal = new EventEmitter();
     const endThread = (): void => this.#endThread(signal, module);
-    const run: Run = { onProgress, onBegin, endThread };
-    return {
+    const run: Run = { onProgress, onBegin, endThread, at: 0 };
+    const series = inputs.length > 1 ? new Series() : undefined;
+    let earlier: Outcome[] | undefined;
+    const cut = (): Outcome[] => {
+      earlier ??= (series?.cut() ?? []).map((answer) => outcomeOf(answer, run, run.at++));
+      return earlier;
+    };
+    const order: ThreadOrder = {
+      run: ++this.#lastRun,
+      module,
       // A view would take the whole message that it is part of to the thread.
-      outcome: this.#run(
-        {
-          run: ++this.#lastRun,
-          module,
-          input: ownCopyOf(input),
-          root: this.#settings.root,
-          appRoot: this.#settings.appRoot,
-          isTimed: onBegin !== undefined,
-        },
-        run,
-        signal,
-      ),
+      inputs: inputs.map(ownCopyOf),
+      series: series?.link,
+      root: this.#settings.root,
+      appRoot: this.#settings.appRoot,
+      isTimed: onBegin !== undefined,
+    };
+    return {
+      outcome: this.#run(order, run, signal).then((answer) => {
+        const at = cut().length;
+        series?.close();
+        return outcomeOf(answer, run, at);
+      }),
+      cut,
       abort: (cause) => {
-        if (run.port === undefined) return endThread();
-        run.port.postMessage(cause);
+        if (run.listener?.at !== run.at) return endThread();
+        run.listener.port.postMessage(cause);
         run.grace ??= this.#context.clock.after(graceMs, endThread);
       },
     };
@@ -104,19 +117,19 @@ export class ThreadPool implements TaskRunner {
       );
   }
 
-  async #run(order: ThreadOrder, run: Run, signal: EventEmitter): Promise<Outcome> {
+  async #run(order: ThreadOrder, run: Run, signal: EventEmitter): Promise<ThreadAnswer> {
     this.#runs.set(order.run, run);
     try {
       this.#pool ??= this.#open();
-      const { outcome, progress } = await this.#pool.run(order, { signal });
-      if (progress !== undefined) run.onProgress(progress);
-      return outcome;
+      // Piscina's type for the list resolves to the options of postMessage, but it takes an array.
+      const transferList = (order.series === undefined ? [] : [order.series.port]) as never;
+      return await this.#pool.run(order, { signal, transferList });
     } catch (error) {
-      return ['fail', failureOfThrown(error)];
+      return { outcome: ['fail', failureOfThrown(error)], progress: undefined };
     } finally {
       this.#runs.delete(order.run);
       run.grace?.cancel();
-      run.port?.close();
+      run.listener?.port.close();
     }
   }
 
@@ -145,15 +158,23 @@ export class ThreadPool implements TaskRunner {
 
   /** The code of a task can send anything here. */
   #receive(message: ThreadMessage | undefined): void {
-    if (message?.type === 'progress') this.#runs.get(message.run)?.onProgress(message.value);
-    else if (message?.type === 'begin') this.#runs.get(message.run)?.onBegin?.();
+    if (message?.type === 'progress') {
+      const run = this.#runs.get(message.run);
+      if (run !== undefined && message.at >= run.at) run.onProgress(message.value, message.at);
+    } else if (message?.type === 'begin') this.#runs.get(message.run)?.onBegin?.();
     else if (message?.type === 'end-thread') this.#runs.get(message.run)?.endThread();
     else if (message?.type === 'read' && message.port instanceof MessagePort)
       sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
     else if (message?.type === 'listen' && message.port instanceof MessagePort) {
       const run = this.#runs.get(message.run);
-      if (run === undefined) message.port.close();
-      else run.port = message.port;
+      if (run === undefined) return message.port.close();
+      run.listener?.port.close();
+      run.listener = { at: message.at, port: message.port };
     }
   }
+}
+
+function outcomeOf({ outcome, progress }: ThreadAnswer, run: Run, at: number): Outcome {
+  if (progress !== undefined) run.onProgress(progress, at);
+  return outcome;
 }

@@ -12,7 +12,7 @@ export function checkAttemptTimeout(attemptTimeoutMs: unknown): void {
   if (attemptTimeoutMs !== undefined) checkWhole('attemptTimeoutMs', attemptTimeoutMs, 1, timeoutMsMax);
 }
 
-/** The time counts from the call of the task's function, or a short limit would never suffice for a new thread. */
+/** For a single task. The time counts from the call of the task's function, or a short limit would never suffice for a new thread. */
 export function startTimed(
   clock: Clock,
   timeoutMs: number,
@@ -37,5 +37,5 @@ export function startTimed(
     const failure = failureOf(`the attempt timed out after ${timeoutMs} ms (attemptTimeoutMs)`);
     return ['fail', { ...failure, name: 'TimeoutError' }];
   });
-  return { outcome, abort: (cause) => attempt.abort(cause) };
+  return { ...attempt, outcome };
 }

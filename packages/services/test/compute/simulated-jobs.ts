@@ -14,6 +14,7 @@ import {
   serviceStateMachines,
   type TaskContext,
 } from '../../src/index.ts';
+import { simulatedRunner } from './simulated-runner.ts';
 
 export interface SimulatedTaskContext extends TaskContext {
   readonly node: string;
@@ -47,11 +48,9 @@ export async function simulateJobs(
   run: (simulated: SimulatedJobs) => Promise<void>,
 ): Promise<void> {
   const tasks: ((input: never, context: SimulatedTaskContext) => unknown)[] = [];
-  const workers = defineWorkerActor((actor) => ({
-    start(module, input, progress, onBegin) {
-      onBegin?.();
+  const workers = defineWorkerActor((actor) =>
+    simulatedRunner((module, input, host) => {
       const { node, clock } = actor;
-      const aborting = new AbortController();
       const task = defineTask((given: never, context) =>
         tasks[Number(basename(module))]?.(given, {
           ...context,
@@ -59,15 +58,12 @@ export async function simulateJobs(
           sleep: (durationMs) => pause(clock, durationMs, context.signal),
         }),
       );
-      const outcome = runAttempt(task, input, {
-        signal: aborting.signal,
-        progress,
-        read: (path, range) => new NodeFiles(actor).read(path, range, aborting.signal),
+      return runAttempt(task, input, {
+        ...host,
+        read: (path, range) => new NodeFiles(actor).read(path, range, host.signal),
       });
-      return { outcome, abort: () => aborting.abort() };
-    },
-    close: () => Promise.resolve(),
-  }));
+    }),
+  );
   const options = {
     ...circumstances,
     stateMachines: serviceStateMachines,

@@ -10,8 +10,15 @@ function compute(durationMs) {
   for (const untilMs = performance.now() + durationMs; performance.now() < untilMs; );
 }
 
+let runsInThread = 0;
+
 const behaviors = {
   echo: (value) => value,
+  count: () => ++runsInThread,
+  report(value, { progress, signal }) {
+    progress('begun');
+    progress([value, signal.aborted]);
+  },
   compute,
   async sign({ key, durationMs }, { put, progress }) {
     put(key, threadId);

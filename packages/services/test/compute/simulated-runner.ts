@@ -1,0 +1,35 @@
+/** Runs tasks in the caller's thread, and so in the virtual time of a simulation. */
+import type { TaskRunner } from '../../src/compute/task-runner.ts';
+import type { Outcome } from '../../src/job-messages.ts';
+import type { StoredValue } from '../../src/value.ts';
+
+type RunOne = (
+  module: string,
+  input: StoredValue,
+  host: { readonly signal: AbortSignal; readonly progress: (value: StoredValue) => void },
+) => Promise<Outcome>;
+
+export function simulatedRunner(runOne: RunOne): TaskRunner {
+  return {
+    start(module, inputs, onProgress, onBegin) {
+      const aborting = new AbortController();
+      const earlier: Outcome[] = [];
+      let isCut = false;
+      const runAll = async (): Promise<Outcome> => {
+        for (let at = 0; ; at++) {
+          const host = { signal: aborting.signal, progress: (value: StoredValue) => onProgress(value, at) };
+          const outcome = await runOne(module, inputs[at] as StoredValue, host);
+          if (isCut || at + 1 === inputs.length) return outcome;
+          earlier.push(outcome);
+        }
+      };
+      const cut = (): Outcome[] => {
+        isCut = true;
+        return earlier;
+      };
+      onBegin?.();
+      return { outcome: runAll(), cut, abort: () => aborting.abort() };
+    },
+    close: () => Promise.resolve(),
+  };
+}
