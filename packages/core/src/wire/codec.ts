@@ -5,6 +5,9 @@
  * expressions or big integers). So all nodes and versions can read the bytes, and untrusted bytes can only become
  * plain data.
  *
+ * Each value is first offered to `plain-writer.ts` or `plain-reader.ts`, which check and convert ordinary data in a single
+ * pass. Whatever they decline is checked first, and then goes through msgpackr.
+ *
  * Where the limits allow types, a value that has any goes through `typed-writer.ts` and `typed-reader.ts` instead. A
  * plain value has the same bytes and the same cost either way.
  */
@@ -14,6 +17,8 @@ import { checkEncodable, lastChecked } from './encodable.ts';
 import { BytesWithTypes } from './extensions.ts';
 import { smallBytesMax } from './large-bytes.ts';
 import { carriedLimits, typedLimits, type ValueLimits, valueLimits } from './limits.ts';
+import { readPlain, unread } from './plain-reader.ts';
+import { declined, writePlain } from './plain-writer.ts';
 import { scan } from './scan.ts';
 import { readTyped } from './typed-reader.ts';
 import { writeTyped } from './typed-writer.ts';
@@ -40,6 +45,14 @@ const scratchBytes = 4 * 2 ** 20;
 /** A getter in the value that is being packed may encode another. */
 let isPacking = false;
 
+/** Where the plain writer puts a value that is copied immediately. Its pages take memory only once they are used. */
+let draft: Buffer | undefined;
+
+/** Where the plain writer puts borrowed values, one after another. A full pool is replaced and never overwritten. */
+let plainPool: Buffer = Buffer.allocUnsafeSlow(0);
+let plainPoolUsed = 0;
+const plainPoolBytes = 8 * freshPoolBytes;
+
 /**
  * Encodes plain data (see {@link checkEncodable}) as MessagePack. The result has its own buffer, so it can be kept or
  * transferred.
@@ -56,29 +69,58 @@ export function encodeValue(value: unknown): Uint8Array {
 
 /** Like {@link encodeValue}, with other limits than those for the app's values. */
 export function encodeWithin(limits: ValueLimits, value: unknown): Uint8Array {
-  return new Uint8Array(packBorrowed(value, limits));
+  return encodeBehind(0, limits, value);
 }
 
 /** Like {@link encodeWithin}, for bytes that will travel inside another value: see {@link BytesWithTypes}. */
 export function encodeNested(limits: ValueLimits, value: unknown): Uint8Array {
-  const packed = packBorrowed(value, limits);
+  const plain = encodePlain(0, limits, value);
+  if (plain !== undefined) return plain;
+  const packed = checkAndPack(value, limits);
   return lastChecked() === 'types' ? new BytesWithTypes(packed) : new Uint8Array(packed);
 }
 
 /** Like {@link encodeWithin}, behind `headerBytes` zeros for the caller to fill. */
 export function encodeBehind(headerBytes: number, limits: ValueLimits, value: unknown): Uint8Array {
-  const packed = packBorrowed(value, limits);
+  const plain = encodePlain(headerBytes, limits, value);
+  if (plain !== undefined) return plain;
+  const packed = checkAndPack(value, limits);
   const bytes = new Uint8Array(headerBytes + packed.length);
   bytes.set(packed, headerBytes);
   return bytes;
 }
 
+function encodePlain(headerBytes: number, limits: ValueLimits, value: unknown): Uint8Array | undefined {
+  draft ??= Buffer.allocUnsafeSlow(scratchBytes);
+  const written = draft;
+  const length = writePlain(value, limits, written, 0, scratchBytes);
+  if (length === declined) return undefined;
+  const bytes = new Uint8Array(headerBytes + length);
+  // Copying a few bytes costs less than making a view of them.
+  if (length > 64) written.copy(bytes, headerBytes, 0, length);
+  else for (let at = 0; at < length; at++) bytes[headerBytes + at] = written[at] as number;
+  return bytes;
+}
+
 /**
- * Encodes `value` into msgpackr's pool. The result may only be read or copied, because its buffer is shared with every
- * other packed value of the thread. If it {@link isInScratch}, the next large value overwrites it.
+ * Encodes `value` into a pool. The result may only be read or copied, because its buffer is shared with other
+ * packed values of the thread. If it {@link isInScratch}, the next large value overwrites it.
  * @throws CodedError `ERR_VALUE_INVALID`
  */
 export function packBorrowed(value: unknown, limits: ValueLimits = valueLimits): Uint8Array {
+  if (plainPool.length - plainPoolUsed < freshPoolBytes) {
+    plainPool = Buffer.allocUnsafeSlow(plainPoolBytes);
+    plainPoolUsed = 0;
+  }
+  const from = plainPoolUsed;
+  const end = writePlain(value, limits, plainPool, from, freshPoolBytes);
+  if (end === declined) return checkAndPack(value, limits);
+  plainPoolUsed = end;
+  return new Uint8Array(plainPool.buffer, from, end - from);
+}
+
+/** Like {@link packBorrowed}, without the plain writer. It defines the bytes and the errors of every value. */
+export function checkAndPack(value: unknown, limits: ValueLimits): Uint8Array {
   const length = checkEncodable(value, limits);
   if (lastChecked() !== 'plain') return writeTyped(value, length, limits);
   // msgpackr gives the inner value a new buffer, and the outer value has to continue in its own.
@@ -121,6 +163,12 @@ function beginFreshPool(): void {
  * @throws CodedError `ERR_FRAME_INVALID` for bytes that {@link encodeValue} cannot have produced
  */
 export function decodeValue(bytes: Uint8Array, limits: ValueLimits = carriedLimits): unknown {
+  const value = readPlain(bytes, limits, false);
+  return value === unread ? scanAndUnpack(bytes, limits) : value;
+}
+
+/** Like {@link decodeValue}, without the plain reader. It defines the value or the error for all bytes. */
+export function scanAndUnpack(bytes: Uint8Array, limits: ValueLimits): unknown {
   return scan(bytes, limits) === 'types' ? readTyped(bytes, limits) : unpack(viewOf(bytes));
 }
 
@@ -140,6 +188,8 @@ export function hasExtensionTypes(bytes: Uint8Array): boolean {
 
 /** Like {@link decodeValue}, but the result shares no memory with `bytes`. */
 export function decodeCopy(bytes: Uint8Array, limits: ValueLimits = carriedLimits): unknown {
+  const value = readPlain(bytes, limits, true);
+  if (value !== unread) return value;
   const found = scan(bytes, limits);
   if (found === 'types') return readTyped(new Uint8Array(bytes), limits);
   return unpack(found === 'bytes' ? new Uint8Array(bytes) : viewOf(bytes));

@@ -5,7 +5,7 @@
  * until the stack overflows, and msgpackr's extension types would compile records and make regular expressions. The
  * scan reads only the head of each value, allocates nothing, and accepts only what {@link encodeValue} makes: nil,
  * booleans, numbers of up to 64 bits, strings, bytes, arrays, and maps with string keys. It costs a few nanoseconds a
- * value, and a decoder of our own would be slower than msgpackr.
+ * value.
  */
 import { CodedError } from '../coded-error.ts';
 import { depthMax, type ValueLimits } from './limits.ts';

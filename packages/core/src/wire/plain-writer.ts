@@ -1,0 +1,163 @@
+/**
+ * Encodes plain data in one pass, checking it while it writes. The bytes are exactly those of msgpackr, because replicas
+ * compare hashes of results that either may have written.
+ *
+ * It never rejects a value. It declines anything that is invalid, has types or does not fit, and `codec.ts` then starts
+ * again with `checkEncodable`. So that check alone decides what is allowed, and words every error.
+ */
+import { BytesWithTypes, isMarkedText } from './extensions.ts';
+import type { ValueLimits } from './limits.ts';
+
+/** Returned in place of an offset. */
+export const declined = -1;
+
+/** The most that a number, or the head of another value, takes. */
+const headBytesMax = 9;
+/** Up to this length, a loop is faster than a call into Node. */
+const loopedMax = 64;
+
+let isWriting = false;
+/** No value may begin after this offset, and no string or byte array may end after it. */
+let last = 0;
+let keepsTypes = false;
+
+/**
+ * Writes `value` into `target`, from the offset `from` on and in at most `room` bytes.
+ * @returns the offset after the value, or {@link declined}
+ */
+export function writePlain(
+  value: unknown,
+  limits: ValueLimits,
+  target: Buffer,
+  from: number,
+  room: number,
+): number {
+  // A getter in the value that is being written is encoding another value.
+  if (isWriting) return declined;
+  // Every value takes at least a byte, so limiting the bytes also limits the number of values.
+  last = from + Math.min(room, limits.elementsMax, limits.bytesMax ?? room) - headBytesMax;
+  keepsTypes = limits.types === 'kept';
+  isWriting = true;
+  try {
+    return writeValue(target, from, value, limits.depthMax);
+  } finally {
+    isWriting = false;
+  }
+}
+
+function writeValue(target: Buffer, at: number, value: unknown, depthLeft: number): number {
+  if (at > last) return declined;
+  if (typeof value === 'number') {
+    if (value >>> 0 !== value) return writeOtherNumber(target, at, value);
+    return value < 0x80 ? writeByte(target, at, value) : writeSized(target, at, 0xcc, value);
+  }
+  if (typeof value === 'string') return writeText(target, at, value);
+  if (typeof value === 'object') {
+    if (value === null) return writeByte(target, at, 0xc0);
+    if (Array.isArray(value)) return writeArray(target, at, value, depthLeft);
+    if (value instanceof Uint8Array) return writeBytes(target, at, value);
+    return writeObject(target, at, value, depthLeft);
+  }
+  if (typeof value === 'boolean') return writeByte(target, at, value ? 0xc3 : 0xc2);
+  return value === undefined ? writeWide(target, at, 0xd4, 0) : declined;
+}
+
+function writeByte(target: Buffer, at: number, byte: number): number {
+  target[at] = byte;
+  return at + 1;
+}
+
+/** Writes `head` and 8 bits, or one of the next two heads and 16 or 32 bits. */
+function writeSized(target: Buffer, at: number, head: number, size: number): number {
+  if (size >= 0x100) return writeWide(target, at, head + 1, size);
+  target[at] = head;
+  target[at + 1] = size;
+  return at + 2;
+}
+
+/** Writes `head` and 16 bits, or the next head and 32 bits. */
+function writeWide(target: Buffer, at: number, head: number, size: number): number {
+  if (size < 0x10000) {
+    target[at] = head;
+    target[at + 1] = size >>> 8;
+    target[at + 2] = size;
+    return at + 3;
+  }
+  target[at] = head + 1;
+  target[at + 1] = size >>> 24;
+  target[at + 2] = size >>> 16;
+  target[at + 3] = size >>> 8;
+  target[at + 4] = size;
+  return at + 5;
+}
+
+function writeOtherNumber(target: Buffer, at: number, value: number): number {
+  if (value >> 0 !== value)
+    return Number.isNaN(value) ? declined : target.writeDoubleBE(value, writeByte(target, at, 0xcb));
+  if (value >= -0x20) return writeByte(target, at, value);
+  if (value >= -0x80) return writeByte(target, writeByte(target, at, 0xd0), value);
+  if (value >= -0x8000) return target.writeInt16BE(value, writeByte(target, at, 0xd1));
+  return target.writeInt32BE(value, writeByte(target, at, 0xd2));
+}
+
+function writeText(target: Buffer, at: number, text: string): number {
+  const { length } = text;
+  // A UTF-16 unit takes at most three bytes.
+  if (at + 3 * length > last) return declined;
+  const start = writeTextHead(target, at, length);
+  if (length <= loopedMax) {
+    let bits = 0;
+    for (let next = 0; next < length; next++) {
+      const unit = text.charCodeAt(next);
+      bits |= unit;
+      target[start + next] = unit;
+    }
+    if (bits < 0x80) return start + length;
+  }
+  return writeUtf8(target, at, start, text);
+}
+
+/** @param start where the text begins if it is ASCII; otherwise it may need a longer head */
+function writeUtf8(target: Buffer, at: number, start: number, text: string): number {
+  if (!(text as string & { isWellFormed(): boolean }).isWellFormed() || isMarkedText(text)) return declined;
+  const length = target.write(text, start, 3 * text.length);
+  const headBytes = length < 0x20 ? 1 : length < 0x100 ? 2 : length < 0x10000 ? 3 : 5;
+  if (at + headBytes !== start) target.copyWithin(at + headBytes, start, start + length);
+  return writeTextHead(target, at, length) + length;
+}
+
+function writeTextHead(target: Buffer, at: number, length: number): number {
+  return length < 0x20 ? writeByte(target, at, 0xa0 | length) : writeSized(target, at, 0xd9, length);
+}
+
+function writeBytes(target: Buffer, at: number, bytes: Uint8Array): number {
+  const { length } = bytes;
+  if (at + length > last) return declined;
+  if (keepsTypes && (bytes instanceof Buffer || bytes instanceof BytesWithTypes)) return declined;
+  const start = writeSized(target, at, 0xc4, length);
+  target.set(bytes, start);
+  return start + length;
+}
+
+function writeArray(target: Buffer, from: number, items: readonly unknown[], depthLeft: number): number {
+  const { length } = items;
+  if (depthLeft <= 0 || from + length > last) return declined;
+  let at = length < 0x10 ? writeByte(target, from, 0x90 | length) : writeWide(target, from, 0xdc, length);
+  for (let next = 0; next < length && at !== declined; next++)
+    at = writeValue(target, at, items[next], depthLeft - 1);
+  return at;
+}
+
+function writeObject(target: Buffer, from: number, fields: object, depthLeft: number): number {
+  const prototype = Object.getPrototypeOf(fields);
+  if (depthLeft <= 0 || (prototype !== Object.prototype && prototype !== null)) return declined;
+  const keys = Object.keys(fields);
+  const { length } = keys;
+  let at = length < 0x10 ? writeByte(target, from, 0x80 | length) : writeWide(target, from, 0xde, length);
+  for (let next = 0; next < length && at !== declined; next++) {
+    const key = keys[next] as string;
+    at = key === '__proto__' ? declined : writeText(target, at, key);
+    if (at !== declined) at = writeValue(target, at, (fields as Record<string, unknown>)[key], depthLeft - 1);
+  }
+  return at;
+}
