@@ -23,8 +23,10 @@ import {
   refuseSize,
   requireEncodable,
   settleFirst,
+  startTimeouts,
   type WaitingCall,
   waitFor,
+  waitWithoutOptions,
 } from './waiting-call.ts';
 
 export interface SessionParts extends RegistrationParts {
@@ -65,6 +67,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   #queue: WaitingCall[] = [];
   /** At or before the earliest deadline in the queue. */
   #queueDeadlineMs = Number.POSITIVE_INFINITY;
+  /** How many commands were queued since the last flush. Only these can lack a deadline. */
+  #queuedSinceFlush = 0;
   readonly #inFlight = new Map<number, Batch>();
   readonly #batches: BatchCount;
   #bytesInFlight = 0;
@@ -127,7 +131,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    *   machine is still in progress, has failed, or was superseded. The command did not take effect and never will.
    * - If a majority of the nodes has failed permanently, the code of that failure, such as `ERR_DISK_FAILED`.
    */
-  propose(command: Command, options: CallOptions = {}): Promise<Result> {
+  propose(command: Command, options?: CallOptions): Promise<Result> {
+    if (options === undefined) return waitWithoutOptions(command, this.#enqueueCall) as Promise<Result>;
     const nowMs = this.#parts.clock.nowMs();
     return waitFor(command, options, nowMs, this.#enqueueCall) as Promise<Result>;
   }
@@ -198,7 +203,9 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     this.#outstanding += 1;
     this.#queue.push(call);
     if (call.deadlineMs < this.#queueDeadlineMs) this.#queueDeadlineMs = call.deadlineMs;
-    this.#flushLater();
+    this.#queuedSinceFlush += 1;
+    // A session whose queue was not empty is already listed as having unsent calls.
+    if (this.#queue.length === 1 || !this.#isFlushScheduled) this.#flushLater();
   }
 
   /** @returns whether the call holds types */
@@ -246,6 +253,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   }
 
   #flush(): void {
+    this.#startTimeouts();
     this.#queries.send();
     if (this.#queries.isWaiting) this.#flushLater();
     const { batchCommandsMax, batchBytesMax } = this.#parts.limits;
@@ -259,6 +267,14 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       this.#sendBatch(this.#queue.splice(0, fitting));
     }
     this.#noteUnsent();
+  }
+
+  /** The clock is read after the calls were made, so no deadline is early. */
+  #startTimeouts(): void {
+    if (this.#queuedSinceFlush === 0) return;
+    const deadlineMs = startTimeouts(this.#queue, this.#queuedSinceFlush, this.#parts.clock.nowMs());
+    this.#queueDeadlineMs = Math.min(this.#queueDeadlineMs, deadlineMs);
+    this.#queuedSinceFlush = 0;
   }
 
   /**

@@ -92,21 +92,51 @@ export function waitFor<Options extends CallOptions>(
     );
   }
   const promise = new Promise(takeSettling);
-  const call: WaitingCall = {
-    input,
-    deadlineMs: nowMs + timeoutMs,
-    resolve: resolveLast,
-    reject: rejectLast,
-    signal,
-    unwatch: undefined,
-    isSettled: false,
-  };
+  const call = newestCall(input, nowMs + timeoutMs, signal);
   try {
     enqueue(call, options);
   } catch (error) {
     fail(call, error);
   }
   return promise;
+}
+
+/**
+ * Like {@link waitFor} for a call without options. Reading the clock is a large part of the cost of a call, so this one
+ * has no deadline until {@link startTimeouts} gives it one.
+ */
+export function waitWithoutOptions(input: unknown, enqueue: (call: WaitingCall) => void): Promise<unknown> {
+  const promise = new Promise(takeSettling);
+  const call = newestCall(input, Number.POSITIVE_INFINITY, undefined);
+  try {
+    enqueue(call);
+  } catch (error) {
+    fail(call, error);
+  }
+  return promise;
+}
+
+/** Starts the default timeout for those of the last `count` calls that have no deadline. @returns their deadline */
+export function startTimeouts(calls: readonly WaitingCall[], count: number, nowMs: number): number {
+  const deadlineMs = nowMs + callTimeoutMsDefault;
+  for (let at = Math.max(0, calls.length - count); at < calls.length; at++) {
+    const call = calls[at] as WaitingCall;
+    if (call.deadlineMs === Number.POSITIVE_INFINITY) call.deadlineMs = deadlineMs;
+  }
+  return deadlineMs;
+}
+
+/** The call that the newest promise belongs to. */
+function newestCall(input: unknown, deadlineMs: number, signal: AbortSignal | undefined): WaitingCall {
+  return {
+    input,
+    deadlineMs,
+    resolve: resolveLast,
+    reject: rejectLast,
+    signal,
+    unwatch: undefined,
+    isSettled: false,
+  };
 }
 
 /**

@@ -42,6 +42,26 @@ describe('a command', () => {
     expect([hand.next().payload, batches.inFlight]).toMatchObject([{ commands: ['y', 'z'] }, 17]);
   });
 
+  test('without options fails after the default timeout, and leaves the deadlines of others alone', async () => {
+    const failed: string[] = [];
+    const propose = (command: string, options?: { timeoutMs: number }): void =>
+      void hand.session.propose(command, options).catch(() => failed.push(command));
+    const failedAfter = async (ms: number): Promise<string[]> => {
+      hand.clock.advance(ms);
+      await Promise.resolve();
+      return failed.splice(0);
+    };
+    propose('first');
+    propose('patient', { timeoutMs: 9_000 });
+    propose('second');
+    expect(await failedAfter(2_000)).toEqual([]);
+    propose('later');
+    expect(await failedAfter(2_999)).toEqual([]);
+    expect(await failedAfter(1_000)).toEqual(['first', 'second']);
+    expect(await failedAfter(2_000)).toEqual(['later']);
+    expect(await failedAfter(2_000)).toEqual(['patient']);
+  });
+
   test('that nobody ever took is reported as not happened', async () => {
     const outcome = outcomeOf(hand.session.propose('x', { timeoutMs: 100 }));
     hand.clock.advance(200);
