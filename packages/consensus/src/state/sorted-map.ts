@@ -185,8 +185,7 @@ export class SortedMap<Key extends string | number, Value> {
       node.items[end - 1] = value;
       return previous;
     }
-    node.keys.splice(end, 0, key);
-    node.items.splice(end, 0, value);
+    insertAt(node, end, key, value);
     this.#size += 1;
     return undefined;
   }
@@ -224,6 +223,7 @@ function childPlaceOf<Key>(branch: TreeNode<Key>, key: Key): number {
 function countUpTo<Key>(keys: readonly Key[], key: Key, skipped: number): number {
   let low = skipped;
   let high = keys.length;
+  if (high > low && !(key < (keys[high - 1] as Key))) return high;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (key < (keys[middle] as Key)) high = middle;
@@ -237,6 +237,17 @@ function countBelow<Key>(keys: readonly Key[], key: Key): number {
   return count > 0 && keys[count - 1] === key ? count - 1 : count;
 }
 
+/** Keys often arrive in order, and `push` costs a fraction of `splice`. */
+function insertAt<Key>({ keys, items }: TreeNode<Key>, at: number, key: Key, item: unknown): void {
+  if (at === keys.length) {
+    keys.push(key);
+    items.push(item);
+  } else {
+    keys.splice(at, 0, key);
+    items.splice(at, 0, item);
+  }
+}
+
 function removeAt<Key>(node: TreeNode<Key>, at: number): void {
   node.keys.splice(at, 1);
   node.items.splice(at, 1);
@@ -247,8 +258,7 @@ function split<Key>(branch: TreeNode<Key>, at: number): void {
   const { generation, isLeaf, keys, items } = childOf(branch, at);
   const half = keys.length >>> 1;
   const right = { generation, isLeaf, keys: keys.splice(half), items: items.splice(half) };
-  branch.keys.splice(at + 1, 0, right.keys[0] as Key);
-  branch.items.splice(at + 1, 0, right);
+  insertAt(branch, at + 1, right.keys[0] as Key, right);
 }
 
 function* entriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Generator<[Key, Value]> {

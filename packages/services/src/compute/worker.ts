@@ -83,8 +83,8 @@ export class Worker {
       await this.#exchangeUntilIdle(lease.id);
     } finally {
       call.abort(new CodedError('ERR_STOPPED', 'the worker has ended', {}));
-      // A lease that could not be revoked expires.
-      await Promise.all([lease.revoke({}).catch(() => undefined), this.#tasks.close()]);
+      // The cleanup of a task counts against the limit of its queue, so the lease ends last. If that fails, it expires.
+      await this.#tasks.close().finally(() => lease.revoke({}).catch(() => undefined));
     }
   }
 

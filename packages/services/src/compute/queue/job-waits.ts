@@ -50,12 +50,14 @@ export class JobWaits {
   async #ask(waiters: readonly Waiter[]): Promise<void> {
     const query = { waiters: waiters.length, aborting: new AbortController() };
     for (const waiter of waiters) waiter.query = query;
+    const { clock } = this.#root;
+    const askedAtMs = clock.nowMs();
+    const options = { wait: true, timeoutMs: endlessMs, signal: query.aborting.signal };
     try {
-      const rows = await this.#root.query<FinishedJob[]>(['finishedJobs', waiters.map(({ id }) => id)], {
-        wait: true,
-        timeoutMs: endlessMs,
-        signal: query.aborting.signal,
-      });
+      const rows = await this.#root
+        .query<FinishedJob[]>(['finishedJobs', waiters.map(({ id }) => id)], options)
+        // A job can be delayed for longer than the 24 days that one query can wait.
+        .catch((error: unknown) => (clock.nowMs() - askedAtMs < endlessMs ? Promise.reject(error) : []));
       const finished = new Map(rows.map((row) => [row[0], row]));
       for (const waiter of waiters) {
         const row = finished.get(waiter.id);
