@@ -1,8 +1,7 @@
 /**
  * The log in memory: the entries above the snapshot, with terms that never decrease. [Raft §5.3, §7]
  *
- * It is an array with an offset. To forget a prefix moves the offset; the array itself is cut only when more than
- * half of it is forgotten, so that an entry is moved at most once on average.
+ * Compaction cuts the array immediately, because even a few entries can hold many megabytes.
  */
 import { invariant } from '@quorate/core';
 import type { Entry, LogIndex, Reign } from '../protocol.ts';
@@ -15,15 +14,10 @@ export interface LogPosition {
   readonly term: Term;
 }
 
-/** Below this many forgotten slots, cutting the array is not worth its copy. */
-const forgottenSlotsMin = 1_024;
-
 export class RaftLog {
   #snapshot: LogPosition;
-  /** The entry at `index` stands at `#slots[index - #snapshot.index - 1 + #forgotten]`. */
+  /** The entry at `index` stands at `#slots[index - #snapshot.index - 1]`. */
   #slots: Entry[];
-  /** Slots at the front that the snapshot covers. */
-  #forgotten = 0;
 
   constructor(snapshot: LogPosition, entries: readonly Entry[]) {
     this.#snapshot = snapshot;
@@ -37,11 +31,11 @@ export class RaftLog {
   }
 
   get lastIndex(): LogIndex {
-    return (this.#snapshot.index + this.#slots.length - this.#forgotten) as LogIndex;
+    return (this.#snapshot.index + this.#slots.length) as LogIndex;
   }
 
   get last(): LogPosition {
-    const entry = this.#slots.length > this.#forgotten ? this.#slots.at(-1) : undefined;
+    const entry = this.#slots.at(-1);
     return entry === undefined ? this.#snapshot : { index: entry.index, term: entry.reign };
   }
 
@@ -99,18 +93,14 @@ export class RaftLog {
   compactTo(index: LogIndex): void {
     const term = this.termAt(index);
     invariant(term !== undefined, 'only what the log holds is compacted');
-    this.#forgotten += index - this.#snapshot.index;
+    this.#slots = this.#slots.slice(index - this.#snapshot.index);
     this.#snapshot = { index, term };
-    if (this.#forgotten < forgottenSlotsMin || this.#forgotten * 2 < this.#slots.length) return;
-    this.#slots = this.#slots.slice(this.#forgotten);
-    this.#forgotten = 0;
   }
 
   /** Puts a snapshot in place of the whole log. */
   resetTo(snapshot: LogPosition): void {
     this.#snapshot = snapshot;
     this.#slots = [];
-    this.#forgotten = 0;
   }
 
   /** Payload bytes of the entries above `index`. */
@@ -140,6 +130,6 @@ export class RaftLog {
   }
 
   #slotOf(index: LogIndex): number {
-    return index - this.#snapshot.index - 1 + this.#forgotten;
+    return index - this.#snapshot.index - 1;
   }
 }
