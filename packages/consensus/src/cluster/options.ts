@@ -92,8 +92,8 @@ export interface ClusterOptions extends NetworkOptions {
    */
   readonly peerDownHints?: boolean;
   /**
-   * The volume of commands between two snapshots, in bytes; 4 KiB to 1 GiB. A small state is saved earlier after a very
-   * large number of commands. Default 64 MiB, and 4 MiB on etcd.
+   * The largest volume of commands between two snapshots, in bytes; 4 KiB to 1 GiB. A small state is saved earlier, to
+   * save memory and shorten a start. Default 64 MiB, and 4 MiB on etcd.
    */
   readonly snapshotEveryBytes?: number;
   /** Size of one file of the log; 4 KiB to 1 GiB. Default 64 MiB. */

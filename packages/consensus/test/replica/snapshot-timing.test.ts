@@ -1,5 +1,5 @@
 // @module-tag slow
-/** When many small commands make a snapshot due, and when its writing pauses for commands. */
+/** When a small state is saved early, and when its writing pauses for commands. */
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
@@ -12,12 +12,13 @@ import { keeperOf } from './keeper-of.ts';
 const mebibyte = 2 ** 20;
 
 /** A keeper of a state of that size, with a clock on which each reading takes a millisecond. */
-async function keptState(stateBytes: number, everyBytes: number) {
+async function keptState(stateBytes: number, everyBytes: number, hasDigest = false) {
   const machine = defineStateMachine({ version: 1 }, () => ({
     apply: () => null,
     query: () => null as never,
     snapshot: () => new Uint8Array(stateBytes),
     restore: () => undefined,
+    ...(hasDigest && { digest: () => 0 }),
   }));
   const state = new ReplicatedState(machine, firstEpoch);
   const pauses: number[] = [];
@@ -50,7 +51,16 @@ async function keptState(stateBytes: number, everyBytes: number) {
     await keeper.written;
     return snapshots.latest(0)?.index === state.appliedIndex;
   };
-  return { machine, keeper, snapshots, pauses, apply, savesAfter };
+  /** @returns after which of so many commands of 1 MiB a snapshot was taken */
+  const savesAmong = async (commands: number): Promise<number[]> => {
+    const saved: number[] = [];
+    for (let command = 1; command <= commands; command++) {
+      apply(1, mebibyte);
+      if (await savesAfter(0)) saved.push(command);
+    }
+    return saved;
+  };
+  return { machine, keeper, snapshots, pauses, apply, savesAfter, savesAmong };
 }
 
 test('a small state is saved after half a million commands, which count from the restored snapshot', async () => {
@@ -75,6 +85,22 @@ test('not so a state that is large beside these commands, nor under a larger sna
   await large.keeper.written;
   expect(await large.savesAfter(2 ** 19)).toBe(false);
   expect(await (await keptState(100, 128 * mebibyte)).savesAfter(2 ** 19)).toBe(false);
+});
+
+test.each([
+  { stateBytes: 100, everyMiB: 64, saved: [4, 8, 12, 16, 20] },
+  { stateBytes: 100, everyMiB: 128, saved: [8, 16] },
+  { stateBytes: 100, everyMiB: 8, saved: [4, 8, 12, 16, 20] },
+  { stateBytes: 250_000, everyMiB: 64, saved: [4, 12, 20] },
+  { stateBytes: mebibyte, everyMiB: 16, saved: [4, 20] },
+])('a state of $stateBytes bytes, due every $everyMiB MiB, is saved after $saved MiB', async (given) => {
+  const { savesAmong } = await keptState(given.stateBytes, given.everyMiB * mebibyte, true);
+  expect(await savesAmong(20)).toEqual(given.saved);
+});
+
+test('without a digest, early snapshots wait for the whole trial of the first', async () => {
+  const { savesAmong } = await keptState(100, 64 * mebibyte);
+  expect(await savesAmong(76)).toEqual([4, 68, 72, 76]);
 });
 
 test.each([

@@ -61,6 +61,12 @@ const manyCommandsMin = 2 ** 19;
 /** A snapshot for many commands adds at most this share to what the log has written for them. */
 const manyCommandsShareMax = 1 / 8;
 
+/** A small state is saved after this share of `everyBytes`, but not before these bytes. */
+const smallStateShare = 1 / 16;
+const smallStateBytesMin = 4 * 2 ** 20;
+/** A state is small if its snapshot is at most this share of the entries since. Each such snapshot is also restored. */
+const smallStateSizeShareMax = 1 / 32;
+
 export class SnapshotKeeper {
   readonly #backlog: { bytes: number };
   readonly #options: SnapshotKeeperOptions;
@@ -139,7 +145,7 @@ export class SnapshotKeeper {
     // A comparison that began at the start has not seen a whole log yet.
     if (isLogFull && this.#begunAt > 0) state.trials.conclude();
     this.#actOnTrial();
-    const isDue = this.#isWanted || state.isSnapshotOutdated || isLogFull;
+    const isDue = this.#isWanted || state.isSnapshotOutdated || isLogFull || this.#isDueAsSmallState();
     if (!isDue || clock.nowMs() < this.#notBeforeMs) return;
     const place = this.#options.saving?.allowsSnapshots === false ? undefined : this.#placeToTake();
     if (place === undefined) return;
@@ -255,6 +261,17 @@ export class SnapshotKeeper {
     const commands = Math.max(state.unsavedCommands, entries * commandsPerEntry);
     if (commands < Math.max(manyCommandsMin, everyBytes / bytesPerCommand)) return false;
     return (snapshots.latest(group)?.sizeBytes ?? 0) <= manyCommandsShareMax * this.#bytesSince;
+  }
+
+  /**
+   * The entries since the previous snapshot stay in memory, so a state that is cheap to save is saved often. This never
+   * shortens a trial, and waits for it, because an untrusted snapshot frees nothing.
+   */
+  #isDueAsSmallState(): boolean {
+    const { everyBytes, snapshots, group, state } = this.#options;
+    if (this.#bytesSince < Math.max(smallStateShare * everyBytes, smallStateBytesMin)) return false;
+    if (this.#untried !== undefined || state.trials.failure !== undefined) return false;
+    return (snapshots.latest(group)?.sizeBytes ?? 0) <= smallStateSizeShareMax * this.#bytesSince;
   }
 
   #count(bytes: number): void {
