@@ -22,7 +22,7 @@ test.each([
   ['failover --seed 5 --kind transfer --trials 1 --outstanding 1 --algorithm ', '"algorithm":"mine"'],
   ['swap --seed 5 --swaps 2 --outstanding 1 --algorithm raft,', '"from":"mine","to":"raft"'],
   ['groups --groups 1 --idle 1s --algorithm ', '"algorithm":"mine"'],
-  [`peers ${brief} --workload kv --peer etcd --algorithm `, '"system":"Quorate mine"'],
+  [`peers ${brief} --repeat 1 --workload kv --peer etcd --algorithm `, '"system":"Quorate mine"'],
   ['sim --seeds 1 --operations 10 --algorithm ', '"algorithm":"mine"'],
   ['sim --scenario 40-single-node --algorithm ', '"algorithm":"mine","passed":true'],
 ])('%s', async (line, reported) => {

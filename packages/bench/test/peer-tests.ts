@@ -24,7 +24,7 @@ function membersIn(directory: string): number[] {
 }
 
 export function testPeer(peer: Peer, { options, env, system, isSynced }: PeerCase): void {
-  const line = `peers --algorithm raft --clients 16 --keys 4 --warm-up 200ms ${options}`;
+  const line = `peers --algorithm raft --clients 16 --keys 4 --warm-up 200ms --repeat 1 ${options}`;
 
   beforeAll(async () => {
     const found = await peer.find();

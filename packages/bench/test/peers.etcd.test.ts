@@ -13,7 +13,8 @@ testPeer(etcd, {
 });
 
 test('Quorate on etcd has a row, and its history is linearizable', async () => {
-  const line = 'peers --algorithm raft --peer on-etcd --workload kv --clients 16 --keys 4 --cas 0.3';
+  const line =
+    'peers --algorithm raft --peer on-etcd --workload kv --clients 16 --keys 4 --cas 0.3 --repeat 1';
   const { exit, result } = await startBench<PeersResult>(`${line} --warm-up 200ms --duration 1s`).ended;
   expect(exit).toEqual(cleanExit);
   expect(result?.rows[1]).toMatchObject({

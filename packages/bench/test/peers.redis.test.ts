@@ -6,7 +6,7 @@ import { bullmq } from '../dist/peers/jobs/bullmq.js';
 import type { PeersResult } from '../src/peers/result.ts';
 import { cleanExit, startBench, temporaryDirectory } from './start-bench.ts';
 
-const line = 'peers --workload jobs --algorithm raft --clients 8 --duration 300ms --warm-up 100ms';
+const line = 'peers --workload jobs --algorithm raft --clients 8 --duration 500ms --warm-up 100ms';
 
 test('both systems enqueue and complete jobs, and each row has the median of its runs', async () => {
   const { exit, stdout, result } = await startBench<PeersResult>(`${line} --repeat 3`).ended;
@@ -24,6 +24,20 @@ test('both systems enqueue and complete jobs, and each row has the median of its
     expect([rates.length, Math.min(...rates) > 0]).toEqual([3, true]);
     expect(row).toHaveProperty('perSecond', rates[1]);
   }
+});
+
+test('keys in Redis pass the same check, and it has no row for locks', async () => {
+  const keys =
+    'peers --algorithm raft --peer redis --clients 16 --keys 4 --cas 0.3 --duration 500ms --warm-up 100ms';
+  const { exit, stdout, result } = await startBench<PeersResult>(`${keys} --repeat 2`).ended;
+  expect(exit).toEqual(cleanExit);
+  expect(stdout).toContain('synced on 1 of 1');
+  const good = { verified: true, throughputsPerSecond: [expect.any(Number), expect.any(Number)] };
+  expect(result?.rows).toMatchObject([
+    { ...good, workload: 'kv', acknowledgement: { syncedCopies: 2 } },
+    { ...good, workload: 'kv', system: expect.stringMatching(/^Redis \d/) },
+    { ...good, workload: 'lock' },
+  ]);
 });
 
 test('without Redis its rows say what to install, and Quorate runs', async () => {

@@ -48,7 +48,7 @@ test('swap: no key is lost there and back', async () => {
   expect(result?.series).toMatchObject({ workload: 'kv', verified: true, audit, swaps });
 });
 
-const peers = 'peers --algorithm multi-paxos --clients 4 --duration 500ms --workload';
+const peers = 'peers --algorithm multi-paxos --clients 4 --duration 500ms --repeat 1 --workload';
 
 test('peers: without the servers it says what to install, and Quorate runs', async () => {
   const { exit, stdout } = await startBench(`${peers} kv`, { PATH: temporaryDirectory() }).ended;

@@ -1,4 +1,4 @@
-/** `quorate-bench peers`: the same work on Quorate, etcd, NATS JetStream and BullMQ. */
+/** `quorate-bench peers`: the same work on Quorate, etcd, NATS JetStream, Redis and BullMQ. */
 
 import { Command } from 'commander';
 import { loadAlgorithmNames } from '../algorithm-names.ts';
@@ -23,11 +23,12 @@ import { bullmq } from '../peers/jobs/bullmq.ts';
 import { jobRunCount, measureJobs } from '../peers/jobs/measure-jobs.ts';
 import { quorateJobsWith } from '../peers/jobs/quorate-jobs.ts';
 import { jobTables } from '../peers/jobs/result.ts';
-import { measurePeers, type PeerWorkload, peerWorkloads } from '../peers/measure-peers.ts';
+import { measurePeers, type PeerWorkload, peerWorkloads, plansOf } from '../peers/measure-peers.ts';
 import { nats } from '../peers/nats.ts';
 import { members } from '../peers/peer.ts';
 import { quorateWith } from '../peers/quorate.ts';
 import { quorateOnEtcd } from '../peers/quorate-on-etcd.ts';
+import { redis } from '../peers/redis.ts';
 import { type PeerConditions, type PeersResult, peerTables } from '../peers/result.ts';
 import { withProgress } from '../progress.ts';
 import { showMachine, showWarmUp } from '../report/figures.ts';
@@ -48,7 +49,7 @@ interface PeersFlags extends OperationFlags {
   readonly json?: string;
 }
 
-const others = { etcd, 'on-etcd': quorateOnEtcd, nats };
+const others = { etcd, 'on-etcd': quorateOnEtcd, nats, redis };
 const otherNames = Object.keys(others) as (keyof typeof others)[];
 
 const jobClientsDefault = [64, 1_024];
@@ -58,6 +59,7 @@ const startMsUsual = 1_500;
 
 const difference = `Quorate's members are threads of this process, and its client batches calls.
 The other systems run as processes on loopback, with one request per call.
+Redis is a single server without a lock workload; its client pipelines calls.
 Quorate on etcd batches calls in this process, and keeps its log in etcd.
 Quorate and etcd confirm reads with a quorum; JetStream's leader does not.`;
 
@@ -73,6 +75,8 @@ etcd and on-etcd need:
   apt install etcd-server; npm install @grpc/grpc-js protobufjs
 JetStream needs:
   apt install nats-server; npm install nats
+Redis, which syncs every write on one server, needs:
+  apt install redis-server; npm install ioredis
 
 The workload jobs compares Quorate with BullMQ, whatever --peer says. It runs
 with 64 and 1,024 in flight unless --clients is given, and needs:
@@ -90,7 +94,7 @@ Example:
 
 export function peersCommand(): Command {
   const command = new Command('peers')
-    .description('Run the same workloads on Quorate, etcd, NATS JetStream and BullMQ.')
+    .description('Run the same workloads on Quorate, etcd, JetStream, Redis and BullMQ.')
     .addOption(algorithmsOption())
     .addOption(
       option(
@@ -111,7 +115,7 @@ export function peersCommand(): Command {
     )
     .addOption(runDurationOption('4s'))
     .addOption(warmUpOption())
-    .addOption(option('--repeat <count>', 'runs for each row of the workload jobs', count(1, 100), '3'));
+    .addOption(option('--repeat <count>', 'runs for each row', count(1, 100), '3'));
   for (const one of operationOptions()) command.addOption(one);
   return command
     .addOption(option('--seed <number>', 'seed for keys and operations (default: random)', count(0, seedMax)))
@@ -128,6 +132,7 @@ async function run(flags: PeersFlags, command: Command): Promise<void> {
     storage: 'disk',
     durationMs: flags.duration,
     warmUpMs: flags.warmUp,
+    repeat: flags.repeat,
     ...operationSettings(flags),
     consistency: 'linearizable',
     seed: flags.seed ?? drawnSeed(),
@@ -142,11 +147,10 @@ async function run(flags: PeersFlags, command: Command): Promise<void> {
     ...conditions,
     systems: flags.workload.includes('jobs') ? [...flags.algorithm.map(quorateJobsWith), bullmq] : [],
     clients: command.getOptionValueSource('clients') === 'default' ? jobClientsDefault : flags.clients,
-    repeat: flags.repeat,
   };
-  const rowCount = peers.length * workloads.length * flags.clients.length;
-  const runCount = rowCount + jobRunCount(jobOptions);
-  const share = rowCount / runCount;
+  const peerRunCount = plansOf(options).flat().length * flags.repeat;
+  const runCount = peerRunCount + jobRunCount(jobOptions);
+  const share = peerRunCount / runCount;
   const [rows, jobRows] = await withProgress(
     async ({ update }) =>
       [

@@ -5,13 +5,13 @@ import { etcdClient } from './etcd-client.ts';
 import { etcdKv } from './etcd-kv.ts';
 import { etcdLocks } from './etcd-locks.ts';
 import { etcdVersion, withEtcdMembers } from './etcd-members.ts';
-import { isInstalled, type Peer } from './peer.ts';
+import { isInstalled, type Peer, syncedByQuorum } from './peer.ts';
 
 const clientPackages = ['@grpc/grpc-js', 'protobufjs'];
 
 export const etcd: Peer = {
   name: 'etcd',
-  acknowledgement: { isSynced: true, meaning: 'after fdatasync on a quorum' },
+  acknowledgement: syncedByQuorum('after fdatasync on a quorum'),
   async find() {
     const version = await etcdVersion();
     const missing = [

@@ -1,10 +1,11 @@
-/** Gives each peer the same work from this process, one after the other, each time on a new cluster. */
+/** Gives each peer the same work from this process, each time on a new cluster. */
 import { join } from 'node:path';
-import { CodedError, systemClock } from '@quorate/core';
+import { CodedError, invariant, systemClock } from '@quorate/core';
 import { isInterrupted, withTemporaryDirectory } from '../cleanup.ts';
 import { closedLoop } from '../load/loops.ts';
 import { figuresOf, measureLoad } from '../measurement/measure-load.ts';
 import type { OnProgress } from '../progress.ts';
+import { whatDoesNotHold } from '../run/verdict.ts';
 import type { WorkloadSettings } from '../workloads/kind.ts';
 import { kvLoad } from '../workloads/kv.ts';
 import { lockLoad } from '../workloads/lock.ts';
@@ -33,17 +34,46 @@ interface Plan {
   readonly clients: number;
 }
 
-/** A peer that is missing or fails has a row that says so, and the others run. */
+/** Each row of the table, grouped by load. */
+export function plansOf({ workloads, clients, peers }: PeersOptions): Plan[][] {
+  return workloads.flatMap((workload) => {
+    const able = peers.filter((peer) => peer.workloads?.includes(workload) ?? true);
+    return clients.map((count) => able.map((peer) => ({ peer, workload, clients: count })));
+  });
+}
+
+/** A peer that is missing or fails has a row that says so, and the others run. Under each load the peers take turns. */
 export async function measurePeers(options: PeersOptions, onProgress: OnProgress): Promise<PeerRow[]> {
-  const plans = options.workloads.flatMap((workload) =>
-    options.clients.flatMap((clients) => options.peers.map((peer) => ({ peer, workload, clients }))),
-  );
+  const { conditions } = options;
+  const byLoad = plansOf(options);
+  const runCount = byLoad.flat().length * conditions.repeat;
   const rows: PeerRow[] = [];
-  for (const plan of plans) {
-    onProgress(rows.length / plans.length, `${plan.peer.name}, ${plan.workload}, ${plan.clients}`);
-    rows.push(await rowOf(plan, options.conditions));
+  let done = 0;
+  for (const plans of byLoad) {
+    const series = plans.map((plan) => ({ plan, runs: [] as PeerRow[] }));
+    for (let round = 0; round < conditions.repeat; round++) {
+      for (const { plan, runs } of series) {
+        onProgress(done++ / runCount, `${plan.peer.name}, ${plan.workload}, ${plan.clients}`);
+        runs.push(await rowOf(plan, conditions));
+      }
+    }
+    rows.push(...series.map(({ runs }) => summaryOf(runs, conditions)));
   }
   return rows;
+}
+
+/** A run that failed stands for its row, so that a median cannot hide it. */
+export function summaryOf(runs: readonly PeerRow[], conditions: PeerConditions): PeerRow {
+  const measured = runs.filter((run) => 'verified' in run);
+  const unmeasured = runs.find((run) => !('verified' in run));
+  if (unmeasured !== undefined) return unmeasured;
+  const throughputsPerSecond = measured.map(({ throughputPerSecond }) => throughputPerSecond);
+  measured.sort((one, other) => one.throughputPerSecond - other.throughputPerSecond);
+  const shown =
+    measured.find((run) => whatDoesNotHold(run, conditions) !== undefined) ??
+    measured[(measured.length - 1) >> 1];
+  invariant(shown !== undefined, 'a row has at least one run');
+  return { ...shown, throughputsPerSecond };
 }
 
 async function rowOf(plan: Plan, conditions: PeerConditions): Promise<PeerRow> {
@@ -83,5 +113,6 @@ async function measure(
   // The CPU time of this process includes Quorate's members but not a peer's, so it compares nothing.
   const { cpuMicrosecondsPerOperation: _cpu, ...figures } = figuresOf(measured);
   const verdict = (await evidence?.judge()) ?? { verified: null };
-  return { ...figures, errors, audit: evidence?.audit ?? null, ...verdict };
+  const throughputsPerSecond = [figures.throughputPerSecond];
+  return { ...figures, throughputsPerSecond, errors, audit: evidence?.audit ?? null, ...verdict };
 }

@@ -3,12 +3,14 @@ import { createBucket, natsConnection } from './nats-bucket.ts';
 import { natsKv } from './nats-kv.ts';
 import { natsLocks } from './nats-locks.ts';
 import { natsVersion, withNatsMembers } from './nats-members.ts';
-import { isInstalled, type Peer } from './peer.ts';
+import { isInstalled, members, type Peer } from './peer.ts';
 
 export const nats: Peer = {
   name: 'JetStream',
   acknowledgement: {
     isSynced: false,
+    syncedCopies: 0,
+    copies: members,
     meaning: 'when a quorum has it, without a sync: a power failure can lose it',
   },
   async find() {

@@ -6,16 +6,29 @@ import type { LockService } from '../workloads/lock.ts';
 /** Of every cluster. */
 export const members = 3;
 
-/** When a write is answered. Every peer waits for a quorum. */
+/** When a write is answered. */
 export interface Acknowledgement {
-  /** Whether the quorum has synced the write to its disks by then. */
+  /** Whether any disk has synced the write by then. */
   readonly isSynced: boolean;
+  /** How many of the system's `copies` are certainly synced by then. */
+  readonly syncedCopies: number;
+  readonly copies: number;
   readonly meaning: string;
+}
+
+export function syncedByQuorum(meaning: string): Acknowledgement {
+  return { isSynced: true, syncedCopies: Math.floor(members / 2) + 1, copies: members, meaning };
+}
+
+export function showCopies({ syncedCopies, copies }: Acknowledgement): string {
+  return `synced on ${syncedCopies} of ${copies}`;
 }
 
 export interface Peer {
   readonly name: string;
   readonly acknowledgement: Acknowledgement;
+  /** Set if it cannot run all workloads. */
+  readonly workloads?: readonly string[];
   /** Its name with the version that is installed, or else what to install. */
   find(): Promise<{ readonly system: string } | { readonly install: string }>;
   /** Starts a new cluster that keeps its data in `directory`, and stops it after the work. */

@@ -2,12 +2,12 @@
 import { Cluster } from '@quorate/consensus';
 import { withStarted } from '../cleanup.ts';
 import { etcd, withEtcd } from './etcd.ts';
-import type { Peer } from './peer.ts';
+import { type Peer, syncedByQuorum } from './peer.ts';
 import { servicesOf } from './quorate.ts';
 
 export const quorateOnEtcd: Peer = {
   name: 'Quorate on etcd',
-  acknowledgement: { isSynced: true, meaning: "after fdatasync on a quorum of etcd's members" },
+  acknowledgement: syncedByQuorum("after fdatasync on a quorum of etcd's members"),
   async find() {
     const found = await etcd.find();
     return 'install' in found ? found : { system: 'Quorate on etcd' };

@@ -6,12 +6,12 @@ import { algorithmName } from '../algorithm-names.ts';
 import { withStarted } from '../cleanup.ts';
 import { unhurried } from '../workloads/kind.ts';
 import { leaseTtlMs } from '../workloads/lock.ts';
-import { members, type Peer, type PeerServices } from './peer.ts';
+import { members, type Peer, type PeerServices, syncedByQuorum } from './peer.ts';
 
 export function quorateWith(algorithm: string): Peer {
   return {
     name: algorithmName(algorithm),
-    acknowledgement: { isSynced: true, meaning: 'after fdatasync on a quorum' },
+    acknowledgement: syncedByQuorum('after fdatasync on a quorum'),
     find: async () => ({ system: `Quorate ${algorithmName(algorithm)}` }),
     withCluster: (directory, work) =>
       withStarted(

@@ -14,10 +14,11 @@ import { wrapped } from '../terminal/lines.ts';
 import { clientsColumn } from '../terminal/run-tables.ts';
 import { type Column, renderTable } from '../terminal/table.ts';
 import type { JobRow } from './jobs/result.ts';
-import type { Acknowledgement } from './peer.ts';
+import { type Acknowledgement, showCopies } from './peer.ts';
 
 export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults' | 'spread'> & {
   readonly warmUpMs: number;
+  readonly repeat: number;
 };
 
 export interface PeerFigures
@@ -32,6 +33,8 @@ export interface PeerFigures
     | 'verdictNote'
   > {
   readonly audit: WriteAudit | null;
+  /** Of all runs. The other fields are those of the run with the median, or of one that failed its check. */
+  readonly throughputsPerSecond: readonly number[];
 }
 
 /** One system under one load: its figures, or what to install, or why it could not be measured. */
@@ -63,7 +66,9 @@ export function peerTables({ conditions, rows }: Pick<PeersResult, 'conditions' 
   const meanings = rows.flatMap((row) =>
     'install' in row ? [] : `${row.system} acknowledges a write ${row.acknowledgement.meaning}.`,
   );
-  return wrapped([...blocks, [...new Set(meanings)].join('\n'), ...new Set(missing)].join('\n\n'));
+  const { repeat } = conditions;
+  const method = repeat === 1 ? 'Each row is one run.' : `Each row is the median run of ${repeat}.`;
+  return wrapped([...blocks, [method, ...new Set(meanings)].join('\n'), ...new Set(missing)].join('\n\n'));
 }
 
 function tableOf(rows: readonly PeerRow[]): string {
@@ -91,7 +96,7 @@ function tableOf(rows: readonly PeerRow[]): string {
 /** On two lines, because another column would not fit. */
 function systemCell(row: PeerRow): string {
   if ('install' in row) return `${row.system}\n  not installed`;
-  return `${row.system}\n  quorum, ${row.acknowledgement.isSynced ? 'synced' : 'no sync'}`;
+  return `${row.system}\n  ${showCopies(row.acknowledgement)}`;
 }
 
 function noteLines(row: PeerRow): string[] {

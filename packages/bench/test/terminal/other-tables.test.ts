@@ -1,6 +1,7 @@
 /** The tables of `groups` and `peers`, with the largest figures that they can have. */
 import { expect, test } from 'vitest';
 import { type GroupsRow, groupsTable, loadsTable } from '../../src/groups/result.ts';
+import { summaryOf } from '../../src/peers/measure-peers.ts';
 import { type PeerConditions, type PeerRow, peerTables } from '../../src/peers/result.ts';
 import { sampleRun } from '../sample-result.ts';
 import { rowsOf, wideLines } from '../terminal-text.ts';
@@ -26,11 +27,12 @@ test('groups: every figure stands within 80 columns', () => {
   expect(rowsOf(loadsTable(rows))[1]).toMatchObject({ clients: '100,000', 'writes/s': '1,234,567' });
 });
 
-test('peers: figures, a failure and what to install stand within 80 columns', () => {
+test('peers: figures, a failure and what to install stand within 80 columns, and a median hides no failure', () => {
   const conditions: PeerConditions = {
     nodes: 3,
     storage: 'disk',
     warmUpMs: 1_500,
+    repeat: 3,
     durationMs: 4_000,
     payloadBytes: 8,
     keys: 10_000_000,
@@ -43,10 +45,17 @@ test('peers: figures, a failure and what to install stand within 80 columns', ()
   };
   const load = { workload: 'kv', clients: 100_000 };
   const errors = { ERR_OUTCOME_UNKNOWN: 123_456, ERR_NO_QUORUM: 123_456, ERR_OVERLOADED: 1 };
-  const synced = { acknowledgement: { isSynced: true, meaning: 'after a sync' } };
-  const unsynced = { acknowledgement: { isSynced: false, meaning: 'at once' } };
+  const synced = { acknowledgement: { isSynced: true, syncedCopies: 2, copies: 3, meaning: 'after a sync' } };
+  const unsynced = { acknowledgement: { isSynced: false, syncedCopies: 0, copies: 3, meaning: 'at once' } };
   const rows: PeerRow[] = [
-    { ...sampleRun({ errors }), ...load, ...synced, audit: null, system: 'Quorate multi-paxos' },
+    {
+      ...sampleRun({ errors }),
+      ...load,
+      ...synced,
+      audit: null,
+      throughputsPerSecond: [30_554],
+      system: 'Quorate multi-paxos',
+    },
     { ...load, ...unsynced, system: 'JetStream 2.9.10', failure: 'no room' },
     { ...load, system: 'etcd', install: 'apt install etcd-server' },
   ];
@@ -58,10 +67,19 @@ test('peers: figures, a failure and what to install stand within 80 columns', ()
     { 'ok/s': '–', linearizable: 'not measured' },
   ]);
   expect(rowsOf(text).map((row) => row['system acknowledgement'])).toEqual([
-    'Quorate multi-paxos quorum, synced',
-    'JetStream 2.9.10 quorum, no sync',
+    'Quorate multi-paxos synced on 2 of 3',
+    'JetStream 2.9.10 synced on 0 of 3',
     'etcd not installed',
   ]);
   expect(text).toContain('JetStream 2.9.10 acknowledges a write at once.');
   expect(text).toContain('etcd is not installed: apt install etcd-server');
+
+  const run = (throughputPerSecond: number, verified = true) =>
+    ({ ...rows[0], throughputPerSecond, verified }) as PeerRow;
+  expect(summaryOf([run(3), run(1), run(2)], conditions)).toMatchObject({
+    throughputPerSecond: 2,
+    throughputsPerSecond: [3, 1, 2],
+  });
+  expect(summaryOf([run(3, false), run(1), run(2)], conditions)).toMatchObject({ verified: false });
+  expect(summaryOf([run(3), rows[1] as PeerRow], conditions)).toMatchObject({ failure: 'no room' });
 });

@@ -1,12 +1,7 @@
 /** BullMQ on one Redis server as a peer. Its worker calls the job's function in this thread, which is its fastest mode. */
-import { execFile } from 'node:child_process';
-import { mkdir } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { promisify } from 'node:util';
 import { CodedError, inTime, messageOf, systemClock } from '@quorate/core';
-import { asDiskError } from '@quorate/storage';
-import { freePorts, type MemberPlan, startMsMax, withMembers } from '../member-processes.ts';
-import { isInstalled } from '../peer.ts';
+import { findRedis, type RedisAddress, syncedByRedis, withRedis } from '../redis-server.ts';
 import type { JobLoad, JobSystem } from './job-system.ts';
 
 /** The parts of the package that are used. It is optional, so the build does not depend on its declarations. */
@@ -26,60 +21,25 @@ interface Client {
 }
 
 const load = createRequire(import.meta.url);
-const { PATH } = process.env;
-const server = {
-  name: 'Redis',
-  command: 'redis-server',
-  env: { PATH },
-  readyText: 'Ready to accept connections',
-  logsTo: 'stdout',
-} as const;
 const closeMsMax = 5_000;
 
 export const bullmq: JobSystem = {
   name: 'BullMQ',
-  acknowledgement: {
-    isSynced: true,
-    meaning: 'after fdatasync on one Redis server (appendfsync always), without a replica',
-  },
-  copies: 'synced on 1 of 1',
+  acknowledgement: syncedByRedis,
   async find() {
-    const redis = await promisify(execFile)(server.command, ['--version'], {
-      env: server.env,
-      timeout: startMsMax,
-    }).then(
-      ({ stdout }) => / v=(\S+)/.exec(stdout)?.[1],
-      () => undefined,
-    );
-    const missing = [
-      ...(redis === undefined ? ['apt install redis-server, or put redis-server on the PATH'] : []),
-      ...(isInstalled('bullmq') && isInstalled('ioredis') ? [] : ['npm install bullmq ioredis']),
-    ];
-    if (missing.length > 0) return { install: missing.join('; ') };
-    return { system: `BullMQ ${load('bullmq/package.json').version}` };
+    const found = await findRedis('bullmq', 'ioredis');
+    return 'install' in found ? found : { system: `BullMQ ${load('bullmq/package.json').version}` };
   },
   withQueue: (directory, jobLoad, work) =>
-    withMembers(server, planServer(directory), ([url = '']) => withClients(new URL(url), jobLoad, work)),
+    withRedis(directory, (address) => withClients(address, jobLoad, work)),
 };
 
-async function planServer(directory: string): Promise<MemberPlan[]> {
-  await mkdir(directory, { recursive: true }).catch((error: unknown) => {
-    throw asDiskError(error, 'write', directory);
-  });
-  const settings = { bind: '127.0.0.1', dir: directory, appendonly: 'yes', appendfsync: 'always', save: '' };
-  return (await freePorts(1)).map((port) => ({
-    clientUrl: `redis://127.0.0.1:${port}`,
-    args: Object.entries({ ...settings, port }).flatMap(([name, value]) => [`--${name}`, `${value}`]),
-  }));
-}
-
 async function withClients<T>(
-  { hostname, port }: URL,
+  connection: RedisAddress,
   { operation, clients }: JobLoad,
   work: (operate: () => Promise<unknown>) => Promise<T>,
 ): Promise<T> {
   const { Queue, Worker }: BullMq = load('bullmq');
-  const connection = { host: hostname, port: Number(port) };
   const queue = new Queue('peers', { connection });
   const worker =
     operation === 'complete'

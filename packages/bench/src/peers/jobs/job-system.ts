@@ -12,8 +12,6 @@ export interface JobLoad {
 }
 
 export interface JobSystem extends Pick<Peer, 'name' | 'acknowledgement' | 'find'> {
-  /** How many disks have synced what is acknowledged, for the table. */
-  readonly copies: string;
   /** Starts a new queue that keeps its data in `directory`, and gives `work` a function that performs one operation. */
   withQueue<T>(
     directory: string,

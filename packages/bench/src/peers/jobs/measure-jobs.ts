@@ -40,9 +40,9 @@ export async function measureJobs(options: JobsOptions, onProgress: OnProgress):
       }
     }
     for (const { system, status, runs } of series) {
-      const { name, acknowledgement, copies } = system;
+      const { name, acknowledgement } = system;
       if ('install' in status) rows.push({ system: name, ...load, ...status });
-      else rows.push({ ...status, ...load, acknowledgement, copies, ...summaryOf(runs) });
+      else rows.push({ ...status, ...load, acknowledgement, ...summaryOf(runs) });
     }
   }
   return rows;

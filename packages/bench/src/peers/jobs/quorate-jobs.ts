@@ -16,7 +16,6 @@ export function quorateJobsWith(algorithm: string): JobSystem {
     name,
     acknowledgement,
     find,
-    copies: 'synced on 2 of 3',
     withQueue: (directory, { operation }, work) =>
       withStarted(
         Cluster.start({ algorithm, nodes: members, storage: { directory } }),

@@ -2,7 +2,7 @@
 import { absent, showCount, showMs } from '../../report/figures.ts';
 import { wrapped } from '../../terminal/lines.ts';
 import { type Column, renderTable } from '../../terminal/table.ts';
-import type { Acknowledgement } from '../peer.ts';
+import { type Acknowledgement, showCopies } from '../peer.ts';
 import { type JobLoad, type JobOperation, jobOperations } from './job-system.ts';
 
 export interface JobRun {
@@ -17,10 +17,7 @@ export interface JobFigures extends JobRun {
 }
 
 export type JobRow = JobLoad & { readonly system: string } & (
-    | ({ readonly acknowledgement: Acknowledgement; readonly copies: string } & (
-        | JobFigures
-        | { readonly failure: string }
-      ))
+    | ({ readonly acknowledgement: Acknowledgement } & (JobFigures | { readonly failure: string }))
     | { readonly install: string }
   );
 
@@ -57,7 +54,8 @@ function tableOf(rows: readonly JobRow[]): string {
       {
         head: 'system\n  acknowledgement',
         align: 'left',
-        cell: (row) => `${row.system}\n  ${'install' in row ? 'not installed' : row.copies}`,
+        cell: (row) =>
+          `${row.system}\n  ${'install' in row ? 'not installed' : showCopies(row.acknowledgement)}`,
       },
       { head: 'in\nflight', align: 'right', cell: ({ clients }) => showCount(clients) },
     ],
