@@ -46,7 +46,9 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'listeners.ts',
       'log.ts',
       'printable.ts',
+      'pump.ts',
       'random.ts',
+      'shared-copy.ts',
       'system-error.ts',
     ],
     mayImport: {

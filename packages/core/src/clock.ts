@@ -4,6 +4,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
+import { Pump } from './pump.ts';
 
 /** A timer that can be cancelled, also after it has fired. */
 export interface Timer {
@@ -24,8 +25,9 @@ export interface Clock {
   /** Calls `run` once, not earlier than `delayMs` (0 to 2^31 - 1) from now. */
   after(delayMs: number, run: () => void): Timer;
   /**
-   * Calls `run` after the messages that have already arrived are handled, and before any timer. Use it to batch work,
-   * such as the messages of a frame or the entries of a disk write.
+   * Calls `run` after the pending promise reactions and the messages that have already arrived from other threads, in
+   * the order of the calls. Use it to batch work, such as the messages of a frame or the entries of a disk write. A chain
+   * of such calls lets timers and I/O run at least every few milliseconds.
    */
   defer(run: () => void): void;
 }
@@ -67,6 +69,20 @@ const real = {
 const monotonicMs = performance.now.bind(performance);
 const wallMs = isFake(Date) ? () => Date.now() : Date.now;
 
+const nextTick = isFake(process.nextTick) ? undefined : process.nextTick;
+const resolved = Promise.resolve();
+
+/** The pump of this thread. */
+export const threadPump = new Pump({
+  nowMs: monotonicMs,
+  afterPromises(run) {
+    // A tick that is requested by a promise reaction runs when no reaction is left.
+    if (nextTick !== undefined) void resolved.then(() => nextTick(run));
+    else real.setImmediate()(run);
+  },
+  afterIo: (run) => void real.setImmediate()(run),
+});
+
 /** The real clock. It keeps working while the app's tests use fake timers. */
 export const systemClock: Clock = {
   nowMs: () => monotonicMs(),
@@ -75,7 +91,5 @@ export const systemClock: Clock = {
     const handle = real.setTimeout()(run, delayMs);
     return { cancel: () => real.clearTimeout()(handle) };
   },
-  defer(run) {
-    real.setImmediate()(run);
-  },
+  defer: (run) => threadPump.defer(run),
 };

@@ -2,9 +2,11 @@
 
 export { whenAborted } from './abort-signal.ts';
 export { isFromGuest } from './actor/actor-ref.ts';
-export { delayMsMax } from './clock.ts';
+export { delayMsMax, threadPump } from './clock.ts';
 export { optionUnknown } from './coded-error.ts';
 export { eachOf, failureIn, pause, Turns } from './concurrency.ts';
+export type { Inbox, inboxStates } from './pump.ts';
+export { copyToShared } from './shared-copy.ts';
 export type { ByteStream, ByteStreamEvents } from './socket/byte-stream.ts';
 export { CertificateFiles, type CertificatePaths, readCertificates } from './socket/certificate-files.ts';
 export type { LinkTerms } from './socket/connection.ts';

@@ -490,3 +490,16 @@ test('a stopped system does nothing any more, and says so', async () => {
   await expect(system.restart('a')).rejects.toMatchObject({ code: 'ERR_STOPPED' });
   await expect(system.inspect('a')).rejects.toMatchObject({ code: 'ERR_STOPPED' });
 });
+
+test('a node that was paused gets more messages than its ring holds, of any size, in order', async () => {
+  const system = await start(['a']);
+  const probe = await probeAt(system, 'a/probe');
+  const values = Array.from({ length: 200 }, (_, at) => `${at}`.padEnd(at % 50 === 7 ? 70_000 : at * 9));
+  await system.pause('a');
+  for (const [at, value] of values.entries()) {
+    if (at === 150) await system.resume('a');
+    probe.tell({ do: 'note', value });
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect(await probe.ask({ do: 'heard' }, { timeoutMs })).toEqual(values);
+});

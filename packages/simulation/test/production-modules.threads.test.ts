@@ -51,6 +51,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'core/thread/heap-limits.js',
     'core/thread/import-in-turn.js',
     'core/link/message-port.js',
+    'core/link/ring.js',
     'core/listeners.js',
     'core/thread/module-file.js',
     'core/thread/module-loading.js',

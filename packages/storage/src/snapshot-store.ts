@@ -6,8 +6,8 @@
  * case the newest one is damaged.
  */
 import { CodedError, hasCode } from '@quorate/core';
+import { copyToShared } from '@quorate/core/internal';
 import type { File, FileSystem } from './disk/file-system.ts';
-import { copyToShared } from './disk/shared-copy.ts';
 import {
   blockHeadBytes,
   blockPayloadBytes,

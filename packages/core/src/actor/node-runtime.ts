@@ -4,7 +4,7 @@
  * The same class runs in a worker, in the app's thread and in the simulator. Only the clock, the randomness and the
  * links differ, and it knows nothing of threads.
  *
- * Messages that arrive are put into mailboxes. At the end of the event loop's round (`clock.defer`) one turn handles
+ * Messages that arrive are put into mailboxes. After those that have arrived together (`clock.defer`), one turn handles
  * them, up to a limit so that timers are not delayed, and then sends one frame to each peer that was written to.
  */
 
@@ -176,6 +176,11 @@ export class NodeRuntime implements Courier, CellHost {
    */
   receiveFrame(peer: NodeId, frame: Uint8Array): boolean {
     return this.#isStopped || this.#router.receive(peer, frame);
+  }
+
+  /** Like {@link receiveFrame}, for a record that a thread of this process has passed to `Link.sendRecord`. */
+  receiveRecord(peer: NodeId, record: Uint8Array): void {
+    if (!this.#isStopped) this.#router.receiveRecord(peer, record);
   }
 
   /**

@@ -2,7 +2,8 @@
  * The router of a node: it has the link to each peer and sends envelopes in frames.
  *
  * All envelopes for a peer in one turn go in one frame, because a frame costs microseconds whatever it holds, and a
- * message in it a fraction of one.
+ * message in it a fraction of one. Where the link has room in shared memory, a record takes the place of the frame, and
+ * is counted as one.
  */
 import type { NodeId } from '../brand.ts';
 import { CodedError, hasCode } from '../coded-error.ts';
@@ -11,11 +12,15 @@ import { isInScratch, packBorrowed } from '../wire/codec.ts';
 import { isTooLarge } from '../wire/encodable.ts';
 import type { Envelope } from '../wire/envelope.ts';
 import {
+  arrayHeadBytes,
   decodeFrame,
+  decodeRecord,
   encodeFrame,
   frameBytesSoftMax,
+  headerBytes,
   messageBytesMax,
   messageLimits,
+  recordParts,
 } from '../wire/frame.ts';
 import { freeIfLarge, smallBytesMax } from '../wire/large-bytes.ts';
 import { isName, nobody } from './address.ts';
@@ -131,20 +136,29 @@ export class Router {
 
   /** Handles a frame. An invalid one is counted and reported, and never thrown; the result is then false. */
   receive(peer: NodeId, frame: Uint8Array): boolean {
+    return this.#receive(peer, frame, decodeFrame, 0);
+  }
+
+  /** Like {@link receive}, for a record. */
+  receiveRecord(peer: NodeId, record: Uint8Array): void {
+    this.#receive(peer, record, decodeRecord, headerBytes);
+  }
+
+  #receive(peer: NodeId, bytes: Uint8Array, decode: typeof decodeFrame, omittedBytes: number): boolean {
     const from = this.#peers.get(peer);
     // A late frame of a peer that was already reported as ended; delivering it would contradict that.
     if (from === undefined) return true;
     from.counters.framesReceived++;
     let envelopes: readonly Envelope[];
     try {
-      envelopes = decodeFrame(frame);
+      envelopes = decode(bytes);
     } catch (error) {
       this.#refuse(peer, from, error);
       return false;
     }
     const isGuest = from.link.isGuest === true;
     let isValid = true;
-    from.counters.bytesReceived += frame.length;
+    from.counters.bytesReceived += omittedBytes + bytes.length;
     from.counters.messagesReceived += envelopes.length;
     for (const envelope of envelopes) {
       try {
@@ -165,16 +179,18 @@ export class Router {
   }
 
   #send(peer: Peer): void {
-    const frame = encodeFrame(peer.waiting, peer.waitingBytes);
-    peer.counters.framesSent++;
-    peer.counters.bytesSent += frame.length;
-    peer.counters.messagesSent += peer.waiting.length;
-    // What lies before a message in its buffer may still wait for another peer.
-    for (const packed of peer.waiting)
-      if (packed.byteOffset === 0 && !isInScratch(packed)) freeIfLarge(packed);
+    const { link, counters, waiting, waitingBytes } = peer;
+    const bodyBytes = arrayHeadBytes + waitingBytes;
+    counters.framesSent++;
+    counters.bytesSent += headerBytes + bodyBytes;
+    counters.messagesSent += waiting.length;
     peer.waiting = [];
     peer.waitingBytes = 0;
-    peer.link.send(frame);
+    if (link.sendRecord?.(recordParts(waiting), bodyBytes) === true) return;
+    const frame = encodeFrame(waiting, waitingBytes);
+    // What lies before a message in its buffer may still wait for another peer.
+    for (const packed of waiting) if (packed.byteOffset === 0 && !isInScratch(packed)) freeIfLarge(packed);
+    link.send(frame);
   }
 }
 

@@ -89,6 +89,7 @@ class FaultyLink implements ConditionedLink {
   readonly counters = { sent: 0, delivered: 0, dropped: 0, duplicated: 0, reordered: 0, delayed: 0, cut: 0 };
   readonly signsOfLife: SignsOfLife | undefined;
   conditions = healthy;
+  #isHealthy = true;
   /** Delayed frames that have to keep their order, the next one first. */
   readonly #ordered: Uint8Array[] = [];
   /** When the last of them is due; no later frame in order may be due before that. */
@@ -109,6 +110,8 @@ class FaultyLink implements ConditionedLink {
   setConditions(conditions: Partial<LinkConditions>): void {
     checkConditions(conditions);
     this.conditions = { ...this.conditions, ...conditions };
+    const { dropRate, duplicateRate, reorderRate, delayMs, partitioned } = this.conditions;
+    this.#isHealthy = !partitioned && dropRate + duplicateRate + reorderRate + delayMs[1] === 0;
   }
 
   send(frame: Uint8Array): void {
@@ -127,6 +130,15 @@ class FaultyLink implements ConditionedLink {
       this.#dispatch(new Uint8Array(frame));
     }
     this.#dispatch(frame);
+  }
+
+  /** Faults apply to frames only, and a record must not overtake the frames that are still delayed. */
+  sendRecord(parts: readonly Uint8Array[], length: number): boolean {
+    if (!this.#isHealthy || this.#ordered.length > 0) return false;
+    if (this.#inner.sendRecord?.(parts, length) !== true) return false;
+    this.counters.sent++;
+    this.counters.delivered++;
+    return true;
   }
 
   close(): void {

@@ -10,6 +10,11 @@ export interface Link {
    * it again. Never throws; a frame that cannot be sent is lost.
    */
   send(frame: Uint8Array): void;
+  /**
+   * Copies `parts`, which have `length` bytes in total, to the peer through shared memory, as one record that keeps its
+   * order with the frames. Returns false if they have to be sent as a frame instead.
+   */
+  sendRecord?(parts: readonly Uint8Array[], length: number): boolean;
   /** Frames that are sent afterwards are lost. It is safe to call this more than once. */
   close(): void;
   /** Undefined where the peer shares no memory with this node, so that heartbeats have to be messages. */

@@ -1,21 +1,35 @@
 /**
- * The link between two threads of a process: a direct port, over which frames are transferred.
+ * The link between two threads of a process: a ring in shared memory for each direction, and a direct port. The port
+ * wakes the other thread, and carries the frames that do not go through the ring.
  *
  * When a thread ends, Node closes its ports. A thread that closes a port and keeps running sends a farewell message
  * first. The other end can therefore tell the two cases apart without asking the app's thread, which may be busy.
  */
 import type { MessagePort } from 'node:worker_threads';
+import { callApart } from '../call-apart.ts';
+import { threadPump } from '../clock.ts';
+import { type Inbox, markFilled } from '../pump.ts';
 import type { Link, SignsOfLife } from './link.ts';
+import { Ring, ringMemory } from './ring.ts';
 
 /** What happens at this end of a port. */
 export interface PortEvents {
-  onFrame(frame: Uint8Array): void;
+  readonly onFrame: (frame: Uint8Array) => void;
+  /** The record has a buffer of its own. */
+  readonly onRecord: (record: Uint8Array) => void;
   /** The port was closed by either end, or, if `hasThreadEnded`, because the other thread has ended. */
   onClosed(hasThreadEnded: boolean): void;
 }
 
 /** Sent before a port is closed. Frames are never strings. */
 const farewell = 'farewell';
+/** Wakes the pump of the other thread. */
+const knock = 0;
+/** The first message in each direction: the sender's signs of life, and the ring that it writes. */
+type Greeting = [givenIn: BigInt64Array, ring: SharedArrayBuffer];
+
+/** The number of rings grows with the square of the number of nodes: nine nodes and the app have 90. */
+const ringBytes = 64 * 1024;
 
 /** Closes a port of a thread that keeps running. */
 export function closePort(port: MessagePort): void {
@@ -23,38 +37,94 @@ export function closePort(port: MessagePort): void {
   port.close();
 }
 
-/** A link over `port`, which it starts. Frames that arrive are not checked here. */
+/** A link over `port`, which it starts. Frames and records that arrive are not checked here. */
 export function messagePortLink(port: MessagePort, events: PortEvents): Link {
   let isOpen = true;
   let isDeliberate = false;
   const signsOfLife = new SharedSigns();
-  port.on('message', (frame) => {
-    if (frame === farewell) isDeliberate = true;
-    else if (frame instanceof BigInt64Array) signsOfLife.peerGivesIn(frame);
-    else events.onFrame(frame);
-  });
-  port.postMessage(signsOfLife.givenIn);
-  port.on('close', () => {
+  const memory = ringMemory(ringBytes);
+  const outgoing = new Ring(memory);
+  let incoming: RingInbox | undefined;
+  const end = (): void => {
     isOpen = false;
+    incoming?.close();
+  };
+  port.on('message', (message: Uint8Array | Greeting | typeof knock | typeof farewell) => {
+    if (message === knock) threadPump.wake();
+    else if (message === farewell) isDeliberate = true;
+    else if (!isOpen) return;
+    else if (Array.isArray(message)) {
+      const [givenIn, peersMemory] = message;
+      signsOfLife.peerGivesIn(givenIn);
+      incoming = new RingInbox(peersMemory, events);
+    } else if (incoming === undefined) events.onFrame(message);
+    else incoming.receiveFrame(message);
+  });
+  port.postMessage([signsOfLife.givenIn, memory] satisfies Greeting);
+  port.on('close', () => {
+    // The other thread may have ended between a record and its knock.
+    incoming?.take();
+    end();
     events.onClosed(!isDeliberate);
   });
   return {
     send(frame) {
-      if (isOpen) port.postMessage(frame, [frame.buffer as ArrayBuffer]);
+      if (!isOpen) return;
+      port.postMessage(frame, [frame.buffer as ArrayBuffer]);
+      outgoing.countFrame();
+    },
+    sendRecord(parts, length) {
+      if (!isOpen || !outgoing.put(parts, length)) return false;
+      if (markFilled(outgoing.inboxState)) port.postMessage(knock);
+      return true;
     },
     close() {
       if (isOpen) closePort(port);
-      isOpen = false;
+      end();
       isDeliberate = true;
     },
     signsOfLife,
   };
 }
 
-/**
- * Each end writes the time of its last sign of life to memory that the other can read. Frames are never
- * `BigInt64Array`s.
- */
+/** Delivers the records of the peer's ring and the peer's frames in the order in which they were sent. */
+class RingInbox implements Inbox {
+  readonly state: Int32Array;
+  readonly #ring: Ring;
+  readonly #events: PortEvents;
+  #isOpen = true;
+
+  constructor(memory: SharedArrayBuffer, events: PortEvents) {
+    this.#ring = new Ring(memory);
+    this.state = this.#ring.inboxState;
+    this.#events = events;
+    threadPump.add(this);
+  }
+
+  take(): void {
+    if (this.#isOpen) this.#ring.take(this.#deliver);
+  }
+
+  receiveFrame(frame: Uint8Array): void {
+    this.take();
+    this.#ring.countFrame();
+    if (this.#isOpen) callApart(this.#events.onFrame, frame);
+    // The knock for the records behind this frame may have been handled already.
+    this.take();
+  }
+
+  close(): void {
+    this.#isOpen = false;
+    threadPump.remove(this);
+  }
+
+  /** An error in a handler must not leave the later records in the ring. */
+  readonly #deliver = (record: Uint8Array): void => {
+    if (this.#isOpen) callApart(this.#events.onRecord, record);
+  };
+}
+
+/** Each end writes the time of its last sign of life to memory that the other can read. */
 class SharedSigns implements SignsOfLife {
   readonly givenIn = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
   #peersIn: BigInt64Array | undefined;

@@ -25,6 +25,9 @@ export class Wiring {
       onFrame: (frame) => {
         if (this.#links.get(peer) === link) runtime.receiveFrame(peer, frame);
       },
+      onRecord: (record) => {
+        if (this.#links.get(peer) === link) runtime.receiveRecord(peer, record);
+      },
       onClosed: (hasThreadEnded) => {
         if (this.#links.get(peer) !== link) return;
         if (hasThreadEnded) this.ended(peer, 'its thread closed the port');

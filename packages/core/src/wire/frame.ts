@@ -27,7 +27,7 @@ const version = 1;
 /** A connection handles all types but `envelopes` itself. Their body is one MessagePack value, and their count is 0. */
 export const frameTypes = { envelopes: 1, hello: 2, rejection: 3, ping: 4 } as const;
 export const headerBytes = 16;
-const arrayHeadBytes = 5;
+export const arrayHeadBytes = 5;
 
 /** A frame gets no further envelopes beyond this size. A large message has a frame of its own: see `large-bytes.ts`. */
 export const frameBytesSoftMax = 4 * 2 ** 20;
@@ -59,6 +59,24 @@ export function encodeFrame(envelopes: readonly Uint8Array[], envelopeBytes: num
   }
   invariant(at === frame.length, 'a frame is exactly as long as its envelopes');
   return seal(frame, view, frameTypes.envelopes);
+}
+
+/**
+ * The parts of a record, which is the body of a frame without the header. It needs no checksum, because it never leaves
+ * the memory of the process.
+ */
+export function recordParts(envelopes: readonly Uint8Array[]): readonly Uint8Array[] {
+  const count = envelopes.length;
+  const head = new Uint8Array(arrayHeadBytes);
+  head[0] = 0xdd;
+  for (let at = 1; at < arrayHeadBytes; at++) head[at] = count >>> (32 - 8 * at);
+  return [head, ...envelopes];
+}
+
+/** Like {@link decodeFrame}, for the joined {@link recordParts}. */
+export function decodeRecord(record: Uint8Array): readonly Envelope[] {
+  const body = decodeValue(record, frameLimits);
+  return readEnvelopes(body, Array.isArray(body) ? body.length : 0);
 }
 
 /** Encodes a frame that a connection sends for itself, such as a hello. */

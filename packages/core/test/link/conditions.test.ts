@@ -1,6 +1,6 @@
 /** Link faults occur as often as they were set, and in the same way for the same seed. */
 import { expect, test } from 'vitest';
-import { conditionedLink, type LinkConditions, seededRandom } from '../../src/index.ts';
+import { conditionedLink, healthy, type LinkConditions, seededRandom } from '../../src/index.ts';
 import { manualClock } from '../manual-clock.ts';
 
 function setUp(conditions: Partial<LinkConditions> = {}, seed = 7) {
@@ -155,4 +155,28 @@ test('signs of life are lost and delayed like frames', async () => {
   expect(given).toBe(100);
   expect(link.signsOfLife?.ageMs()).toBe(3);
   expect(setUp().link.signsOfLife).toBeUndefined();
+});
+
+test('records pass only while the link is healthy and no frame is delayed', async () => {
+  const clock = manualClock();
+  const inner = { send: () => {}, sendRecord: () => true, close: () => {} };
+  const link = conditionedLink(inner, { clock, random: seededRandom(1) });
+  const passes = (): boolean | undefined => link.sendRecord?.([Uint8Array.of(1)], 1);
+  const faults: Partial<LinkConditions>[] = [
+    { dropRate: 0.01 },
+    { duplicateRate: 0.01 },
+    { reorderRate: 0.01 },
+    { partitioned: true },
+    { delayMs: [0, 5] },
+  ];
+  for (const fault of faults) {
+    link.setConditions({ ...healthy, ...fault });
+    expect(passes()).toBe(false);
+  }
+  link.send(Uint8Array.of(1));
+  link.setConditions(healthy);
+  expect(passes()).toBe(false);
+  await clock.advance(5);
+  expect(passes()).toBe(true);
+  expect(link.counters).toMatchObject({ sent: 2, delivered: 2 });
 });

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
+import { systemClock } from '../../src/clock.ts';
 import { closePort, messagePortLink } from '../../src/link/message-port.ts';
 
 function listenTo(port: MessageChannel['port1']) {
@@ -9,6 +10,7 @@ function listenTo(port: MessageChannel['port1']) {
   const closed = once(port, 'close');
   const link = messagePortLink(port, {
     onFrame: (frame) => heard.push([...frame]),
+    onRecord: (record) => heard.push({ record: [...record.subarray(0, 2)] }),
     onClosed: (hasThreadEnded) => heard.push({ hasThreadEnded }),
   });
   return { heard, closed, link };
@@ -25,6 +27,70 @@ test('a thread that closes a link and lives on is not taken for dead, and its ea
   await Promise.all([one.closed, other.closed]);
   expect(other.heard).toEqual([[1, 2], { hasThreadEnded: false }]);
   expect(one.heard).toEqual([{ hasThreadEnded: false }]);
+});
+
+test('records and frames arrive in the order of sending, also when the ring fills up', async () => {
+  const { port1, port2 } = new MessageChannel();
+  const one = listenTo(port1);
+  const other = listenTo(port2);
+  const sent = [1, 30_000, 30_000, 30_000, 1, 70_000, 70_000, 1].map((length, at) => {
+    if (one.link.sendRecord?.([new Uint8Array(length).fill(at)], length))
+      return { record: length > 1 ? [at, at] : [at] };
+    one.link.send(Uint8Array.of(at));
+    return [at];
+  });
+  expect(sent.filter((message) => Array.isArray(message))).toEqual([[3], [5], [6]]);
+  await expect.poll(() => other.heard).toEqual(sent);
+  one.link.close();
+  expect(one.link.sendRecord?.([Uint8Array.of(1)], 1)).toBe(false);
+  await other.closed;
+});
+
+test('what a record defers runs after promises, and an endless chain of it lets timers fire', async () => {
+  const { port1, port2 } = new MessageChannel();
+  const { link, closed } = listenTo(port1);
+  const order: string[] = [];
+  const note = async (name: string): Promise<void> => {
+    for (let hop = 0; hop < 10; hop++) await undefined;
+    order.push(name);
+  };
+  const chain = (): void => {
+    if (order.includes('timer')) link.close();
+    else systemClock.defer(chain);
+  };
+  const onRecord = (): void => {
+    systemClock.defer(() => void note('promise of a deferred call'));
+    systemClock.defer(() => {
+      order.push('deferred call');
+      systemClock.after(10, () => order.push('timer'));
+      chain();
+    });
+    void note('promise of the record');
+  };
+  messagePortLink(port2, { onRecord, onFrame: () => {}, onClosed: () => {} });
+  link.sendRecord?.([Uint8Array.of(1)], 1);
+  await closed;
+  expect(order).toEqual(['promise of the record', 'promise of a deferred call', 'deferred call', 'timer']);
+});
+
+test.each([
+  { point: 'in a record', second: [] },
+  { point: 'before its knock', second: [{ record: [2, 3] }] },
+])('of a thread that is terminated $point, the whole records arrive', async ({ point, second }) => {
+  const { port1, port2 } = new MessageChannel();
+  const { heard, closed, link } = listenTo(port1);
+  const worker = new Worker(new URL('../threads/dying-writer.mjs', import.meta.url), {
+    workerData: { port: port2, point },
+    transferList: [port2],
+  });
+  // The pump has to be asleep, or the second record would need no knock.
+  while (heard.length === 0) await once(port1, 'message');
+  await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+  link.send(Uint8Array.of(0));
+  await once(worker, 'message');
+  await worker.terminate();
+  await closed;
+  expect(heard).toEqual([{ record: [1] }, ...second, { hasThreadEnded: true }]);
 });
 
 test('each end sees how long ago the other gave a sign of life, and is not woken by it', async () => {

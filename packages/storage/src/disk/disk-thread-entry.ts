@@ -10,7 +10,7 @@
 import fs from 'node:fs';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { totalBytes } from './disk-operation.ts';
-import type { DiskCallError, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
+import type { DiskCallError, DiskKnock, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
 import { GradualRemoval } from './gradual-removal.ts';
 import { SharedWrite } from './shared-write.ts';
 import { spaceOf } from './system-calls.ts';
@@ -74,7 +74,8 @@ function perform(request: DiskRequest): unknown {
 
 function answerNext(): void {
   // A shared write is the oldest call, because it is put only when all others are answered.
-  const request = sharedWrite.take() ?? (receiveMessageOnPort(port)?.message as DiskRequest);
+  const shared = sharedWrite.take();
+  const request = shared ?? (receiveMessageOnPort(port)?.message as DiskRequest);
   let reply: unknown;
   try {
     reply = perform(request);
@@ -82,7 +83,8 @@ function answerNext(): void {
     const { code = 'UNKNOWN', message } = error as NodeJS.ErrnoException;
     reply = { code, message } satisfies DiskCallError;
   }
-  port.postMessage(reply);
+  if (shared === undefined || typeof reply !== 'number' || reply === 0) port.postMessage(reply);
+  else if (sharedWrite.reply(reply)) port.postMessage(null satisfies DiskKnock);
 }
 
 // The count wraps around as the doorbell does.

@@ -20,6 +20,9 @@ export interface DiskCallError {
 
 export type DiskReply = DiskResult | DiskCallError;
 
+/** Posted in place of a reply that is in the `SharedWrite`, if the node's thread has to be woken. */
+export type DiskKnock = null;
+
 /** What the disk thread is started with. */
 export interface DiskThreadData {
   /** Not `parentPort`: other code may post there, and each later reply would then be taken for that of the next call. */

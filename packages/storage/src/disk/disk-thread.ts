@@ -6,7 +6,14 @@
  */
 import { MessageChannel } from 'node:worker_threads';
 import { startThread, threadFailureOf } from '@quorate/core';
-import type { DiskCallError, DiskReply, DiskRequest, DiskThreadData } from './disk-thread-message.ts';
+import { type Inbox, threadPump } from '@quorate/core/internal';
+import type {
+  DiskCallError,
+  DiskKnock,
+  DiskReply,
+  DiskRequest,
+  DiskThreadData,
+} from './disk-thread-message.ts';
 import type { FileSystem } from './file-system.ts';
 import { nodeFileSystem } from './node-file-system.ts';
 import { SharedWrite } from './shared-write.ts';
@@ -53,15 +60,30 @@ export function startDiskThread(): DiskThread {
   const waiting: Waiting[] = [];
   let isOver = false;
   worker.unref();
-  port.on('message', (reply: DiskReply) => {
+  const answer = (reply: DiskReply): void => {
     const call = waiting.shift();
     if (waiting.length === 0) worker.unref();
     if (isError(reply)) call?.reject(Object.assign(new Error(reply.message), { code: reply.code }));
     else call?.resolve(reply as never);
+  };
+  const inbox: Inbox = {
+    state: sharedWrite.inboxState,
+    take() {
+      const written = sharedWrite.takeReply();
+      if (written > 0) answer(written);
+    },
+  };
+  threadPump.add(inbox);
+  port.on('message', (reply: DiskReply | DiskKnock) => {
+    if (reply === null) return threadPump.wake();
+    // A shared write is older than every call that is answered over the port.
+    inbox.take();
+    answer(reply);
   });
   port.unref();
   const end = (): void => {
     isOver = true;
+    threadPump.remove(inbox);
     for (const { reject } of waiting.splice(0)) reject(gone(diedOf));
   };
   const exited = new Promise<void>((resolve) => {

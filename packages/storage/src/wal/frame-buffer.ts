@@ -5,7 +5,7 @@
  * by {@link FrameBuffer.place}.
  */
 import { assertNever, invariant } from '@quorate/core';
-import { copyToShared } from '../disk/shared-copy.ts';
+import { copyToShared } from '@quorate/core/internal';
 import {
   type CommitMark,
   commitFrameBytes,

@@ -1,4 +1,4 @@
-/** Copies into memory that is shared with the disk thread, which can then write the bytes without another copy. */
+/** Copies into memory that is shared with another thread. */
 
 /** Up to this size, `set` copies faster. */
 const smallBytes = 512;

@@ -1,0 +1,137 @@
+/**
+ * The pump of a thread takes what other threads have put into shared memory, and runs the work that this defers without
+ * further turns of the event loop.
+ *
+ * Each sender has an inbox with one shared word. It sets the word to `filled` after it has put something, and posts a
+ * message (a knock) if the word was `asleep`. The pump sets every word to `asleep` before it returns to the event loop,
+ * and takes what it finds. Both sides use one atomic exchange, so no wake-up is lost. The word is not shared between
+ * senders, because one that is terminated between its exchange and its knock would silence the others.
+ */
+
+/** The values of the word of an inbox. */
+export const inboxStates = { asleep: 0, awake: 1, filled: 2 } as const;
+const { asleep, awake, filled } = inboxStates;
+
+/** Where one other thread leaves work for this one. */
+export interface Inbox {
+  /** Its first element is one of {@link inboxStates}. */
+  readonly state: Int32Array;
+  /** Takes what has been put so far, which may be nothing. Must not throw. */
+  take(): void;
+}
+
+/** Called by a sender after it has put something. @returns whether it has to knock */
+export function markFilled(state: Int32Array): boolean {
+  return Atomics.exchange(state, 0, filled) === asleep;
+}
+
+/** What a pump needs of the event loop. */
+export interface EventLoop {
+  nowMs(): number;
+  /** Calls `run` when no promise reaction is left to run. */
+  afterPromises(run: () => void): void;
+  /** Calls `run` after the I/O of this or the next turn, in the order of the calls. */
+  afterIo(run: () => void): void;
+}
+
+/** Timers and I/O wait this long for the pump at most, plus the duration of one deferred call. */
+const sliceMs = 3;
+
+export class Pump {
+  readonly #loop: EventLoop;
+  #inboxes: readonly Inbox[] = [];
+  /** The deferred calls of this round, the next one last. */
+  #due: (() => void)[] = [];
+  /** The deferred calls of the next round. The inboxes are emptied between two rounds. */
+  #deferred: (() => void)[] = [];
+  /** How many deferred calls were passed to the event loop and have not run yet. */
+  #inLoop = 0;
+  #isRunning = false;
+  #isResumeDue = false;
+  /** Only a turn of the event loop starts a new slice, because a port delivers up to 1,000 knocks without one. */
+  #sliceEndsMs = -Infinity;
+
+  constructor(loop: EventLoop) {
+    this.#loop = loop;
+  }
+
+  add(inbox: Inbox): void {
+    this.#inboxes = [...this.#inboxes, inbox];
+  }
+
+  remove(inbox: Inbox): void {
+    this.#inboxes = this.#inboxes.filter((other) => other !== inbox);
+  }
+
+  /** Implements `Clock.defer`. Calls keep their order, so they wait either all here or all in the event loop. */
+  defer(run: () => void): void {
+    if (this.#isRunning ? this.#inLoop === 0 : this.#due.length + this.#deferred.length > 0) {
+      this.#deferred.push(run);
+      return;
+    }
+    this.#inLoop++;
+    this.#loop.afterIo(() => {
+      this.#inLoop--;
+      run();
+    });
+  }
+
+  /** Must be called for each knock. */
+  wake(): void {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    this.#beginRound();
+  }
+
+  #beginRound(): void {
+    const hasTaken = this.#takeAll(awake);
+    if (this.#due.length === 0 && this.#deferred.length > 0) {
+      this.#due = this.#deferred.reverse();
+      this.#deferred = [];
+    }
+    if (hasTaken) this.#loop.afterPromises(this.#step);
+    else this.#step();
+  }
+
+  readonly #step = (): void => {
+    if (this.#loop.nowMs() >= this.#sliceEndsMs) {
+      this.#endSlice();
+      return;
+    }
+    const run = this.#due.pop();
+    if (run !== undefined) {
+      // The next step is scheduled first, so that the pump continues if the call throws.
+      this.#loop.afterPromises(this.#step);
+      run();
+    } else if (this.#deferred.length > 0) this.#beginRound();
+    else if (this.#takeAll(asleep)) this.#loop.afterPromises(this.#nextRound);
+    else this.#isRunning = false;
+  };
+
+  readonly #nextRound = (): void => this.#beginRound();
+
+  #endSlice(): void {
+    this.#takeAll(asleep);
+    this.#isRunning = false;
+    if (this.#isResumeDue) return;
+    this.#isResumeDue = true;
+    this.#loop.afterIo(this.#resume);
+  }
+
+  readonly #resume = (): void => {
+    this.#isResumeDue = false;
+    this.#sliceEndsMs = this.#loop.nowMs() + sliceMs;
+    this.wake();
+  };
+
+  /** Sets every inbox to `state`, and empties those that were filled. @returns whether there was one */
+  #takeAll(state: typeof asleep | typeof awake): boolean {
+    let hasTaken = false;
+    for (const inbox of this.#inboxes) {
+      if (Atomics.exchange(inbox.state, 0, state) !== filled) continue;
+      hasTaken = true;
+      inbox.take();
+    }
+    return hasTaken;
+  }
+}
