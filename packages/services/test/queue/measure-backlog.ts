@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { Jobs } from '@quorate/services';
 
@@ -22,6 +23,20 @@ async function repeat(count: number, step: (at: number) => Promise<unknown>): Pr
   const { user, system } = process.cpuUsage(cpu);
   return `${Math.round((1_000 * count) / (performance.now() - beganMs))}/s, ${Math.round((user + system) / count)} µs of CPU each`;
 }
+
+/** The share of one core, once the last snapshots have been written. */
+async function idleCpu(): Promise<string> {
+  const percents: number[] = [];
+  while (percents.length < 5 || (percents.length < 60 && median(percents) > 3)) {
+    const cpu = process.cpuUsage();
+    await sleep(1_000);
+    const { user, system } = process.cpuUsage(cpu);
+    percents.push((user + system) / 10_000);
+  }
+  return `${median(percents).toFixed(1)} % after ${percents.length} s`;
+}
+
+const median = (values: readonly number[]): number => values.slice(-5).sort((a, b) => a - b)[2] as number;
 
 const directory = mkdtempSync(join(tmpdir(), 'quorate-backlog-'));
 try {
@@ -41,7 +56,8 @@ try {
     await worker.close();
     const memory = `${Math.round(process.memoryUsage.rss() / 2 ** 20)} MiB`;
     // The first round only warms up.
-    if (wanted > 0) console.log(`behind ${wanted}: enqueued ${enqueued}; completed ${completed}; ${memory}`);
+    if (wanted === 0) continue;
+    console.log(`behind ${wanted}: enqueued ${enqueued}; completed ${completed}; ${memory}; idle ${await idleCpu()}`);
   }
 } finally {
   rmSync(directory, { recursive: true, force: true });
