@@ -11,6 +11,9 @@ await files.appendFile('/notes/today.txt', ' and bread');
 await pipeline(createReadStream(import.meta.filename), files.createWriteStream('/code/main.js'));
 console.log(await files.readdir('/'));
 
+// Small files are in the replicated state. This one is stored as a block.
+await files.writeFile('/images/blank.raw', Buffer.alloc(100_000));
+
 await cluster.faults.kill('b');
 console.log(await files.readFile('/notes/today.txt', 'utf8'));
 const { lacking } = await files.check();

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { Files, Jobs, Kv, Locks, servicesGroupName } from '@quorate/services';
+import { Files, filesGroupName, Jobs, Kv, Locks, servicesGroupName } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
 import { Folder, patient } from './command.ts';
 
@@ -83,8 +83,14 @@ test('keys, locks, jobs and files are read and changed, and still read after a s
 
   await Files.open(cluster, slowly);
   folder.write('local.txt', 'content');
+  const large = 'too long for a small file'.repeat(200);
+  folder.write('large.txt', large);
+  const manifests = await cluster.openGroup(filesGroupName, { ...slowly, stateMachine: servicesGroupName });
+  // Small files are stored in blocks until the new group has reached version 3.
+  await expect.poll(() => manifests.followVersion(3, slowly), { timeout: 60_000 }).toBe(3);
   await printed('files put local.txt /docs/a.txt');
-  expect(await printed('files check')).toContain('1 file in 1 block');
+  await printed('files put large.txt /large.txt');
+  expect(await printed('files check')).toContain('2 files in 1 block');
 
   // A transaction that was interrupted after its prepare still locks its key when the cluster stops.
   const shard = kv.shardOf('a/typed');
@@ -105,6 +111,7 @@ test('keys, locks, jobs and files are read and changed, and still read after a s
     expect(await printed('list --keys-only --limit 2 --reverse', source)).toBe('b/seen\na/typed\n');
     expect(await printed('jobs list', source)).toBe('one\tthe"mail\twaiting\t0\n');
     expect(await printed('files get /docs/a.txt -', source)).toBe('content');
+    expect(await printed('files get /large.txt -', source)).toBe(large);
     expect(fingerprintOf(join(folder.path, source))).toBe(before);
   }
   expect(await printed('files ls /docs')).toMatch(/^ +7 {2}\S+Z {2}\/docs\/a.txt\n$/);

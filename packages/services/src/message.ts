@@ -46,6 +46,7 @@ export const commandKind = {
   unclaim: 41,
   asClaimant: 42,
   attend: 43,
+  writeSmallFile: 80,
   ...queueCommandKind,
 } as const;
 
@@ -225,10 +226,22 @@ export type Command =
   /** `ttlMs` applies if the key does not exist. */
   | readonly [Kind['increment'], key: string, by: number, ttlMs: number | null]
   | readonly [Kind['deletePrefix'], prefix: string, after: string | null]
+  /** As a `commit` of one manifest, and the state keeps the bytes of its only block. The result is a `SmallFileWritten`. */
+  | readonly [
+      Kind['writeSmallFile'],
+      reads: ReadSet,
+      key: string,
+      manifest: StoredValue,
+      bytes: Uint8Array,
+      budgetBytes: number,
+    ]
   /** As `batch`, and it may also hold the commands and fields of version 2. */
   | readonly [Kind['secondBatch'], fields: readonly unknown[]]
   /** Commands as `command-batch.ts` writes them. Each is applied as if it came alone, and has a place in the result. */
   | readonly [Kind['batch'], fields: readonly unknown[]];
+
+/** Null if the contents of all small files would exceed the budget, and nothing was written. */
+export type SmallFileWritten = readonly [revision: number, hasReplacedCopies: boolean] | null;
 
 /** Keys and names each have a history of their own. */
 export type HistoryName = 'kv' | 'names';
@@ -281,6 +294,10 @@ export type Query =
   | readonly ['children', path: string, after: string | null]
   | readonly ['jobEvents', job: number, after: number]
   | readonly ['queuedTasks']
+  /** The content of a small file, or null. */
+  | readonly ['smallBlock', name: string]
+  /** Whether each of the keys keeps that content in the state. */
+  | readonly ['holdSmallBlock', name: string, keys: readonly string[]]
   | readonly ['endedJobs', jobs: readonly number[]];
 
 export type EntryRow = readonly [key: string, revision: number, value: StoredValue, expiresAtMs?: number];

@@ -54,6 +54,7 @@ export const callVersions: CallVersions = {
   [commandKind.unschedule]: 2,
   [commandKind.planTick]: 2,
   [commandKind.commitWithJobs]: 2,
+  [commandKind.writeSmallFile]: 3,
   get: 1,
   getAll: 1,
   list: 1,
@@ -90,6 +91,8 @@ export const callVersions: CallVersions = {
   queues: 2,
   schedules: 2,
   unplannedTicks: 2,
+  smallBlock: 3,
+  holdSmallBlock: 3,
 };
 
 /** Every group of the services begins at this version, because every member has it. */

@@ -158,7 +158,10 @@ async function recordTraffic(cluster: WorkloadCluster): Promise<readonly Envelop
   await placed.reconfigure({ members: ['b', 'c'] });
   await cluster.openGroup('removed', { stateMachine: 'counter' });
   await cluster.removeGroup('removed');
-  const [files, available] = [await Files.open(cluster), await AvailableKv.open(cluster)];
+  const [files, available] = [
+    await Files.open(cluster, { smallFileBytes: 0 }),
+    await AvailableKv.open(cluster),
+  ];
   await files.writeFile('/kept', 'kept');
   await files.writeFile('/removed', 'removed');
   await files.readFile('/kept');

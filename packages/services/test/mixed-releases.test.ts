@@ -26,6 +26,10 @@ test('a released version gets no further command or query', () => {
     `${Array.from({ length: 25 }, (_, kind) => kind).join(' ')} get getAll list size transaction unfinished oldest ` +
       'validate position changes grants hasRequest holders sequencer node children jobEvents queuedTasks endedJobs',
   );
+  expect(asNames(sent, 2)).toBe(
+    '30 31 32 33 34 40 41 42 43 50 51 52 53 54 55 56 57 70 scan count listShare changesOf progress locks turn rollCall ' +
+      'job jobs finishedJobs readyJobs queues schedules unplannedTicks',
+  );
 });
 
 test('a batch holds only commands of the first version, since its version is not that of its contents', () => {

@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv, Locks, servicesGroupName } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
+import { callVersions, newestVersionIn } from '../src/versions.ts';
 
 const patient = { timeoutMs: 30_000 };
+const next = newestVersionIn(callVersions) + 1;
 
 test('stored keys, locks, history and leases outlast the upgrade, and the version before is refused afterwards', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'));
@@ -31,11 +33,11 @@ test('stored keys, locks, history and leases outlast the upgrade, and the versio
     // The lease was taken under version 1.
     expect(changes.slice(-2)).toEqual(['put late/leased', 'delete late/leased']);
     const group = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName, version: 1 });
-    await expect.poll(() => group.followVersion(3, patient), { timeout: 30_000 }).toBe(3);
+    await expect.poll(() => group.followVersion(next, patient), { timeout: 30_000 }).toBe(next);
   }
   await using before = await Cluster.start({ storage: { directory } });
   await expect(Kv.open(before, patient)).rejects.toMatchObject({
     code: 'ERR_FOREIGN_DATA',
-    message: expect.stringContaining('written by version 3'),
+    message: expect.stringContaining(`written by version ${next}`),
   });
 });

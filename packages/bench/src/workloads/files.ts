@@ -14,6 +14,8 @@ export interface FileStore {
 
 /** Small, so that `--payload` can give a file several. */
 const blockBytes = 256 * 1024;
+/** The default, which does not apply when `blockBytes` is given. */
+const smallFileBytes = 4_096;
 /** A file begins with the text of its value, and then the number of its write. */
 const textBytes = 16;
 const stampBytes = 2 * textBytes;
@@ -28,7 +30,7 @@ export const filesKind: WorkloadKind = {
     `${keys.toLocaleString('en-US')} files of ${Math.max(payloadBytes, stampBytes).toLocaleString('en-US')} B · ` +
     (reads === 0 ? 'writes only' : `${+(reads * 100).toFixed(1)} % reads`),
   async open(cluster, settings) {
-    const files = await Files.open(cluster, { blockBytes, ...unhurried });
+    const files = await Files.open(cluster, { blockBytes, smallFileBytes, ...unhurried });
     const group = await cluster.openGroup(filesGroupName, { stateMachine: servicesGroupName, ...unhurried });
     return { group, load: filesLoad(files, settings) };
   },

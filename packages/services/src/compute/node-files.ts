@@ -10,6 +10,7 @@ import { type ByteRange, Download, type DownloadParts } from '../files/download.
 import { FileTree } from '../files/file-tree.ts';
 import { filesGroupName } from '../files/needed-blocks.ts';
 import { spawnBlockActors } from '../files/repair/upkeep.ts';
+import { SmallFiles } from '../files/small-files.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 
@@ -49,7 +50,7 @@ export class NodeFiles {
     return {
       group,
       tree: new FileTree(group),
-      blocks: new BlockClient(actors, clock, cluster.stopped),
+      blocks: new BlockClient(actors, new SmallFiles(group), clock, cluster.stopped),
       leases: new OwnLeases(new Lifetime(group, 'Files'), Number.POSITIVE_INFINITY),
       ttlMs: ttlMsOf({}),
     };

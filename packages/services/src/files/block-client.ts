@@ -2,10 +2,11 @@
 import { majoritySize } from '@quorate/consensus';
 import { type Clock, CodedError, hasCode, messageOf } from '@quorate/core';
 import { pause, Turns } from '@quorate/core/internal';
-import type { Call } from '../client/call.ts';
+import { Call } from '../client/call.ts';
 import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
 import { askBlocks, type BlockActors, type BlockMessage } from './block-message.ts';
 import { blockNameOf } from './manifest.ts';
+import type { SmallFiles } from './small-files.ts';
 import { areSameTargets, type Targets, type WriteFence } from './write-fence.ts';
 
 /** Of all uploads of a client together, and likewise of its readers. */
@@ -39,6 +40,7 @@ interface PutProgress {
 
 export class BlockClient {
   readonly #actors: BlockActors;
+  readonly #smallFiles: SmallFiles;
   readonly #clock: Clock;
   readonly #closed: AbortSignal;
   readonly #writes = new Turns(blocksAtOnce);
@@ -46,7 +48,8 @@ export class BlockClient {
   /** Nodes that have failed to answer, with the time for their next probe. They are asked last, so they delay only one block. */
   readonly #suspects = new Map<string, number>();
 
-  constructor(actors: BlockActors, clock: Clock, closed: AbortSignal) {
+  constructor(actors: BlockActors, smallFiles: SmallFiles, clock: Clock, closed: AbortSignal) {
+    this.#smallFiles = smallFiles;
     this.#actors = actors;
     this.#clock = clock;
     this.#closed = closed;
@@ -68,8 +71,11 @@ export class BlockClient {
   }
 
   /** The verified bytes. @throws CodedError ERR_DATA_LOST */
-  get(name: string, call: Call): Promise<Uint8Array> {
-    return this.#reads.run(() => this.#get(name, call), call.signal);
+  async get(name: string, call: Call, isOfSmallFile = false): Promise<Uint8Array> {
+    if (!isOfSmallFile) return this.#reads.run(() => this.#get(name, call), call.signal);
+    const bytes = await this.#smallFiles.block(name, call);
+    if (bytes === undefined) throw lost(name, new Map());
+    return bytes;
   }
 
   /** Tells the nodes that there may be garbage, so that the controller collects it. */
@@ -147,13 +153,16 @@ export class BlockClient {
       const failures = new Map<string, unknown>();
       for (const node of this.#orderFor(name, this.#actors.nodes)) {
         const options = { timeoutMs: timeoutMsOf(attempt), signal: call.signal };
-        const bytes = await askBlocks(this.#actors, node, { type: 'get', name }, options).catch(
-          (error: unknown) => {
-            if (isOfDisk(error)) return null;
-            failures.set(node, error);
-            return undefined;
-          },
-        );
+        const bytes = await askBlocks(
+          this.#actors,
+          node,
+          { type: 'get', name, isOnDisk: true },
+          options,
+        ).catch((error: unknown) => {
+          if (isOfDisk(error)) return null;
+          failures.set(node, error);
+          return undefined;
+        });
         call.throwIfAborted();
         if (bytes === undefined) this.#suspect(node);
         else if (bytes === null || !(await this.isIntact(name, bytes))) lacking.add(node);
@@ -163,11 +172,23 @@ export class BlockClient {
           return bytes;
         }
       }
+      const small = await this.#formerSmallFile(name, call);
+      call.throwIfAborted();
+      if (small !== undefined) return small;
       // A repair may have moved the block behind the first pass.
       if (attempt > 0 && (failures.size === 0 || this.#clock.nowMs() - beganMs > searchMsMax))
         throw lost(name, failures);
       if (failures.size > 0) await pause(this.#clock, retryAfterMs, call.signal);
     }
+  }
+
+  /**
+   * A client of an earlier release that appends to a small file leaves its first block in the state. The disks can be read
+   * without a quorum, so this does not wait long for one.
+   */
+  async #formerSmallFile(name: string, { signal }: Call): Promise<Uint8Array | undefined> {
+    using call = new Call(this.#clock, { signal, timeoutMs: firstTimeoutMs });
+    return await this.#smallFiles.block(name, call).catch(() => undefined);
   }
 
   #suspect(node: string): void {

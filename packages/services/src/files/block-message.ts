@@ -40,8 +40,11 @@ export interface Settled {
 interface Exchanges {
   /** Answered when the block is durable. */
   put: [{ name: string; bytes: Uint8Array; mark: number }, null];
-  /** The bytes are not verified; the receiver does that. */
-  get: [{ name: string }, Uint8Array | null];
+  /**
+   * The bytes are not verified; the receiver does that. Clients of earlier releases, which know no small files, do not send
+   * `isOnDisk`, and get their contents too.
+   */
+  get: [{ name: string; isOnDisk?: true }, Uint8Array | null];
   /** Whether an intact copy is durable here. */
   verify: [{ name: string }, boolean];
   /** Fetches the block from another node. False if none of them gave an intact copy. `marks` protect it as in `put`. */

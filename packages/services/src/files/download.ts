@@ -7,7 +7,7 @@ import type { OwnLeases } from '../lease/own-leases.ts';
 import type { BlockClient } from './block-client.ts';
 import type { StoredFile } from './file-info.ts';
 import type { FileTree } from './file-tree.ts';
-import { type Block, blocksOf, manifestOf } from './manifest.ts';
+import { type Block, blocksOf, isSmallFile, manifestOf } from './manifest.ts';
 import { blocksUnderWayMax } from './upload.ts';
 
 export interface DownloadParts {
@@ -154,8 +154,9 @@ export class Download implements AsyncDisposable {
   }
 
   async #fetch({ name, from, to }: Piece): Promise<Uint8Array> {
+    const isSmall = this.#file !== undefined && isSmallFile(this.#file.manifest);
     try {
-      return (await this.#parts.blocks.get(name, this.#call)).subarray(from, to);
+      return (await this.#parts.blocks.get(name, this.#call, isSmall)).subarray(from, to);
     } catch (error) {
       if (!(error instanceof CodedError && error.code === 'ERR_DATA_LOST')) throw error;
       // Without its lease the block may have been collected, which is no loss.

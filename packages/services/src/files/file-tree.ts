@@ -11,6 +11,7 @@ import {
   type EntryRow,
   type Page,
   type ReadSet,
+  type SmallFileWritten,
   type Write,
 } from '../message.ts';
 import { parentOf, rootPath } from '../state/path.ts';
@@ -67,17 +68,40 @@ export class FileTree {
     { ifRevision, fenceRevision, ...held }: Conditions & { readonly fenceRevision?: number },
     call: Call,
   ): Promise<FileInfo> {
-    const { keys, ranges } = roomFor(path);
-    const expected = ifRevision === undefined ? [] : [[keyOf(path), ifRevision] as const];
+    const { keys, ranges } = readsOfWrite(path, ifRevision);
     const fence = fenceRevision === undefined ? [] : [[fenceKey, fenceRevision] as const];
-    const reads = { keys: [...keys, ...expected, ...fence], ranges };
+    const reads = { keys: [...keys, ...fence], ranges };
     const revision = await this.#commit(reads, [[keyOf(path), encodeManifest(manifest)]], held, call).catch(
       (error: unknown) => {
-        if (isFenced(error)) throw error;
-        throw noRoomFor(path, error) ?? (isConflict(error) ? otherRevision(path, error.details) : error);
+        throw isFenced(error) ? error : errorOfWrite(path, error);
       },
     );
     return new FileInfo(path, { manifest, revision });
+  }
+
+  /** As `write`, with the bytes of the manifest's only block. Undefined if they would exceed the budget. */
+  async writeSmall(
+    path: string,
+    manifest: Manifest,
+    { bytes, budgetBytes, ifRevision }: SmallWrite,
+    call: Call,
+  ): Promise<{ info: FileInfo; hasReplacedCopies: boolean } | undefined> {
+    const reads = readsOfWrite(path, ifRevision);
+    const command = [
+      commandKind.writeSmallFile,
+      reads,
+      keyOf(path),
+      encodeManifest(manifest),
+      bytes,
+      budgetBytes,
+    ] as const;
+    const written = await this.#change(call, (options) =>
+      this.#group.propose<SmallFileWritten>(command, options),
+    ).catch((error: unknown) => {
+      throw errorOfWrite(path, error);
+    });
+    if (written === null) return undefined;
+    return { info: new FileInfo(path, { manifest, revision: written[0] }), hasReplacedCopies: written[1] };
   }
 
   /** Keeps the blocks of `needed` while the lease lasts. @returns false if the file has changed */
@@ -213,6 +237,12 @@ export class FileTree {
   }
 }
 
+interface SmallWrite {
+  readonly bytes: Uint8Array;
+  readonly budgetBytes: number;
+  readonly ifRevision: number | undefined;
+}
+
 /** Entries, and the condition that they have not changed. */
 interface Read {
   readonly rows: readonly EntryRow[];
@@ -237,6 +267,15 @@ function roomFor(path: string): ReadSet {
     keys: directoriesAbove(path, rootPath).map((directory) => [keyOf(directory), 0]),
     ranges: [[prefixBelow(path), null, null, 0, 0]],
   };
+}
+
+function readsOfWrite(path: string, ifRevision: number | undefined): ReadSet {
+  const room = roomFor(path);
+  return ifRevision === undefined ? room : { ...room, keys: [...room.keys, [keyOf(path), ifRevision]] };
+}
+
+function errorOfWrite(path: string, error: unknown): unknown {
+  return noRoomFor(path, error) ?? (isConflict(error) ? otherRevision(path, error.details) : error);
 }
 
 function isConflict(error: unknown): error is CodedError {

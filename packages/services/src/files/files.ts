@@ -36,6 +36,7 @@ import {
 } from './options.ts';
 import type { Repairer } from './repair/repairer.ts';
 import { type FileStore, openFileStore, spawnBlockActors, startUpkeep } from './repair/upkeep.ts';
+import { SmallFiles } from './small-files.ts';
 import { noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Upload, type UploadParts } from './upload.ts';
@@ -50,7 +51,16 @@ const readFileBytesMax = 2 ** 31 - 1;
 const slowRemovalMs = 500;
 
 const allowed = {
-  open: optionNames('replicas', 'blockBytes', 'lostAfterMs', 'scrubEveryMs', 'ttlMs', 'idleTimeoutMs'),
+  open: optionNames(
+    'replicas',
+    'blockBytes',
+    'lostAfterMs',
+    'scrubEveryMs',
+    'ttlMs',
+    'idleTimeoutMs',
+    'smallFileBytes',
+    'smallFilesBudgetBytes',
+  ),
   write: optionNames('encoding', 'ifRevision'),
   read: optionNames('encoding', 'ifRevision'),
   readStream: optionNames('encoding', 'ifRevision', 'start', 'end'),
@@ -61,7 +71,7 @@ const allowed = {
 
 /**
  * A replicated store for large files, with an API modelled on `node:fs/promises`. Files are split into
- * blocks, and each block is copied to several nodes.
+ * blocks, and each block is copied to several nodes. Small files are kept in the replicated state instead.
  *
  * Paths are absolute. Directories are implicit: one exists as long as there is a file below it.
  *
@@ -120,13 +130,15 @@ export class Files implements AsyncDisposable {
     whenAborted(background.signal, () => background[Symbol.dispose]());
     // Nothing here relies on the holder's clock, so a lease counts as lost only when the cluster has ended it.
     const leases = new OwnLeases(this.#lifetime, Number.POSITIVE_INFINITY);
+    const smallFiles = new SmallFiles(group);
     this.#parts = {
       ...settings,
       clock,
       group,
       leases,
       tree: new FileTree(group),
-      blocks: new BlockClient(actors, clock, background.signal),
+      smallFiles,
+      blocks: new BlockClient(actors, smallFiles, clock, background.signal),
       fence: new WriteFence(group, actors),
       uploadLeases: new UploadLeases(this.#lifetime, leases, settings.ttlMs),
     };

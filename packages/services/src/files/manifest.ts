@@ -12,6 +12,7 @@ export interface Block {
 export interface Manifest {
   readonly size: number;
   readonly mtimeMs: number;
+  /** 0 for a small file, whose only block is in the replicated state. */
   readonly replicas: number;
   /** For each block the 32 bytes of its name, then its size in 4 bytes, big-endian. */
   readonly blocks: Uint8Array;
@@ -31,6 +32,9 @@ export const keyPrefix = {
 
 /** So that a manifest is a value of less than 1 MiB. */
 export const blocksMax = 25_000;
+
+/** No release writes a larger small file. */
+export const smallFileBytesMax = 2 ** 16;
 
 const nameBytes = 32;
 const rowBytes = nameBytes + 4;
@@ -69,6 +73,10 @@ export function manifestOf(blocks: readonly Block[], replicas: number, mtimeMs: 
     rows.writeUInt32BE(size, at * rowBytes + nameBytes);
   }
   return { size: blocks.reduce((sum, { size }) => sum + size, 0), mtimeMs, replicas, blocks: rows };
+}
+
+export function isSmallFile({ replicas }: Manifest): boolean {
+  return replicas === 0;
 }
 
 export function blocksOf({ blocks }: Manifest): Block[] {

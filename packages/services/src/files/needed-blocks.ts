@@ -24,8 +24,10 @@ export async function* neededBlocks(saved: AsyncIterable<Uint8Array>): AsyncGene
   for await (const { rows } of pages) {
     for (const [key, , value] of rows) {
       const neededBy = key.slice(keyPrefix.file.length);
-      for (const { name } of blocksOf(decodeManifest(value)))
+      for (const { name } of blocksOf(decodeManifest(value))) {
+        if (state.query(['holdSmallBlock', name, [key]]) === true) continue;
         yield { path: `${blockActorName}/${folderOf(name)}/${name}`, sha256: name, neededBy };
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ import type { CallOptions } from '@quorate/consensus';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
 import type { CheckProgress } from './check-report.ts';
+import { smallFileBytesMax } from './manifest.ts';
 import { blockBytesMax } from './node/block-disk.ts';
 
 /**
@@ -14,6 +15,16 @@ export interface FilesOptions extends CallOptions {
   readonly replicas?: number;
   /** The block size, from 1 KiB to 8 MiB. A file can have up to 25,000 blocks. Default: 1 MiB. */
   readonly blockBytes?: number;
+  /**
+   * Files up to this size are kept in the replicated state of every member instead of in blocks on the disks,
+   * which is much faster. From 0 to 64 KiB. Default: 4 KiB, or 0 if `replicas` or `blockBytes` is given.
+   */
+  readonly smallFileBytes?: number;
+  /**
+   * How much memory the small files of the whole store may take on each member, up to 1 GiB. Each counts as its
+   * size plus 512 bytes. Beyond that, this object stores small files in blocks. Default: 64 MiB.
+   */
+  readonly smallFilesBudgetBytes?: number;
   /**
    * How long a node can be unresponsive before its copies are recreated on other nodes, from 1 second to 7
    * days. Default: 30,000.
@@ -102,13 +113,26 @@ const weekMs = 7 * 24 * 3_600_000;
 /** @throws CodedError ERR_OPTION_INVALID */
 export function settingsOf(options: FilesOptions): FilesSettings {
   const { replicas = 3, blockBytes = 2 ** 20, lostAfterMs = 30_000, scrubEveryMs = weekMs } = options;
-  const { idleTimeoutMs = 3_600_000 } = options;
+  const { idleTimeoutMs = 3_600_000, smallFilesBudgetBytes = 64 * 2 ** 20 } = options;
+  // An app that has said how its files are split and copied gets exactly that.
+  const { smallFileBytes = (options.replicas ?? options.blockBytes) === undefined ? 4_096 : 0 } = options;
   checkWhole('replicas', replicas, 1, 16);
   checkWhole('blockBytes', blockBytes, 1_024, blockBytesMax);
+  checkWhole('smallFileBytes', smallFileBytes, 0, smallFileBytesMax);
+  checkWhole('smallFilesBudgetBytes', smallFilesBudgetBytes, 0, 2 ** 30);
   checkWhole('lostAfterMs', lostAfterMs, 1_000, weekMs);
   checkWhole('scrubEveryMs', scrubEveryMs, 1_000);
   checkWhole('idleTimeoutMs', idleTimeoutMs, 1_000);
-  return { replicas, blockBytes, lostAfterMs, scrubEveryMs, idleTimeoutMs, ttlMs: ttlMsOf(options) };
+  return {
+    replicas,
+    blockBytes,
+    smallFileBytes,
+    smallFilesBudgetBytes,
+    lostAfterMs,
+    scrubEveryMs,
+    idleTimeoutMs,
+    ttlMs: ttlMsOf(options),
+  };
 }
 
 /** As in `node:fs`, an encoding can be passed in place of the options. */

@@ -4,7 +4,8 @@ import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
 import type { FileInfo, StoredFile } from './file-info.ts';
 import { type FileTree, otherRevision } from './file-tree.ts';
-import { type Block, blockNameOf, blocksOf, checkBlockCount, manifestOf } from './manifest.ts';
+import { type Block, blockNameOf, blocksOf, checkBlockCount, isSmallFile, manifestOf } from './manifest.ts';
+import type { SmallFiles } from './small-files.ts';
 import { StoredBlocks, type StoredBlocksParts } from './stored-blocks.ts';
 import { UploadHold, type UploadHoldParts } from './upload-hold.ts';
 
@@ -14,7 +15,10 @@ export const blocksUnderWayMax = 4;
 export interface UploadParts extends UploadHoldParts, StoredBlocksParts {
   readonly clock: Clock;
   readonly tree: FileTree;
+  readonly smallFiles: SmallFiles;
   readonly blockBytes: number;
+  readonly smallFileBytes: number;
+  readonly smallFilesBudgetBytes: number;
 }
 
 /** Its methods are called one after the other. */
@@ -65,6 +69,8 @@ export class Upload implements Disposable {
 
   /** Makes what was written the content of the file. */
   async replace(path: string, ifRevision: number | undefined): Promise<FileInfo> {
+    const small = this.#staysSmall(0) ? await this.#commitSmall(path, [], ifRevision) : undefined;
+    if (small !== undefined) return small;
     this.#sendBuffer();
     await this.drainTo(0);
     await this.#hold.endCheckpoints();
@@ -84,11 +90,18 @@ export class Upload implements Disposable {
         throw otherRevision(path, { expected: ifRevision, revision });
       const replicas = Math.max(this.#parts.replicas, file?.manifest.replicas ?? 0);
       try {
-        return await this.#commit(path, await this.#appendedTo(file, replicas), replicas, revision);
+        const manifest = file?.manifest;
+        const isSmall = manifest === undefined || manifest.size === 0 || isSmallFile(manifest);
+        const small =
+          isSmall && this.#staysSmall(manifest?.size ?? 0)
+            ? await this.#commitSmall(path, manifest === undefined ? [] : blocksOf(manifest), revision)
+            : undefined;
+        return (
+          small ?? (await this.#commit(path, await this.#appendedTo(file, replicas), replicas, revision))
+        );
       } catch (error) {
-        if (ifRevision !== undefined) throw error;
         // Reading again cannot detect this: a file that was created and renamed away has revision 0 again.
-        if (isOtherRevision(error)) continue;
+        if (ifRevision === undefined && isOtherRevision(error)) continue;
         if (!hasCode(error, 'ERR_DATA_LOST')) throw error;
         if (((await tree.find(path, this.#call))?.revision ?? 0) === revision) throw error;
       }
@@ -108,13 +121,54 @@ export class Upload implements Disposable {
   /** A short addition joins the last block if it fits, so that many of them do not make many blocks. */
   async #appendedTo(file: StoredFile | undefined, replicas: number): Promise<Block[]> {
     const before = file === undefined ? [] : blocksOf(file.manifest);
-    if (this.#filled === 0) return [...before, ...this.#stored];
+    const isSmall = file !== undefined && isSmallFile(file.manifest);
+    const bytesOf = ({ name }: Block) => this.#parts.blocks.get(name, this.#call, isSmall);
     const added = this.#buffer.subarray(0, this.#filled);
     const last = before.at(-1);
-    if (last === undefined || last.size + added.length > this.#parts.blockBytes)
-      return [...before, await this.#store(added, replicas)];
-    const joined = Buffer.concat([await this.#parts.blocks.get(last.name, this.#call), added]);
-    return [...before.slice(0, -1), await this.#store(joined, replicas)];
+    if (last !== undefined && added.length > 0 && last.size + added.length <= this.#parts.blockBytes) {
+      const joined = Buffer.concat([await bytesOf(last), added]);
+      return [...before.slice(0, -1), await this.#store(joined, replicas)];
+    }
+    // The new manifest asks for copies of all its blocks.
+    if (last !== undefined && isSmall) await this.#store(await bytesOf(last), replicas);
+    return [...before, ...(added.length === 0 ? this.#stored : [await this.#store(added, replicas)])];
+  }
+
+  /** Whether all that was written is still in the buffer, and makes a small file when it follows so many bytes. */
+  #staysSmall(sizeBefore: number): boolean {
+    const size = sizeBefore + this.#filled;
+    return (
+      this.#stored.length + this.#underWay.length === 0 && size > 0 && size <= this.#parts.smallFileBytes
+    );
+  }
+
+  /**
+   * Writes the buffer as a small file, in one command and without a lease.
+   * @param before the block of the small file that it extends, or none
+   * @returns undefined if the file has to go to the disks
+   */
+  async #commitSmall(
+    path: string,
+    [before]: readonly Block[],
+    ifRevision: number | undefined,
+  ): Promise<FileInfo | undefined> {
+    const { tree, blocks, smallFiles, clock, smallFilesBudgetBytes: budgetBytes } = this.#parts;
+    // Taken first, because a stream that is destroyed meanwhile empties the buffer.
+    const added = this.#buffer.subarray(0, this.#filled);
+    if (!(await smallFiles.mayWrite(this.#call))) return undefined;
+    const bytes =
+      before === undefined
+        ? added
+        : new Uint8Array(Buffer.concat([await blocks.get(before.name, this.#call, true), added]));
+    const manifest = manifestOf(
+      [{ name: await blockNameOf(bytes, clock), size: bytes.length }],
+      0,
+      clock.wallMs(),
+    );
+    const written = await tree.writeSmall(path, manifest, { bytes, budgetBytes, ifRevision }, this.#call);
+    if (written === undefined) smallFiles.noteFull();
+    else if (written.hasReplacedCopies) blocks.noteChange();
+    return written?.info;
   }
 
   /** The buffer grows with the file, so that a small file takes little memory. */

@@ -22,11 +22,18 @@ import {
   type ReadSet,
   type Refusal,
   refusal,
+  type SmallFileWritten,
   unsharded,
   type Write,
 } from '../message.ts';
 import type { ClaimRow } from './fairness/claims.ts';
 import type { RollCallRow } from './fairness/roll-call.ts';
+import {
+  needsCopies,
+  type SmallBlockHolderRow,
+  type SmallBlockRow,
+  SmallBlocks,
+} from './files/small-blocks.ts';
 import { History } from './history.ts';
 import { JobTable, type JobTableRow, type TimeoutRow } from './job-table.ts';
 import { boundsOf } from './key-range.ts';
@@ -49,6 +56,7 @@ export class ServicesState {
   readonly #leases = new LeaseTable(this.#context);
   readonly #histories: Readonly<Record<HistoryName, History>>;
   readonly #kv: Store;
+  readonly #smallBlocks = new SmallBlocks();
   readonly #tree: Tree;
   readonly #locks: LockTable;
   readonly #participant: Participant;
@@ -71,7 +79,12 @@ export class ServicesState {
       kv: new History('kv', context, limits),
       names: new History('names', context, limits),
     };
-    this.#kv = new Store(context, this.#histories.kv);
+    this.#kv = new Store(context, {
+      record: (key, revision, value) => {
+        this.#histories.kv.record(key, revision, value);
+        this.#smallBlocks.record(key, revision, value);
+      },
+    });
     this.#tree = new Tree(context, this.#histories.names);
     this.#locks = new LockTable(context, this.#tree);
     this.#participant = new Participant(context, this.#kv, this.#leases);
@@ -218,6 +231,8 @@ export class ServicesState {
         return this.#queues.apply(command);
       case commandKind.commitWithJobs:
         return this.#queues.commitWith(command[1], () => this.#commit(command[2], entry));
+      case commandKind.writeSmallFile:
+        return this.#writeSmallFile(command);
       default:
         throw optionInvalid('command', (command satisfies never)[0], 'a command of the services');
     }
@@ -306,6 +321,10 @@ export class ServicesState {
       case 'schedules':
       case 'unplannedTicks':
         return this.#queues.query(query);
+      case 'smallBlock':
+        return this.#smallBlocks.get(query[1]);
+      case 'holdSmallBlock':
+        return query[2].every((key) => this.#smallBlocks.nameHeldBy(key) === query[1]);
       default:
         throw optionInvalid('query', (query satisfies never)[0], 'a query of the services');
     }
@@ -393,6 +412,8 @@ export class ServicesState {
       attemptTimeouts: this.#jobs.timeoutRows(),
       queuedJobs: this.#queues.jobRows(),
       queues: this.#queues.rows(),
+      smallBlocks: this.#smallBlocks.rows(),
+      smallBlockHolders: this.#smallBlocks.holderRows(),
     });
   }
 
@@ -426,6 +447,8 @@ export class ServicesState {
       attemptTimeouts: (row: TimeoutRow) => this.#jobs.addTimeout(row),
       queuedJobs: (row: QueuedJobRow) => this.#queues.addJob(row),
       queues: (row: QueuesRow) => this.#queues.add(row),
+      smallBlocks: (row: SmallBlockRow) => this.#smallBlocks.add(row),
+      smallBlockHolders: (row: SmallBlockHolderRow) => this.#smallBlocks.addHolder(row),
     }).then(() => {
       this.#kv.restored();
       this.#queues.restored();
@@ -438,6 +461,21 @@ export class ServicesState {
       throw optionInvalid('command', kind, 'a commit or a decision');
     const result = this.apply(command, entry);
     return [result, !isRefusal(result) && (kind === commandKind.commit || (result as Decision)[0])];
+  }
+
+  #writeSmallFile(
+    command: Extract<Command, { readonly 0: typeof commandKind.writeSmallFile }>,
+  ): SmallFileWritten | Refusal {
+    const { 0: kind, 1: reads, 2: key, 3: manifest, 4: bytes, 5: budgetBytes } = command;
+    // The version of a command inside an `asClaimant` has not been checked, and earlier releases reject this one.
+    if (this.#context.version < 3) throw optionInvalid('command', kind, 'a command of the services');
+    if (typeof key !== 'string') throw optionInvalid('key', key, 'a string');
+    const writes = [[key, manifest]] as const;
+    const refused = this.#checkTransaction(reads, writes);
+    if (refused !== undefined) return refused;
+    if (!this.#smallBlocks.admit(manifest, bytes, budgetBytes)) return null;
+    const hasReplacedCopies = needsCopies(this.#kv.get(key)?.value);
+    return [this.#kv.writeAll(writes), hasReplacedCopies];
   }
 
   #checkWrite(key: string, conditions: Conditions): Refusal | undefined {

@@ -14,6 +14,7 @@ import { FileTree } from '../files/file-tree.ts';
 import { blockNameOf, blocksOf } from '../files/manifest.ts';
 import { filesGroupName } from '../files/needed-blocks.ts';
 import { folderOf } from '../files/node/block-disk.ts';
+import { SmallFiles } from '../files/small-files.ts';
 import machine from '../machine.ts';
 import { type Command, commandKind, type Query } from '../message.ts';
 import { defaultHistoryLimits } from '../state/history.ts';
@@ -67,8 +68,9 @@ export class StoredServices implements ActorSource {
     checkPath(path);
     using call = new Call(this.clock, {});
     const { manifest } = await (await this.#tree()).file(path, call);
+    const smallFiles = new SmallFiles(await ServiceGroup.open(this, filesGroupName, {}));
     for (const { name } of blocksOf(manifest)) {
-      const bytes = await this.#block(name);
+      const bytes = (await smallFiles.block(name, call)) ?? (await this.#block(name));
       if (bytes !== undefined) yield bytes;
       else
         throw new CodedError('ERR_DATA_LOST', `no intact copy of a block of ${path} is stored here`, {

@@ -16,7 +16,7 @@ async function holdersIn(disk: MemoryFileSystem): Promise<string[]> {
 
 test('the blocks of a file that is removed after the cut are collected only after the copy', () =>
   runInSimulation({}, async ({ simulated, nodes, blocksOf }) => {
-    await using files = await Files.open(simulated);
+    await using files = await Files.open(simulated, { smallFileBytes: 0 });
     await files.writeFile('/file', 'precious');
     await files.check({ repair: true });
     const disk = new MemoryFileSystem();
@@ -44,7 +44,7 @@ test('the blocks of a file that is removed after the cut are collected only afte
 test('a node that is down and a copy that is damaged do no harm while one copy is intact', () =>
   runInSimulation({ nodes: 3 }, async ({ simulated, faults, rot }) => {
     {
-      await using files = await Files.open(simulated);
+      await using files = await Files.open(simulated, { smallFileBytes: 0 });
       await files.writeFile('/file', 'precious');
       await files.check({ repair: true });
     }

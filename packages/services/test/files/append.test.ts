@@ -13,7 +13,7 @@ test(
     const client = observed(cluster.addClient(), {
       before: ([kind]) => kind === commandKind.commit && files.rm('/file'),
     });
-    await using other = await Files.open(client);
+    await using other = await Files.open(client, { smallFileBytes: 0 });
     const code = await codeOf(other.appendFile('/file', 'added', { ifRevision: 0 }));
     expect([code, await files.readFile('/file', 'utf8')]).toEqual(['ERR_CONFLICT', 'old']);
   }),
@@ -40,7 +40,7 @@ test(
         if (kind === 'get' && commits === 1) await files.rename('/log', '/rotated');
       },
     });
-    await using other = await Files.open(client);
+    await using other = await Files.open(client, { smallFileBytes: 0 });
     await other.appendFile('/log', 'second');
     expect([await files.readFile('/rotated', 'utf8'), await files.readFile('/log', 'utf8')]).toEqual([
       'first',

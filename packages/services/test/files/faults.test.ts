@@ -53,7 +53,7 @@ describe('what was acknowledged survives a power failure of all nodes, and nothi
 
 test('a write waits for a majority of its replicas, and fails when their disks are full', () =>
   runInSimulation({}, async ({ simulated }) => {
-    await using files = await Files.open(simulated);
+    await using files = await Files.open(simulated, { smallFileBytes: 0 });
     await files.writeFile('/file', 'old');
     const others = ['b', 'c', 'd'];
     for (const node of others) await simulated.faults.disk(node, { hang: ['rename'] });
@@ -83,7 +83,7 @@ test(
 
 test('with too few nodes the check says which blocks of which files lack how many', () =>
   runInSimulation({ nodes: 1 }, async ({ simulated }) => {
-    await using files = await Files.open(simulated);
+    await using files = await Files.open(simulated, { smallFileBytes: 0 });
     for (const path of ['/one', '/two']) await files.writeFile(path, 'text');
     const [block] = blockNamesOf(Buffer.from('text'));
     expect((await files.check()).lacking).toEqual([
@@ -178,7 +178,7 @@ test(
 );
 
 test(
-  'a small file that is replaced and swept during its read is read anew',
+  'a file of one block that is replaced and swept during its read is read anew',
   withFiles(async (files, cluster) => {
     await files.writeFile('/file', 'old');
     const hold = new Hold();

@@ -247,6 +247,8 @@ test(
       ...[
         { replicas: 0 },
         { blockBytes: 1 },
+        { smallFileBytes: 2 ** 16 + 1 },
+        { smallFilesBudgetBytes: -1 },
         { blockBytes: 2 ** 24 },
         { lostAfterMs: 1 },
         { scrubEveryMs: 0 },
@@ -293,10 +295,10 @@ async function counted(cluster: SimulatedFilesCluster): Promise<{ files: Files; 
     before: ([kind]) => sent.push(kind),
     onAnswer: ({ type }) => sent.push(type),
   });
-  return { files: await Files.open(client), sent };
+  return { files: await Files.open(client, { smallFileBytes: 0 }), sent };
 }
 
-test('a small file costs one command to write and one query to read, and an idle store only polls', () =>
+test('a file of one block costs one command to write and one query to read, and an idle store only polls', () =>
   runInSimulation({}, async (cluster) => {
     const { files, sent } = await counted(cluster);
     await files.writeFile('/first', 'takes the lease');

@@ -17,7 +17,7 @@ test('after a start, blocks are repaired and health() names the file that is los
     join(directory, node, 'services/quorate-blocks', String(blockNamesOf(content)[0]).slice(0, 2));
   {
     await using cluster = await start();
-    await using files = await Files.open(cluster, { timeoutMs: 60_000 });
+    await using files = await Files.open(cluster, { smallFileBytes: 0, timeoutMs: 60_000 });
     await files.writeFile('/kept', kept);
     await files.writeFile('/lost', lost);
     await files.check();

@@ -18,3 +18,17 @@ test('manifests, blocks, and the entries of a reader and an upload', async () =>
   // The reader needs the third block, and the upload may still name the excess one.
   expect(await files.check()).toMatchObject({ files: 2, blocks: 3, lacking: [], excess: 1, removed: 0 });
 });
+
+test('small files in a snapshot and in the log: see `stored-data/write-small.ts`', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-stored-files-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await cp(join(import.meta.dirname, 'stored-data', 'small'), directory, { recursive: true });
+  await using cluster = await Cluster.start({ storage: { directory } });
+  await using files = await Files.open(cluster, { timeoutMs: 30_000 });
+  for (const part of ['early', 'late']) {
+    await files.rm(`/${part}/same`);
+    expect(await files.readFile(`/${part}/renamed`, 'utf8')).toBe(`${part} text`);
+    expect(await files.readFile(`/${part}/beyond`, 'utf8')).toBe(`${part} beyond the budget`);
+  }
+  expect(await files.check()).toMatchObject({ files: 4, blocks: 2 });
+});

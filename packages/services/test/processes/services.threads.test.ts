@@ -138,8 +138,9 @@ test('the services work from a guest, across takeovers, a change of members and 
   expect((await ofScript.available.get('killed', patient)).values).toEqual(['after']);
 
   // A script without the services still notices that a backup would lack the blocks of a file.
-  await ofScript.files.writeFile('/lost', 'lost', patient);
-  const block = createHash('sha256').update('lost').digest('hex');
+  const lost = 'too long for a small file'.repeat(200);
+  await ofScript.files.writeFile('/lost', lost, patient);
+  const block = createHash('sha256').update(lost).digest('hex');
   const copies = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((path) =>
     path.endsWith(block),
   );

@@ -87,7 +87,7 @@ export class BlockKeeper {
       const bytes = await askBlocks(
         peers,
         source,
-        { type: 'get', name },
+        { type: 'get', name, isOnDisk: true },
         { timeoutMs: fetchTimeoutMs },
       ).catch(() => null);
       if (bytes === null) continue;

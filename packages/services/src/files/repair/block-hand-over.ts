@@ -6,6 +6,7 @@ import { Call } from '../../client/call.ts';
 import { commandKind } from '../../message.ts';
 import { namedPaths } from '../check-report.ts';
 import { forEachAtOnce } from '../loops.ts';
+import { SmallFiles } from '../small-files.ts';
 import { setFence } from '../write-fence.ts';
 import type { RepairSettings } from './node-poll.ts';
 import { NodeSurvey } from './node-survey.ts';
@@ -112,6 +113,7 @@ export class BlockHandOver {
       members,
       placed: reachable,
       token,
+      isInState: (name, paths) => new SmallFiles(group).isHeldByAll(name, paths, call),
       readReferences: () => new ReferenceReader(group).read(call),
     });
     const { blocks } = round.references;
@@ -159,7 +161,7 @@ export class BlockHandOver {
 async function hidesCopy(survey: NodeSurvey, leaving: readonly string[], name: string): Promise<boolean> {
   for (const node of leaving) {
     const isDamaged = survey.copies.get(name)?.get(node) === false;
-    if (!isDamaged && (await survey.ask(node, { type: 'get', name })) !== null) return true;
+    if (!isDamaged && (await survey.ask(node, { type: 'get', name, isOnDisk: true })) !== null) return true;
   }
   return false;
 }

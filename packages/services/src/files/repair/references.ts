@@ -9,7 +9,7 @@ import type { ChangePage, EntryRow, Page, Position, Query } from '../../message.
 import type { StoredValue } from '../../value.ts';
 import type { OpenUploads } from '../block-message.ts';
 import { breaksFor } from '../loops.ts';
-import { blocksOf, decodeManifest, keyPrefix } from '../manifest.ts';
+import { blocksOf, decodeManifest, isSmallFile, keyPrefix, smallFileBytesMax } from '../manifest.ts';
 import { decodeFence, fenceKey } from '../write-fence.ts';
 
 export interface NeededBlock {
@@ -21,7 +21,10 @@ export interface NeededBlock {
 
 export interface References {
   readonly files: number;
-  readonly blocks: ReadonlyMap<string, NeededBlock>;
+  /** Without the blocks of small files, which need no copies on the disks. */
+  readonly blocks: Map<string, NeededBlock>;
+  /** Those of the blocks that are the first of a file and short enough to have been a small file. */
+  readonly mayBeInState: ReadonlySet<string>;
   readonly uploads: OpenUploads;
   /** Whether a hand-over has set the fence for writers. */
   readonly isFenced: boolean;
@@ -61,6 +64,7 @@ export class ReferenceReader {
 
   async #referencesOf(entries: Entries, revision: number): Promise<References> {
     const blocks = new Map<string, NeededBlock>();
+    const mayBeInState = new Set<string>();
     const marks: number[] = [];
     const takeBreak = breaksFor(this.#group.clock);
     const fence = entries.get(fenceKey);
@@ -74,7 +78,11 @@ export class ReferenceReader {
       const path = key.startsWith(keyPrefix.file) ? key.slice(keyPrefix.file.length) : undefined;
       if (path !== undefined) files += 1;
       const manifest = decodeManifest(value);
-      for (const { name } of blocksOf(manifest)) {
+      const named = isSmallFile(manifest) ? [] : blocksOf(manifest);
+      const [first] = named;
+      if (first === undefined) await takeBreak();
+      else if (first.size <= smallFileBytesMax) mayBeInState.add(first.name);
+      for (const { name } of named) {
         const needed = blocks.get(name) ?? { replicas: 0, paths: [] };
         blocks.set(name, needed);
         needed.replicas = Math.max(needed.replicas, manifest.replicas);
@@ -85,6 +93,7 @@ export class ReferenceReader {
     return {
       files,
       blocks,
+      mayBeInState,
       uploads: { revision, marks },
       isFenced: fence !== undefined && decodeFence(fence[1]) !== null,
     };

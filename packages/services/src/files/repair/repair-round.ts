@@ -23,6 +23,8 @@ export interface RoundParts {
   readonly members: readonly string[];
   readonly token: number;
   readonly readReferences: () => Promise<References>;
+  /** Whether the replicated state keeps the block for all these files. */
+  readonly isInState: (name: string, paths: readonly string[]) => Promise<boolean>;
 }
 
 export class RepairRound {
@@ -48,6 +50,12 @@ export class RepairRound {
     );
     const references = await parts.readReferences();
     await survey.listAll();
+    // A client of an earlier release that appends to a small file names its block without storing it.
+    const absent = [...references.mayBeInState].filter((name) => !survey.copies.has(name));
+    await forEachAtOnce(absent, blocksAtOnce, async (name) => {
+      if (await parts.isInState(name, references.blocks.get(name)?.paths ?? []))
+        references.blocks.delete(name);
+    });
     return new RepairRound(parts, ids, references);
   }
 

@@ -9,6 +9,7 @@ import type { ServiceGroup } from '../../client/service-group.ts';
 import type { BlockActors } from '../block-message.ts';
 import type { CheckProgress, CheckReport } from '../check-report.ts';
 import { forEachAtOnce } from '../loops.ts';
+import { SmallFiles } from '../small-files.ts';
 import { setFence } from '../write-fence.ts';
 import type { NodePoller, Poll, RepairSettings } from './node-poll.ts';
 import { NodeSurvey } from './node-survey.ts';
@@ -144,6 +145,7 @@ export class Repairer {
       clock: group.clock,
       survey: new NodeSurvey(actors, poll, call),
       token,
+      isInState: (name, paths) => new SmallFiles(group).isHeldByAll(name, paths, call),
       readReferences: () => new ReferenceReader(group).read(call),
     });
     // A hand-over holds the lock for as long as it needs its fence, so this one is over or its process has died.
