@@ -10,9 +10,8 @@ import type { ValueLimits } from './limits.ts';
 export const unread = Symbol('unread');
 
 /** Up to this length, a loop is faster than a call into Node. */
-const loopedMax = 64;
-const unitsByLength = Array.from({ length: loopedMax + 1 }, (_, length) => new Array<number>(length).fill(0));
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+const loopedMax = 24;
+const unitsByLength = Array.from({ length: loopedMax + 1 }, (_, length) => Array.from({ length }, () => 0));
 const float = new DataView(new ArrayBuffer(8));
 /** Short ASCII keys by a hash of their bytes. V8 would otherwise have to look up each new string before using it as a key. */
 const knownKeys = new Array<string>(1_024).fill('');
@@ -27,6 +26,8 @@ let at = 0;
 let itemsLeft = 0;
 /** What byte arrays in the result are views of; undefined until a copy is needed. */
 let viewed: Uint8Array | undefined;
+/** A view of `source`; undefined until a text needs it. */
+let texts: Buffer | undefined;
 
 /**
  * @param isCopy whether byte arrays in the result are views of a copy of `bytes`, and not of `bytes`
@@ -36,6 +37,7 @@ export function readPlain(bytes: Uint8Array, limits: ValueLimits, isCopy: boolea
   // Every value takes at least a byte, so there is no need to count them.
   if (!(bytes instanceof Uint8Array) || bytes.length > limits.elementsMax) return unread;
   source = bytes;
+  texts = undefined;
   viewed = isCopy ? undefined : bytes;
   at = 0;
   end = bytes.length;
@@ -43,6 +45,7 @@ export function readPlain(bytes: Uint8Array, limits: ValueLimits, isCopy: boolea
   const value = readValue(limits.depthMax);
   source = noBytes;
   viewed = undefined;
+  texts = undefined;
   return at === end ? value : unread;
 }
 
@@ -137,7 +140,8 @@ function readText(length: number): string | undefined {
     }
     if (bits < 0x80) return String.fromCharCode.apply(null, units);
   }
-  const text = utf8.decode(new Uint8Array(bytes.buffer, bytes.byteOffset + from, length));
+  texts ??= Buffer.from(bytes.buffer, bytes.byteOffset, end);
+  const text = texts.toString('utf8', from, at);
   // What msgpackr makes of a byte order mark and of invalid UTF-8 depends on the length of the text.
   return text.charCodeAt(0) === 0xfeff || text.includes('\ufffd') ? decline() : text;
 }

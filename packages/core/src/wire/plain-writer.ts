@@ -14,7 +14,7 @@ export const declined = -1;
 /** The most that a number, or the head of another value, takes. */
 const headBytesMax = 9;
 /** Up to this length, a loop is faster than a call into Node. */
-const loopedMax = 64;
+const loopedMax = 24;
 
 let isWriting = false;
 /** No value may begin after this offset, and no string or byte array may end after it. */

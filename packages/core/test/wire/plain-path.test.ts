@@ -115,7 +115,7 @@ test('plain values are never declined, and have the bytes of msgpackr', { timeou
 test('every head changes at the same size as in msgpackr', () => {
   const target = Buffer.alloc(2 ** 21);
   expectPlainPath(numbers, target);
-  for (const length of around([1, 16, 32, 64, 256, 2 ** 16])) {
+  for (const length of around([1, 16, 24, 32, 64, 256, 2 ** 16])) {
     const keys = Array.from({ length }, (_, at) => `k${at}`);
     const texts = units.flatMap((unit) => [unit.repeat(length), unit + 'x'.repeat(Math.max(0, length - 3))]);
     for (const value of [keys, Object.fromEntries(keys.entries()), new Uint8Array(length).fill(7), ...texts])
