@@ -73,7 +73,7 @@ export const outcomesBytesMax = 32 * 2 ** 20;
 const partBytes = 4 * 2 ** 20;
 const plainLimits = { ...valueLimits, bytesMax: outcomesBytesMax };
 const limitsWithTypes = withTypes(plainLimits);
-const answerLimits = withTypes(limitsAround(2));
+const answerLimits = withTypes({ ...limitsAround(2), bytesMax: outcomesBytesMax });
 
 /**
  * Runs each item separately: what one throws is its outcome, and the next continues.
@@ -211,7 +211,12 @@ export function applyAll(
   const mayHoldBuffers = bytesAtLeast > 0 && hasExtensionTypes(encoded);
   const isSame = together.outcomes[1] === null && !mayHoldBuffers;
   const compared = isSame ? encoded : encodeCompared(together.outcomes, failures ?? [], limits);
-  return { encoded, compared, parts: undefined, carried: encodeCarried(failures ?? []) };
+  return {
+    encoded,
+    compared,
+    parts: undefined,
+    carried: failures === null ? undefined : encodeCarried(failures),
+  };
 }
 
 function isEncodable(value: unknown, { types }: ValueLimits): boolean {
@@ -309,7 +314,8 @@ function encodeTogether(
 
 function encodeBounded(value: readonly unknown[], limits: ValueLimits): Uint8Array | undefined {
   try {
-    const encoded = encodeWithin({ ...limits, bytesMax: outcomesBytesMax }, value);
+    const isBounded = limits.bytesMax === outcomesBytesMax;
+    const encoded = encodeWithin(isBounded ? limits : { ...limits, bytesMax: outcomesBytesMax }, value);
     return encoded.byteLength <= outcomesBytesMax ? encoded : undefined;
   } catch {
     return undefined;

@@ -114,11 +114,10 @@ const batchLimits = withTypes(limitsAround(1));
 
 export function encodeBatch(header: BatchHeader, commands: readonly unknown[]): Uint8Array {
   const payload = encodeBehind(batchHeaderBytes, batchLimits, commands);
-  const view = new DataView(payload.buffer);
-  view.setUint8(0, kindBatch);
-  view.setFloat64(1, header.session);
-  view.setFloat64(9, header.batch);
-  view.setFloat64(17, header.acknowledgedBelow);
+  payload[0] = kindBatch;
+  putFloat(payload, 1, header.session);
+  putFloat(payload, 9, header.batch);
+  putFloat(payload, 17, header.acknowledgedBelow);
   return payload;
 }
 
@@ -222,13 +221,12 @@ function readRemoveGroup(payload: Uint8Array): GroupId {
 export function encodeStamped({ reign, timeMs, wall }: LeaseStamp, payload: Uint8Array): Uint8Array {
   const begin = wall === undefined ? stampBytes : wallStampBytes;
   const stamped = new Uint8Array(begin + payload.byteLength);
-  const view = new DataView(stamped.buffer);
-  view.setUint8(0, wall === undefined ? kindStamped : kindWallStamped);
-  view.setFloat64(1, reign);
-  view.setFloat64(9, timeMs);
+  stamped[0] = wall === undefined ? kindStamped : kindWallStamped;
+  putFloat(stamped, 1, reign);
+  putFloat(stamped, 9, timeMs);
   if (wall !== undefined) {
-    view.setFloat64(stampBytes, wall.ms);
-    view.setUint8(stampBytes + 8, Number(wall.isAgreed));
+    putFloat(stamped, stampBytes, wall.ms);
+    stamped[stampBytes + 8] = Number(wall.isAgreed);
   }
   stamped.set(payload, begin);
   return stamped;
@@ -252,11 +250,10 @@ export function levelOf(payload: Uint8Array): number | undefined {
 export function stampOf(payload: Uint8Array): LeaseStamp | undefined {
   const bytes = stampBytesOf(payload);
   if (bytes === 0 || payload.byteLength < bytes) return undefined;
-  const view = new DataView(payload.buffer, payload.byteOffset, bytes);
-  const stamp = { reign: view.getFloat64(1), timeMs: view.getFloat64(9) };
+  const stamp = { reign: floatAt(payload, 1), timeMs: floatAt(payload, 9) };
   if (!Number.isSafeInteger(stamp.reign) || !Number.isSafeInteger(stamp.timeMs)) return undefined;
   if (bytes === stampBytes) return stamp;
-  const wall = { ms: view.getFloat64(stampBytes), isAgreed: view.getUint8(stampBytes + 8) === 1 };
+  const wall = { ms: floatAt(payload, stampBytes), isAgreed: payload[stampBytes + 8] === 1 };
   return Number.isSafeInteger(wall.ms) ? { reign: stamp.reign, timeMs: stamp.timeMs, wall } : undefined;
 }
 
@@ -271,6 +268,20 @@ function stampBytesOf(payload: Uint8Array): number {
  */
 export function weightOf(payload: Uint8Array): number {
   return stampBytesOf(payload) > 0 ? Math.max(payload.byteLength, 512) : payload.byteLength;
+}
+
+/** Every entry has such numbers, and copying eight bytes costs less than making a `DataView` of its payload. */
+const floatBytes = new Uint8Array(8);
+const float = new DataView(floatBytes.buffer);
+
+function floatAt(payload: Uint8Array, at: number): number {
+  for (let next = 0; next < 8; next++) floatBytes[next] = payload[at + next] as number;
+  return float.getFloat64(0);
+}
+
+function putFloat(payload: Uint8Array, at: number, value: number): void {
+  float.setFloat64(0, value);
+  for (let next = 0; next < 8; next++) payload[at + next] = floatBytes[next] as number;
 }
 
 function withKind(kind: number, value: unknown): Uint8Array {
@@ -294,11 +305,10 @@ export function isOpen(payload: Uint8Array): boolean {
 function readBatchHeader(payload: Uint8Array): BatchHeader {
   if (payload.byteLength < batchHeaderBytes || payload[0] !== kindBatch)
     throw malformed('not a command batch');
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   const header = {
-    session: view.getFloat64(1),
-    batch: view.getFloat64(9),
-    acknowledgedBelow: view.getFloat64(17),
+    session: floatAt(payload, 1),
+    batch: floatAt(payload, 9),
+    acknowledgedBelow: floatAt(payload, 17),
   };
   if (!isCount(header.session) || !isCount(header.batch) || !isCount(header.acknowledgedBelow)) {
     throw malformed('session, batch and acknowledgedBelow are whole numbers >= 1');
@@ -369,11 +379,11 @@ function prefixBytesOf(payload: Uint8Array): number {
 function decodeBare(payload: Uint8Array, level: number): Payload {
   switch (payload[0]) {
     case kindBatch: {
-      const header = readBatchHeader(payload);
+      const { session, batch, acknowledgedBelow } = readBatchHeader(payload);
       // A machine may keep and change the bytes in a command, while the log still sends the entry to other nodes.
       const commands = decodeCopy(payload.subarray(batchHeaderBytes), limitsAt(level));
       if (!Array.isArray(commands)) throw malformed('a batch carries an array of commands');
-      return { type: 'batch', ...header, commands };
+      return { type: 'batch', session, batch, acknowledgedBelow, commands };
     }
     case kindOpen:
       return readOpen(payload);

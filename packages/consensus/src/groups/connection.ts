@@ -33,7 +33,9 @@ export class Connection {
 
   /** One of the numbered groups, for a caller with this version of their state machine. */
   numbered<D extends AnyDefinition>(number: number, version: number | undefined): Group<D> {
-    if (!this.#groups.has(number)) this.#parts.client(number).callUnder(version);
+    const known = this.#groups.get(number);
+    if (known !== undefined) return known as Group<D>;
+    this.#parts.client(number).callUnder(version);
     return this.#group(number);
   }
 

@@ -29,11 +29,13 @@ const slowHashesMax = 3;
 
 export class StateMarks {
   readonly #parts: StateMarksParts;
+  readonly #nodeVersionHex: string;
   #markedIndex: number;
   #slowHashes = 0;
 
   constructor(parts: StateMarksParts) {
     this.#parts = parts;
+    this.#nodeVersionHex = Buffer.from(parts.nodeVersion ?? '').toString('hex');
     this.#markedIndex = parts.state.appliedIndex;
   }
 
@@ -55,7 +57,7 @@ export class StateMarks {
   }
 
   readonly #mark: LateRecord = (isLast) => {
-    const { group, clock, log, state, nodeVersion = '', mayMark } = this.#parts;
+    const { group, clock, log, state, mayMark } = this.#parts;
     const { appliedIndex: index, epoch } = state;
     // At a STOP the state belongs to two epochs. Without a machine there is no digest yet, and the app may add one.
     if (index <= Math.max(this.#markedIndex, epoch.base) || !state.hasMachine || !mayMark()) return undefined;
@@ -65,7 +67,7 @@ export class StateMarks {
       return undefined;
     }
     const beganMs = clock.nowMs();
-    const hash = Buffer.concat([Buffer.from(state.stateHash(), 'hex'), Buffer.from(nodeVersion)]);
+    const hash = Buffer.from(state.stateHash() + this.#nodeVersionHex, 'hex');
     // Without a digest the hash is cheap, and only a busy processor makes it look slow.
     const wasSlow = state.hasDigest && clock.nowMs() - beganMs > slowHashMs;
     this.#slowHashes = wasSlow ? this.#slowHashes + 1 : 0;

@@ -535,7 +535,8 @@ export class ReplicatedState {
         const {
           encoded: results,
           compared,
-          ...beside
+          parts,
+          carried,
         } = applyAll(
           commands,
           (command) => {
@@ -544,8 +545,8 @@ export class ReplicatedState {
           },
           this.#epoch.level,
         );
-        this.#sessions.record(header, results, this.#context.timeMs, beside);
-        return { type: 'batch', header, results, compared, ...beside };
+        this.#sessions.record(header, results, this.#context.timeMs, { parts, carried });
+        return { type: 'batch', header, results, compared, parts, carried };
       }
       default:
         return assertNever(verdict, 'verdict');

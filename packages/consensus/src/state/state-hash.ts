@@ -78,7 +78,8 @@ export class StateHash {
   /** The value of this chain with `last` at its end; the chain itself stays where it is. */
   valueWith(last: Uint8Array): HashValue {
     const longer = new StateHash();
-    longer.restore(this.save());
+    longer.#one = this.#one;
+    longer.#other = this.#other;
     longer.#bytes(last);
     return digitsOf(longer.#one) + digitsOf(longer.#other);
   }
@@ -148,14 +149,19 @@ function mixed(lane: number, word: number, factor: number): number {
   return (product << 13) | (product >>> 19);
 }
 
+/** `toString(16)` is slow for numbers of 32 bits, and every sync of the log takes a hash along. */
+const byteDigits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
 /** Eight digits, in all of which is what the last steps put in. */
 function digitsOf(lane: number): string {
   let spread = lane ^ (lane >>> 16);
   spread = Math.imul(spread, 0x85ebca6b);
   spread ^= spread >>> 13;
   spread = Math.imul(spread, 0xc2b2ae35);
-  const value = (spread ^ (spread >>> 16)) >>> 0;
-  return value.toString(16).padStart(8, '0');
+  spread ^= spread >>> 16;
+  let digits = '';
+  for (let shift = 24; shift >= 0; shift -= 8) digits += byteDigits[(spread >>> shift) & 0xff];
+  return digits;
 }
 
 /** Replicas compare their hashes after every so many entries, at the same indexes. */
