@@ -4,6 +4,7 @@
  * An error that is posted to another thread loses its class and its code, so errors are matched by `code` and never by
  * class, and cross threads as plain data: {@link errorToData}, {@link errorFromData}.
  */
+import { pathToFileURL } from 'node:url';
 
 /** All error codes, and what each guarantees. New codes may be added; existing ones are never renamed. */
 export const errorCodes = {
@@ -164,6 +165,16 @@ export function placeOf(thrown: unknown): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** A place from {@link placeOf} as a URL. It is a path in CommonJS, and wherever a source map was applied. */
+export function placeUrlOf(place: string): string {
+  return place.startsWith('file:') ? place : pathToFileURL(place).href;
+}
+
+/** The URLs of the folders by which a stack names the code of one of our packages: `src/` if source maps are enabled. */
+export function codeFoldersOf(packageFolder: URL): string[] {
+  return ['dist/', 'src/'].map((folder) => new URL(folder, packageFolder).href);
 }
 
 /** The plain data of any thrown value. A value without one of our codes gets `fallback`. */

@@ -3,7 +3,7 @@
 export { whenAborted } from './abort-signal.ts';
 export { isFromGuest } from './actor/actor-ref.ts';
 export { delayMsMax, threadPump } from './clock.ts';
-export { optionUnknown } from './coded-error.ts';
+export { codeFoldersOf, optionUnknown, placeUrlOf } from './coded-error.ts';
 export { eachOf, failureIn, pause, Turns } from './concurrency.ts';
 export type { Inbox, inboxStates } from './pump.ts';
 export { copyToShared } from './shared-copy.ts';

@@ -2,8 +2,8 @@
  * Tells errors of the protocol's code from errors of the state machine's. State machines may use `invariant` too, and
  * one that breaks there says nothing about the state of the protocol.
  */
-import { pathToFileURL } from 'node:url';
 import { type InvariantError, placeOf } from '@quorate/core';
+import { codeFoldersOf, placeUrlOf } from '@quorate/core/internal';
 
 /** Packages that ours call. The app may call the same copies, which a stack does not tell apart. */
 const dependencies = /\/node_modules\/(comlink|msgpackr)\//;
@@ -14,7 +14,7 @@ export class ProtocolCode {
     import.meta.resolve('@quorate/core'),
     import.meta.resolve('@quorate/storage'),
     import.meta.resolve('@quorate/consensus'),
-  ].map((entry) => new URL('.', entry).href);
+  ].flatMap((entry) => codeFoldersOf(new URL('..', entry)));
 
   /** Adds the folder of a protocol that is loaded from a URL. */
   add(algorithm: string): void {
@@ -41,7 +41,7 @@ export class ProtocolCode {
   }
 
   #has(place: string): boolean {
-    const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
+    const url = placeUrlOf(place);
     return dependencies.test(url) || this.#folders.some((folder) => url.startsWith(folder));
   }
 }

@@ -3,6 +3,7 @@
  * that can be hashed, and what it throws is reported with the method and the place.
  */
 import { type Clock, CodedError, encodableText, InvariantError, messageOf, placeOf } from '@quorate/core';
+import { codeFoldersOf, placeUrlOf } from '@quorate/core/internal';
 import type { Digest, StateMachine, StateMachineDefinition } from '../state-machine.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;
@@ -121,8 +122,13 @@ const placesMax = 1_000;
 /** Reading the stack of an error takes longer than most commands do. */
 const looksPerSecondMax = 100;
 const stackLengthMax = 4_096;
+const ownFolders = codeFoldersOf(new URL('../..', import.meta.url));
+
 /** Lines of this package are cut from the stack: they say nothing about the state machine. */
-const ownFolder = new URL('..', import.meta.url).href;
+function isOwnLine(line: string): boolean {
+  const place = placeOf({ stack: line });
+  return place !== undefined && ownFolders.some((folder) => placeUrlOf(place).startsWith(folder));
+}
 
 /**
  * Writes to the log where the state machine throws, with the stack. Each place is written once, for an error may be an
@@ -143,7 +149,7 @@ export function tellingOfThrows(clock: Pick<Clock, 'nowMs'>, tell: (line: string
     const lines = String((error as Error).stack)
       .slice(0, stackLengthMax)
       .split('\n');
-    const stack = lines.filter((line) => !line.includes(ownFolder)).join('\n');
+    const stack = lines.filter((line) => !isOwnLine(line)).join('\n');
     const told = method === 'apply' || method === 'query' ? ', and the caller received the error' : '';
     tell(`${method}() of the state machine threw${told}: ${stack}`);
   };

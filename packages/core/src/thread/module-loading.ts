@@ -11,7 +11,7 @@ import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { systemClock } from '../clock.ts';
-import { CodedError, messageOf, placeOf } from '../coded-error.ts';
+import { CodedError, codeFoldersOf, messageOf, placeOf, placeUrlOf } from '../coded-error.ts';
 import { inTime } from '../deadline.ts';
 import { systemErrorMeaning, systemErrorName } from '../system-error.ts';
 import { importInTurn } from './import-in-turn.ts';
@@ -86,7 +86,8 @@ async function loadingFailed(url: string, cause: unknown): Promise<CodedError> {
 
 async function placeOfFailure(url: string, cause: unknown): Promise<string | undefined> {
   const place = placeOf(cause);
-  if (place !== undefined && !place.startsWith(import.meta.url)) return place;
+  const ownFolders = codeFoldersOf(new URL('../..', import.meta.url));
+  if (place !== undefined && !ownFolders.some((folder) => placeUrlOf(place).startsWith(folder))) return place;
   return cause instanceof SyntaxError ? placeOfSyntaxError(url) : undefined;
 }
 
