@@ -1,6 +1,7 @@
 /** `npm run build`. It prints only what fails, because it also runs within `npm ci` and `npm pack`. */
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { writeBundles } from './bundles.js';
 import { writeRelativeImports } from './relative-imports.js';
 import { removeStaleOutputs } from './stale-outputs.js';
 import { root } from './workspace.js';
@@ -15,6 +16,7 @@ const { status, stdout, stderr } = spawnSync(process.execPath, ['--env-file=turb
 if (status === 0) {
   // After a failure, the compiler may still record a stale file as emitted, and would not write it again.
   removeStaleOutputs();
+  await writeBundles();
   writeRelativeImports();
 } else {
   process.stderr.write(stdout + stderr);

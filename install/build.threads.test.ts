@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The build scripts, with the real turbo and compiler, on a workspace of a few lines. */
+/** The build scripts, with the real turbo, compiler and bundler, on a workspace of a few lines. */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -60,10 +60,36 @@ async function buildWithSourcesIn(name: string): Promise<string[][]> {
 
 test('after a source has moved, dist/ holds only its new output, whether compiled or restored', async () => {
   const outputsIn = (name: string) => projects.map(() => [name, `${name}/one.d.ts`, `${name}/one.js`]);
-  const cached = () => readdirSync(join(folder, '.turbo/cache'));
+  // Turbo may leave temporary files beside its archives.
+  const cached = () => readdirSync(join(folder, '.turbo/cache')).filter((name) => name.endsWith('.tar.zst'));
   expect(await buildWithSourcesIn('old')).toEqual(outputsIn('old'));
   expect(await buildWithSourcesIn('new')).toEqual(outputsIn('new'));
   const before = cached();
   expect(await buildWithSourcesIn('old')).toEqual(outputsIn('old'));
   expect(cached()).toEqual(before);
+});
+
+test('after a build with bundles, the compiler alone leaves no outdated code in use', async () => {
+  const project = 'packages/services';
+  workspace.write(`${project}/package.json`, {
+    name: '@quorate/services',
+    type: 'module',
+    scripts: { build: 'tsc -b' },
+    bundles: { all: ['main.ts'] },
+  });
+  workspace.write(
+    `${project}/src/main.ts`,
+    `import { word } from './words.js'; declare const console: { log(line: string): void }; console.log(word);`,
+  );
+  workspace.write(`${project}/src/words.ts`, `export { word } from './word.js';`);
+  workspace.write(`${project}/src/word.ts`, `export const word: string = 'old';`);
+  for (const other of ['packages/simulation/src', 'examples'])
+    workspace.write(`${other}/none.ts`, 'export {};');
+  await workspace.node('build/build.js');
+  expect(readFileSync(join(folder, project, 'dist/all.bundle.js'), 'utf8')).toContain('old');
+  expect(await workspace.node(`${project}/dist/main.js`)).toEqual(['old']);
+
+  workspace.write(`${project}/src/word.ts`, `export const word: string = 'new';`);
+  await workspace.run('tsc', '-b', project);
+  expect(await workspace.node(`${project}/dist/main.js`)).toEqual(['new']);
 });

@@ -9,3 +9,10 @@ test('`quorate` and `@quorate/*` are the same modules', async () => {
     console.log((await import('quorate/services')) === (await import('@quorate/services')));`;
   expect(await new App(root).node('--input-type=module', '--eval', source)).toEqual(['true', 'true']);
 });
+
+test('a module that is imported by its path is the one in the bundle', async () => {
+  const source = `
+    import { SortedMap } from './packages/consensus/dist/state/sorted-map.js';
+    console.log(SortedMap === (await import('quorate')).SortedMap);`;
+  expect(await new App(root).node('--input-type=module', '--eval', source)).toEqual(['true']);
+});

@@ -24,7 +24,7 @@ export function brokenReferences(folder: string, files: readonly string[]): stri
 }
 
 function targetsIn(file: string, text: string): string[] {
-  if (file.endsWith('.map')) return JSON.parse(text).sources;
+  // A source map only gives names to the lines of a stack trace, so its sources need not be there.
   const reference = file.endsWith('.md') ? /\]\((?!https?:)([^)#\s]+)/g : /^\/\/# sourceMappingURL=(.+)/gm;
   return Array.from(text.matchAll(reference), ([, target = '']) => target);
 }

@@ -38,7 +38,9 @@ afterAll(() => rmSync(app.folder, { recursive: true, force: true }));
 
 test('it holds no tests, no sources but the examples, and no code that names a package of the workspace', () => {
   const files = filesIn(installed);
-  expect(files.filter((file) => /^(?!examples\/).*(?<!\.d)\.ts$|\.map$|\btest[./]/.test(file))).toEqual([]);
+  expect(
+    files.filter((file) => /^(?!examples\/).*(?<!\.d)\.ts$|(?<!\.bundle\.js)\.map$|\btest[./]/.test(file)),
+  ).toEqual([]);
   const code = files.filter((file) => /\.[jt]s$/.test(file));
   expect(code.length).toBeGreaterThan(500);
   const naming = code.filter((file) => /['"]@quorate\//.test(readFileSync(join(installed, file), 'utf8')));

@@ -6,7 +6,7 @@
  * functions was called; loading it is not enough.
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -239,7 +239,7 @@ test('the simulator executes every production module but those of threads and re
       };
       for (const script of result) note(script, executed);
     }
-    const never = productionModules().filter((module) => !executed.has(module) && isExecutable(module));
+    const never = productionModules().filter((module) => !executed.has(module));
     expect(never.sort()).toEqual(Object.values(onlyOutsideSimulation).flat().sort());
   } finally {
     rmSync(directory, { recursive: true });
@@ -250,27 +250,38 @@ function note(script: ScriptCoverage, executed: Set<string>): void {
   if (!script.url.startsWith('file:')) return;
   const path = fileURLToPath(script.url);
   if (!path.startsWith(packages)) return;
-  const module = path.slice(packages.length + 1).replace('/dist/', '/');
+  const parts = partsOf(path);
   const [, ...functions] = script.functions.filter(
     ({ functionName }) => !calledByLoading.includes(functionName),
   );
-  if (functions.some(({ ranges }) => (ranges[0]?.count ?? 0) > 0)) executed.add(module);
+  for (const { ranges } of functions) {
+    const [whole] = ranges;
+    if (whole === undefined || whole.count === 0) continue;
+    const part = parts.findLast(({ offset }) => offset <= whole.startOffset);
+    if (part !== undefined) executed.add(part.module);
+  }
 }
 
+/** The modules whose code a built file holds. The bundler opens each with a comment that names its source. */
+function partsOf(path: string): { module: string; offset: number; code: string }[] {
+  const [name] = path.slice(packages.length + 1).split('/');
+  const text = readFileSync(path, 'utf8');
+  return Array.from(text.matchAll(/^\/\/ (\S+)\n.*?(?=^\/\/ \S+\n|(?!.))/gms), (match) => ({
+    module: `${name}/${match[1]?.replace(/^src\/(.*)\.ts$/, '$1.js')}`,
+    offset: match.index,
+    code: match[0],
+  }));
+}
+
+/** Those with anything to call: some modules hold constants, types or re-exports alone. */
 function productionModules(): string[] {
   return ['consensus', 'core', 'storage'].flatMap((name) =>
-    readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' })
-      .filter(
-        (file) => /(?<!\.d)\.ts$/.test(file) && !besideProduction.some((folder) => file.startsWith(folder)),
-      )
-      .map((file) => `${name}/${file.replace(/\.ts$/, '.js')}`)
-      .sort(),
+    readdirSync(join(packages, name, 'dist'), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.js') && !besideProduction.some((folder) => file.startsWith(folder)))
+      .flatMap((file) => partsOf(join(packages, name, 'dist', file)))
+      // The helpers of the bundler have no source here.
+      .filter(({ module }) => existsSync(join(packages, module.replace(/\/(.*)\.js$/, '/src/$1.ts'))))
+      .filter(({ code }) => /\bfunction\b|=>|\bclass\b/.test(code))
+      .map(({ module }) => module),
   );
-}
-
-/** Whether there is anything to call: some modules hold constants, types or re-exports alone. */
-function isExecutable(module: string): boolean {
-  const [name, ...rest] = module.split('/');
-  const code = readFileSync(join(packages, name as string, 'dist', ...rest), 'utf8');
-  return /\bfunction\b|=>|\bclass\b/.test(code.replaceAll(/\/\*[\s\S]*?\*\//g, ''));
 }

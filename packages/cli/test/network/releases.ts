@@ -2,22 +2,14 @@
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What `QUORATE_NETWORK_WITHOUT` can remove: a file of the build, the code of the guard, and what replaces it. */
-const guards: Readonly<Record<string, readonly [file: string, code: RegExp, replacement: string]>> = {
+/** What `QUORATE_NETWORK_WITHOUT` can remove: a package, the code of the guard in its build, and what replaces it. */
+const guards: Readonly<Record<string, readonly [name: string, code: RegExp, replacement: string]>> = {
   /** Half of the members, rounded down, count as a majority. */
-  majority: [
-    'consensus/dist/quorum/majority.js',
-    /(Math\.floor\(memberCount \/ 2\)) \+ 1/,
-    'Math.max(1, $1)',
-  ],
+  majority: ['consensus', /(Math\.floor\(memberCount \/ 2\)) \+ 1/, 'Math.max(1, $1)'],
   /** A write is accepted with the token of a lock that is no longer held. */
-  fencing: ['services/dist/state/services-state.js', /if \(lock === undefined \|\|/, 'if (true ||'],
+  fencing: ['services', /if \(lock === undefined (?=\|\| this\.#locks\.heldWith)/, 'if (true '],
   /** A transaction commits although keys that it has read have changed. */
-  validation: [
-    'services/dist/state/validation.js',
-    /export function checkReads\(.*\) \{/,
-    '$& return undefined;',
-  ],
+  validation: ['services', /function checkReads\(.*\) \{/, '$& return undefined;'],
 };
 
 export function installRelease(build: string, folder: string, withoutGuard?: string): void {
@@ -40,9 +32,13 @@ function removeGuard(folder: string, name: string): void {
   const guard = guards[name];
   if (guard === undefined)
     throw new Error(`unknown guard ${name}; allowed: ${Object.keys(guards).join(', ')}`);
-  const [file, code, replacement] = guard;
-  const path = join(folder, 'packages', file);
-  const text = readFileSync(path, 'utf8');
-  if (!code.test(text)) throw new Error(`the guard ${name} is no longer in ${file}`);
-  writeFileSync(path, text.replace(code, replacement));
+  const [packageName, code, replacement] = guard;
+  const dist = join(folder, 'packages', packageName, 'dist');
+  // The code is in a bundle or in the file of its module, depending on the release.
+  const paths = readdirSync(dist, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.js'))
+    .map((file) => join(dist, file))
+    .filter((path) => code.test(readFileSync(path, 'utf8')));
+  if (paths.length === 0) throw new Error(`the guard ${name} is no longer in ${dist}`);
+  for (const path of paths) writeFileSync(path, readFileSync(path, 'utf8').replace(code, replacement));
 }

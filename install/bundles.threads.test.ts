@@ -1,0 +1,42 @@
+/** Most of the built code is in bundles. Stacks still show where an error came from, with source maps and without. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { root } from '../build/workspace.js';
+import { App } from './app.ts';
+
+const source = `
+  import { placeOf, seededRandom } from 'quorate/core';
+  import { ProtocolCode } from './packages/consensus/dist/node/protocol-code.js';
+  import { tellingOfThrows } from './packages/consensus/dist/state/app-machine.js';
+  import { SortedMap } from 'quorate';
+  const thrownBy = (run) => { try { run(); } catch (error) { return error; } };
+  const broken = thrownBy(() => seededRandom(1).below(0));
+  console.log(placeOf(broken));
+  console.log(new ProtocolCode().hasThrown(broken));
+  const error = thrownBy(() => new SortedMap().set(NaN, 0));
+  console.log(error.stack.includes('/packages/consensus/'));
+  tellingOfThrows({ nowMs: () => 0 }, (told) => console.log(told.includes('/packages/consensus/')))('apply', error);`;
+
+/** @returns the place of a broken invariant, which has to count as ours */
+async function placeWith(...flags: readonly string[]): Promise<string> {
+  const [place = '', ...rest] = await new App(root).node(...flags, '--input-type=module', '--eval', source);
+  const [isOurs, hasOwnLines, logsOwnLines] = rest;
+  expect({ isOurs, hasOwnLines, logsOwnLines }).toEqual({
+    isOurs: 'true',
+    hasOwnLines: 'true',
+    logsOwnLines: 'false',
+  });
+  return place;
+}
+
+test('a stack names the bundle, in which a comment names the source', async () => {
+  const [, url = '', line] = (await placeWith()).match(/^(.*\/core\.bundle\.js):(\d+):\d+$/) ?? [];
+  const above = readFileSync(new URL(url), 'utf8').split('\n').slice(0, Number(line));
+  expect(above.findLast((text) => text.startsWith('// src/'))).toBe('// src/random.ts');
+});
+
+test('with source maps it names the line of the source', async () => {
+  const place = await placeWith('--enable-source-maps');
+  const [, path = '', line] = place.match(/^(?:file:\/\/)?(.*\/core\/src\/random\.ts):(\d+):\d+$/) ?? [];
+  expect(readFileSync(path, 'utf8').split('\n')[Number(line) - 1]).toContain('invariant(');
+});
