@@ -5,10 +5,13 @@ import type { ResourceLimits } from 'node:worker_threads';
  * Node lets a thread exceed its limit by 16 MiB while it ends the thread, and aborts the process beyond that. One
  * collection can promote a third of the young generation, whose default size is this in Node 20 and far larger in Node 24.
  */
-const youngMiB = 48;
+const youngMiBMax = 48;
+
+/** Under load the young generation grows to its limit in every node of a process. A smaller one costs throughput. */
+export const nodeYoungMiB = 24;
 
 /** @param heapMiB Default: that of Node. */
-export function heapLimitsOf(heapMiB: number | undefined): ResourceLimits {
+export function heapLimitsOf(heapMiB: number | undefined, youngMiB = youngMiBMax): ResourceLimits {
   return {
     maxYoungGenerationSizeMb: youngMiB,
     ...(heapMiB !== undefined && { maxOldGenerationSizeMb: heapMiB }),

@@ -21,7 +21,7 @@ import {
   unwrap,
 } from './control.ts';
 import { endpointOf } from './endpoint.ts';
-import { heapLimitsOf } from './heap-limits.ts';
+import { heapLimitsOf, nodeYoungMiB } from './heap-limits.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import { type JoinedThread, joinInTime } from './process-end.ts';
 import { startThread, threadFailureOf } from './thread.ts';
@@ -98,7 +98,7 @@ export class NodeHandle {
       name: `node ${node}`,
       workerData: settings,
       transferList: [port2],
-      resourceLimits: heapLimitsOf(birth.heapMiB),
+      resourceLimits: heapLimitsOf(birth.heapMiB, nodeYoungMiB),
       // The threads that a node starts later, such as those of tasks, copy the environment that the app has by then.
       env: SHARE_ENV,
     });
