@@ -89,14 +89,12 @@ export class HeldTasks {
 
   /** How many more it should take. */
   get wanted(): number {
-    if (this.isDraining) return 0;
-    const held = this.#running.size + this.#following + this.#waiting.length;
-    return Math.max(0, this.#concurrency + this.#ahead - held);
+    return this.isDraining ? 0 : Math.max(0, this.#concurrency + this.#ahead - this.#held);
   }
 
-  /** How many more could start immediately. */
+  /** How many more could start immediately. The rest of a series counts, because a cut moves it to the free threads. */
   get idle(): number {
-    return Math.max(0, this.#concurrency - this.#running.size - this.#waiting.length);
+    return Math.max(0, this.#concurrency - this.#held);
   }
 
   get jobs(): number[] {
@@ -166,6 +164,10 @@ export class HeldTasks {
     for (const timer of this.#drainTimers) timer.cancel();
     await Promise.all(Array.from(this.#running, ({ attempt }) => attempt.outcome));
     await this.#runner.close();
+  }
+
+  get #held(): number {
+    return this.#running.size + this.#following + this.#waiting.length;
   }
 
   get #ahead(): number {

@@ -1,0 +1,41 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { systemClock } from '@quorate/core';
+import { expect, test } from 'vitest';
+import { HeldTasks } from '../../src/compute/held-tasks.ts';
+import type { Assignment, Outcome } from '../../src/job-messages.ts';
+import { simulatedRunner } from './simulated-runner.ts';
+
+/** A job of a queue with a limit is taken for an idle thread. If it had to wait, it would start outside its rate. */
+test('a thread is not idle while a series has tasks that may move to it', async () => {
+  let nowMs = 0;
+  const clock = { ...systemClock, nowMs: () => nowMs };
+  const endings: (() => void)[] = [];
+  const runner = simulatedRunner(
+    (_, input) =>
+      new Promise<Outcome>((resolve) => {
+        const end = (): void => resolve(['complete', null, []]);
+        if (input === 'long') endings.push(end);
+        else end();
+      }),
+  );
+  const tasks = new HeldTasks({ clock, isOnEtcd: false }, runner, 2, () => undefined);
+  let lastJob = 0;
+  const add = async (inputs: readonly string[]): Promise<void> => {
+    tasks.add(inputs.map((input): Assignment => [++lastJob, 0, 1, 'module', input, 0]));
+    await nextTurn();
+  };
+  await add(Array.from({ length: 40 }, () => 'short'));
+
+  // The long tasks form a series in one thread, and the other thread is free after its short task.
+  await add(['long', 'short', 'long']);
+  expect(endings).toHaveLength(1);
+  expect(tasks.idle).toBe(0);
+
+  nowMs += 100;
+  tasks.review();
+  expect(endings).toHaveLength(2);
+
+  for (const end of endings) end();
+  await nextTurn();
+  expect(tasks.idle).toBe(2);
+});
