@@ -57,7 +57,9 @@ try {
     const memory = `${Math.round(process.memoryUsage.rss() / 2 ** 20)} MiB`;
     // The first round only warms up.
     if (wanted === 0) continue;
-    console.log(`behind ${wanted}: enqueued ${enqueued}; completed ${completed}; ${memory}; idle ${await idleCpu()}`);
+    console.log(
+      `behind ${wanted}: enqueued ${enqueued}; completed ${completed}; ${memory}; idle ${await idleCpu()}`,
+    );
   }
 } finally {
   rmSync(directory, { recursive: true, force: true });
