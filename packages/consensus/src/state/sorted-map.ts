@@ -43,6 +43,8 @@ export class SortedMap<Key extends string | number, Value> {
   #generation = 0;
   #root = this.#emptyLeaf();
   #size = 0;
+  /** The leaf with the highest keys, if it is known. Ascending keys are appended to it without a search. */
+  #last: TreeNode<Key> | undefined;
 
   get size(): number {
     return this.#size;
@@ -75,9 +77,10 @@ export class SortedMap<Key extends string | number, Value> {
   /** Like {@link set}. @returns the previous value of the key */
   exchange(key: Key, value: Value): Value | undefined {
     this.#checkKey(key);
+    if (this.#append(key, value)) return undefined;
     const root = this.#writable(this.#root);
     this.#root = root;
-    const previous = this.#insert(root, key, value);
+    const previous = this.#insert(root, key, value, true);
     if (root.keys.length > itemsMax) {
       this.#root = {
         generation: this.#generation,
@@ -94,6 +97,7 @@ export class SortedMap<Key extends string | number, Value> {
   delete(key: Key): boolean {
     if (!this.has(key)) return false;
     const root = this.#writable(this.#root);
+    this.#last = undefined;
     this.#remove(root, key);
     this.#root = root.isLeaf || root.items.length > 1 ? root : childOf(root, 0);
     this.#size -= 1;
@@ -102,6 +106,7 @@ export class SortedMap<Key extends string | number, Value> {
 
   clear(): void {
     this.#root = this.#emptyLeaf();
+    this.#last = undefined;
     this.#size = 0;
   }
 
@@ -171,11 +176,23 @@ export class SortedMap<Key extends string | number, Value> {
     return child;
   }
 
-  #insert(node: TreeNode<Key>, key: Key, value: Value): Value | undefined {
+  #append(key: Key, value: Value): boolean {
+    const leaf = this.#last;
+    if (leaf?.generation !== this.#generation) return false;
+    const { keys, items } = leaf;
+    if (keys.length === itemsMax || key <= (keys[keys.length - 1] as Key)) return false;
+    keys.push(key);
+    items.push(value);
+    this.#size += 1;
+    return true;
+  }
+
+  /** @param isLast whether the node has the highest keys */
+  #insert(node: TreeNode<Key>, key: Key, value: Value, isLast: boolean): Value | undefined {
     if (!node.isLeaf) {
       const at = childPlaceOf(node, key);
       const child = this.#writableChild(node, at);
-      const previous = this.#insert(child, key, value);
+      const previous = this.#insert(child, key, value, isLast && at === node.keys.length - 1);
       if (child.keys.length > itemsMax) split(node, at);
       return previous;
     }
@@ -186,6 +203,8 @@ export class SortedMap<Key extends string | number, Value> {
       return previous;
     }
     insertAt(node, end, key, value);
+    // A leaf that is over the limit is about to be split.
+    if (isLast) this.#last = node.keys.length > itemsMax ? undefined : node;
     this.#size += 1;
     return undefined;
   }

@@ -5,6 +5,7 @@
 import { SortedMap } from '@quorate/consensus';
 import { invariant } from '@quorate/core';
 import { RankedSet } from '../../collections/ranked-set.ts';
+import { SplitMap } from '../../collections/split-map.ts';
 import { haveSameTerms, type QueueTerms } from '../../queue-messages.ts';
 import { NamedQueue } from './named-queue.ts';
 import { bytesOfJob, isFinished, type QueuedJob } from './queued-job.ts';
@@ -20,7 +21,7 @@ export class JobIndex {
   unfinishedCount = 0;
   unfinishedBytes = 0;
   finishedBytes = 0;
-  readonly #numbers = new SortedMap<string, number>();
+  readonly #numbers = new SplitMap<number>();
   /** The latest terms for each module, which jobs share instead of keeping a copy each. */
   readonly #terms = new Map<string, QueueTerms>();
 

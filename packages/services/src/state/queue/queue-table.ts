@@ -344,6 +344,7 @@ export class QueueTable {
 
   #classify(queue: NamedQueue): void {
     const { opensAtMs } = queue;
+    if (opensAtMs === 0 && this.#open.has(queue.name)) return;
     if (opensAtMs > 0 && opensAtMs < Number.POSITIVE_INFINITY) this.#throttled.set(queue, opensAtMs);
     else this.#throttled.delete(queue);
     if (opensAtMs > 0) this.#open.delete(queue.name);
