@@ -67,6 +67,7 @@ export class App {
       client: (group) => this.clients.of(group),
       machines: this.modules,
       memberModules: () => this.#network?.reports,
+      isSelfContained: () => host().isSelfContained === true,
       algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
       nodes: () => host().nodes,
       recorded: (group) => {

@@ -70,6 +70,8 @@ export interface Host extends HostView, HostCalls {
   readonly faults?: FaultsParts | undefined;
   /** In the owner of a shared directory: the names of the service actors, including those that guests have spawned. */
   readonly sharedActors?: readonly string[] | undefined;
+  /** Whether all nodes and all callers are in this process. Default false. */
+  readonly isSelfContained?: boolean;
   /** Called when a replica has failed. */
   replicaFailed?(): void;
   /** Called with each status that a replica of group 0 reports. */

@@ -81,6 +81,8 @@ export interface NamedGroupsParts {
   readonly machines: GroupMachines;
   /** Returns undefined if this process supplies all nodes, which is the default. */
   readonly memberModules?: () => MemberModules | undefined;
+  /** Whether all nodes and callers are in this process, and so of one release. Default false. */
+  readonly isSelfContained?: () => boolean;
   readonly clock: Clock;
   /** Default: the built-in names and URLs. */
   readonly algorithms?: () => AlgorithmRules;
@@ -202,13 +204,14 @@ export class NamedGroups {
         requireServed(version, await this.#load(name, operation, (signal) => servedBy(machine, signal)));
       // A new group begins at the caller's version, so that the nodes and callers of the previous release can use it.
       const wanted = { ...module, version: version ?? module.version };
+      // Where there can be none, that would only cost an upgrade, with its snapshots, right after the start.
+      const skipsUpgrade = options.version === undefined && this.#parts.isSelfContained?.() === true;
       const supplyFor = (group: NamedGroup): void => supply(machine, group, module);
       for (;;) {
         const memberModules = this.#parts.memberModules?.();
-        const first =
-          memberModules === undefined || this.#known(name) !== undefined
-            ? wanted
-            : await this.#asMembersAllow(memberModules, { wanted, machine, members }, operation);
+        let first = skipsUpgrade ? module : wanted;
+        if (memberModules !== undefined && this.#known(name) === undefined)
+          first = await this.#asMembersAllow(memberModules, { wanted, machine, members }, operation);
         const group = this.#known(name) ?? (await this.#create(first, members, supplyFor, operation));
         supplyFor(group);
         this.#callUnder(group, wanted.version);

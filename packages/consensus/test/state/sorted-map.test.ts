@@ -33,6 +33,25 @@ test.each([1, 2, 3])('it grows to three levels and shrinks to nothing like its t
   expect(taken.filter(([range, then]) => [...range].join() !== then).length).toBe(0);
 });
 
+test('ascending keys are appended between ranges, deletions and other writes', () => {
+  const random = seededRandom(1);
+  const map = new SortedMap<number, number>();
+  const twin = new Map<number, number>();
+  const taken: [Iterable<[number, number]>, string][] = [];
+  const sorted = (): string => [...twin].sort(([one], [other]) => one - other).join();
+  for (let step = 0; step < 20_000; step++) {
+    const key = random.chance(0.9) ? step : step - random.below(100);
+    if (key < step && random.chance(0.5)) expect(map.delete(key)).toBe(twin.delete(key));
+    else {
+      map.set(key, step);
+      twin.set(key, step);
+    }
+    if (step % 1_999 === 0) taken.push([map.range(), sorted()]);
+  }
+  expect([map.size, [...map].join() === sorted()]).toEqual([twin.size, true]);
+  expect(taken.filter(([range, then]) => [...range].join() !== then).length).toBe(0);
+});
+
 test('a snapshot is of the moment of its call, and a restore replaces everything', async () => {
   const map = new SortedMap<string, number>();
   for (let at = 0; at < 10_000; at++) map.set(`key ${at}`, at);

@@ -63,6 +63,8 @@ const releaseMsMin = 1_000;
 export class LocalNodes implements Host {
   readonly nodes: NodeLifecycle;
   readonly faults: FaultsParts;
+  /** A shared directory and a cluster with addresses have hosts of their own around this one. */
+  readonly isSelfContained = true;
   readonly #parts: LocalNodesParts;
   readonly #system: ActorSystem;
   readonly #record: ClusterRecord;

@@ -24,6 +24,8 @@ export class JobIndex {
   readonly #numbers = new SplitMap<number>();
   /** The latest terms for each module, which jobs share instead of keeping a copy each. */
   readonly #terms = new Map<string, QueueTerms>();
+  /** The jobs of one command bring the same array, which is then compared only once. */
+  #recentTerms: readonly [given: QueueTerms, shared: QueueTerms] | undefined;
 
   withId(id: string): QueuedJob | undefined {
     const number = this.#numbers.get(id);
@@ -47,8 +49,12 @@ export class JobIndex {
   }
 
   shared(terms: QueueTerms): QueueTerms {
+    if (terms === this.#recentTerms?.[0]) return this.#recentTerms[1];
     const known = this.#terms.get(terms[1]);
-    if (known !== undefined && haveSameTerms(terms, known)) return known;
+    if (known !== undefined && haveSameTerms(terms, known)) {
+      this.#recentTerms = [terms, known];
+      return known;
+    }
     if (this.#terms.size >= 1_024) this.#terms.clear();
     this.#terms.set(terms[1], terms);
     return terms;
