@@ -10,6 +10,7 @@ import { checkCommand } from '../packages/bench/src/commands/check.ts';
 import { failoverCommand } from '../packages/bench/src/commands/failover.ts';
 import { groupsCommand } from '../packages/bench/src/commands/groups.ts';
 import { limitCommand } from '../packages/bench/src/commands/limit.ts';
+import { newProtocolCommand } from '../packages/bench/src/commands/new-protocol.ts';
 import { peersCommand } from '../packages/bench/src/commands/peers.ts';
 import { runCommand } from '../packages/bench/src/commands/run.ts';
 import { simCommand } from '../packages/bench/src/commands/sim.ts';
@@ -181,6 +182,7 @@ const benchCommands = [
   failoverCommand(),
   groupsCommand(),
   limitCommand(),
+  newProtocolCommand(),
   peersCommand(),
   runCommand(),
   simCommand(),

@@ -1,68 +1,55 @@
-/** The follower appends the entries that continue its log, makes them durable, and reports its position. */
-import type { Entry, LogIndex, Outgoing, Reign } from 'quorate';
-import type { NodeId } from 'quorate/core';
-import type { Append, Message } from './message.ts';
-import {
-  commitTo,
-  type Effects,
-  encodeHardState,
-  forgetUpTo,
-  lastIndex,
-  persist,
-  type State,
-} from './state.ts';
+/** The follower makes its log match the leader's, and reports how far it does. */
+import type { Entry, LogIndex, Outgoing } from 'quorate';
+import { compact, lastIndex, type Position, reignAt } from './log.js';
+import type { Append, Message } from './message.js';
+import { commitTo, type Effects, ownerOf, persist, resetElectionTimer, type State } from './state.js';
 
 export function onAppend(state: State, append: Append, effects: Effects): void {
-  if (append.reign < state.reign) return;
-  state.leader = state.appointed;
-  const follows = append.first <= lastIndex(state) + 1;
-  const entries: readonly Entry[] = follows
-    ? append.entries.filter(({ index }) => index > lastIndex(state))
-    : [];
-  const upTo = entries.at(-1)?.index ?? lastIndex(state);
-  const hard = adopted(state, append.reign);
-  persist(state, { ...hard, entries, thenSend: [ackOf(state, { upTo, round: append.round })] }, effects);
-  commitTo(state, Math.min(append.commitIndex, lastIndex(state)) as LogIndex, effects);
+  hearLeader(state);
+  if (hasEntry(state, append.previous)) {
+    const missing = append.entries.filter((entry) => !hasEntry(state, entry));
+    store(state, missing, effects);
+    state.matchIndex = Math.max(state.matchIndex, append.previous.index + append.entries.length) as LogIndex;
+  }
+  // The acknowledgement promises that the entries are on disk, so it waits for every earlier write.
+  const ack = ackOf(state, append.round);
+  persist(state, { thenSend: [ack] }, effects);
+  commitTo(state, Math.min(append.commitIndex, state.matchIndex), effects);
 }
 
-export function onSnapshot(
-  state: State,
-  received: { readonly reign: Reign; readonly last: { readonly index: LogIndex; readonly reign: Reign } },
-  effects: Effects,
-): void {
-  if (received.reign < state.reign || received.last.index <= state.commitIndex) return;
-  state.leader = state.appointed;
-  const hard = adopted(state, received.reign);
-  if (hard.hardState !== undefined) persist(state, { ...hard, entries: [], thenSend: [] }, effects);
-  forgetUpTo(state, received.last);
-  state.commitIndex = received.last.index;
+export function onSnapshot(state: State, snapshot: Position, effects: Effects): void {
+  hearLeader(state);
+  if (snapshot.index <= state.commitIndex) return;
+  // If the log agrees with the snapshot, the entries after it may have been acknowledged and must be kept.
+  const discardsLog = !hasEntry(state, snapshot);
+  if (discardsLog) state.entries = [];
+  compact(state, snapshot);
+  state.commitIndex = snapshot.index;
+  state.matchIndex = Math.max(state.matchIndex, snapshot.index) as LogIndex;
   state.lastMark += 1;
-  state.unsynced.push({ mark: state.lastMark, lastIndex: lastIndex(state) });
-  effects.push({
-    type: 'install',
-    mark: state.lastMark,
-    snapshot: received.last,
-    // A follower's log never differs from the leader's, so the entries after the snapshot remain valid.
-    discardsLog: false,
-    thenSend: [ackOf(state, { upTo: lastIndex(state), round: 0 })],
-  });
+  effects.push({ type: 'install', mark: state.lastMark, snapshot, discardsLog, thenSend: [ackOf(state, 0)] });
 }
 
-/** The leader is down, and no other node replaces it. */
-export function leaderSilent(state: State, peer: NodeId): void {
-  if (peer === state.appointed) state.leader = undefined;
+function hearLeader(state: State): void {
+  state.leader = ownerOf(state, state.reign);
+  resetElectionTimer(state);
 }
 
-function adopted(state: State, reign: Reign): { readonly hardState?: Uint8Array } {
-  if (reign === state.reign) return {};
-  state.reign = reign;
-  return { hardState: encodeHardState(reign, state.appointed) };
+/** Whether this node has the entry that the leader has at this position, in its log or in its snapshot. */
+function hasEntry(state: State, { index, reign }: Position): boolean {
+  return index <= state.matchIndex || reignAt(state, index) === reign;
 }
 
-/** The message is sent only when everything that it acknowledges is durable. */
-function ackOf(
-  { reign, appointed }: State,
-  done: { readonly upTo: LogIndex; readonly round: number },
-): Outgoing<Message> {
-  return { to: appointed, message: { type: 'ack', reign, ...done } };
+/** Appends entries, and first removes those of an earlier leader that are in their place. */
+function store(state: State, entries: readonly Entry[], effects: Effects): void {
+  if (entries[0] === undefined) return;
+  const kept = (entries[0].index - 1) as LogIndex;
+  persist(state, kept < lastIndex(state) ? { truncateAfter: kept, entries } : { entries }, effects);
+  state.entries.length = kept - state.snapshot.index;
+  state.entries.push(...entries);
+}
+
+function ackOf(state: State, round: number): Outgoing<Message> {
+  const { reign, matchIndex } = state;
+  return { to: ownerOf(state, reign), message: { type: 'ack', reign, matchIndex, round } };
 }

@@ -1,161 +1,197 @@
 /**
- * The leader appends to the log, sends the entries that are on its own disk, and counts acknowledgements.
+ * The leader appends proposals to its log, copies them to the followers, and commits what a majority has on disk.
  *
- * It sends an entry only once it is durable locally. That adds a disk sync of latency compared with Raft, but no
- * follower ever has an entry that the leader could lose, so a log is never truncated.
+ * It keeps one batch in flight for each follower, and sends an entry only after its own disk has synced it.
  */
-import { type Entry, type LogIndex, majorityReached, type Proposal } from 'quorate';
-import { invariant, type NodeId } from 'quorate/core';
-import type { Ack } from './message.ts';
+import { type Entry, type LogIndex, majorityReached, type Proposal, type Reign } from 'quorate';
+import type { NodeId } from 'quorate/core';
+import { entriesFrom, lastIndex, reignAt } from './log.js';
+import { type Ack, type Append, entriesMax } from './message.js';
 import {
+  becomeFollower,
   commitTo,
   type Effects,
-  encodeHardState,
-  entriesFrom,
   type Follower,
-  lastIndex,
+  type Leadership,
   persist,
   type State,
-} from './state.ts';
+} from './state.js';
 
-/** Each incarnation starts a new reign, and sends nothing until that reign is durable. */
-export function beginReign(state: State, effects: Effects): void {
-  state.role = 'candidate';
-  state.reign = (state.reign + 1) as State['reign'];
-  persist(
-    state,
-    { hardState: encodeHardState(state.reign, state.appointed), entries: [], thenSend: [] },
-    effects,
-  );
-}
-
-export function lead(state: State, nowMs: number, effects: Effects): void {
+export function lead(state: State, effects: Effects): void {
   const { members, self } = state.options;
-  state.role = 'leader';
+  const leadership: Leadership = {
+    firstIndex: (lastIndex(state) + 1) as LogIndex,
+    followers: new Map(members.filter((id) => id !== self).map((id) => [id, newFollower(id, state.nowMs)])),
+    // The claim was written after all of these entries, and it is durable.
+    durableIndex: lastIndex(state),
+    unsynced: [],
+    uncommittedBytes: 0,
+    round: 0,
+    reads: [],
+    transfer: undefined,
+  };
   state.leader = self;
-  for (const member of members) {
-    if (member === self) continue;
-    const next = (lastIndex(state) + 1) as LogIndex;
-    const follower: Follower = {
-      match: 0 as LogIndex,
-      next,
-      ackedRound: 0,
-      sentMs: nowMs,
-      isWaiting: false,
-      hasSnapshotUnderWay: false,
-    };
-    state.followers.set(member, follower);
-  }
-  sendRound(state, nowMs, effects);
+  state.candidacy = undefined;
+  state.leadership = leadership;
+  // Entries of earlier reigns can be committed only together with an entry of this reign.
+  append(state, leadership, [{ timeMs: 0, payload: new Uint8Array() }], effects);
+  sendRound(state, leadership, effects);
 }
 
-export function propose(state: State, proposals: readonly Proposal[], effects: Effects): void {
-  const bytes = proposals.reduce((sum, { payload }) => sum + payload.byteLength, 0);
-  if (state.uncommittedBytes > 0 && state.uncommittedBytes + bytes > state.options.uncommittedBytesMax) {
+function newFollower(id: NodeId, nowMs: number): Follower {
+  return {
+    id,
+    matchIndex: undefined,
+    sentIndex: 0,
+    sentMs: nowMs,
+    heardMs: nowMs,
+    ackedRound: 0,
+    isReceivingSnapshot: false,
+  };
+}
+
+export function propose(
+  state: State,
+  leadership: Leadership,
+  proposals: readonly Proposal[],
+  effects: Effects,
+): void {
+  const { uncommittedBytes, transfer } = leadership;
+  const bytes = payloadBytes(proposals);
+  if (transfer) {
+    effects.push({ type: 'refused', reason: 'handing-over' });
+  } else if (uncommittedBytes > 0 && uncommittedBytes + bytes > state.options.uncommittedBytesMax) {
     effects.push({ type: 'refused', reason: 'overloaded' });
-    return;
+  } else {
+    const first = (lastIndex(state) + 1) as LogIndex;
+    effects.push({ type: 'accepted', first, last: (first + proposals.length - 1) as LogIndex });
+    leadership.uncommittedBytes += bytes;
+    append(state, leadership, proposals, effects);
   }
-  const first = (lastIndex(state) + 1) as LogIndex;
-  const entries = proposals.map((proposal, at): Entry => {
-    return { index: (first + at) as LogIndex, reign: state.reign, ...proposal };
+}
+
+function append(
+  state: State,
+  leadership: Leadership,
+  proposals: readonly Proposal[],
+  effects: Effects,
+): void {
+  const first = lastIndex(state) + 1;
+  const entries = proposals.map(({ timeMs, payload }, at): Entry => {
+    return { index: (first + at) as LogIndex, reign: state.reign, timeMs, payload };
   });
-  state.uncommittedBytes += bytes;
-  effects.push({ type: 'accepted', first, last: (first + entries.length - 1) as LogIndex });
-  persist(state, { entries, thenSend: [] }, effects);
+  state.entries.push(...entries);
+  leadership.unsynced.push({ mark: persist(state, { entries }, effects), lastIndex: lastIndex(state) });
 }
 
-/** More entries are durable locally, so they can now be sent. */
-export function durable(state: State, nowMs: number, effects: Effects): void {
-  advanceCommit(state, effects);
-  for (const [peer, follower] of state.followers) sendNext(state, { peer, follower, nowMs }, effects);
+function payloadBytes(proposals: readonly Proposal[]): number {
+  return proposals.reduce((sum, { payload }) => sum + payload.byteLength, 0);
 }
 
-export function onAck(state: State, from: NodeId, ack: Ack, nowMs: number, effects: Effects): void {
-  const follower = state.followers.get(from);
-  if (follower === undefined || ack.reign !== state.reign) return;
-  invariant(ack.upTo <= state.durableIndex, 'no follower has what the leader has not');
+/** A read waits until a majority has answered a later round, which proves that no other node led in between. */
+export function read(state: State, leadership: Leadership, number: number, effects: Effects): void {
+  sendRound(state, leadership, effects);
+  leadership.reads.push({ read: number, round: leadership.round });
+}
+
+export function onDurable(leadership: Leadership, mark: number): void {
+  while (leadership.unsynced[0] !== undefined && leadership.unsynced[0].mark <= mark) {
+    leadership.durableIndex = leadership.unsynced[0].lastIndex;
+    leadership.unsynced.shift();
+  }
+}
+
+export function onAck(state: State, leadership: Leadership, from: NodeId, ack: Ack, effects: Effects): void {
+  const follower = leadership.followers.get(from);
+  if (!follower) return;
+  follower.heardMs = state.nowMs;
   follower.ackedRound = Math.max(follower.ackedRound, ack.round);
-  follower.match = Math.max(follower.match, ack.upTo) as LogIndex;
-  // Ignore an answer that is not for the entries in flight. Otherwise each duplicate would trigger another message.
-  if (follower.match + 1 >= follower.next || !follower.isWaiting) {
-    follower.isWaiting = false;
-    follower.next = (follower.match + 1) as LogIndex;
-  }
-  advanceCommit(state, effects);
-  sendNext(state, { peer: from, follower, nowMs }, effects);
-}
-
-export function tick(state: State, nowMs: number, effects: Effects): void {
-  for (const [peer, follower] of state.followers) {
-    if (nowMs - follower.sentMs < state.options.heartbeatMs) continue;
-    // Without an answer, assume that the message was lost. A duplicate is harmless.
-    follower.isWaiting = false;
-    follower.next = Math.min(follower.next, follower.match + 1) as LogIndex;
-    send(state, { peer, follower, nowMs }, effects);
+  follower.matchIndex = Math.max(follower.matchIndex ?? 0, ack.matchIndex) as LogIndex;
+  if (follower.matchIndex < state.snapshot.index && !follower.isReceivingSnapshot) {
+    follower.isReceivingSnapshot = true;
+    effects.push({ type: 'send-snapshot', to: from });
   }
 }
 
-/** Sends the commit index to every follower, whose answer confirms that it still hears this leader. */
-export function sendRound(state: State, nowMs: number, effects: Effects): void {
-  state.round += 1;
-  for (const [peer, follower] of state.followers) send(state, { peer, follower, nowMs }, effects);
-  serveReads(state, effects);
+export function tick(state: State, leadership: Leadership, effects: Effects): void {
+  const { nowMs, options } = state;
+  const timeoutMs = options.electionTimeoutMs[1];
+  // A leader that is cut off steps down, so that its clients look for the new one.
+  if (nowMs - ofMajority(leadership, nowMs, ({ heardMs }) => heardMs) > 2 * timeoutMs)
+    return becomeFollower(state, effects);
+  if (leadership.transfer && nowMs - leadership.transfer.sinceMs > timeoutMs) {
+    effects.push({ type: 'transfer-failed', to: leadership.transfer.to });
+    leadership.transfer = undefined;
+  }
+  for (const follower of leadership.followers.values()) {
+    if (nowMs - follower.sentMs < options.heartbeatMs) continue;
+    // The heartbeat repeats whatever is not acknowledged yet, because it may have been lost.
+    follower.sentMs = nowMs;
+    send(state, leadership, follower, nextEntries(state, leadership, follower), effects);
+  }
 }
 
-/** A read waits for a majority to answer a later round, and for entries that an earlier incarnation may have committed. */
-export function read(state: State, number: number, nowMs: number, effects: Effects): void {
-  state.reads.push({ read: number, round: state.round + 1 });
-  sendRound(state, nowMs, effects);
+/** Runs at the end of every step, and does whatever the step has made possible. */
+export function advance(state: State, leadership: Leadership, effects: Effects): void {
+  const replicated = ofMajority(leadership, leadership.durableIndex, ({ matchIndex }) => matchIndex ?? 0);
+  if (replicated >= leadership.firstIndex) {
+    const committed = commitTo(state, replicated, effects);
+    leadership.uncommittedBytes -= payloadBytes(committed.filter(({ reign }) => reign === state.reign));
+    serveReads(state, leadership, effects);
+  }
+  for (const follower of leadership.followers.values()) {
+    const isWaiting = (follower.matchIndex ?? 0) < follower.sentIndex;
+    const entries = isWaiting ? [] : nextEntries(state, leadership, follower);
+    if (entries.length > 0) send(state, leadership, follower, entries, effects);
+  }
+  const { transfer, followers } = leadership;
+  if (transfer && !transfer.isOffered && followers.get(transfer.to)?.matchIndex === lastIndex(state)) {
+    transfer.isOffered = true;
+    effects.push({ type: 'send', to: transfer.to, message: { type: 'hand-over', reign: state.reign } });
+  }
 }
 
-function serveReads(state: State, effects: Effects): void {
-  if (state.commitIndex < state.recoveredIndex) return;
-  const answered = [state.round, ...[...state.followers.values()].map(({ ackedRound }) => ackedRound)];
-  const confirmed = majorityReached(answered);
-  for (const { read, round } of state.reads) {
+function serveReads(state: State, leadership: Leadership, effects: Effects): void {
+  const confirmed = ofMajority(leadership, leadership.round, ({ ackedRound }) => ackedRound);
+  for (const { read, round } of leadership.reads) {
     if (round <= confirmed) effects.push({ type: 'read-ready', read, index: state.commitIndex });
   }
-  state.reads = state.reads.filter(({ round }) => round > confirmed);
+  leadership.reads = leadership.reads.filter(({ round }) => round > confirmed);
 }
 
-/** An entry is committed on a majority that includes the leader, which alone can resend it after a crash. */
-function advanceCommit(state: State, effects: Effects): void {
-  const reached = [state.durableIndex, ...[...state.followers.values()].map(({ match }) => match)];
-  const index = Math.min(state.durableIndex, majorityReached(reached)) as LogIndex;
-  const before = state.commitIndex;
-  commitTo(state, index, effects);
-  for (let at = Math.max(before, state.recoveredIndex) + 1; at <= state.commitIndex; at++) {
-    state.uncommittedBytes -= state.log[at - state.snapshot.index - 1]?.payload.byteLength ?? 0;
+/** Returns the highest value that a majority has reached, counting the leader's own. */
+function ofMajority({ followers }: Leadership, own: number, of: (follower: Follower) => number): number {
+  return majorityReached([own, ...Array.from(followers.values(), of)]);
+}
+
+/** Sends the commit index to every follower, whose answer confirms that it still follows this leader. */
+export function sendRound(state: State, leadership: Leadership, effects: Effects): void {
+  leadership.round += 1;
+  for (const follower of leadership.followers.values()) send(state, leadership, follower, [], effects);
+}
+
+function nextEntries(state: State, leadership: Leadership, { matchIndex }: Follower): Entry[] {
+  if (matchIndex === undefined || matchIndex < state.snapshot.index) return [];
+  const to = leadership.durableIndex;
+  const limits = { bytesMax: state.options.appendBytesMax, entriesMax };
+  return entriesFrom(state, { from: matchIndex + 1, to }, limits);
+}
+
+function send(
+  state: State,
+  { firstIndex, round }: Leadership,
+  follower: Follower,
+  entries: readonly Entry[],
+  effects: Effects,
+): void {
+  const { reign, commitIndex, snapshot } = state;
+  // Until a follower has answered, the leader assumes that it has the log of the earlier reigns.
+  const index = Math.max(follower.matchIndex ?? firstIndex - 1, snapshot.index) as LogIndex;
+  const previous = { index, reign: reignAt(state, index) as Reign };
+  if (entries.length > 0) {
+    follower.sentIndex = index + entries.length;
+    follower.sentMs = state.nowMs;
   }
-  serveReads(state, effects);
-}
-
-interface Target {
-  readonly peer: NodeId;
-  readonly follower: Follower;
-  readonly nowMs: number;
-}
-
-function sendNext(state: State, target: Target, effects: Effects): void {
-  const { isWaiting, next } = target.follower;
-  if (!isWaiting && next <= state.durableIndex) send(state, target, effects);
-}
-
-function send(state: State, { peer, follower, nowMs }: Target, effects: Effects): void {
-  const { reign, commitIndex, round, options, snapshot, durableIndex } = state;
-  follower.sentMs = nowMs;
-  // What a follower lacks is unknown until its first answer.
-  const lacksForgotten = follower.ackedRound > 0 && follower.match < snapshot.index;
-  if (lacksForgotten && !follower.hasSnapshotUnderWay) {
-    follower.hasSnapshotUnderWay = true;
-    effects.push({ type: 'send-snapshot', to: peer });
-  }
-  const first = Math.max(follower.next, snapshot.index + 1) as LogIndex;
-  const limits = { bytesMax: options.appendBytesMax, entriesMax: 1_024 };
-  const isIdle = !lacksForgotten && !follower.isWaiting;
-  const entries = isIdle ? entriesFrom(state, { from: first, to: durableIndex }, limits) : [];
-  follower.isWaiting ||= entries.length > 0;
-  follower.next = (first + entries.length) as LogIndex;
-  const message = { type: 'append', reign, first, entries, commitIndex, round } as const;
-  effects.push({ type: 'send', to: peer, message });
+  const message: Append = { type: 'append', reign, previous, entries, commitIndex, round };
+  effects.push({ type: 'send', to: follower.id, message });
 }

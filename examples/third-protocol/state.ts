@@ -1,147 +1,141 @@
-/** The state of a node in the fixed-leader protocol, and the functions that leader and follower share. */
+/** The state of a node, and the changes to it that all roles share. */
 import type {
   Effect,
   Entry,
+  Founding,
   LogIndex,
-  Outgoing,
   ProtocolOptions,
   ProtocolStatus,
   RecoveredState,
   Reign,
-  Role,
 } from 'quorate';
-import { decodeValue, encodeValue, integer, invariant, type NodeId, text, tuple } from 'quorate/core';
-import type { Message } from './message.ts';
+import { decodeValue, encodeValue, integer, type NodeId } from 'quorate/core';
+import { type Log, lastIndex } from './log.js';
+import type { Message } from './message.js';
 
 export type Effects = Effect<Message>[];
 
-/** What the leader knows of one follower. */
-export interface Follower {
-  /** The last index that is durable on the follower. */
-  match: LogIndex;
-  /** The next index to send. */
-  next: LogIndex;
-  ackedRound: number;
-  sentMs: number;
-  /** Entries up to `next` are in flight. No more are sent until they are acknowledged or presumed lost. */
-  isWaiting: boolean;
-  hasSnapshotUnderWay: boolean;
-}
-
-export interface PendingRead {
-  readonly read: number;
-  readonly round: number;
-}
-
-export interface State {
+export interface State extends Log {
   readonly options: ProtocolOptions;
-  /** The leader for the whole epoch. */
-  readonly appointed: NodeId;
-  role: Role;
-  leader: NodeId | undefined;
-  /** Each incarnation of the leader has its own reign. */
+  nowMs: number;
+  /** The highest reign that this node has seen. It is the whole hard state. */
   reign: Reign;
-  snapshot: { readonly index: LogIndex; readonly reign: Reign };
-  /** Above the snapshot, without a gap. The leader's durable log is never shorter than a follower's. */
-  log: Entry[];
+  leader: NodeId | undefined;
   commitIndex: LogIndex;
-  /** The local log is durable up to this index. */
-  durableIndex: LogIndex;
+  /** The log is known to match that of the current reign's leader up to this index. */
+  matchIndex: LogIndex;
+  /** The number of the latest write. */
   lastMark: number;
-  /** The last index of each write that is not durable yet. */
-  unsynced: { readonly mark: number; readonly lastIndex: LogIndex }[];
-  /** The last entry that was recovered: what came before it may have been committed, and reads have to see it. */
-  readonly recoveredIndex: LogIndex;
-  uncommittedBytes: number;
-  round: number;
-  reads: PendingRead[];
+  electionDueMs: number;
+  /** Whether this node is the designated leader of a new epoch, and has yet to take its first step. */
+  isAppointed: boolean;
+  candidacy: Candidacy | undefined;
+  leadership: Leadership | undefined;
+}
+
+export interface Candidacy {
+  /** The write that makes the claimed reign durable. */
+  readonly mark: number;
+  readonly votes: Set<NodeId>;
+}
+
+export interface Leadership {
+  /** The index of the empty entry that began this reign. */
+  readonly firstIndex: LogIndex;
   readonly followers: Map<NodeId, Follower>;
+  /** The leader's own log is durable up to this index. */
+  durableIndex: LogIndex;
+  /** The writes that are not durable yet, oldest first. */
+  unsynced: { readonly mark: number; readonly lastIndex: LogIndex }[];
+  uncommittedBytes: number;
+  /** Counts the requests for a confirmation that this node still leads. */
+  round: number;
+  reads: { readonly read: number; readonly round: number }[];
+  transfer: { readonly to: NodeId; readonly sinceMs: number; isOffered: boolean } | undefined;
 }
 
-const hardStateFields = tuple(integer<Reign>(), text(255));
-
-export function encodeHardState(reign: Reign, appointed: NodeId): Uint8Array {
-  return encodeValue([reign, appointed]);
+/** What the leader knows about one follower. */
+export interface Follower {
+  readonly id: NodeId;
+  /** The follower has the leader's log on disk up to this index. Undefined until its first answer. */
+  matchIndex: LogIndex | undefined;
+  /** Entries up to this index were sent. No more follow until they are acknowledged or presumed lost. */
+  sentIndex: number;
+  sentMs: number;
+  heardMs: number;
+  ackedRound: number;
+  isReceivingSnapshot: boolean;
 }
 
-export function start(options: ProtocolOptions, recovered: RecoveredState): State {
+export function start(options: ProtocolOptions, recovered: RecoveredState, nowMs: number): State {
   const { hardState, snapshot, entries } = recovered;
-  const first = options.members[0];
-  invariant(first !== undefined, 'an epoch has members');
-  const [reign, appointed] =
-    hardState === undefined ? [0 as Reign, first] : hardStateFields(decodeValue(hardState), 'hard state');
-  const lastIndex = entries.at(-1)?.index ?? snapshot.index;
-  return {
+  const state: State = {
     options,
-    appointed: appointed as NodeId,
-    role: 'follower',
+    nowMs,
+    reign: integer<Reign>()(hardState === undefined ? 0 : decodeValue(hardState), 'hard state'),
     leader: undefined,
-    reign,
     snapshot,
-    log: [...entries],
+    entries: [...entries],
     commitIndex: snapshot.index,
-    durableIndex: lastIndex,
+    matchIndex: snapshot.index,
     lastMark: 0,
-    unsynced: [],
-    recoveredIndex: lastIndex,
-    uncommittedBytes: 0,
-    round: 0,
-    reads: [],
-    followers: new Map(),
+    electionDueMs: 0,
+    isAppointed: options.isAppointed === true,
+    candidacy: undefined,
+    leadership: undefined,
   };
+  resetElectionTimer(state);
+  return state;
 }
 
 export function status(state: State): ProtocolStatus {
-  const { role, leader, reign, commitIndex, snapshot } = state;
+  const { leader, reign, commitIndex, snapshot } = state;
+  const role = state.leadership ? 'leader' : state.candidacy ? 'candidate' : 'follower';
   return { role, leader, reign, commitIndex, lastIndex: lastIndex(state), snapshotIndex: snapshot.index };
 }
 
-export function lastIndex({ log, snapshot }: State): LogIndex {
-  return log.at(-1)?.index ?? snapshot.index;
+/** Reign 1 belongs to the first member, reign 2 to the second, and so on in a ring. */
+export function ownerOf({ options: { members } }: State, reign: Reign): NodeId {
+  return members[(reign + members.length - 1) % members.length] as NodeId;
 }
 
-/** Entries from `from` to `to`, as many as the limits allow, and one at least if there is one. */
-export function entriesFrom(
-  { log, snapshot }: State,
-  range: { readonly from: LogIndex; readonly to: LogIndex },
-  limits: { readonly bytesMax: number; readonly entriesMax: number },
-): Entry[] {
-  const found: Entry[] = [];
-  let bytes = 0;
-  for (let at = range.from - snapshot.index - 1; at < range.to - snapshot.index; at++) {
-    const entry = log[at];
-    if (entry === undefined || found.length === limits.entriesMax) break;
-    bytes += entry.payload.byteLength;
-    if (found.length > 0 && bytes > limits.bytesMax) break;
-    found.push(entry);
-  }
-  return found;
+/** Returns how many reigns of other members lie between the current reign and this node's next one. */
+export function turnsToWait({ options: { members, self }, reign }: State): number {
+  return (members.indexOf(self) + members.length - (reign % members.length)) % members.length;
 }
 
-export function persist(
-  state: State,
-  write: {
-    readonly hardState?: Uint8Array;
-    readonly entries: readonly Entry[];
-    readonly thenSend: readonly Outgoing<Message>[];
-  },
-  effects: Effects,
-): void {
-  state.log.push(...write.entries);
+export function foundingHardState({ members, appointed, reign }: Founding): Uint8Array {
+  return encodeValue(Math.max(reign, members.indexOf(appointed) + 1));
+}
+
+/** The member whose turn is next times out first, so that members rarely compete. */
+export function resetElectionTimer(state: State): void {
+  state.electionDueMs = state.nowMs + state.options.electionTimeoutMs[0] * (1 + turnsToWait(state) / 2);
+}
+
+/** Ends a candidacy or a leadership. If no leader is heard in time, the turn passes to the next member. */
+export function becomeFollower(state: State, effects: Effects): void {
+  resetElectionTimer(state);
+  for (const { read } of state.leadership?.reads ?? []) effects.push({ type: 'read-refused', read });
+  state.leader = undefined;
+  state.candidacy = undefined;
+  state.leadership = undefined;
+}
+
+type Write = Partial<Omit<Effect<Message> & { type: 'persist' }, 'type' | 'mark'>>;
+
+/** Requests a write and returns its mark. The messages in `thenSend` wait for it and for all earlier writes. */
+export function persist(state: State, write: Write, effects: Effects): number {
   state.lastMark += 1;
-  state.unsynced.push({ mark: state.lastMark, lastIndex: lastIndex(state) });
-  effects.push({ type: 'persist', mark: state.lastMark, ...write });
+  effects.push({ type: 'persist', mark: state.lastMark, entries: [], thenSend: [], ...write });
+  return state.lastMark;
 }
 
-export function commitTo(state: State, index: LogIndex, effects: Effects): void {
-  if (index <= state.commitIndex) return;
-  const entries = state.log.slice(state.commitIndex - state.snapshot.index, index - state.snapshot.index);
-  state.commitIndex = index;
+/** Returns the entries that have become committed. */
+export function commitTo(state: State, index: number, effects: Effects): readonly Entry[] {
+  if (index <= state.commitIndex) return [];
+  const entries = state.entries.slice(state.commitIndex - state.snapshot.index, index - state.snapshot.index);
+  state.commitIndex = index as LogIndex;
   effects.push({ type: 'committed', entries });
-}
-
-/** Discards the entries that `snapshot` covers. */
-export function forgetUpTo(state: State, snapshot: State['snapshot']): void {
-  state.log = state.log.slice(Math.max(0, snapshot.index - state.snapshot.index));
-  state.snapshot = snapshot;
+  return entries;
 }

@@ -17,6 +17,7 @@ import { groupsCommand } from './commands/groups.ts';
 import { keysCommand } from './commands/keys.ts';
 import { limitCommand } from './commands/limit.ts';
 import { linkCommand } from './commands/link.ts';
+import { newProtocolCommand } from './commands/new-protocol.ts';
 import { peersCommand } from './commands/peers.ts';
 import { runCommand } from './commands/run.ts';
 import { sharedCommand } from './commands/sharing.ts';
@@ -45,6 +46,7 @@ const subcommands: readonly Command[] = [
   actorsCommand(),
   checkCommand(),
   simCommand(),
+  newProtocolCommand(),
 ];
 
 /** Commander sometimes adds a suggestion to an error of usage, on a line of its own. */

@@ -52,7 +52,7 @@ export function describeContext(commandArguments: readonly string[]): ResultCont
   };
 }
 
-function quoteForShell(argument: string): string {
+export function quoteForShell(argument: string): string {
   if (/^[\w@%+=:,./-]+$/.test(argument)) return argument;
   return `'${argument.replaceAll("'", `'\\''`)}'`;
 }

@@ -73,7 +73,7 @@ test('a workload changes to it, and the run does not depend on how long the impo
 });
 
 test('it may ignore what was applied before a restart, as the example protocol does', async () => {
-  const algorithm = new URL('../../../examples/dist/third-protocol/fixed-leader.js', import.meta.url);
+  const algorithm = new URL('../../../examples/dist/third-protocol/protocol.js', import.meta.url);
   const { value } = await simulateCluster(
     { seed: 1, algorithm, stateMachine, faults: false },
     async (cluster) => {
