@@ -24,6 +24,7 @@ export { foundOrJoin } from './cluster/machines/founder.ts';
 export { registerMemberService } from './cluster/machines/member-services.ts';
 export { reachMembers, reachOthers } from './cluster/machines/reach-members.ts';
 export { ClusterMonitor } from './cluster/monitoring/cluster-monitor.ts';
+export { type Observer, observerOf } from './cluster/monitoring/observer.ts';
 export { type MetricFamily, registerMetrics } from './cluster/monitoring/prometheus.ts';
 export { type RecoveryPlan, recover } from './cluster/move/recover.ts';
 export { InstanceNode } from './cluster/on-etcd/instance-node.ts';

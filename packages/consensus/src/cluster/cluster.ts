@@ -58,6 +58,7 @@ import { type ClusterEvents, tellListeners } from './monitoring/cluster-events.t
 import type { ClusterHealth } from './monitoring/cluster-health.ts';
 import { type ClusterLogger, logEvent } from './monitoring/cluster-log.ts';
 import { type ClusterMetrics, ClusterMonitor } from './monitoring/cluster-monitor.ts';
+import { setObserver } from './monitoring/observer.ts';
 import { librariesText, prometheusText } from './monitoring/prometheus.ts';
 import type { ReadyOptions } from './monitoring/readiness.ts';
 import { type SplitSummary, split } from './move/split.ts';
@@ -134,6 +135,13 @@ export class Cluster<D extends AnyDefinition = StateMachineDefinition>
     const versionOf = (group: number): number | undefined =>
       group < host().identity.groups ? this.#version : app.clients.versionOf(group);
     this.#monitor = new ClusterMonitor({ app, host, versionOf });
+    setObserver(this, {
+      numberedGroups: () => host().identity.groups,
+      namedGroups: (options) => app.connection.named.refresh(options),
+      survey: (groups, timeoutMs) => this.#monitor.survey(groups, timeoutMs),
+      confirmLeader: (options) => app.clients.of(0).barrier(options),
+      retireController: () => app.controller.retire(),
+    });
     this.faults = new ClusterFaults(() => host().faults);
   }
 

@@ -54,7 +54,7 @@ interface Running {
 export class Controller {
   readonly #cluster: ActorSource;
   readonly #named: Pick<NamedGroups, 'numberOf'>;
-  readonly #isActive: () => boolean;
+  #isActive: () => boolean;
   readonly #running = new Map<string, Running>();
 
   /** @param isActive whether this process is the controller at the moment; call `update` when that changes */
@@ -77,6 +77,12 @@ export class Controller {
       this.#running.delete(name);
       if (group !== undefined) this.#start(name, group, start);
     }
+  }
+
+  /** Stops the services permanently, in a process that only watches the cluster. */
+  retire(): void {
+    this.#isActive = () => false;
+    this.update();
   }
 
   /** The steps of the services that run. A service that cannot start fails its step, because it may have data. */

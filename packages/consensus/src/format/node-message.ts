@@ -3,6 +3,7 @@
 import type { ErrorCode, ErrorData, NodeId } from '@quorate/core';
 import type { DiskConditions } from '@quorate/storage';
 import type { FirstEpoch } from './epoch.ts';
+import type { ReplicaStatus } from './message.ts';
 import type { NodeNetwork } from './roster.ts';
 import type { ReplicaTuning } from './tuning.ts';
 
@@ -88,6 +89,25 @@ export interface NodeMetrics {
   readonly syncs: OperationMetrics;
 }
 
+/** Where one replica is in its group's log. */
+export type ReplicaPosition = Pick<
+  ReplicaStatus,
+  'role' | 'epoch' | 'reign' | 'commitIndex' | 'appliedIndex'
+> & {
+  readonly group: number;
+};
+
+/** What a node adds to its metrics if the question names groups. */
+export interface Survey {
+  /** Of those groups, as far as the node has a replica of them. */
+  readonly positions: readonly ReplicaPosition[];
+  /**
+   * A counter of the commands that were applied in the groups that the node leads. It advances only when it is read. Its
+   * increases add up to the throughput of the cluster, however the groups are placed.
+   */
+  readonly ledCommands: number;
+}
+
 /** The part that a node takes in each group. */
 export interface NodeRoles {
   /** Groups in which it has a vote and has not failed. */
@@ -109,7 +129,7 @@ export interface NodeRoles {
 
 /** The answer to each question. */
 export interface NodeReports {
-  readonly 'report-metrics': NodeMetrics;
+  readonly 'report-metrics': NodeMetrics & { readonly survey?: Survey };
   /** A node that cannot use etcd answers with the reason, as the rest of a sentence that begins with its name. */
   readonly 'report-roles': NodeRoles | string;
 }
@@ -117,6 +137,8 @@ export interface NodeReports {
 /** From the app's thread to a node. */
 export interface ReportMessage {
   readonly type: keyof NodeReports;
+  /** Asks for a survey with the metrics. A node of an earlier release ignores it. */
+  readonly groups?: readonly number[];
 }
 
 /** From the app's thread. */

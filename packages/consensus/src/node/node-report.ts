@@ -7,6 +7,7 @@ import type {
   ModulesMessage,
   ModulesReport,
   NodeMetrics,
+  NodeReports,
   NodeRoles,
   ProblemsMessage,
   ReportMessage,
@@ -15,6 +16,7 @@ import { groupsMax } from '../format/tuning.ts';
 import { majoritySize } from '../quorum/majority.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
 import type { NodeMachines } from './node-machines.ts';
+import { Surveyor } from './surveyor.ts';
 
 const controllerMsMax = 60_000;
 
@@ -22,6 +24,7 @@ export class NodeReporter {
   readonly #clock: Clock;
   readonly #countFrom: number;
   readonly #syncs: Meter;
+  readonly #surveyor = new Surveyor();
   readonly #replicas = new Map<number, OpenedReplica>();
 
   /** @param countFrom the position at which the groups of a restored cluster begin */
@@ -47,8 +50,11 @@ export class NodeReporter {
     return this.#replicas.values();
   }
 
-  answer({ type }: ReportMessage): NodeMetrics | NodeRoles {
-    return type === 'report-metrics' ? this.#metrics() : this.#roles();
+  answer({ type, groups }: ReportMessage): NodeReports['report-metrics'] | NodeRoles {
+    if (type === 'report-roles') return this.#roles();
+    if (groups === undefined) return this.#metrics();
+    const statuses = Array.from(this.#replicas, ([group, { replica }]) => [group, replica.status()] as const);
+    return { ...this.#metrics(), survey: this.#surveyor.survey(statuses, groups) };
   }
 
   /** All groups share it, and every node has group 0. */

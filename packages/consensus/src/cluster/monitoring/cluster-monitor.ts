@@ -9,6 +9,7 @@ import type { App } from '../app.ts';
 import type { HostView } from '../host.ts';
 import { missingModules } from '../machines/member-reports.ts';
 import { type ClusterHealth, judgeHealth } from './cluster-health.ts';
+import type { Observer } from './observer.ts';
 import { type ReadyOptions, reasonsNotReady } from './readiness.ts';
 
 /** The result of `Cluster.metrics`. Everything outside `nodes` is counted by this process, across all groups. */
@@ -68,7 +69,7 @@ export class ClusterMonitor {
     const withinMs = withinMsOf(options);
     // Each member's process is scraped, so the metrics of a node would otherwise be counted several times.
     const own = network?.ownMembers ?? [];
-    const ask = () => this.#askNodes('report-metrics', withinMs, own.length > 0 ? own : undefined);
+    const ask = () => this.#askNodes({ type: 'report-metrics' }, withinMs, own.length > 0 ? own : undefined);
     const answers = [...(await this.#unlessEnded(options, ask))];
     const { commands, reads, commandsInFlight, elections } = traffic;
     return {
@@ -83,6 +84,11 @@ export class ClusterMonitor {
         answers.flatMap(([node, answer]) => (typeof answer === 'string' ? [] : [[node, answer] as const])),
       ),
     };
+  }
+
+  /** See `Observer.survey`. */
+  survey(groups: readonly number[], timeoutMs: number): ReturnType<Observer['survey']> {
+    return this.#unlessEnded({}, () => this.#askNodes({ type: 'report-metrics', groups }, timeoutMs));
   }
 
   /** See `Cluster.health`. It looks again while there is time, as a call would wait for an election. */
@@ -117,7 +123,7 @@ export class ClusterMonitor {
       const timeoutMs = Math.max(1, Math.min(timeoutMsDefault, deadlineMs - clock.nowMs()));
       const [nodes, index, ofServices] = await this.#unlessEnded(options, () =>
         Promise.all([
-          this.#askNodes('report-roles', timeoutMs),
+          this.#askNodes({ type: 'report-roles' }, timeoutMs),
           clients
             .of(0)
             .barrier({ timeoutMs })
@@ -172,7 +178,7 @@ export class ClusterMonitor {
     const { clients, connection, controller, network } = app;
     const first = clients.of(0);
     const [nodes, isConfirmed, members, serviceProblems, reports, catalog] = await Promise.all([
-      this.#askNodes('report-roles', timeoutMs),
+      this.#askNodes({ type: 'report-roles' }, timeoutMs),
       first.barrier({ timeoutMs }).then(
         () => true,
         () => false,
@@ -198,7 +204,7 @@ export class ClusterMonitor {
 
   /** For each node its answer, or why there is none. */
   async #askNodes<Type extends keyof NodeReports>(
-    type: Type,
+    question: ReportMessage & { readonly type: Type },
     timeoutMs: number,
     nodes = this.#parts.host().nodes.nodes,
   ): Promise<ReadonlyMap<NodeId, NodeReports[Type] | string>> {
@@ -207,7 +213,7 @@ export class ClusterMonitor {
       if (!lifecycle.isOpen(node)) return lifecycle.outageOf(node) ?? 'is starting';
       return this.#parts.app.runtime
         .ref<ReportMessage, NodeReports[Type]>(`${node}/${nodeActorName}`)
-        .ask({ type }, { timeoutMs })
+        .ask(question, { timeoutMs })
         .catch(() => lifecycle.outageOf(node) ?? `has not answered within ${Math.round(timeoutMs)} ms`);
     };
     return new Map(await Promise.all(nodes.map(async (node) => [node, await ask(node)] as const)));

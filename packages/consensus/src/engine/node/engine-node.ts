@@ -9,6 +9,7 @@ import type { ReportMessage } from '../../format/node-message.ts';
 import { localNodeName } from '../../format/on-etcd.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import { ServiceHost } from '../../node/service-host.ts';
+import { Surveyor } from '../../node/surveyor.ts';
 import { noMachine } from '../../state/no-machine.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
 import { keysOf } from '../format/keys.ts';
@@ -48,6 +49,7 @@ const skewMsMax = 10_000;
 export class EngineNode {
   readonly services: ServiceHost;
   readonly #context: ActorContext;
+  readonly #surveyor = new Surveyor();
   readonly #options: EngineNodeOptions;
   readonly #store: WatchedStore;
   readonly #writer: string;
@@ -131,8 +133,12 @@ export class EngineNode {
         return this.#opened;
       case 'list-instances':
         return instancesOf(await this.#instances.list(), this.#writer, first.replica?.state.catalog);
-      case 'report-metrics':
-        return metricsOf(slots, this.#store, this.#countFrom);
+      case 'report-metrics': {
+        const metrics = metricsOf(slots, this.#store, this.#countFrom);
+        if (message.groups === undefined) return metrics;
+        const statuses = slots.map((slot) => [slot.group, slot.status()] as const);
+        return { ...metrics, survey: this.#surveyor.survey(statuses, message.groups) };
+      }
       case 'report-roles':
         return rolesOf(slots, this.#store);
       default:

@@ -1,0 +1,32 @@
+/** What `quorate console` reads of a cluster beyond its public API. None of it opens or creates a group. */
+import { invariant } from '@quorate/core';
+import type { CallOptions } from '../../client/waiting-call.ts';
+import type { NodeReports } from '../../format/node-message.ts';
+
+export interface Observer {
+  /** The value of the option `groups`. */
+  numberedGroups(): number;
+  /** Reads the catalog, which needs a quorum of group 0. */
+  namedGroups(options: CallOptions): Promise<readonly { readonly number: number; readonly name: string }[]>;
+  /** For each node its metrics and its positions in up to 256 groups, or why it has not answered. It needs no quorum. */
+  survey(
+    groups: readonly number[],
+    timeoutMs: number,
+  ): Promise<ReadonlyMap<string, NodeReports['report-metrics'] | string>>;
+  /** Resolves when a quorum has confirmed the leader of group 0, as for a linearizable read. */
+  confirmLeader(options: CallOptions): Promise<unknown>;
+  /** Leaves the background work of the services, such as repair, to the other processes. */
+  retireController(): void;
+}
+
+const observers = new WeakMap<object, Observer>();
+
+export function setObserver(cluster: object, observer: Observer): void {
+  observers.set(cluster, observer);
+}
+
+export function observerOf(cluster: object): Observer {
+  const observer = observers.get(cluster);
+  invariant(observer !== undefined, 'every Cluster has an observer');
+  return observer;
+}
