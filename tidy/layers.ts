@@ -134,6 +134,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       kv: [...services, 'transactions'],
       adapters: ['kv'],
       stored: ['state', 'machine.ts', 'client', 'files'],
+      'listings.ts': ['client', 'shard', 'lock', 'files', 'compute'],
       'metrics.ts': ['client', 'shard', 'compute'],
       lock: services,
       names: [...services, 'lock'],

@@ -402,6 +402,6 @@ export class Locks implements AsyncDisposable {
   }
 }
 
-function holderOf<T>([token, mode, value]: HolderRow): Holder<T> {
+export function holderOf<T>([token, mode, value]: HolderRow): Holder<T> {
   return { token, mode, value: fromStored(value) } as Holder<T>;
 }

@@ -257,7 +257,7 @@ function timingOf({ cron, timezone, everyMs }: ScheduleOptions, afterMs: number)
   return everyMs;
 }
 
-function infoOf<Out>(view: JobView): JobInfo<Out> {
+export function infoOf<Out>(view: JobView): JobInfo<Out> {
   const { id, queue, state, module, attempts, progress, failure, enqueuedAtMs } = view;
   return {
     id,
