@@ -12,6 +12,7 @@
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a few seconds says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too.
  *
+ * Files named `*.browser.test.ts` need Chromium installed. Only `npm run test:browser` runs them.
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
  * Files named `*.nats.test.ts` need nats-server installed. Only `npm run test:nats` runs them.
  * Files named `*.deploy.test.ts` need the tools that check `deploy/`. Only `npm run test:deploy` runs them.
@@ -97,7 +98,11 @@ function onSources(
     test: {
       name,
       include,
-      exclude: ['**/*.{threads,deploy,etcd,nats,redis,install,network}.test.ts', ...exclude, ...skipped],
+      exclude: [
+        '**/*.{threads,browser,deploy,etcd,nats,redis,install,network}.test.ts',
+        ...exclude,
+        ...skipped,
+      ],
       isolate,
       setupFiles,
       // In CI the slow ones get only the processor time that the tests on real threads leave.
@@ -183,6 +188,6 @@ const onNetwork = defineConfig({
 
 export default defineConfig(({ mode }) => {
   if (mode === 'network') return onNetwork;
-  if (mode === 'deploy' || mode === 'etcd' || mode === 'nats' || mode === 'redis') return needingServer(mode);
+  if (['browser', 'deploy', 'etcd', 'nats', 'redis'].includes(mode)) return needingServer(mode);
   return mode === 'install' ? needingRegistry : selfContained;
 });

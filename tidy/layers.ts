@@ -6,7 +6,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   consensus: ['core', 'storage'],
   simulation: ['core', 'storage', 'consensus'],
   services: ['core', 'consensus'],
-  cli: ['core', 'consensus', 'services'],
+  cli: ['core', 'consensus', 'simulation', 'services'],
   bench: ['core', 'storage', 'consensus', 'simulation', 'services'],
 };
 

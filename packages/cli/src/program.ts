@@ -4,6 +4,7 @@ import { format } from 'node:util';
 import { CodedError, printableLines } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
 import { addBackup, addRestore } from './commands/backup.ts';
+import { addConsole } from './commands/console.ts';
 import { addInspect } from './commands/inspect.ts';
 import { addMembers, addReplace } from './commands/members.ts';
 import { addRecover } from './commands/recover.ts';
@@ -27,6 +28,7 @@ const commands = [
   addServe,
   addSecret,
   addStatus,
+  addConsole,
   addMembers,
   addReplace,
   addTransfer,
@@ -42,6 +44,7 @@ Examples:
   quorate secret > secret
   quorate serve quorate.json --here a
   quorate status
+  quorate console --demo
   quorate list users/ --limit 20
   quorate inspect ./data
 

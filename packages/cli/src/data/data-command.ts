@@ -1,6 +1,6 @@
 /** What the commands for keys, locks, files and jobs have in common: where the data is, and how results are printed. */
 import { once } from 'node:events';
-import type { ActorSource, Cluster } from '@quorate/consensus';
+import type { ActorSource, Cluster, ClusterLogger } from '@quorate/consensus';
 import { CodedError, hasCode, onAbort } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 import type { StoredServices } from '@quorate/services/internal';
@@ -30,6 +30,7 @@ export async function withData<Result>(
   flags: DataFlags,
   need: Need,
   use: (source: DataSource, limits: Limits) => Promise<Result>,
+  logging: { readonly log?: ClusterLogger } = {},
 ): Promise<Result> {
   const { StoredServices } = await import('@quorate/services/internal');
   const { Cluster } = await import('@quorate/consensus');
@@ -52,8 +53,8 @@ export async function withData<Result>(
   await import('@quorate/services');
   const { signal } = limits();
   const cluster = await ('storage' in target
-    ? Cluster.start({ ...target, signal })
-    : Cluster.connect({ timeoutMs: sharedMs, ...target, ...limits() }));
+    ? Cluster.start({ ...target, ...logging, signal })
+    : Cluster.connect({ timeoutMs: sharedMs, ...target, ...logging, ...limits() }));
   try {
     return await use(cluster, limits());
   } finally {

@@ -14,7 +14,7 @@ interface ListFlags extends DataFlags {
   readonly limit?: number;
 }
 
-const states = ['delayed', 'waiting', 'running', 'completed', 'failed', 'cancelled'] as const;
+export const states = ['delayed', 'waiting', 'running', 'completed', 'failed', 'cancelled'] as const;
 
 const changes = {
   retry: ['Run a failed or cancelled job again.', 'is waiting again', 'failed or cancelled'],
@@ -67,19 +67,30 @@ export function addJobs(program: Command): void {
       await printEach(flags.json === true ? [recordJson(dataOf(job))] : linesOf(job), String);
     });
   for (const name of ['retry', 'cancel', 'remove'] as const) {
-    const [description, done, allowed] = changes[name];
+    const [description] = changes[name];
     dataCommand(jobs, name)
       .description(description)
       .argument('<id>')
       .action(async (id: string, flags: DataFlags) => {
-        await withJobs(flags, 'running', async (opened, limits) => {
-          if (await opened[name](id, limits)) return;
-          const { state } = await existing(opened, id, limits);
-          throw new CodedError('ERR_CONFLICT', `job ${id} is ${state}; allowed: a job that is ${allowed}`);
-        });
-        print(flags, { id }, wrapped(`Job ${id} ${done}.`));
+        const outcome = await withJobs(flags, 'running', (opened, limits) =>
+          changeJob(opened, name, id, limits),
+        );
+        print(flags, { id }, wrapped(outcome));
       });
   }
+}
+
+/** @returns a sentence on the outcome. @throws CodedError ERR_CONFLICT, ERR_NOT_FOUND */
+export async function changeJob(
+  jobs: Jobs,
+  name: keyof typeof changes,
+  id: string,
+  limits: Limits,
+): Promise<string> {
+  const [, done, allowed] = changes[name];
+  if (await jobs[name](id, limits)) return `Job ${id} ${done}.`;
+  const { state } = await existing(jobs, id, limits);
+  throw new CodedError('ERR_CONFLICT', `job ${id} is ${state}; allowed: a job that is ${allowed}`);
 }
 
 function withJobs<Result>(
@@ -101,7 +112,7 @@ async function existing(jobs: Jobs, id: string, limits: Limits): Promise<JobInfo
 }
 
 /** The error and its causes, outermost first. */
-function causesOf(error: unknown): { readonly code: unknown; readonly message: string }[] {
+export function causesOf(error: unknown): { readonly code: unknown; readonly message: string }[] {
   if (!(error instanceof Error))
     return error === undefined ? [] : [{ code: undefined, message: typedJson(error) }];
   return [{ code: (error as { code?: unknown }).code, message: error.message }, ...causesOf(error.cause)];

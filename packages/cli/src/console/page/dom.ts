@@ -1,0 +1,46 @@
+/** Builds and updates elements. Strings only ever become text nodes, so no data can turn into markup. */
+
+export function element<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  className = '',
+  ...children: readonly (Node | string)[]
+): HTMLElementTagNameMap[Tag] {
+  const created = document.createElement(tag);
+  if (className !== '') created.className = className;
+  created.append(...children);
+  return created;
+}
+
+export function byId<Element extends HTMLElement = HTMLElement>(id: string): Element {
+  return document.getElementById(id) as Element;
+}
+
+/** Leaves unchanged text alone, so that a selection survives and a screen reader does not repeat it. */
+export function setText(target: Element, text: string): void {
+  if (target.textContent !== text) target.textContent = text;
+}
+
+/** Updates one child for each item in place, so that the focus and a click in progress survive. */
+export function renderEach<Item, Child extends HTMLElement>(
+  parent: HTMLElement,
+  items: readonly Item[],
+  create: () => Child,
+  update: (child: Child, item: Item, at: number) => void,
+): void {
+  while (parent.children.length > items.length) parent.lastElementChild?.remove();
+  for (const [at, item] of items.entries())
+    update((parent.children[at] as Child | undefined) ?? parent.appendChild(create()), item, at);
+}
+
+export function whole(number: number | null | undefined): string {
+  return typeof number === 'number' ? Math.round(number).toLocaleString('en-US') : '–';
+}
+
+export function duration(ms: number | null | undefined): string {
+  if (typeof ms !== 'number') return '–';
+  return `${ms < 10 ? ms.toFixed(1) : whole(ms)} ms`;
+}
+
+export function timeOfDay(atMs: number): string {
+  return new Date(atMs).toTimeString().slice(0, 8);
+}

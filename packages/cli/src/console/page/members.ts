@@ -1,0 +1,47 @@
+/** A card for each node. */
+import { renderButtons } from './actions.ts';
+import { byId, duration, element, renderEach, setText, whole } from './dom.ts';
+import type { Member, Overview } from './messages.ts';
+
+/** Each role has its own word and its own symbol; the colour only repeats them. */
+const roles: Readonly<Record<string, readonly [label: string, symbol: string, tone: string]>> = {
+  leader: ['Leader', '★', 'lead'],
+  follower: ['Follower', '●', 'plain'],
+  candidate: ['Candidate', '▲', 'warn'],
+  learner: ['Learner', '○', 'warn'],
+  starting: ['Starting', '◐', 'warn'],
+  silent: ['No answer', '?', 'warn'],
+  unreachable: ['Unreachable', '✕', 'bad'],
+  down: ['Down', '✕', 'bad'],
+  failed: ['Failed', '!', 'bad'],
+};
+
+export function renderMembers({ members, groupCount }: Overview): void {
+  const template = byId<HTMLTemplateElement>('member').content.firstElementChild as HTMLElement;
+  const create = () => template.cloneNode(true) as HTMLElement;
+  renderEach(byId('members'), members, create, (card, member) => renderMember(card, member, groupCount));
+}
+
+function renderMember(card: HTMLElement, member: Member, groupCount: number): void {
+  const { name, address = '', role, notes, log, leads, syncMs, buttons } = member;
+  const [label, symbol, tone] = roles[role] ?? [role, '?', 'warn'];
+  const part = (field: string) => card.querySelector(`.${field}`) as HTMLElement;
+  card.dataset['tone'] = tone;
+  card.ariaLabel = `Node ${name}`;
+  const texts = {
+    name,
+    address,
+    symbol,
+    role: label,
+    applied: whole(log?.applied),
+    lag: whole(log?.lag),
+    term: whole(log?.term),
+    leads: leads === undefined ? '–' : `${whole(leads)} of ${whole(groupCount)}`,
+    sync: duration(syncMs),
+  };
+  for (const [field, text] of Object.entries(texts)) setText(part(field), text);
+  const share = log === undefined ? 0 : log.applied / Math.max(1, log.applied + log.lag);
+  part('filled').style.width = `${100 * share}%`;
+  renderEach(part('notes'), notes, () => element('span', 'note'), setText);
+  renderButtons(part('buttons'), buttons, `node ${name}`);
+}

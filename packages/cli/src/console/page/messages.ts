@@ -1,0 +1,101 @@
+/** The JSON that the server and the page exchange. Every string in it is plain text, never markup. */
+
+/** The body of a POST to `action`. */
+export interface Action {
+  readonly name: string;
+  readonly target?: string;
+  readonly value?: string;
+}
+
+export interface Button {
+  readonly label: string;
+  readonly action: Action;
+  /** A question that the user has to confirm first. */
+  readonly confirm?: string;
+  readonly isDisabled?: boolean;
+  /** For one of several choices: whether it is the current one. */
+  readonly isPressed?: boolean;
+}
+
+export interface Table {
+  readonly title: string;
+  readonly columns: readonly { readonly name: string; readonly kind?: 'code' | 'number' }[];
+  readonly rows: readonly { readonly cells: readonly string[]; readonly buttons?: readonly Button[] }[];
+}
+
+/** The answer to a GET of `list/NAME`. */
+export interface Listing {
+  readonly tables: readonly Table[];
+  /** The parameter `after` of the next page. */
+  readonly next: string | undefined;
+}
+
+/** A node, with its replica of group 0. */
+export interface Member {
+  readonly name: string;
+  readonly address: string | undefined;
+  /** A role of `cluster.status()`, or `silent` if the node has not answered in time. */
+  readonly role: string;
+  /** Such as the faults that the demo has injected. */
+  readonly notes: readonly string[];
+  /** As last reported. Undefined while that is not known. */
+  readonly log: { readonly term: number; readonly applied: number; readonly lag: number } | undefined;
+  readonly leads: number | undefined;
+  readonly syncMs: number | undefined;
+  readonly buttons: readonly Button[];
+}
+
+/** The demo's account of its writes. */
+export interface Audit {
+  readonly acknowledged: number;
+  /** How many of the acknowledged writes the latest check has covered. */
+  readonly checked: number;
+  readonly lost: number;
+  readonly duplicated: number;
+  /** Writes that have ended with an error, and so may or may not have been applied. */
+  readonly failed: number;
+}
+
+export interface Overview {
+  /** Which cluster this is. */
+  readonly title: string;
+  readonly mode: 'demo' | 'write' | 'read-only';
+  readonly health: { readonly status: string; readonly problems: readonly string[] };
+  readonly leader: string | undefined;
+  readonly algorithm: string;
+  readonly epoch: number;
+  readonly members: readonly Member[];
+  readonly groupCount: number;
+  /** The first few groups. */
+  readonly groups: Table;
+  readonly latencyNames: readonly [string, string];
+  readonly demo:
+    | { readonly audit: Audit; readonly faults: readonly Button[]; readonly algorithms: readonly Button[] }
+    | undefined;
+}
+
+/** Null stands for a value that could not be measured. */
+export interface Sample {
+  readonly atMs: number;
+  readonly perSecond: number | null;
+  readonly latencyMs: readonly [number | null, number | null];
+  readonly lag: number | null;
+}
+
+export interface LoggedEvent {
+  readonly atMs: number;
+  readonly level: 'info' | 'warn' | 'error';
+  /** An event of the cluster, or `action` for something that a user of the console did. */
+  readonly name: string;
+  readonly message: string;
+}
+
+/** A server-sent event. The first one of a stream has the whole history, and the others what is new. */
+export interface Update {
+  readonly overview: Overview;
+  readonly samples: readonly Sample[];
+  readonly events: readonly LoggedEvent[];
+}
+
+/** How much history the server and the page keep. */
+export const historyMax = { samples: 240, events: 200 };

@@ -1,0 +1,91 @@
+/** The overview: the state of the cluster now, and its recent history. */
+import { renderButtons } from './actions.ts';
+import { Chart } from './chart.ts';
+import { byId, duration, element, renderEach, setText, timeOfDay, whole } from './dom.ts';
+import { renderMembers } from './members.ts';
+import type { LoggedEvent, Overview, Sample, Update } from './messages.ts';
+import { createTable, renderTable } from './table.ts';
+
+const healthLabels: Readonly<Record<string, readonly [label: string, tone: string]>> = {
+  ok: ['Healthy', 'good'],
+  degraded: ['Degraded', 'warn'],
+  unavailable: ['Unavailable', 'bad'],
+};
+const levelLabels = { info: '', warn: 'Warning: ', error: 'Error: ' };
+
+let charts: readonly Chart[] | undefined;
+const groups = byId('first-groups').appendChild(createTable());
+
+export function renderOverview({ overview, samples, events }: Update): void {
+  renderFigures(overview);
+  renderMembers(overview);
+  renderTable(groups, overview.groups);
+  renderButtons(byId('faults'), overview.demo?.faults ?? []);
+  renderButtons(byId('algorithms'), overview.demo?.algorithms ?? []);
+  renderEach(byId('problems'), overview.health.problems, () => element('li'), setText);
+  renderEvents(events);
+  charts ??= createCharts(overview);
+  const electionsMs = events.filter(({ name }) => name === 'leader').map(({ atMs }) => atMs);
+  for (const chart of charts) chart.render(samples, electionsMs);
+}
+
+function renderFigures({
+  health,
+  leader,
+  algorithm,
+  epoch,
+  members,
+  groupCount,
+  groups,
+  demo,
+}: Overview): void {
+  const figure = (id: string, value: string, detail: string, tone = ''): void => {
+    const [, shown, below] = byId(id).children;
+    setText(shown as Element, value);
+    setText(below as Element, detail);
+    byId(id).dataset['tone'] = tone;
+  };
+  const [label, tone] = healthLabels[health.status] ?? ['Checking', ''];
+  const answering = members.filter(({ leads }) => leads !== undefined).length;
+  const term = members.find(({ name }) => name === leader)?.log?.term;
+  figure('health', label, `${answering} of ${members.length} nodes answer`, tone);
+  figure('leader', leader ?? 'None', leader === undefined ? 'of group 0' : `in term ${whole(term)}`);
+  figure('algorithm', algorithm, `in epoch ${whole(epoch)}`);
+  const isCut = groupCount > groups.rows.length;
+  figure(
+    'group-count',
+    whole(groupCount),
+    isCut ? `the first ${groups.rows.length} are below` : 'each with its own log',
+  );
+  if (demo === undefined) return;
+  const { acknowledged, checked, lost, duplicated, failed } = demo.audit;
+  figure('acknowledged', whole(acknowledged), `${whole(failed)} failed`);
+  figure('lost', whole(lost), `of ${whole(checked)} checked`, lost === 0 ? 'good' : 'bad');
+  figure('duplicated', whole(duplicated), `of ${whole(checked)} checked`, duplicated === 0 ? 'good' : 'bad');
+}
+
+function renderEvents(events: readonly LoggedEvent[]): void {
+  const newestFirst = events.toSorted((one, other) => one.atMs - other.atMs).reverse();
+  const create = () => element('li', '', element('time'), element('span'));
+  renderEach(byId('events'), newestFirst, create, (item, { atMs, level, name, message }) => {
+    item.className = `${level} ${name === 'action' ? 'action' : ''}`;
+    setText(item.firstElementChild as Element, `${timeOfDay(atMs)}.${`${atMs % 1_000}`.padStart(3, '0')}`);
+    setText(item.lastElementChild as Element, levelLabels[level] + message);
+  });
+}
+
+function createCharts({ latencyNames }: Overview): Chart[] {
+  const latencies = latencyNames.map((name, at) => ({
+    name,
+    pick: ({ latencyMs }: Sample) => latencyMs[at] ?? null,
+  }));
+  return [
+    new Chart(
+      byId('throughput'),
+      [{ name: 'Commands per second', pick: ({ perSecond }) => perSecond }],
+      whole,
+    ),
+    new Chart(byId('latency'), latencies, duration),
+    new Chart(byId('lag'), [{ name: 'Entries behind', pick: ({ lag }) => lag }], whole),
+  ];
+}

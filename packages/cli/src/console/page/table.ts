@@ -1,0 +1,49 @@
+/** Shows a table that the server has filled. */
+import { renderButtons } from './actions.ts';
+import { element, renderEach, setText } from './dom.ts';
+import type { Table } from './messages.ts';
+
+export function createTable(): HTMLElement {
+  const table = element('table', '', element('thead', '', element('tr')), element('tbody'));
+  const scroller = element('div', 'scroller', table);
+  // A keyboard can scroll a wide table only if this takes the focus.
+  scroller.tabIndex = 0;
+  scroller.role = 'region';
+  return element('section', 'panel', element('h2'), scroller, element('p', 'empty', 'Nothing here.'));
+}
+
+export function renderTable(panel: HTMLElement, { title, columns, rows }: Table): void {
+  const part = (selector: string) => panel.querySelector(selector) as HTMLElement;
+  setText(part('h2'), title);
+  part('.scroller').ariaLabel = title;
+  part('.scroller').hidden = rows.length === 0;
+  part('.empty').hidden = rows.length > 0;
+  const hasButtons = rows.some(({ buttons = [] }) => buttons.length > 0);
+  const all = hasButtons ? [...columns, { name: 'Actions', kind: 'buttons' }] : columns;
+  renderEach(
+    part('thead tr'),
+    all,
+    () => element('th'),
+    (cell, { name, kind = '' }) => {
+      cell.className = kind;
+      setText(cell, name);
+    },
+  );
+  renderEach(
+    part('tbody'),
+    rows,
+    () => element('tr'),
+    (row, { cells, buttons = [] }) =>
+      renderEach(
+        row,
+        all,
+        () => element('td'),
+        (cell, { kind = '' }, at) => {
+          if (cell.className !== kind) cell.replaceChildren();
+          cell.className = kind;
+          if (kind === 'buttons') renderButtons(cell, buttons, cells[0]);
+          else setText(cell, cells[at] ?? '');
+        },
+      ),
+  );
+}

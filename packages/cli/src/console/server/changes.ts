@@ -1,0 +1,47 @@
+/** The actions that `--write` allows. */
+import type { Cluster } from '@quorate/consensus';
+import { CodedError, messageOf } from '@quorate/core';
+import { Jobs, Kv } from '@quorate/services';
+import { openKeys } from '../../data/data-command.ts';
+import { changeJob } from '../../data/jobs.ts';
+import { fromTagged } from '../../data/typed-json.ts';
+
+/** By name. Each resolves with a sentence on its outcome. */
+export type Actions = Readonly<Record<string, (target: string, value: string) => Promise<string>>>;
+
+export function changesOf(cluster: Cluster): Actions {
+  const limits = { timeoutMs: 10_000, signal: cluster.stopped };
+  const ofJob = (name: 'retry' | 'cancel' | 'remove') => async (id: string) => {
+    await using jobs = await Jobs.open(cluster, { ...limits, work: [] });
+    return await changeJob(jobs, name, id, limits);
+  };
+  return {
+    async put(key, json) {
+      const value = parsed(json);
+      await using kv = await Kv.open(cluster, limits);
+      return `Key ${key} has revision ${await kv.put(key, value, limits)}.`;
+    },
+    async delete(key) {
+      await using kv = await openKeys(cluster, limits);
+      return (await kv.delete(key, limits)) ? `Key ${key} is deleted.` : `There is no key ${key}.`;
+    },
+    retry: ofJob('retry'),
+    cancel: ofJob('cancel'),
+    remove: ofJob('remove'),
+    async transfer(node) {
+      await cluster.transferLeadership(node, limits);
+      return `Node ${node} has taken over group 0.`;
+    },
+  };
+}
+
+function parsed(json: string): unknown {
+  try {
+    return fromTagged(JSON.parse(json));
+  } catch (error) {
+    throw new CodedError(
+      'ERR_OPTION_INVALID',
+      `the value is not valid JSON (${messageOf(error)}); a string needs quotes`,
+    );
+  }
+}

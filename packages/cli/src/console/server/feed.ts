@@ -1,0 +1,44 @@
+/** Keeps the recent samples and events, and sends them to the open pages. All pages share one series of samples. */
+import type { ClusterLogger } from '@quorate/consensus';
+import { historyMax, type LoggedEvent, type Overview, type Sample, type Update } from '../page/messages.ts';
+import { shortened } from './text.ts';
+
+export class Feed {
+  /** For the option `log` of the cluster. It omits the leaders of groups other than 0, of which there may be thousands. */
+  readonly log: ClusterLogger = {
+    debug: () => undefined,
+    info: (fields, message) => this.#logged('info', fields, message),
+    warn: (fields, message) => this.#logged('warn', fields, message),
+    error: (fields, message) => this.#logged('error', fields, message),
+  };
+  readonly #listeners = new Set<(update: Update) => void>();
+  #history: Update | undefined;
+  #unsent: LoggedEvent[] = [];
+
+  note(level: LoggedEvent['level'], name: string, message: string, atMs = Date.now()): void {
+    this.#unsent.push({ atMs, level, name, message: shortened(message) });
+    if (this.#unsent.length > historyMax.events) this.#unsent.shift();
+  }
+
+  publish(overview: Overview, sample: Sample): void {
+    const events = this.#unsent;
+    this.#unsent = [];
+    this.#history = {
+      overview,
+      samples: [...(this.#history?.samples ?? []), sample].slice(-historyMax.samples),
+      events: [...(this.#history?.events ?? []), ...events].slice(-historyMax.events),
+    };
+    for (const listener of this.#listeners) listener({ overview, samples: [sample], events });
+  }
+
+  subscribe(listener: (update: Update) => void): () => void {
+    if (this.#history !== undefined) listener(this.#history);
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  #logged(level: LoggedEvent['level'], fields: object, message: string): void {
+    const { event = '', term, epoch } = fields as { event?: string; term?: number; epoch?: number };
+    this.note(level, event, event === 'leader' ? `${message} in term ${term} of epoch ${epoch}` : message);
+  }
+}

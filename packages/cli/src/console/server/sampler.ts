@@ -1,0 +1,118 @@
+/** Measures a cluster for the overview: one message to each node for each sample, however many groups and pages there are. */
+import type { Cluster } from '@quorate/consensus';
+import { observerOf } from '@quorate/consensus/internal';
+import type { Member, Overview, Sample } from '../page/messages.ts';
+import { type Answers, type GroupList, groupTable, type SurveyedGroup, surveyed } from './groups.ts';
+
+export interface Measured extends Pick<Overview, 'leader' | 'algorithm' | 'epoch' | 'groupCount' | 'groups'> {
+  readonly members: readonly Omit<Member, 'notes' | 'buttons'>[];
+  readonly sample: Omit<Sample, 'latencyMs'>;
+}
+
+/** The counters of a node at its latest answer. */
+interface Counters {
+  readonly ledCommands: number | undefined;
+  readonly syncs: number;
+  readonly syncsMs: number;
+}
+
+const groupsShown = 6;
+const absentRoles: readonly string[] = ['down', 'unreachable', 'starting'];
+
+export class Sampler {
+  readonly #cluster: Cluster;
+  readonly #groups: GroupList;
+  #counters = new Map<string, Counters>();
+  /** By node, the latest report of its replica of group 0. It remains while the node is away, so that its lag grows. */
+  readonly #positions = new Map<string, { readonly reign: number; readonly appliedIndex: number }>();
+  #sampledMs = performance.now();
+
+  constructor(cluster: Cluster, groups: GroupList) {
+    this.#cluster = cluster;
+    this.#groups = groups;
+  }
+
+  /** @param timeoutMs how long the nodes have to answer */
+  async measure(timeoutMs: number): Promise<Measured> {
+    const shown = this.#groups.all.slice(0, groupsShown);
+    const [atMs, nowMs] = [Date.now(), performance.now()];
+    const answers = await observerOf(this.#cluster).survey(
+      shown.map(({ number }) => number),
+      timeoutMs,
+    );
+    const groups = surveyed(shown, answers);
+    const { algorithm, epoch, leader } = this.#cluster.status();
+    const members = this.#members(groups[0] as SurveyedGroup, answers);
+    const lags = [
+      ...members.flatMap(({ log }) => log?.lag ?? []),
+      ...groups.flatMap(({ commitIndex, replicas }) =>
+        Array.from(replicas.values(), ({ appliedIndex }) => commitIndex - appliedIndex),
+      ),
+    ];
+    const commands = this.#advance(answers);
+    const perSecond = commands === undefined ? null : (1_000 * commands) / (nowMs - this.#sampledMs);
+    this.#sampledMs = nowMs;
+    const leaders = members.filter(({ role }) => role === 'leader').map(({ name }) => name);
+    return {
+      algorithm,
+      epoch,
+      leader: groups[0]?.leader ?? leaders.find((name) => name === leader),
+      members,
+      groupCount: this.#groups.all.length,
+      groups: groupTable('Groups', groups, answers),
+      sample: { atMs, perSecond, lag: lags.length === 0 ? null : Math.max(...lags) },
+    };
+  }
+
+  #members(first: SurveyedGroup, answers: Answers): Measured['members'] {
+    const nodes = Object.entries(this.#cluster.status().nodes);
+    for (const [name, { term, appliedIndex }] of nodes) {
+      // The status reports stand in for the survey of a node of an earlier release.
+      const reported = term === 0 ? undefined : { reign: term, appliedIndex };
+      const position = first.replicas.get(name) ?? reported;
+      if (position !== undefined) this.#positions.set(name, position);
+    }
+    const commitIndex =
+      first.replicas.size > 0 ? first.commitIndex : Math.max(...nodes.map(([, node]) => node.commitIndex));
+    return nodes.map(([name, { role: reported, address }]) => {
+      const answer = answers.get(name);
+      const metrics = typeof answer === 'string' ? undefined : answer;
+      const position = this.#positions.get(name);
+      const isSilent = metrics === undefined && !absentRoles.includes(reported);
+      const before = this.#counters.get(name);
+      const syncs = metrics === undefined || before === undefined ? 0 : metrics.syncs.total - before.syncs;
+      return {
+        name,
+        address,
+        role: isSilent ? 'silent' : (first.replicas.get(name)?.role ?? reported),
+        log: position && {
+          term: position.reign,
+          applied: position.appliedIndex,
+          lag: Math.max(0, commitIndex - position.appliedIndex),
+        },
+        leads: metrics?.leaders,
+        syncMs: metrics && before && syncs > 0 ? (metrics.syncs.totalMs - before.syncsMs) / syncs : undefined,
+      };
+    });
+  }
+
+  /** Stores the new counters. @returns the commands that the leaders have applied since their previous answers */
+  #advance(answers: Answers): number | undefined {
+    let commands: number | undefined;
+    const counters = new Map<string, Counters>();
+    for (const [node, answer] of answers) {
+      const before = this.#counters.get(node);
+      if (typeof answer === 'string') {
+        if (before !== undefined) counters.set(node, before);
+        continue;
+      }
+      const ledCommands = answer.survey?.ledCommands;
+      counters.set(node, { ledCommands, syncs: answer.syncs.total, syncsMs: answer.syncs.totalMs });
+      // The counter of a node that was restarted begins at 0 again.
+      if (ledCommands !== undefined && before?.ledCommands !== undefined)
+        commands = (commands ?? 0) + Math.max(0, ledCommands - before.ledCommands);
+    }
+    this.#counters = counters;
+    return commands;
+  }
+}

@@ -1,0 +1,108 @@
+/** Connects the parts of the console, and samples the cluster until it is told to end. */
+import type { Cluster } from '@quorate/consensus';
+import { observerOf } from '@quorate/consensus/internal';
+import { optionInvalid } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import type { Action, Member, Overview, Sample } from '../page/messages.ts';
+import { type Actions, changesOf } from './changes.ts';
+import type { Feed } from './feed.ts';
+import { GroupList } from './groups.ts';
+import { errorLine, listen } from './http.ts';
+import { listersOf } from './listers.ts';
+import { type Measured, Sampler } from './sampler.ts';
+import { shortened } from './text.ts';
+
+export interface Serving {
+  readonly port: number;
+  /** Ends the console. */
+  readonly signal: AbortSignal;
+  readonly onListening: (url: string) => void;
+}
+
+/** What differs between the demo and the console of a running cluster. */
+export interface Subject extends Pick<Overview, 'title' | 'mode' | 'latencyNames'> {
+  readonly cluster: Cluster;
+  readonly feed: Feed;
+  readonly sampleEveryMs: number;
+  /** In addition to those of `--write`. */
+  readonly actions: Actions;
+  /** Called once for each sample. */
+  latencyMs(measured: Measured): Promise<Sample['latencyMs']> | Sample['latencyMs'];
+  controlsOf(member: Measured['members'][number]): Pick<Member, 'notes' | 'buttons'>;
+  demo(measured: Measured): Overview['demo'];
+  algorithmName(algorithm: string): string;
+}
+
+const checkEveryMs = 2_000;
+const problemsMax = 10;
+
+/** @throws CodedError ERR_LISTEN_FAILED; ERR_STOPPED if the cluster stops first */
+export async function serveConsole(subject: Subject, { port, signal, onListening }: Serving): Promise<void> {
+  const { cluster, feed, sampleEveryMs, title, mode, latencyNames } = subject;
+  const groups = new GroupList(observerOf(cluster));
+  const sampler = new Sampler(cluster, groups);
+  let health: Overview['health'] = { status: 'unknown', problems: [] };
+
+  /** These wait for a quorum, so they run apart from the samples. Their work also grows with the number of groups. */
+  async function check(): Promise<void> {
+    const timeoutMs = checkEveryMs;
+    const [{ status, problems }] = await Promise.all([
+      cluster.health({ timeoutMs }),
+      groups.refresh(timeoutMs),
+    ]);
+    health = { status, problems: problems.slice(0, problemsMax).map(shortened) };
+  }
+
+  async function sample(): Promise<void> {
+    const measured = await sampler.measure(0.8 * sampleEveryMs);
+    const { sample, members, algorithm, ...rest } = measured;
+    const latencyMs = await subject.latencyMs(measured);
+    const overview = {
+      ...rest,
+      title,
+      mode,
+      health,
+      latencyNames,
+      algorithm: subject.algorithmName(algorithm),
+      members: members.map((member) => ({ ...member, ...subject.controlsOf(member) })),
+      demo: subject.demo(measured),
+    };
+    feed.publish(overview, { ...sample, latencyMs });
+  }
+
+  const ended = AbortSignal.any([signal, cluster.stopped]);
+  async function repeat(step: () => Promise<void>, everyMs: number): Promise<void> {
+    while (!ended.aborted) await Promise.all([step(), pause(cluster.clock, everyMs, ended)]);
+  }
+
+  const canWrite = mode !== 'read-only';
+  using server = await listen(
+    {
+      subscribe: (listener) => feed.subscribe(listener),
+      listers: listersOf(cluster, groups, canWrite),
+      perform: canWrite ? performer({ ...changesOf(cluster), ...subject.actions }, feed) : undefined,
+    },
+    port,
+  );
+  await groups.refresh(checkEveryMs);
+  onListening(server.url);
+  await Promise.all([repeat(sample, sampleEveryMs), repeat(check, checkEveryMs)]);
+  cluster.stopped.throwIfAborted();
+}
+
+/** Every page shows the outcome of an action among the events. */
+function performer(actions: Actions, feed: Feed): (action: Action) => Promise<string> {
+  return async ({ name, target = '', value = '' }) => {
+    const perform = Object.hasOwn(actions, name) ? actions[name] : undefined;
+    if (perform === undefined) throw optionInvalid('name', name, Object.keys(actions).join(', '));
+    const atMs = Date.now();
+    try {
+      const outcome = await perform(target, value);
+      feed.note('info', 'action', outcome, atMs);
+      return outcome;
+    } catch (error) {
+      feed.note('warn', 'action', `${name} ${target} failed: ${errorLine(error)}`, atMs);
+      throw error;
+    }
+  };
+}

@@ -1,0 +1,16 @@
+/** How values of any size become the short texts that the page shows. */
+
+const lengthMax = 300;
+
+export function shortened(text: string): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${whole(text.length)} characters)`;
+}
+
+export function whole(number: number): string {
+  return number.toLocaleString('en-US');
+}
+
+export function timeText(atMs: number | undefined): string {
+  const date = new Date(atMs ?? Number.NaN);
+  return Number.isNaN(date.getTime()) ? '' : `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}
