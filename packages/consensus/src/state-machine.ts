@@ -121,7 +121,7 @@ export interface StateMachine<Command, Query, Result, Answer, Context = ApplyCon
    * names the path of the value. The log is also kept if the snapshot is `null`, or does not reproduce the state on a
    * second instance.
    *
-   * A `Buffer` is restored as a `Uint8Array`, -0 as 0, and an object that is referenced twice as two objects.
+   * -0 is restored as 0, and an object that is referenced twice as two objects.
    */
   snapshot(): unknown | SnapshotBytes;
   /** Replaces the state with what `snapshot` returned: the value, or the bytes as an async iterable. */
