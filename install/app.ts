@@ -1,7 +1,8 @@
 /** The folder of an app outside of the checkout, and commands as its user would type them there. */
-import { execFile } from 'node:child_process';
+import { type ChildProcessByStdio, execFile, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { root } from '../build/workspace.js';
 
 /** What npm and vitest have set for this test would change what the tools of the app do. */
@@ -50,6 +51,12 @@ export class App {
         error === null ? resolve({ stdout, stderr }) : reject(new Error(`${error.message}\n${stdout}`)),
       );
     });
+  }
+
+  /** Starts a command that keeps running. It gets its own process group, which a signal can end as Ctrl-C would. */
+  start(command: string, ...args: readonly string[]): ChildProcessByStdio<null, Readable, null> {
+    const options = { cwd: this.folder, env: this.#environment, detached: true };
+    return spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'inherit'] });
   }
 
   /** The lines that a program prints. @throws if it fails or complains */
