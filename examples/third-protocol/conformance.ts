@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { conformanceCases } from 'quorate/conformance';
 import protocol from './protocol.js';
 
-const seeds = Number(process.env['SEEDS'] ?? 20);
+const { SEEDS = '20' } = process.env;
+const seeds = Number(SEEDS);
 if (!Number.isInteger(seeds) || seeds < 1) throw new Error('SEEDS must be a whole number, at least 1');
 
 for (const { part, name, run } of conformanceCases(protocol, { seeds })) void test(`${part}: ${name}`, run);
