@@ -19,6 +19,28 @@ const { port, doorbell, writeMemory } = workerData as DiskThreadData;
 const sharedWrite = new SharedWrite(writeMemory);
 const removal = new GradualRemoval();
 
+const largeBytes = 1024 * 1024;
+const pieceBytes = 64 * 1024;
+
+/**
+ * Linux caches a file in folios as large as the write that created them, and ext4 walks a whole folio for each later
+ * write into it. Segments of the log that were zeroed by large writes would double the CPU time of every small commit.
+ *
+ * @returns the bytes written, which may be fewer than were given
+ */
+function writeInPieces(descriptor: number, buffers: readonly Uint8Array[], position: number): number {
+  let written = 0;
+  for (const buffer of buffers) {
+    for (let at = 0; at < buffer.byteLength; at += pieceBytes) {
+      const piece = buffer.subarray(at, at + pieceBytes);
+      const taken = fs.writevSync(descriptor, [piece], position + written);
+      written += taken;
+      if (taken < piece.byteLength) return written;
+    }
+  }
+  return written;
+}
+
 function perform(request: DiskRequest): unknown {
   switch (request[0]) {
     case 'open': {
@@ -36,7 +58,8 @@ function perform(request: DiskRequest): unknown {
     }
     case 'writeDurably': {
       const [, descriptor, buffers, position] = request;
-      const written = fs.writevSync(descriptor, buffers as Uint8Array[], position);
+      const write = (buffers[0]?.byteLength ?? 0) >= largeBytes ? writeInPieces : fs.writevSync;
+      const written = write(descriptor, buffers, position);
       if (written === totalBytes(buffers)) fs.fdatasyncSync(descriptor);
       return written;
     }

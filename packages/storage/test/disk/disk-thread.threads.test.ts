@@ -106,6 +106,10 @@ describe('a file system on a disk thread', () => {
     expect(await file.read(into, 10)).toBe(size);
     const expected = Buffer.concat([shared.subarray(1_000), pooled, Buffer.alloc(3, 9)]);
     expect(Buffer.compare(into.subarray(0, size), expected)).toBe(0);
+    into.fill(0);
+    await file.writeDurably?.([shared.subarray(1_000), pooled, new Uint8Array(3).fill(9)], 7);
+    await file.read(into, 7);
+    expect(Buffer.compare(into.subarray(0, size), expected)).toBe(0);
     await file.truncate(5);
     expect(await file.sizeBytes()).toBe(5);
     await file.writeDurably?.([pooled, shared.subarray(0, 2)], 5);
