@@ -29,3 +29,10 @@ test('a time that occurs twice in autumn has one tick, and an hourly schedule ha
   ]);
   expect(ticksOf('0 * * * *', '2027-10-30T23:30Z', 3)).toEqual(['10-31T00:00', '10-31T01:00', '10-31T02:00']);
 });
+
+test('several times in the repeated hour have one tick each, unless a wildcard gives them', () => {
+  const from = '2027-10-30T23:45Z';
+  expect(ticksOf('0,30 2 * * *', from, 3)).toEqual(['10-31T00:00', '10-31T00:30', '11-01T01:00']);
+  expect(ticksOf('0 30 1-3 * * *', from, 2)).toEqual(['10-31T00:30', '10-31T02:30']);
+  expect(ticksOf('*/30 2 * * *', from, 3)).toEqual(['10-31T00:00', '10-31T00:30', '10-31T01:00']);
+});

@@ -16,11 +16,25 @@ interface Croner {
 
 let croner: Croner | undefined;
 
+/** Clocks are set back by one of these. */
+const setBacksMs = [30, 60, 120].map((minutes) => minutes * 60_000);
+
+/** Whether the local time of `atMs` has occurred before, because the clocks were set back. */
+function isRepeated(atMs: number, timeZone: string): boolean {
+  const local = new Intl.DateTimeFormat('en', { timeZone, timeStyle: 'short' });
+  return setBacksMs.some((backMs) => local.format(atMs - backMs) === local.format(atMs));
+}
+
 /** The first tick later than `afterMs`, or null if there is none. */
 export function nextTickOf(cron: string, timezone: string, afterMs: number): number | null {
   // Loaded on demand because every task thread imports this package, and synchronously because a simulation cannot wait.
   croner ??= createRequire(import.meta.url)('croner') as Croner;
-  return new croner.Cron(cron, { timezone }).nextRun(new Date(afterMs))?.getTime() ?? null;
+  const schedule = new croner.Cron(cron, { timezone });
+  // As in cron(8), only an expression with a wildcard in its minute or hour runs again in a repeated hour.
+  const namesTimes = /(^|\s)[^*?\s]+\s+[^*?\s]+(\s+\S+){3}$/.test(cron.trim());
+  let tick = schedule.nextRun(new Date(afterMs));
+  while (tick !== null && namesTimes && isRepeated(tick.getTime(), timezone)) tick = schedule.nextRun(tick);
+  return tick?.getTime() ?? null;
 }
 
 /** The expression has to have a tick later than `afterMs`. @throws CodedError ERR_OPTION_INVALID */
