@@ -14,6 +14,7 @@ import { newProtocolCommand } from '../packages/bench/src/commands/new-protocol.
 import { peersCommand } from '../packages/bench/src/commands/peers.ts';
 import { runCommand } from '../packages/bench/src/commands/run.ts';
 import { simCommand } from '../packages/bench/src/commands/sim.ts';
+import { studyCommand } from '../packages/bench/src/commands/study.ts';
 import { swapCommand } from '../packages/bench/src/commands/swap.ts';
 import { protocolFolders } from './layers.ts';
 import { shellBlocks } from './shell-blocks.ts';
@@ -186,6 +187,7 @@ const benchCommands = [
   peersCommand(),
   runCommand(),
   simCommand(),
+  studyCommand(),
   swapCommand(),
 ];
 const benchLine = new RegExp(

@@ -22,6 +22,7 @@ import { peersCommand } from './commands/peers.ts';
 import { runCommand } from './commands/run.ts';
 import { sharedCommand } from './commands/sharing.ts';
 import { simCommand } from './commands/sim.ts';
+import { studyCommand } from './commands/study.ts';
 import { swapCommand } from './commands/swap.ts';
 import { packageVersion } from './machine.ts';
 import { printError, terminalWidth } from './terminal/lines.ts';
@@ -35,6 +36,7 @@ Examples:
 const subcommands: readonly Command[] = [
   runCommand(),
   compareCommand(),
+  studyCommand(),
   limitCommand(),
   failoverCommand(),
   swapCommand(),

@@ -25,6 +25,27 @@ export interface LatencySummary {
   readonly max: number | null;
 }
 
+/** A point of the latency distribution: `percentile` percent of the operations took at most `ms` milliseconds. */
+export interface LatencyPercentile {
+  readonly percentile: number;
+  readonly ms: number;
+}
+
+/** What all nodes together did for each acknowledged operation, on average, until the first fault. */
+export interface OperationCost {
+  /** The number of operations that were acknowledged while the cost was counted. */
+  readonly operations: number;
+  /** Messages between nodes, including heartbeats. Messages to and from clients are not counted. */
+  readonly messages: number;
+  /** The size of those messages with their frames, before any encryption. */
+  readonly bytes: number;
+  /** Synced writes to the nodes' logs; `null` with in-memory storage. */
+  readonly syncs: number | null;
+}
+
+/** The one-way delay between nodes in milliseconds: one for all links, or a row for each sender. */
+export type LinkDelay = number | readonly (readonly number[])[];
+
 /** Operations by outcome. A `failed` operation had no effect; an `unknown` one may have taken effect. */
 export interface OperationCounts {
   readonly ok: number;
@@ -152,6 +173,18 @@ export interface RunResult extends Measurement, Layout {
   readonly workload?: string;
   /** The number of member processes, beside the client's; absent if everything ran in one process. */
   readonly processes?: number | undefined;
+  /** How many acceptors had to accept a value; absent unless `--accept-quorum` applied to the run. */
+  readonly acceptQuorum?: number | undefined;
+  /** Absent if the links were not delayed. */
+  readonly linkDelayMs?: LinkDelay | undefined;
+  /** Present if the run had longer timeouts than the result states, for delayed links or several processes. */
+  readonly timeouts?: Omit<Timeouts, 'operationTimeoutMs'> | undefined;
+  /** The nodes that led during the measured time, in order. Absent in results of earlier versions. */
+  readonly leaders?: readonly string[];
+  /** Absent in results of earlier versions, for `migration`, and if it could not be counted. */
+  readonly cost?: OperationCost | undefined;
+  /** As many percentiles as the number of operations supports. Absent in results of earlier versions. */
+  readonly latencyPercentiles?: readonly LatencyPercentile[];
   readonly timeline: readonly TimelineSecond[];
   readonly faults: readonly FaultRecord[];
   /** Whether the history was recorded. If so, every figure includes the cost of recording. */
@@ -214,7 +247,7 @@ export interface LimitResult extends ResultContext {
   readonly limits: readonly LimitRow[];
 }
 
-/** The timeouts that all runs used, in milliseconds. */
+/** The timeouts of all runs that do not state their own, in milliseconds. */
 export interface Timeouts {
   readonly electionTimeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;

@@ -44,6 +44,10 @@ test('members in processes of their own survive SIGKILL and a partition', () => 
   expect(readJson('processes.json').runs).toMatchObject([
     { processes: 3, verified: true, faults: [{ kind: 'partition' }, { kind: 'process-kill' }] },
   ]);
+  expect(readJson('processes.json').runs[0]?.timeouts).toEqual({
+    electionTimeoutMs: [500, 1_000],
+    heartbeatMs: 100,
+  });
   expect(clusterDirectories()).toEqual([]);
   expect(run('run', '--faults', 'process-kill').stderr).toContain('--processes');
 });
@@ -238,6 +242,7 @@ test('--faults list prints each with a sentence, and runs nothing', () => {
     'partition',
     'leader-pause',
     'process-kill',
+    'lagging-kill',
   ]);
 });
 

@@ -5,14 +5,16 @@ import { loadAlgorithm } from '@quorate/simulation';
 import { Command } from 'commander';
 import { compareResults, isNoWorse } from '../compare/comparison.ts';
 import { readResult, type StoredResult } from '../compare/read-result.ts';
+import { comparisonCsv } from '../csv.ts';
 import { choice, option } from '../options.ts';
-import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
 import { comparisonText } from '../terminal/comparison-text.ts';
 import { print } from '../terminal/lines.ts';
 
 interface CompareFlags {
   readonly algorithm?: readonly [a: string, b: string];
   readonly json?: string;
+  readonly csv?: string;
 }
 
 const notes = `
@@ -34,8 +36,8 @@ Examples:
 export function compareCommand(): Command {
   return new Command('compare')
     .description(
-      'Compare two results of "run --json", and report significant changes in throughput, latency, CPU time ' +
-        'and recovery time.',
+      'Compare two results of "run --json", and report significant changes in throughput, latency, CPU time, ' +
+        'recovery time and the cost of an operation.',
     )
     .argument('<A.json>', 'the baseline result')
     .argument('<B.json>', 'the result to compare with the baseline')
@@ -47,6 +49,7 @@ export function compareCommand(): Command {
       ),
     )
     .option('--json <file>', 'write the full result to this file')
+    .option('--csv <file>', 'write one row per compared figure to this file')
     .addHelpText('after', notes)
     .action(compare);
 }
@@ -57,13 +60,15 @@ function readAlgorithms(name: string, text: string): readonly [string, string] {
   return [ofA, ofB ?? ofA];
 }
 
-async function compare(fileA: string, fileB: string, { algorithm, json }: CompareFlags): Promise<void> {
-  if (json !== undefined) requireWritable('--json', json, [fileA, fileB]);
+async function compare(fileA: string, fileB: string, { algorithm, json, csv }: CompareFlags): Promise<void> {
+  if (json !== undefined) requireWritable('--json', json, [fileA, fileB, csv]);
+  if (csv !== undefined) requireWritable('--csv', csv, [fileA, fileB]);
   const comparison = compareResults(
     await withOnly(algorithm?.[0], readResult(fileA)),
     await withOnly(algorithm?.[1], readResult(fileB)),
   );
   if (json !== undefined) writeJsonFile(json, comparison);
+  if (csv !== undefined) writeTextFile(csv, comparisonCsv(comparison));
   print(comparisonText(comparison));
   if (!isNoWorse(comparison)) process.exitCode = 1;
 }

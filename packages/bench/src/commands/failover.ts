@@ -1,6 +1,7 @@
 /** `quorate-bench failover`: how long a cluster under load is without a leader, over many trials. */
 
 import { Command } from 'commander';
+import { failoversCsv } from '../csv.ts';
 import { type FailoverOptions, measureFailovers } from '../failover/measure-failovers.ts';
 import { type FailoverResult, failoverTable, whatDoesNotHold } from '../failover/result.ts';
 import { failoverKinds } from '../failover/trial.ts';
@@ -22,7 +23,7 @@ import { showSteadyLoad, steadyLoad } from '../outage/audited-load.ts';
 import { chosenLayout, type LayoutFlags, layoutOptions } from '../outage/layout-options.ts';
 import { withProgress } from '../progress.ts';
 import { showLayout, showMachine } from '../report/figures.ts';
-import { requireWritable, writeJsonFile } from '../result-file.ts';
+import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
 import { print, printError } from '../terminal/lines.ts';
 
 interface FailoverFlags extends ElectionFlags, LayoutFlags {
@@ -34,6 +35,7 @@ interface FailoverFlags extends ElectionFlags, LayoutFlags {
   readonly seed?: number;
   readonly verify: boolean;
   readonly json?: string;
+  readonly csv?: string;
 }
 
 const kindNames = failoverKinds.map(({ name }) => name);
@@ -90,6 +92,7 @@ export function failoverCommand(): Command {
     )
     .option('--no-verify', 'do not record or check the history')
     .option('--json <file>', 'write the full result, with the phases of each trial, to this file')
+    .option('--csv <file>', 'write one row per trial to this file')
     .addHelpText('after', notes)
     .action(run);
 }
@@ -108,13 +111,15 @@ async function run(flags: FailoverFlags): Promise<void> {
     failovers,
   };
   if (flags.json !== undefined) writeJsonFile(flags.json, result);
+  if (flags.csv !== undefined) writeTextFile(flags.csv, failoversCsv(result));
   printResult(result, options.workload);
   if (result.failovers.some((series) => whatDoesNotHold(series) !== undefined)) process.exitCode = 1;
 }
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
 function checkedOptions(flags: FailoverFlags): FailoverOptions {
-  if (flags.json !== undefined) requireWritable('--json', flags.json);
+  if (flags.json !== undefined) requireWritable('--json', flags.json, [flags.csv]);
+  if (flags.csv !== undefined) requireWritable('--csv', flags.csv);
   return {
     algorithms: flags.algorithm,
     kinds: failoverKinds.filter(({ name }) => flags.kind.includes(name)),

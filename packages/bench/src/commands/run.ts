@@ -5,7 +5,9 @@ import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
 import { loadAlgorithmNames } from '../algorithm-names.ts';
+import { runsCsv } from '../csv.ts';
 import { type Fault, faultList, readFaults } from '../faults/faults.ts';
+import { readLatency } from '../latency/read-latency.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
@@ -27,17 +29,16 @@ import {
   warmUpOption,
   workloadsOption,
 } from '../options.ts';
-import { showRunName } from '../report/figures.ts';
 import { writeReport } from '../report/page.ts';
-import type { BenchResult, StorageKind, Swept } from '../result.ts';
-import { requireWritable, writeJsonFile } from '../result-file.ts';
+import type { BenchResult, LinkDelay, StorageKind, Swept } from '../result.ts';
+import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
 import { requireFeasible } from '../run/feasible.ts';
 import type { Measured } from '../run/measure-runs.ts';
 import { measureWithBar } from '../run/measure-with-bar.ts';
-import { planRuns, type RunOptions, type RunPlan } from '../run/plan.ts';
+import { planRuns, type RunOptions, type RunPlan, withFlexibleQuorums } from '../run/plan.ts';
 import { planSeries, type Series } from '../run/series.ts';
 import { combinationsOf, requireFewRuns } from '../run/sweep.ts';
-import { whatDoesNotHold } from '../run/verdict.ts';
+import { failedRuns } from '../run/verdict.ts';
 import { print, printError, terminalWidth } from '../terminal/lines.ts';
 import { resultText } from '../terminal/run-text.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
@@ -46,7 +47,9 @@ import { nodesDefault, requireUsed } from '../workloads/layout.ts';
 interface RunFlags extends OperationFlags {
   readonly workload: string[];
   readonly algorithm: string[];
+  readonly acceptQuorum?: number[];
   readonly nodes?: number;
+  readonly latency?: LinkDelay;
   readonly processes?: number;
   readonly shards?: number[];
   readonly replicas?: number;
@@ -68,6 +71,7 @@ interface RunFlags extends OperationFlags {
   readonly limit?: true;
   readonly report?: string;
   readonly json?: string;
+  readonly csv?: string;
 }
 
 /** The default of `--clients`. In an open loop more is outstanding after a stall. */
@@ -97,6 +101,13 @@ Faults:
   through its part. With --storage memory, a killed node loses its data and its
   vote and cannot rejoin, so the kills must leave a majority running.
 
+Latency:
+  --latency delays each message between nodes, in one direction, so a round
+  trip takes two delays. A matrix has a row for each sender and a column for
+  each receiver, in milliseconds, and sets the number of nodes. Give a CSV file,
+  or rows separated by semicolons. Clients are not delayed. If a round trip
+  takes a heartbeat or longer, the heartbeat and election timeout are raised.
+
 Sweeps:
   --sweep accepts any option listed above it. Several sweeps run every
   combination. Join faults with +, as in faults=none,leader-kill+partition. For
@@ -115,6 +126,7 @@ Examples:
   quorate-bench run --workload kv --clients 1,64 --duration 5s
   quorate-bench run --faults leader-kill,partition --report report.html
   quorate-bench run --processes 3 --faults process-kill,partition
+  quorate-bench run --latency "0,10,40;10,0,35;40,35,0" --csv regions.csv
   quorate-bench run --sweep payload=16,1KiB --repeat 5 --json before.json`;
 
 export function runCommand(): Command {
@@ -123,6 +135,13 @@ export function runCommand(): Command {
       'Measure throughput and latency, optionally under faults, and check the history for linearizability.',
     )
     .addOption(algorithmsOption())
+    .addOption(
+      option(
+        '--accept-quorum <list>',
+        'multi-paxos: acceptors that must accept a write; one run per value (default: a majority)',
+        (name, text) => listOf(name, text, count(1, 31)),
+      ),
+    )
     .addOption(workloadsOption(workloadNames, workloadDefault))
     .addOption(option('--nodes <count>', 'number of nodes (default: 3; 4 for migration)', count(1, 31)))
     .addOption(
@@ -130,6 +149,13 @@ export function runCommand(): Command {
         '--processes <count>',
         'run each node in a process of its own, over TLS on loopback (default: 1)',
         count(1, 26),
+      ),
+    )
+    .addOption(
+      option(
+        '--latency <delay|matrix>',
+        'one-way delay between nodes, such as 20ms, or a matrix',
+        readLatency,
       ),
     )
     .addOption(
@@ -214,6 +240,7 @@ export function runCommand(): Command {
     .option('--limit', "also measure this machine's limit, and show each run relative to it")
     .option('--report <file>', 'write an HTML report to this file')
     .option('--json <file>', 'write the full result to this file')
+    .option('--csv <file>', 'write one row per run to this file')
     .addHelpText('after', notes)
     .action(run);
 }
@@ -225,20 +252,22 @@ async function run(flags: RunFlags, command: Command): Promise<void> {
   const plans = series.flatMap((step) => (step.kind === 'run' ? step.plan : []));
   const context = { ...describeContext(process.argv.slice(2)), seed: plans[0]?.seed ?? drawn };
   const keepUnfinished = (measured: Measured): void => {
-    if (flags.json === undefined || (flags.sweep === undefined && flags.repeat === 1)) return;
-    writeJsonFile(flags.json, { ...context, ...measured, incomplete: true } satisfies BenchResult);
+    if (flags.sweep !== undefined || flags.repeat > 1)
+      writeData({ ...context, ...measured, incomplete: true }, flags);
   };
   const result: BenchResult = { ...context, ...(await measureWithBar(series, keepUnfinished)) };
-  if (flags.json !== undefined) writeJsonFile(flags.json, result);
+  writeData(result, flags);
   if (flags.report !== undefined) writeReport(result, flags.report);
   printResult(result, plans, flags.report);
-  for (const [at, one] of result.runs.entries()) {
-    const plan = plans[at];
-    const failure = plan && whatDoesNotHold(one, plan);
-    if (failure === undefined) continue;
-    printError(`${showRunName(one)}: ${failure}`);
+  for (const failure of failedRuns(result.runs, series)) {
+    printError(failure);
     process.exitCode = 1;
   }
+}
+
+function writeData(result: BenchResult, { json, csv }: RunFlags): void {
+  if (json !== undefined) writeJsonFile(json, result);
+  if (csv !== undefined) writeTextFile(csv, runsCsv(result));
 }
 
 type SettledFlags = RunFlags & { readonly faults: readonly Fault[]; readonly seed: number };
@@ -252,13 +281,14 @@ async function checkedSeries(flags: SettledFlags, command: Command): Promise<Ser
   if (flags.sweep !== undefined || flags.repeat > 1)
     requireFewRuns(flags.repeat * combinations.reduce((sum, options) => sum + planRuns(options).length, 0));
   const series = planSeries(combinations, flags.repeat);
-  const { report, json } = flags;
+  const { report, json, csv } = flags;
   for (const { plan } of series.filter((step) => step.kind === 'run')) {
     requireFeasible(plan);
-    if (plan.historyFile !== undefined) requireWritable('--history', plan.historyFile, [report, json]);
+    if (plan.historyFile !== undefined) requireWritable('--history', plan.historyFile, [report, json, csv]);
   }
-  if (report !== undefined) requireWritable('--report', report, [json]);
-  if (json !== undefined) requireWritable('--json', json);
+  if (report !== undefined) requireWritable('--report', report, [json, csv]);
+  if (json !== undefined) requireWritable('--json', json, [csv]);
+  if (csv !== undefined) requireWritable('--csv', csv);
   return series;
 }
 
@@ -268,13 +298,18 @@ function checkedOptions(flags: SettledFlags, swept: Swept | undefined): RunOptio
     const allowed = workloadNames.filter((name) => workloadNamed(name).hasHistory);
     throw optionInvalid('--workload', flags.workload.join(','), `with --history: ${allowed.join(', ')}`);
   }
+  if (flags.acceptQuorum !== undefined && !flags.algorithm.includes(withFlexibleQuorums))
+    throw optionInvalid('--accept-quorum', flags.acceptQuorum.join(','), `only with ${withFlexibleQuorums}`);
   const fallback = flags.rate === undefined ? clientsDefault.closedLoop : clientsDefault.openLoop;
-  const { processes = 1 } = flags;
+  const { processes = 1, latency } = flags;
   const options: RunOptions = {
     algorithms: flags.algorithm,
+    acceptQuorums: flags.acceptQuorum,
     workloads: flags.workload,
+    linkDelayMs: latency === 0 ? undefined : latency,
     nodes:
       flags.nodes ??
+      (typeof latency === 'object' ? latency.length : undefined) ??
       (processes > 1 ? processes : nodesDefault(flags.workload.map((name) => workloadNamed(name)))),
     ...(processes > 1 && { processes }),
     shards: flags.shards,

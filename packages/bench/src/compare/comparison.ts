@@ -7,11 +7,20 @@ import { type Conditions, pairRuns } from './pairs.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';
 import { holmThreshold, type RatioTest, significanceLevel, testRatio } from './significance.ts';
 
-/** Of B. With `maybe` there were single runs only, and the seconds of their timelines differ. */
-export type Change = `${'' | 'maybe '}${'better' | 'worse'}` | 'within noise' | 'too few runs' | 'no data';
+/**
+ * Of B. With `maybe` there were single runs only, and the seconds of their timelines differ. A cost is `higher` or
+ * `lower`, and never worse: a faster cluster forms smaller batches, and so spends more on each operation.
+ */
+export type Change =
+  | `${'' | 'maybe '}${'better' | 'worse'}`
+  | 'higher'
+  | 'lower'
+  | 'within noise'
+  | 'too few runs'
+  | 'no data';
 
 export interface ComparedFigure {
-  readonly figure: keyof typeof figures;
+  readonly figure: FigureName;
   /** The geometric mean of the runs; null if one of them lacks the figure. */
   readonly a: number | null;
   readonly b: number | null;
@@ -48,6 +57,7 @@ interface Figure {
   readonly ofRun: (run: StoredRun) => number | null;
   readonly ofSecond?: (second: TimelineSecond) => number | null;
   readonly isMoreBetter?: boolean;
+  readonly isCost?: boolean;
   /** Default: to every run. */
   readonly appliesTo?: (run: StoredRun) => boolean;
 }
@@ -64,10 +74,20 @@ const figures = {
   p999Ms: { ofRun: (run) => run.latencyMs.p999 },
   cpuMicrosecondsPerOperation: { ofRun: (run) => run.cpuMicrosecondsPerOperation },
   gapMs: { ofRun: longestGapMs, appliesTo: ({ faults }) => faults.length > 0 },
+  messagesPerOperation: costFigure('messages'),
+  bytesPerOperation: costFigure('bytes'),
+  syncsPerOperation: costFigure('syncs'),
 } satisfies Record<string, Figure>;
 
+export type FigureName = keyof typeof figures;
+
+function costFigure(name: 'messages' | 'bytes' | 'syncs'): Figure {
+  const ofRun = ({ cost }: StoredRun): number | null => cost?.[name] ?? null;
+  return { ofRun, isCost: true, appliesTo: (run) => Boolean(ofRun(run)) };
+}
+
 /** A gap that never ended lasted at least for the rest of the run. One too short to be seen counts as the shortest. */
-function longestGapMs({ faults, durationSeconds }: StoredRun): number {
+export function longestGapMs({ faults, durationSeconds }: StoredRun): number {
   return faults.reduce(
     (longest, { atMs, firstAckAfterMs }) =>
       Math.max(longest, firstAckAfterMs ?? durationSeconds * 1_000 - atMs),
@@ -77,15 +97,25 @@ function longestGapMs({ faults, durationSeconds }: StoredRun): number {
 
 const method = `Welch's t-test on logarithms, with Holm's correction at ${significanceLevel * 100} % over all figures`;
 
-/** @throws CodedError `ERR_OPTION_INVALID` if no run has a partner */
-export function compareResults(resultA: StoredResult, resultB: StoredResult): Comparison {
+/**
+ * @param isWanted chooses the figures for the runs of a pair. Fewer tests need a smaller correction.
+ * @throws CodedError `ERR_OPTION_INVALID` if no run has a partner
+ */
+export function compareResults(
+  resultA: StoredResult,
+  resultB: StoredResult,
+  isWanted: (figure: FigureName, run: StoredRun) => boolean = () => true,
+): Comparison {
   const pairing = pairRuns(resultA, resultB);
-  const names = Object.keys(figures) as (keyof typeof figures)[];
+  const names = Object.keys(figures) as FigureName[];
   const tested = pairing.pairs.map((pair) => ({
     ...pair,
     tests: names.flatMap((figure) => {
       const { appliesTo = () => true }: Figure = figures[figure];
-      return pair.a.runs.every(appliesTo) ? testFigure(figure, pair.a.runs, pair.b.runs) : [];
+      const applies = [...pair.a.runs, ...pair.b.runs].every(
+        (run) => appliesTo(run) && isWanted(figure, run),
+      );
+      return applies ? testFigure(figure, pair.a.runs, pair.b.runs) : [];
     }),
   }));
   const all = tested.flatMap(({ tests }) => tests);
@@ -125,7 +155,7 @@ export function isNoWorse({ pairs, failures }: Comparison): boolean {
 type TestedFigure = Omit<ComparedFigure, 'change'> & { readonly timelineP: number | null };
 
 function testFigure(
-  figure: keyof typeof figures,
+  figure: FigureName,
   runsA: readonly StoredRun[],
   runsB: readonly StoredRun[],
 ): TestedFigure {
@@ -176,8 +206,10 @@ function changeOf(
   thresholds: { readonly p: number; readonly timelineP: number },
 ): Change {
   if (ratio === null) return 'no data';
-  const { isMoreBetter = false }: Figure = figures[figure];
+  const { isMoreBetter = false, isCost = false }: Figure = figures[figure];
   const direction = ratio > 1 === isMoreBetter ? 'better' : 'worse';
-  if (p !== null) return p <= thresholds.p ? direction : 'within noise';
+  if (p !== null && p > thresholds.p) return 'within noise';
+  if (p !== null && isCost) return ratio > 1 ? 'higher' : 'lower';
+  if (p !== null) return direction;
   return timelineP !== null && timelineP <= thresholds.timelineP ? `maybe ${direction}` : 'too few runs';
 }

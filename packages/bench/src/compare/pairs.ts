@@ -2,6 +2,7 @@
 import { CodedError } from '@quorate/core';
 import { groupedBy } from '../measurement/samples.ts';
 import { millisecondsIn, showDuration, timeDefaults } from '../options.ts';
+import { showAlgorithm } from '../report/figures.ts';
 import { workloadDefault } from '../workloads/kinds.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';
 
@@ -17,7 +18,7 @@ export type Conditions = Readonly<Record<string, string | number | null>>;
 /** Runs under the same conditions. Those that differ only in their seed are repeats too. */
 export interface Repeats {
   readonly conditions: Conditions;
-  readonly runs: readonly StoredRun[];
+  readonly runs: readonly [StoredRun, ...StoredRun[]];
 }
 
 export type NamedRepeats = Repeats & { readonly name: string };
@@ -30,7 +31,8 @@ export interface Pairing {
 }
 
 /**
- * If each result has one algorithm only, these are partners, whichever they are.
+ * If each result has one algorithm only, these are partners, whichever they are. Likewise, if one result has a single
+ * accept quorum, it is the partner of each in the other.
  * @throws CodedError `ERR_OPTION_INVALID` if no run has a partner
  */
 export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing {
@@ -40,27 +42,26 @@ export function pairRuns(resultA: StoredResult, resultB: StoredResult): Pairing 
   );
   const [ofA, ofB] = [repeatsOf(resultA, parting), repeatsOf(resultB, parting)];
   const isOneEach = [ofA, ofB].every((side) => !varyingIn(side).includes('algorithm'));
-  const keyOf = ({ conditions }: Repeats): string =>
-    JSON.stringify(isOneEach ? { ...conditions, algorithm: null } : conditions);
-  const shown = varyingIn([...ofA, ...ofB]).filter((name) => name !== 'algorithm');
-  const nameOf = ({ conditions }: Repeats, partner?: Repeats): string =>
+  const hasOneQuorum = [ofA, ofB].some((side) => !varyingIn(side).includes('accept-quorum'));
+  const ignored = { ...(isOneEach && { algorithm: null }), ...(hasOneQuorum && { 'accept-quorum': null }) };
+  const keyOf = ({ conditions }: Repeats): string => JSON.stringify({ ...conditions, ...ignored });
+  const shown = varyingIn([...ofA, ...ofB]).filter(
+    (name) => name !== 'algorithm' && name !== 'accept-quorum',
+  );
+  const nameOf = ({ conditions, runs }: Repeats, partner?: Repeats): string =>
     [
-      [...new Set([conditions, partner?.conditions ?? conditions].map((one) => one['algorithm']))].join(
-        ' → ',
-      ),
+      [...new Set([runs, partner?.runs ?? runs].map(([run]) => showAlgorithm(run)))].join(' → '),
       ...shown.flatMap((name) => (conditions[name] === null ? [] : `${name} ${conditions[name]}`)),
     ].join(', ');
-  const byKey = (side: readonly Repeats[]) => new Map(side.map((one) => [keyOf(one), one]));
+  const byKey = (side: readonly Repeats[]) =>
+    new Map(groupedBy(side, keyOf).map((alike) => [keyOf(alike[0]), alike]));
   const [inA, inB] = [byKey(ofA), byKey(ofB)];
-  const pairs = ofA.flatMap((a) => {
-    const b = inB.get(keyOf(a));
-    return b === undefined ? [] : { name: nameOf(a, b), a, b };
-  });
+  const pairs = ofA.flatMap((a) => (inB.get(keyOf(a)) ?? []).map((b) => ({ name: nameOf(a, b), a, b })));
   if (pairs.length === 0) {
     const valuesOf = (side: readonly Repeats[], name: string): string =>
       JSON.stringify([...new Set(side.map(({ conditions }) => conditions[name]))].sort());
-    const differing = (isOneEach ? shown : ['algorithm', ...shown]).filter(
-      (name) => valuesOf(ofA, name) !== valuesOf(ofB, name),
+    const differing = ['algorithm', 'accept-quorum', ...shown].filter(
+      (name) => !(name in ignored) && valuesOf(ofA, name) !== valuesOf(ofB, name),
     );
     const why = `no run has a partner: A and B differ in ${differing.join(', ') || 'how they combine their options'}`;
     throw new CodedError('ERR_OPTION_INVALID', why);
@@ -93,9 +94,13 @@ function repeatsOf({ runs, commandLine }: StoredResult, parting: readonly Time[]
 function conditionsOf(run: StoredRun, cas: number): Conditions {
   return {
     algorithm: run.algorithm,
+    'accept-quorum': run.acceptQuorum ?? null,
     workload: run.workload ?? workloadDefault,
     nodes: run.nodes,
     processes: run.processes ?? 1,
+    latency: run.linkDelayMs
+      ? `${Array.isArray(run.linkDelayMs) ? run.linkDelayMs.join(';') : run.linkDelayMs}ms`
+      : null,
     shards: run.shards ?? null,
     replicas: run.replicas ?? null,
     span: run.span ?? null,

@@ -1,8 +1,8 @@
 /** Reads what `run --json` has written, in any version, also after an editor or a shell has changed its encoding. */
-import { readFileSync, statSync } from 'node:fs';
 import { CodedError } from '@quorate/core';
 import { millisecondsIn } from '../options.ts';
 import type { BenchResult, RunResult } from '../result.ts';
+import { readTextFile } from '../text-file.ts';
 
 /** The fields that a comparison reads. */
 export type StoredRun = Pick<RunResult, keyof typeof runShape>;
@@ -17,7 +17,7 @@ const fileBytesMax = 500 * 2 ** 20;
 
 /** @throws CodedError `ERR_OPTION_INVALID`, in one line that names the file */
 export function readResult(file: string): StoredResult {
-  const text = decoded(readBytes(file));
+  const text = readTextFile(file, fileBytesMax, (why) => refusal(file, why));
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -36,23 +36,6 @@ export function readResult(file: string): StoredResult {
 
 function refusal(file: string, why: string): CodedError {
   return new CodedError('ERR_OPTION_INVALID', `${JSON.stringify(file)} ${why}`, { file });
-}
-
-function readBytes(file: string): Buffer {
-  try {
-    const stats = statSync(file);
-    if ((stats.isFile() || stats.isFIFO()) && stats.size <= fileBytesMax) return readFileSync(file);
-  } catch (error) {
-    throw refusal(file, `cannot be read (${(error as NodeJS.ErrnoException).code})`);
-  }
-  throw refusal(file, `is not a file of at most ${fileBytesMax / 2 ** 20} MiB`);
-}
-
-/** JSON begins with an ASCII character, so UTF-16 without a byte order mark shows by its zero. */
-function decoded(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if (first === 0xfe || first === 0) return new TextDecoder('utf-16be').decode(bytes);
-  return new TextDecoder(first === 0xff || second === 0 ? 'utf-16le' : 'utf-8').decode(bytes);
 }
 
 /** Returns the path to what is wrong within a value, such as `.runs[0].clients`; undefined if nothing is. */
@@ -97,6 +80,9 @@ const runShape = {
   workload: optional(text),
   nodes: amount,
   processes: figure,
+  acceptQuorum: figure,
+  linkDelayMs: optional((value) => (Array.isArray(value) ? list(list(amount)) : amount)(value)),
+  cost: optional(object({ messages: amount, bytes: amount, syncs: figure })),
   shards: figure,
   replicas: figure,
   span: figure,

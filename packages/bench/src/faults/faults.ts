@@ -42,6 +42,8 @@ export interface Fault {
   readonly nodesMin: number;
   /** Whether the fault kills a node's thread. A node with in-memory storage cannot rejoin after that. */
   readonly isKill: boolean;
+  /** Sets the scene, as long before the strike as the fault lasts after it. */
+  prepare?(scene: Scene): Promise<void>;
   strike(scene: Scene): Promise<Struck>;
 }
 
@@ -110,8 +112,32 @@ export const processKill: Fault = {
   },
 };
 
+/**
+ * The follower that lags is the one whose turn it is to succeed the leader. With three nodes, it is also part of the only
+ * quorum that is left.
+ */
+export const laggingKill: Fault = {
+  name: 'lagging-kill',
+  sentence: "cuts a follower off from the leader until it lags, and then kills the leader's thread",
+  nodesMin: 3,
+  isKill: true,
+  prepare({ faults, leader, followers, members = [leader, ...followers] }) {
+    // The follower stays linked to the others, so that nothing has to be healed while they elect a leader.
+    const allBut = (one: string | undefined): string[] => members.filter((node) => node !== one);
+    return faults.partition([allBut(leader), allBut(followers[0])]);
+  },
+  async strike(scene) {
+    const { target, mend } = await killNode(scene.leader, scene);
+    const healAndRestart = async (): Promise<void> => {
+      await scene.faults.heal();
+      await mend?.();
+    };
+    return { target: `${target}, while ${scene.followers[0]} lags`, mend: mend && healAndRestart };
+  },
+};
+
 const option = '--faults';
-const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPause, processKill];
+const faults: readonly Fault[] = [leaderKill, followerKill, partition, leaderPause, processKill, laggingKill];
 
 /** What `--faults` takes for a run without any. */
 const none = { name: 'none', sentence: 'injects no fault into the cluster' };

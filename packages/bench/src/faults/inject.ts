@@ -30,6 +30,15 @@ export function scheduleFaults(faults: readonly Fault[], durationMs: number): Sc
   }));
 }
 
+/** How long a run is undisturbed before its first fault. */
+export function calmMsOf([first]: readonly ScheduledFault[]): number {
+  return first === undefined ? Number.POSITIVE_INFINITY : beginsAtMs(first);
+}
+
+function beginsAtMs({ fault, strikeAtMs, lastsMs }: ScheduledFault): number {
+  return fault.prepare === undefined ? strikeAtMs : strikeAtMs - lastsMs;
+}
+
 /** A fault as it was carried out. How long it silenced the cluster is known only from the load. */
 export type StruckFault = Omit<FaultRecord, 'firstAckAfterMs'>;
 
@@ -48,6 +57,8 @@ export interface Injection {
   readonly beganMs: number;
   /** Aborted when the load has ended: then no further fault strikes, and none is mended. */
   readonly signal: AbortSignal;
+  /** Is awaited before anything is done to the cluster. */
+  readonly beforeFault?: () => Promise<unknown>;
 }
 
 /** @returns what struck, in order; resolves when the last fault is mended, or the load has ended */
@@ -55,20 +66,21 @@ export async function injectFaults(injection: Injection): Promise<StruckFault[]>
   const { cluster, schedule, isDurable, random, clock, beganMs, signal } = injection;
   const struck: StruckFault[] = [];
   const elapsedMs = (): number => clock.nowMs() - beganMs;
-  for (const { fault, strikeAtMs, lastsMs } of schedule) {
-    await waitUntil(beganMs + strikeAtMs, clock, signal);
+  const sceneAt = async (atMs: number): Promise<Scene | undefined> => {
+    await waitUntil(beganMs + atMs, clock, signal);
+    await injection.beforeFault?.();
     const nodes = await nodesUnderLeader(cluster, clock, signal);
-    if (nodes === undefined) break;
-    const members = injection.members?.();
+    const { faults, processes } = cluster;
+    return nodes && { faults, processes, isDurable, random, members: injection.members?.(), ...nodes };
+  };
+  for (const scheduled of schedule) {
+    const { fault, strikeAtMs, lastsMs } = scheduled;
+    const earlier = fault.prepare && (await sceneAt(beginsAtMs(scheduled)));
+    if (earlier !== undefined) await fault.prepare?.(earlier);
+    const scene = await sceneAt(strikeAtMs);
+    if (scene === undefined) break;
     const atMs = elapsedMs();
-    const { target, mend } = await fault.strike({
-      faults: cluster.faults,
-      processes: cluster.processes,
-      isDurable,
-      random,
-      members,
-      ...nodes,
-    });
+    const { target, mend } = await fault.strike(scene);
     if (mend !== undefined) await waitUntil(beganMs + atMs + lastsMs, clock, signal);
     const isMended = mend !== undefined && !signal.aborted;
     if (isMended) await mend();

@@ -2,9 +2,10 @@
  * Counts latencies from one microsecond to ten minutes, exact to three digits.
  */
 import { build, type Histogram } from 'hdr-histogram-js';
-import type { LatencySummary } from '../result.ts';
+import type { LatencyPercentile, LatencySummary } from '../result.ts';
 
 const highestMicroseconds = 600_000_000;
+const percentiles = [1, 10, 25, 50, 75, 90, 95, 98, 99, 99.5, 99.8, 99.9, 99.95, 99.99];
 
 export class LatencyHistogram {
   readonly #counts: Histogram = build({
@@ -40,6 +41,13 @@ export class LatencyHistogram {
     if (this.count === 0) return null;
     // A bucket reports its upper edge, which may be more than anything that was recorded.
     return Math.min(this.#counts.getValueAtPercentile(percentile), this.#counts.maxValue) / 1_000;
+  }
+
+  /** Leaves out the percentiles beyond which there is less than one operation, since they only repeat the maximum. */
+  distribution(): LatencyPercentile[] {
+    return percentiles
+      .filter((percentile) => this.count >= Math.round(100 / (100 - percentile)))
+      .map((percentile) => ({ percentile, ms: this.percentileMs(percentile) ?? 0 }));
   }
 
   summary(): LatencySummary {

@@ -9,7 +9,13 @@
  */
 import { invariant } from '@quorate/core';
 import type { Meter, Outcome } from '../load/workload.ts';
-import type { LatencySummary, OperationCounts, TimelineSecond, TimelineSlice } from '../result.ts';
+import type {
+  LatencyPercentile,
+  LatencySummary,
+  OperationCounts,
+  TimelineSecond,
+  TimelineSlice,
+} from '../result.ts';
 import { LatencyHistogram } from './histogram.ts';
 
 const sliceMs = 100;
@@ -22,6 +28,7 @@ export interface MeteredLoad {
   readonly durationMs: number;
   readonly operations: OperationCounts;
   readonly latencyMs: LatencySummary;
+  readonly latencyPercentiles: readonly LatencyPercentile[];
   readonly timeline: readonly TimelineSecond[];
   readonly slices: readonly TimelineSlice[];
   readonly silences: readonly Silence[];
@@ -42,6 +49,11 @@ export class LoadMeter implements Meter {
   #alikeStartedMs = 0;
   #alike = 0;
   #hasEnded = false;
+
+  /** The operations that have succeeded since the beginning. */
+  get acknowledged(): number {
+    return this.#counts.ok + this.#alike;
+  }
 
   /** Starts to count. What ended before belongs to the warm-up and is ignored. */
   begin(nowMs: number): void {
@@ -85,6 +97,7 @@ export class LoadMeter implements Meter {
       durationMs: nowMs - this.#beganMs,
       operations: { ...this.#counts },
       latencyMs: this.#whole.summary(),
+      latencyPercentiles: this.#whole.distribution(),
       timeline: this.#timeline,
       slices: this.#slices,
       silences: this.#silences,

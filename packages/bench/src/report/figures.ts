@@ -8,6 +8,7 @@ import type {
   ConflictCounts,
   FaultRecord,
   Layout,
+  LinkDelay,
   Machine,
   MigrationRecord,
   RunResult,
@@ -37,6 +38,13 @@ export function showMicroseconds(microseconds: number | null): string {
   return microseconds === null ? absent : showThreeDigits(microseconds);
 }
 
+/** Three significant digits even of a small number, since one message or sync can serve thousands of operations. */
+export function showCost(perOperation: number | null | undefined): string {
+  if (perOperation === null || perOperation === undefined) return absent;
+  if (perOperation === 0) return '0';
+  return perOperation < 1 ? perOperation.toPrecision(3) : showThreeDigits(perOperation);
+}
+
 /** 0.1234 as `12.3 %`. */
 export function showShare(ratio: number | null): string {
   return ratio === null ? absent : `${showThreeDigits(ratio * 100)} %`;
@@ -61,12 +69,25 @@ export function showProperty(runs: readonly Pick<RunResult, 'workload'>[]): stri
   return property !== undefined && other === undefined ? property : 'verified';
 }
 
+/** `raft`, or `multi-paxos, accept quorum 2`. */
+export function showAlgorithm({
+  algorithm,
+  acceptQuorum,
+}: Pick<RunResult, 'algorithm' | 'acceptQuorum'>): string {
+  return acceptQuorum ? `${algorithm}, accept quorum ${acceptQuorum}` : algorithm;
+}
+
 /** `raft`, with another workload than the default `raft kv`, and with shards `raft bank, 8 shards, span 2`. */
 export function showRunName(run: RunResult): string {
-  const { algorithm, workload = workloadDefault, shards, span, repeat } = run;
+  const { algorithm, acceptQuorum, workload = workloadDefault, shards, span, repeat } = run;
   const name = workload === workloadDefault ? algorithm : `${algorithm} ${workload}`;
   const which = repeat === undefined ? [] : [`repeat ${repeat}`];
-  return [name, ...showLayout({ shards, span }), ...showSwept(run), ...which].join(', ');
+  return [
+    showAlgorithm({ algorithm: name, acceptQuorum }),
+    ...showLayout({ shards, span }),
+    ...showSwept(run),
+    ...which,
+  ].join(', ');
 }
 
 /** `payload 1KiB` for each swept option, but for those that every row shows anyway. */
@@ -129,6 +150,8 @@ export function showConditions(run: RunResult, load = showLoad(run)): string {
     ...(run.processes === undefined ? [] : [`${run.processes} processes`]),
     ...showLayout({ replicas, preload }),
     run.storage,
+    ...(run.linkDelayMs === undefined ? [] : [showLinkDelay(run.linkDelayMs)]),
+    ...(run.timeouts === undefined ? [] : [showElection(run.timeouts)]),
     load,
     showOperations(run),
     ...(run.spread && run.reads > 0 ? ['reads spread'] : []),
@@ -138,6 +161,15 @@ export function showConditions(run: RunResult, load = showLoad(run)): string {
       ? [run.recorded ? 'history recorded' : 'history not recorded']
       : []),
   ].join(' · ');
+}
+
+function showLinkDelay(delay: LinkDelay): string {
+  const all = typeof delay === 'number' ? [delay] : delay.flatMap((row, at) => row.toSpliced(at, 1));
+  return `links delayed by ${[...new Set([Math.min(...all), Math.max(...all)])].join(' to ')} ms`;
+}
+
+export function showElection({ electionTimeoutMs, heartbeatMs }: NonNullable<RunResult['timeouts']>): string {
+  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms`;
 }
 
 export function showWarmUp(seconds: number): string {
@@ -156,7 +188,7 @@ export function showOperations(
   );
 }
 
-/** What a run of a service adds to its figures, a line for each. */
+/** What a run adds to its figures, a line for each. */
 export function findingsOf(run: RunResult): string[] {
   const { registerRatio, baseline, conflicts, migration, audit, faults, shards = 1 } = run;
   return [
@@ -166,6 +198,7 @@ export function findingsOf(run: RunResult): string[] {
     ...(baseline === undefined
       ? []
       : [`${showShare(baseline.ratio)} of the rate with ${showLayout(baseline).join(', ')}`]),
+    ...leaderLines(run),
     ...conflictLines(conflicts),
     ...migrationLines(migration),
     ...(audit === undefined ? [] : [showAudit(audit)]),
@@ -173,6 +206,11 @@ export function findingsOf(run: RunResult): string[] {
       ? ['an acknowledgement of any shard ends a gap; one may have stalled for longer']
       : []),
   ];
+}
+
+/** With a matrix of delays, the latency depends on which node leads. */
+function leaderLines({ linkDelayMs, leaders = [] }: RunResult): string[] {
+  return typeof linkDelayMs === 'object' && leaders.length > 0 ? [`led by ${leaders.join(', then ')}`] : [];
 }
 
 function conflictLines(conflicts: ConflictCounts | undefined): string[] {

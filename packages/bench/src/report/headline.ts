@@ -2,7 +2,7 @@
  * The sentence that opens the report, for a reader who is no engineer: what happened, what became of the service, and
  * whether anything was lost. Of several runs it tells the worst, and it claims nothing that was not checked.
  */
-import { followerKill, leaderKill, leaderPause, partition } from '../faults/faults.ts';
+import { followerKill, laggingKill, leaderKill, leaderPause, partition } from '../faults/faults.ts';
 import { migrationFault } from '../migration/copies.ts';
 import type { RunResult } from '../result.ts';
 import { whyStoppedForGood } from '../run/verdict.ts';
@@ -31,6 +31,7 @@ export function headlineOf(runs: Runs): Statement {
 const faultWords = new Map([
   [leaderKill.name, 'a leader died'],
   [followerKill.name, 'a standby server died'],
+  [laggingKill.name, 'a leader died while a standby server lagged'],
   [partition.name, 'the network split'],
   [leaderPause.name, 'a leader froze'],
 ]);

@@ -9,17 +9,15 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { BenchResult } from '../result.ts';
 import { writeTextFile } from '../result-file.ts';
-import { showBytes, showCount, showMachine, showMs } from './figures.ts';
+import { ownAsset } from './assets.ts';
+import { comparisonSections, costSection } from './comparison-sections.ts';
+import { showBytes, showCount, showElection, showMachine, showMs } from './figures.ts';
 import { headlineOf } from './headline.ts';
 import { type Html, html, jsonForScript, trustedMarkup, wholeWords } from './html.ts';
+import { readingNotes } from './reading-notes.ts';
 import { limitSection, runSection, summaryTable, verdictBanner } from './sections.ts';
 
 const require = createRequire(import.meta.url);
-
-/** Assets are not compiled. The package ships them in `src`, which is beside `dist`. */
-function ownAsset(name: string): string {
-  return readFileSync(new URL(`../../src/report/assets/${name}`, import.meta.url), 'utf8');
-}
 
 function chartLibraryAsset(name: string): string {
   return readFileSync(require.resolve(`uplot/dist/${name}`), 'utf8');
@@ -41,7 +39,9 @@ function policyFor(scripts: readonly Html[]): string {
 /** Renders a result as an HTML page. The output is deterministic. */
 export function renderReport(result: BenchResult): string {
   const scripts = [inlineScript(chartLibraryAsset('uPlot.iife.min.js')), inlineScript(ownAsset('charts.js'))];
-  const styles = trustedMarkup(`${chartLibraryAsset('uPlot.min.css')}\n${ownAsset('report.css')}`);
+  const styles = trustedMarkup(
+    `${chartLibraryAsset('uPlot.min.css')}\n${ownAsset('chart.css')}\n${ownAsset('report.css')}`,
+  );
   const title = `Quorate bench: ${[...new Set(result.runs.map(({ algorithm }) => algorithm))].join(', ')}`;
   const headline = headlineOf(result.runs);
   const page = html`<!doctype html>
@@ -63,10 +63,12 @@ export function renderReport(result: BenchResult): string {
 <p class="headline ${headline.tone}">${wholeWords(headline.text)}</p>
 ${verdictBanner(result.runs)}
 ${summaryTable(result.runs)}
+${comparisonSections(result.runs)}
+${costSection(result.runs)}
 ${result.runs.map(runSection)}
 ${limitSection(result.limits)}
-<noscript><p class="notice">The charts need JavaScript; every figure also stands in the tables.</p></noscript>
-${readingNotes()}
+<noscript><p class="notice">The charts of single runs need JavaScript; every figure also stands in the tables.</p></noscript>
+${readingNotes(result.runs)}
 ${provenance(result)}
 </main>
 <script type="application/json" id="result">${jsonForScript(result)}</script>
@@ -108,9 +110,10 @@ function sweptValues({ runs }: BenchResult, option: string): string | undefined 
 function showTimeouts(result: BenchResult): string {
   const { timeouts } = result;
   if (timeouts === undefined) return notKnown;
-  const { electionTimeoutMs, heartbeatMs, operationTimeoutMs } = timeouts;
+  const { operationTimeoutMs } = timeouts;
+  const elections = new Set(result.runs.map((run) => showElection(run.timeouts ?? timeouts)));
   const operation = sweptValues(result, 'timeout') ?? `${showCount(operationTimeoutMs)} ms`;
-  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms, operation ${operation}`;
+  return `${[...elections].join(' or ')}, operation ${operation}`;
 }
 
 function showDiskSync({ diskSync }: BenchResult): string {
@@ -118,30 +121,6 @@ function showDiskSync({ diskSync }: BenchResult): string {
   if (diskSync === null) return 'none: the nodes kept their data in memory';
   const { p50Ms, maxMs, syncs, writeBytes } = diskSync;
   return `median ${showMs(p50Ms)} ms, max ${showMs(maxMs)} ms for a write of ${showBytes(writeBytes)} and its fdatasync (${syncs} timed before the runs)`;
-}
-
-function readingNotes(): Html {
-  return html`<section class="notes">
-<h2>How to read the figures</h2>
-<ul>
-<li>The <em>leader</em> is the server that puts all requests in order; the others stand by to take over. A history is
-<em>linearizable</em> if one copy of the data, serving one request at a time, could have given the same answers.</li>
-<li>An operation counts at the moment it ends. The charts have a step for every 100&nbsp;ms; where none ended well,
-throughput is zero and the latency lines have a gap.</li>
-<li>Latency is drawn on a logarithmic scale. Runs of one workload with as many operations outstanding share their
-scales, so that their charts can be compared by eye.</li>
-<li>In a closed loop each client waits for its answer before it asks again. With a rate, latency counts from the
-moment an operation was due, so a stall delays all that fell into it.</li>
-<li>The pale band of a fault lasts from its injection until it was healed; the darker part is the gap until the
-first acknowledgement after it.</li>
-<li><em>Failed</em> operations did not happen. <em>Unknown</em> ones may have; the check allows for both.</li>
-<li>Locks are <em>exclusive</em> if each had one holder at a time, and each grant a higher token than the last.</li>
-<li>A bank is <em>balanced</em> if every audit found the right sum and each transfer happened once. Its <em>span</em> is
-the number of shards in a transaction. Lists are <em>serializable</em> if one order of the transactions, true to real
-time, explains every read.</li>
-<li>CPU time is that of all threads of the process: the clients, every node and the compiler.</li>
-</ul>
-</section>`;
 }
 
 /**

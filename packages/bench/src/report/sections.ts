@@ -1,4 +1,5 @@
 /** The sections of the HTML report that show results: the verdict, the table of all runs, each run, and the limit. */
+import { dashesOf } from '../charts/line-chart.ts';
 import { migrationFault } from '../migration/copies.ts';
 import type { FaultRecord, LimitRow, RunResult } from '../result.ts';
 import { limitMedians, type Medians, runMedians } from '../run/medians.ts';
@@ -61,14 +62,14 @@ export function verdictBanner(runs: readonly RunResult[]): Html {
 }
 
 /** Broken only at its commas, so that `8 shards` and `span 2` stay together. */
-function nameOf(run: RunResult): Html[] {
+export function nameOf(run: RunResult): Html[] {
   return showRunName(run)
     .split(/(?<=,) /)
     .map((part) => html`${together(wholeWords(part))} `);
 }
 
 /** On a narrow screen a row is a card without the table's head, so each cell carries its own label. */
-function cell(label: string, text: string, kind = ''): Html {
+export function cell(label: string, text: string, kind = ''): Html {
   return html`<td class="${kind}" data-label="${label}">${text}</td>`;
 }
 
@@ -139,6 +140,7 @@ export function runSection(run: RunResult, at: number): Html {
 <p class="options">${wholeWords(showConditions(run))}</p>
 ${findingsOf(run).map((finding) => html`<p class="options">${wholeWords(finding)}</p>`)}
 ${notices(run)}
+${delayTable(run)}
 <figure>
 <figcaption><span class="caption">Throughput, operations acknowledged per second</span><span class="readout" data-readout="throughput" data-run="${at}"></span></figcaption>
 <div class="chart" data-chart="throughput" data-run="${at}" role="img" aria-label="Throughput of ${name} over time"></div>
@@ -163,10 +165,11 @@ function migrationFigure({ migration }: RunResult, at: number): Html {
   const nodes = [...[...holders].filter((node) => node !== newNode).sort(), newNode];
   const row = (node: string, place: number): Html => {
     const colour = node === newNode ? 'node-new' : `node-${place % nodeColours}`;
+    const dashes = dashesOf(node === newNode ? 0 : place + 1);
     const keys = [0, -1].map(
       (sample) => html`<td>${showCount(samples.at(sample)?.keysByNode[node] ?? 0)}</td>`,
     );
-    return html`<tr><th scope="row"><span class="key" data-run="${at}" data-node="${node}" data-colour="${colour}" style="color: var(--${colour})">${node}</span></th>${keys}</tr>`;
+    return html`<tr><th scope="row"><span class="line" data-run="${at}" data-node="${node}" data-colour="${colour}" data-dashes="${dashes}" style="color: var(--${colour})"><svg class="sample" width="44" height="14" aria-hidden="true"><polyline stroke-dasharray="${dashes}" points="0,7 44,7"/></svg>${node}</span></th>${keys}</tr>`;
   };
   return html`<figure>
 <figcaption><span class="caption">Keys on each node; the blue band is the move</span><span class="readout" data-readout="keys" data-run="${at}"></span></figcaption>
@@ -176,6 +179,16 @@ function migrationFigure({ migration }: RunResult, at: number): Html {
 <thead><tr><th class="name">keys on node</th><th>before</th><th>after</th></tr></thead>
 <tbody>${nodes.map(row)}</tbody>
 </table>`;
+}
+
+/** Empty unless the links had a matrix of delays. */
+function delayTable({ linkDelayMs: matrix }: RunResult): Html {
+  if (typeof matrix !== 'object') return html``;
+  const node = (at: number): string => String.fromCharCode(97 + at);
+  return html`<div class="scroll"><table class="figures nodes">
+<thead><tr><th class="name">delay, ms</th>${matrix.map((_, to) => html`<th>to ${node(to)}</th>`)}</tr></thead>
+<tbody>${matrix.map((row, from) => html`<tr><th scope="row">from ${node(from)}</th>${row.map((ms) => html`<td>${ms}</td>`)}</tr>`)}</tbody>
+</table></div>`;
 }
 
 function notices(run: RunResult): Html[] {

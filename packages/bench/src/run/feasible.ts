@@ -2,6 +2,7 @@
 import { algorithms } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { processKill, requireSurvivable } from '../faults/faults.ts';
+import { delayMatrix } from '../latency/delayed-links.ts';
 import { migrationKind } from '../workloads/migration.ts';
 import { registerKind } from '../workloads/register.ts';
 import type { RunPlan } from './plan.ts';
@@ -15,6 +16,8 @@ export function requireFeasible(plan: RunPlan): void {
   if (plan.spread && plan.workload !== registerKind.name)
     throw optionInvalid('--workload', plan.workload, `with --spread: ${registerKind.name}`);
   requireProcesses(plan);
+  requireDelays(plan);
+  requireQuorum(plan);
   requireSurvivable(faults, { nodes: plan.replicas ?? plan.nodes, storage });
   if (plan.workload === migrationKind.name && storage === 'memory' && faults.some(({ isKill }) => isKill))
     throw optionInvalid(
@@ -32,6 +35,23 @@ export function requireFeasible(plan: RunPlan): void {
   const preloadMax = Math.floor(preloadBytesMax / payloadBytes);
   if (preload > preloadMax)
     throw optionInvalid('--preload', preload, `at most ${preloadMax} with this --payload`);
+}
+
+function requireDelays({ linkDelayMs, nodes, processes = 1, workload }: RunPlan): void {
+  if (linkDelayMs === undefined) return;
+  delayMatrix(linkDelayMs, nodes);
+  if (processes > 1)
+    throw optionInvalid('--processes', processes, '1 with --latency; the command "link" delays sockets');
+  if (workload === migrationKind.name)
+    throw optionInvalid('--workload', workload, 'with --latency, a workload that adds no node');
+}
+
+function requireQuorum({ acceptQuorum, nodes, shards }: RunPlan): void {
+  if (acceptQuorum === undefined) return;
+  if (acceptQuorum > nodes)
+    throw optionInvalid('--accept-quorum', acceptQuorum, `at most --nodes, which is ${nodes}`);
+  if (shards !== undefined)
+    throw optionInvalid('--accept-quorum', acceptQuorum, 'only for a workload without shards');
 }
 
 function requireProcesses({ processes = 1, nodes, faults, storage, algorithm, workload }: RunPlan): void {

@@ -1,22 +1,28 @@
 /**
  * Starts a cluster, puts it under load, strikes it with faults meanwhile, and stops it.
  */
-import type { Cluster, ClusterStorage } from '@quorate/consensus';
+import type { Cluster, ClusterEvents, ClusterStorage } from '@quorate/consensus';
 import { seededRandom, systemClock } from '@quorate/core';
 import { withStarted } from '../cleanup.ts';
-import { injectFaults, type StruckFault, scheduleFaults } from '../faults/inject.ts';
+import { calmMsOf, injectFaults, type StruckFault, scheduleFaults } from '../faults/inject.ts';
+import { delayLinks, leadFromFirstNode } from '../latency/delayed-links.ts';
 import { closedLoop, openLoop } from '../load/loops.ts';
 import type { Meter } from '../load/workload.ts';
+import { beginCost, readCounters } from '../measurement/cost.ts';
+import type { LoadMeter } from '../measurement/load-meter.ts';
 import { type MeasuredLoad, measureLoad } from '../measurement/measure-load.ts';
-import type { OpenWorkload } from '../workloads/kind.ts';
+import type { OperationCost } from '../result.ts';
+import type { LoadedGroup, OpenWorkload } from '../workloads/kind.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 import { type EndedLoad, withWorkload } from '../workloads/with-workload.ts';
 import { MemberProcesses } from './member-processes.ts';
-import { type RunPlan, settingsOf } from './plan.ts';
+import { type RunPlan, settingsOf, timeoutsOf } from './plan.ts';
 
 export interface LoadedCluster extends EndedLoad {
   readonly load: MeasuredLoad;
   readonly struck: readonly StruckFault[];
+  readonly cost: OperationCost | undefined;
+  readonly leaders: readonly string[];
 }
 
 /**
@@ -28,12 +34,12 @@ export async function loadCluster(
   storage: 'memory' | ClusterStorage,
   onBegin: () => void,
 ): Promise<LoadedCluster> {
-  const { algorithm, nodes, processes = 1 } = plan;
+  const { algorithm, nodes, acceptQuorum, processes = 1 } = plan;
   const load = (members?: MemberProcesses): Promise<LoadedCluster> =>
     withWorkload(
       workloadNamed(plan.workload),
       settingsOf(plan),
-      { algorithm, nodes, storage },
+      { algorithm, nodes, storage, ...timeoutsOf(plan), ...(acceptQuorum !== undefined && { acceptQuorum }) },
       (cluster, workload) => {
         onBegin();
         return loadWithFaults(plan, { cluster, members }, workload);
@@ -46,28 +52,48 @@ export async function loadCluster(
 
 /** At this part of a run a migration begins: shortly before a single fault strikes. */
 const migratesAt = 0.3;
+/** Over a shorter time, the batches in flight at either end would distort the cost. */
+const costMsMin = 250;
 
 async function loadWithFaults(
   plan: RunPlan,
   { cluster, members }: { readonly cluster: Cluster; readonly members: MemberProcesses | undefined },
   { group, load: { operations }, migration }: OpenWorkload,
-): Promise<Pick<LoadedCluster, 'load' | 'struck'>> {
-  const { ratePerSecond, clients, warmUpMs, durationMs } = plan;
+): Promise<Omit<LoadedCluster, keyof EndedLoad>> {
+  const { ratePerSecond, clients, warmUpMs, durationMs, linkDelayMs } = plan;
+  if (typeof linkDelayMs === 'object') await leadFromFirstNode(group);
+  const faults =
+    linkDelayMs === undefined ? (members ?? cluster).faults : await delayLinks(cluster, linkDelayMs);
+  const nodes = cluster.status().members;
+  const schedule = scheduleFaults(plan.faults, durationMs);
   const clock = systemClock;
   const ended = new AbortController();
   let injection: Promise<StruckFault[]> = Promise.resolve([]);
   let moving: Promise<void> | undefined;
-  const onBegin = (beganMs: number): void => {
+  let endCost = (): Promise<OperationCost | undefined> => Promise.resolve(undefined);
+  let leaders: readonly string[] = [];
+  const onBegin = (beganMs: number, meter: Pick<LoadMeter, 'acknowledged'>): void => {
+    leaders = watchLeaders(cluster, group);
+    // The traffic of a migration cannot be told from that of the operations.
+    if (migration === undefined && calmMsOf(schedule) >= costMsMin) {
+      endCost = beginCost({
+        counters: () => members?.counters() ?? readCounters(cluster, nodes, nodes),
+        acknowledged: () => meter.acknowledged,
+        hasDisk: plan.storage === 'disk',
+      });
+    }
     moving = migration?.run(migratesAt * durationMs);
     injection = injectFaults({
-      cluster: { faults: (members ?? cluster).faults, processes: members, status: () => group.status() },
+      cluster: { faults, processes: members, status: () => group.status() },
       members: () => cluster.status().members,
-      schedule: scheduleFaults(plan.faults, durationMs),
+      schedule,
       isDurable: plan.storage === 'disk',
       random: seededRandom(plan.seed).fork('faults'),
       clock,
       beganMs,
       signal: ended.signal,
+      // A node that restarts loses its counters.
+      beforeFault: endCost,
     });
     // An error is thrown when the load has ended, below. Until then nobody waits for it.
     void Promise.allSettled([injection, moving]);
@@ -76,6 +102,8 @@ async function loadWithFaults(
     // The load goes on for as long as shards move.
     const stop = new AbortController();
     timeIsUp.addEventListener('abort', () => void Promise.allSettled([moving]).then(() => stop.abort()));
+    // Both readings are taken under load, so that the operations in flight at either end cancel out.
+    timeIsUp.addEventListener('abort', () => void Promise.allSettled([endCost()]));
     const loop = {
       workload: operations,
       meter: migration?.metering(meter) ?? meter,
@@ -88,5 +116,15 @@ async function loadWithFaults(
   const load = await measureLoad({ drive, warmUpMs, durationMs, clock, onBegin });
   ended.abort();
   await moving;
-  return { load, struck: await injection };
+  return { load, leaders: [...leaders], struck: await injection, cost: await endCost() };
+}
+
+/** A list that grows whenever another node leads the group. */
+function watchLeaders(cluster: Cluster, group: LoadedGroup): readonly string[] {
+  const { leader } = group.status();
+  const leaders = leader === undefined ? [] : [leader];
+  cluster.on('leader', ({ node, group: number }: ClusterEvents['leader'][0]) => {
+    if (number === group.number && node !== leaders.at(-1)) leaders.push(node);
+  });
+  return leaders;
 }

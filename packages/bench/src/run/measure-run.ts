@@ -14,7 +14,7 @@ import type { RunResult } from '../result.ts';
 import type { Verdict } from '../verification/verify.ts';
 import type { Evidence } from '../workloads/kind.ts';
 import { type LoadedCluster, loadCluster } from './load-cluster.ts';
-import type { RunPlan } from './plan.ts';
+import { type RunPlan, timeoutsOf } from './plan.ts';
 import { recordingMicroseconds } from './recording-cost.ts';
 
 /** For the progress bar: at about which parts of a run its load begins and ends. The check of its history follows. */
@@ -26,10 +26,8 @@ const loadEnds = 0.85;
  * `ERR_DISK_FULL` or `ERR_DISK_FAILED` where the history cannot be written
  */
 export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise<RunResult> {
-  const { load, struck, errors, warnings, evidence, conflicts, migration } = await loadWithProgress(
-    plan,
-    onProgress,
-  );
+  const loaded = await loadWithProgress(plan, onProgress);
+  const { load, struck, errors, warnings, evidence, conflicts, migration } = loaded;
   if (evidence !== undefined) onProgress(loadEnds, `${nameOf(plan)}: history`);
   const cost = evidence && (await recordingMicroseconds(plan));
   const verdict = await judge(plan, evidence);
@@ -43,6 +41,9 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     repeat: plan.repeat,
     nodes,
     ...(isSpreadOut && { processes: plan.processes }),
+    acceptQuorum: plan.acceptQuorum,
+    linkDelayMs: plan.linkDelayMs,
+    timeouts: timeoutsOf(plan),
     shards,
     replicas,
     span,
@@ -54,6 +55,9 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     ...figuresOf(load),
     // The time of the bench's process alone would look like a gain.
     ...(isSpreadOut && { cpuMicrosecondsPerOperation: null }),
+    cost: loaded.cost,
+    leaders: loaded.leaders,
+    latencyPercentiles: load.latencyPercentiles,
     timeline: load.timeline,
     faults: struck.map((fault) => ({
       ...fault,

@@ -120,7 +120,10 @@ function runToCompare(
 ): RunResult | undefined {
   const first = runs.find(
     (other) =>
-      other.workload === workload && other.algorithm === run.algorithm && other.clients === run.clients,
+      other.workload === workload &&
+      other.algorithm === run.algorithm &&
+      other.acceptQuorum === run.acceptQuorum &&
+      other.clients === run.clients,
   );
   return first === run || first?.throughputPerSecond === 0 ? undefined : first;
 }
@@ -147,6 +150,7 @@ function differenceFromLimit(run: RunResult): string | undefined {
     ...(work === undefined ? [] : [work]),
     ...(ratePerSecond === null ? [] : ['held to a rate']),
     ...(faults.length === 0 ? [] : ['struck by faults']),
+    ...(run.linkDelayMs === undefined ? [] : ['delayed links']),
     ...(recorded ? ['history recorded'] : []),
   ];
   if (differences.length === 0) return undefined;

@@ -1,6 +1,6 @@
 /** Makes one row of the repeats of a measurement. */
 import { groupedBy, median, relativeDeviation } from '../measurement/samples.ts';
-import type { LimitRow, OperationCounts, RunResult } from '../result.ts';
+import type { LimitRow, OperationCost, OperationCounts, RunResult } from '../result.ts';
 
 /** A row whose figures are medians, and whose counts of operations are sums. */
 export type Medians<Row> = Row & {
@@ -18,11 +18,22 @@ export function runMedians(runs: readonly RunResult[]): Medians<RunResult>[] {
     return {
       ...mediansOf(repeats),
       verified: verdicts.includes(false) ? false : verdicts.includes(null) ? null : true,
+      cost: medianCost(repeats.flatMap(({ cost }) => cost ?? [])),
       limitRatio: medianOf(repeats, (run) => run.limitRatio),
       ...(registerRatio === null ? {} : { registerRatio }),
       ...(ratio === null || first.baseline === undefined ? {} : { baseline: { ...first.baseline, ratio } }),
     };
   });
+}
+
+function medianCost(costs: readonly OperationCost[]): OperationCost | undefined {
+  if (costs.length === 0) return undefined;
+  return {
+    operations: costs.reduce((sum, { operations }) => sum + operations, 0),
+    messages: median(costs.map(({ messages }) => messages)),
+    bytes: median(costs.map(({ bytes }) => bytes)),
+    syncs: medianOf(costs, ({ syncs }) => syncs),
+  };
 }
 
 export function limitMedians(rows: readonly LimitRow[]): Medians<LimitRow>[] {
@@ -31,8 +42,9 @@ export function limitMedians(rows: readonly LimitRow[]): Medians<LimitRow>[] {
 }
 
 /** The same for the repeats of a run, and for no other run. */
-export function repeatKey({ algorithm, workload, shards, span, clients, swept }: RunResult): string {
-  return JSON.stringify([algorithm, workload, shards, span, clients, swept]);
+export function repeatKey(run: RunResult): string {
+  const { algorithm, acceptQuorum, workload, shards, span, clients, swept } = run;
+  return JSON.stringify([algorithm, acceptQuorum, workload, shards, span, clients, swept]);
 }
 
 function mediansOf<Row extends RunResult | LimitRow>(repeats: readonly [Row, ...Row[]]): Medians<Row> {
@@ -58,7 +70,10 @@ function mediansOf<Row extends RunResult | LimitRow>(repeats: readonly [Row, ...
   return { ...repeats[0], ...figures };
 }
 
-function medianOf<Row>(rows: readonly Row[], figure: (row: Row) => number | null | undefined): number | null {
+export function medianOf<Row>(
+  rows: readonly Row[],
+  figure: (row: Row) => number | null | undefined,
+): number | null {
   const values = rows.flatMap((row) => figure(row) ?? []);
   return values.length === 0 ? null : median(values);
 }

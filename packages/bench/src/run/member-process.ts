@@ -2,6 +2,7 @@
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import '@quorate/services';
 import { answerRequests } from '../called-process.ts';
+import { readCounters } from '../measurement/cost.ts';
 
 /** As JSON, which has no URLs. */
 export type MemberOptions = Omit<ClusterOptions, 'stateMachine'> & {
@@ -21,6 +22,7 @@ const requests = {
   onThread: (fault: 'kill' | 'restart' | 'pause' | 'resume', node: string): Promise<void> =>
     cluster.faults[fault](node),
   partition: (groups: readonly (readonly string[])[]): Promise<void> => cluster.faults.partition(groups),
+  counters: (node: string, members: readonly string[]) => readCounters(cluster, [node], members),
   heal: (): Promise<void> => cluster.faults.heal(),
 };
 

@@ -7,6 +7,7 @@ import { invariant } from '@quorate/core';
 import { newSecret } from '@quorate/core/internal';
 import { CalledProcess } from '../called-process.ts';
 import type { Scene } from '../faults/faults.ts';
+import type { NodeCounters } from '../measurement/cost.ts';
 import type { MemberOptions, MemberRequests } from './member-process.ts';
 
 type Member = CalledProcess<MemberRequests>;
@@ -59,6 +60,11 @@ export class MemberProcesses {
     await Promise.all(Object.keys(nodes).map((node) => this.restart(node)));
     await this.#onAll((member) => member.ask('ready'));
     return Cluster.connect({ nodes, secret, timeoutMs: startMsMax });
+  }
+
+  async counters(): Promise<NodeCounters[]> {
+    const nodes = [...this.#options.keys()];
+    return (await Promise.all(nodes.map((node) => this.#member(node).ask('counters', node, nodes)))).flat();
   }
 
   /** With SIGKILL. */

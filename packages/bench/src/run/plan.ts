@@ -2,10 +2,12 @@
  * Plans a bench: from its options to the single runs.
  */
 
+import { networkTuning } from '@quorate/consensus/internal';
 import { algorithmName } from '../algorithm-names.ts';
 import type { Fault } from '../faults/faults.ts';
+import { timeoutsFor } from '../latency/delayed-links.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
-import type { Layout, StorageKind, Swept, Variant } from '../result.ts';
+import type { Layout, LinkDelay, RunResult, StorageKind, Swept, Variant } from '../result.ts';
 import type { WorkloadSettings } from '../workloads/kind.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 import { type LayoutChoices, layoutsOf } from '../workloads/layout.ts';
@@ -19,6 +21,8 @@ export interface RunConditions
   /** 1, or as many as `nodes`: then each member is a process of its own, and the bench is a client. Default: 1. */
   readonly processes?: number | undefined;
   readonly storage: StorageKind;
+  /** The one-way delay of the links between nodes. It needs all nodes in one process. Default: none. */
+  readonly linkDelayMs?: LinkDelay | undefined;
   /** Operations to start per second, whether or not earlier ones have completed; `undefined` for a closed loop. */
   readonly ratePerSecond: number | undefined;
   /** The duration of each run, excluding warm-up. */
@@ -33,6 +37,8 @@ export interface RunConditions
 export interface RunOptions extends RunConditions, LayoutChoices {
   /** `raft`, `multi-paxos`, or the path or `file:` URL of a protocol's module. */
   readonly algorithms: readonly string[];
+  /** Values of `acceptQuorum`, with one run of Multi-Paxos for each. Default: a majority. */
+  readonly acceptQuorums?: readonly number[] | undefined;
   /** The workloads, with one run for each. Default: only `register`. */
   readonly workloads?: readonly string[];
   /** Numbers of operations in flight, with one run for each. In an open loop, each is an upper limit. */
@@ -46,16 +52,24 @@ export interface RunOptions extends RunConditions, LayoutChoices {
 /** One run: an algorithm under one load. */
 export interface RunPlan extends RunConditions, Layout {
   readonly algorithm: string;
+  readonly acceptQuorum?: number | undefined;
   readonly workload: string;
   readonly clients: number;
   readonly warmUpMs: number;
   readonly historyFile: string | undefined;
 }
 
+/** What takes turns within a comparison. */
+type Contender = Pick<RunPlan, 'algorithm' | 'acceptQuorum'>;
+
+/** The only algorithm that is known to honor `acceptQuorum`. */
+export const withFlexibleQuorums = 'multi-paxos';
+
 /** A run of each algorithm with each workload, layout and number of clients. Runs to be compared follow each other. */
 export function planRuns(options: RunOptions): RunPlan[] {
   const {
     algorithms,
+    acceptQuorums = [],
     workloads = [workloadDefault],
     clients,
     historyFile,
@@ -68,9 +82,11 @@ export function planRuns(options: RunOptions): RunPlan[] {
     warmUpMs = warmUpMsDefault,
     ...conditions
   } = options;
-  const planOf = (count: number, algorithm: string, workload: string, layout: Layout): RunPlan => {
+  const planOf = (count: number, contender: Contender, workload: string, layout: Layout): RunPlan => {
+    const { algorithm, acceptQuorum } = contender;
     const names = [
       ...(algorithms.length > 1 ? [algorithmName(algorithm).replaceAll(/[^\p{L}\p{N}_-]/gu, '-')] : []),
+      ...(acceptQuorums.length > 1 && acceptQuorum !== undefined ? [`quorum-${acceptQuorum}`] : []),
       ...(workloads.length > 1 ? [workload] : []),
       ...((shards?.length ?? 0) > 1 && layout.shards !== undefined ? [`${layout.shards}-shards`] : []),
       ...(clients.length > 1 ? [count] : []),
@@ -78,12 +94,12 @@ export function planRuns(options: RunOptions): RunPlan[] {
       ...(options.repeat === undefined ? [] : ['repeat', options.repeat]),
     ];
     const isWritten = workloadNamed(workload).hasHistory && historyFile !== undefined;
-    const file = isWritten ? withSuffix(historyFile, names.join('-')) : undefined;
+    const file = isWritten ? withSuffix(historyFile, names.join('-').replaceAll(/[/\\]/g, '-')) : undefined;
     const plan = {
       ...conditions,
       ...layout,
       warmUpMs,
-      algorithm,
+      ...contender,
       workload,
       clients: count,
       historyFile: file,
@@ -96,18 +112,25 @@ export function planRuns(options: RunOptions): RunPlan[] {
       layout,
     })),
   );
+  const contenders = algorithms.flatMap((algorithm): Contender[] =>
+    algorithm === withFlexibleQuorums && acceptQuorums.length > 0
+      ? acceptQuorums.map((acceptQuorum) => ({ algorithm, acceptQuorum }))
+      : [{ algorithm }],
+  );
+  // A run profits from the code that the one before it has warmed up, so the order alternates between repeats.
+  if ((options.repeat ?? 1) % 2 === 0) contenders.reverse();
   return clients.flatMap((count) =>
-    algorithms.flatMap((algorithm) =>
-      variants.map(({ workload, layout }) => planOf(count, algorithm, workload, layout)),
+    contenders.flatMap((contender) =>
+      variants.map(({ workload, layout }) => planOf(count, contender, workload, layout)),
     ),
   );
 }
 
 /** Of a list that is swept, a run has one item, or none if the option does not apply to its workload. */
 function withOwnItems(swept: Swept, plan: RunPlan): Swept {
-  const named = { ...plan, algorithm: algorithmName(plan.algorithm) };
+  const named = { ...plan, algorithm: algorithmName(plan.algorithm), 'accept-quorum': plan.acceptQuorum };
   const entries = Object.entries(swept).flatMap(([name, text]) => {
-    const own = listOptions.includes(name) ? named[name as keyof RunPlan] : text;
+    const own = listOptions.includes(name) ? named[name as keyof typeof named] : text;
     return own === undefined ? [] : [[name, String(own)] as const];
   });
   return Object.fromEntries(entries);
@@ -115,6 +138,13 @@ function withOwnItems(swept: Swept, plan: RunPlan): Swept {
 
 export function settingsOf(plan: RunPlan): WorkloadSettings {
   return { ...plan, isRecorded: plan.verify || plan.historyFile !== undefined, measuresOutages: false };
+}
+
+/** Undefined if the run has the default timeouts of a cluster in one process. */
+export function timeoutsOf({ linkDelayMs, nodes, processes = 1 }: RunPlan): RunResult['timeouts'] {
+  const { electionTimeoutMs, heartbeatMs } = networkTuning;
+  if (processes > 1) return { electionTimeoutMs, heartbeatMs };
+  return linkDelayMs === undefined ? undefined : timeoutsFor(linkDelayMs, nodes);
 }
 
 /** Makes `history-raft.jsonl` of `history.jsonl` and `raft`. */

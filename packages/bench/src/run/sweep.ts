@@ -5,10 +5,17 @@ import { choice } from '../options.ts';
 import type { Swept } from '../result.ts';
 
 /** They take a list anyway, so a sweep of one is that list, and its runs stay shares of each other. */
-export const listOptions: readonly string[] = ['algorithm', 'workload', 'shards', 'span', 'clients'];
+export const listOptions: readonly string[] = [
+  'algorithm',
+  'accept-quorum',
+  'workload',
+  'shards',
+  'span',
+  'clients',
+];
 
 /** They say what is measured beside the runs or where it goes. Every other option shapes a run. */
-const unsweepable = ['sweep', 'repeat', 'limit', 'history', 'report', 'json'];
+const unsweepable = ['sweep', 'repeat', 'limit', 'history', 'report', 'json', 'csv'];
 
 /** Bounds the result, which is kept in memory and written as one file. */
 const runsMax = 2_000;

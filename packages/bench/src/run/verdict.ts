@@ -2,9 +2,21 @@
 
 import type { Consistency } from '@quorate/consensus';
 import { migrationFault } from '../migration/copies.ts';
+import { showRunName } from '../report/figures.ts';
 import type { RunResult } from '../result.ts';
 import { whyNotJudged } from '../verification/verify.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
+import type { Series } from './series.ts';
+
+/** A line for each run that was not good. @param runs in the order of their steps */
+export function failedRuns(runs: readonly RunResult[], series: Series): string[] {
+  const plans = series.flatMap((step) => (step.kind === 'run' ? step.plan : []));
+  return runs.flatMap((run, at) => {
+    const plan = plans[at];
+    const failure = plan && whatDoesNotHold(run, plan);
+    return failure === undefined ? [] : `${showRunName(run)}: ${failure}`;
+  });
+}
 
 /** What is wrong with a run, in a few words; undefined if it acknowledged something and its check found no fault. */
 export function whatDoesNotHold(

@@ -1,11 +1,11 @@
 /** A comparison as text for the terminal. */
 import { printable } from '@quorate/core';
 import type { Change, ComparedFigure, ComparedPair, Comparison } from '../compare/comparison.ts';
-import { absent, showCount, showMachine, showMicroseconds, showMs } from '../report/figures.ts';
+import { absent, showCost, showCount, showMachine, showMicroseconds, showMs } from '../report/figures.ts';
 import { wrapped } from './lines.ts';
 import { type Column, renderTable } from './table.ts';
 
-const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
+export const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
   throughputPerSecond: 'ok/s',
   p50Ms: 'p50 ms',
   p90Ms: 'p90 ms',
@@ -13,6 +13,9 @@ const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
   p999Ms: 'p99.9 ms',
   cpuMicrosecondsPerOperation: 'CPU µs/op',
   gapMs: 'gap ms',
+  messagesPerOperation: 'messages/op',
+  bytesPerOperation: 'bytes/op',
+  syncsPerOperation: 'syncs/op',
 };
 
 const nameColumn: Column<ComparedFigure> = {
@@ -72,20 +75,23 @@ function summaryOf(pairs: readonly ComparedPair[]): string {
   const counts = Object.entries({
     worse: counted('worse'),
     better: counted('better'),
+    higher: counted('higher'),
+    lower: counted('lower'),
     'within noise': counted('within noise'),
     'cannot be judged': counted('maybe better', 'maybe worse', 'too few runs', 'no data'),
   }).flatMap(([words, count]) => (count === 0 ? [] : `${count} ${words}`));
   return `of ${changes.length} figures: ${counts.join(', ')}`;
 }
 
-function showFigure(figure: ComparedFigure['figure'], value: number | null): string {
+export function showFigure(figure: ComparedFigure['figure'], value: number | null): string {
   if (value === null) return absent;
   if (figure === 'throughputPerSecond') return showCount(value);
-  return figure === 'cpuMicrosecondsPerOperation' ? showMicroseconds(value) : showMs(value);
+  if (figure === 'cpuMicrosecondsPerOperation') return showMicroseconds(value);
+  return figure.endsWith('PerOperation') ? showCost(value) : showMs(value);
 }
 
 /** In percent; from elevenfold as a factor, which stays short. */
-function showChange(ratio: number): string {
+export function showChange(ratio: number): string {
   if (ratio >= 11) return ratio < 1_000 ? `×${ratio.toFixed(0)}` : '>×999';
   const percent = Math.abs(ratio - 1) * 100;
   return `${ratio < 1 ? '-' : '+'}${percent.toFixed(percent < 10 ? 1 : 0)}`;

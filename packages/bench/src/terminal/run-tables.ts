@@ -3,6 +3,7 @@
 import {
   findingsOf,
   notesOf,
+  showCost,
   showCount,
   showFault,
   showMicroseconds,
@@ -63,6 +64,12 @@ const outcomeColumns: readonly Column<RunResult>[] = [
   { head: 'unknown', align: 'right', cell: ({ operations }) => showCount(operations.unknown) },
 ];
 
+const costColumns: readonly Column<RunResult>[] = (['messages', 'bytes', 'syncs'] as const).map((name) => ({
+  head: `${name}\nper op`,
+  align: 'right',
+  cell: ({ cost }) => showCost(cost?.[name]),
+}));
+
 type Judged = Pick<RunResult, 'workload' | 'verified'>;
 
 export function verdictColumn(rows: readonly Judged[]): Column<Judged> {
@@ -75,7 +82,7 @@ const limitShareColumn: Column<RunResult> = {
   cell: ({ limitRatio }) => showShare(limitRatio),
 };
 
-/** A table of speeds and one of outcomes, with a row for each run; below them a line for each fault, with the outage that it caused, and the notes. */
+/** Tables of speeds, outcomes and costs, with a row for each run; below them a line for each fault, with the outage that it caused, and the notes. */
 export function runTable(runs: readonly RunResult[]): string {
   const rows = runMedians(runs);
   const hasLimit = runs.some(({ limitRatio }) => limitRatio !== null);
@@ -91,9 +98,9 @@ export function runTable(runs: readonly RunResult[]): string {
       : ['faults, and the time to the first acknowledgement after each:', ...faults]),
     ...(notes.length === 0 ? [] : ['notes:', ...notes]),
   ];
-  return wrapped(
-    [renderTable(names, speedColumns(rows), rows), renderTable(names, outcomes, rows), ...lines].join('\n'),
-  );
+  const hasCosts = rows.some(({ cost }) => cost !== undefined);
+  const tables = [speedColumns(rows), outcomes, ...(hasCosts ? [costColumns] : [])];
+  return wrapped([...tables.map((columns) => renderTable(names, columns, rows)), ...lines].join('\n'));
 }
 
 /** What it cost the clients to record a history, if they did. */

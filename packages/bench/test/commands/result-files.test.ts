@@ -13,6 +13,8 @@ test.each([
   ['@/old --model cas-register --json @/link', checkCommand],
   ['--report @/new --json @/./new --duration 500ms', runCommand],
   ['--algorithm raft --history @/old --report @/link --duration 500ms', runCommand],
+  ['--json @/old --csv @/link --duration 500ms', runCommand],
+  ['@/old @/old --csv @/link', compareCommand],
   ['--seeds 1 --trace @/new --json @/new', simCommand],
 ])('%s is refused, since one file would overwrite another', async (line, commandOf) => {
   const directory = temporaryDirectory();

@@ -37,6 +37,9 @@ test.each([
   ['--history', '/absent/h.jsonl', /ENOENT/],
   ['--report', '/absent/r.html', /ENOENT/],
   ['--json', '/', /EISDIR/],
+  ['--csv', '/', /EISDIR/],
+  ['--latency', '20', /20ms/],
+  ['--accept-quorum', '4', /at most --nodes/],
   ['--jsno', 'x', /unknown option/],
 ])('%s %s is refused in words that name the option and what is allowed', async (option, value, allowed) => {
   const message = await refusal(option, value);
@@ -63,6 +66,11 @@ test('a history of locks is refused, since there is none', async () => {
 test.each([
   ['--workload migration --shards 1', /--shards.*one replica has to move/],
   ['--workload register,lock --spread', /--workload.*lock.*with --spread: register/],
+  ['--latency 0,1;1,0 --nodes 3', /--nodes.*2, the number of rows/],
+  ['--latency 5ms --processes 3', /--processes.*1 with --latency/],
+  ['--latency 5ms --workload migration', /--workload.*with --latency/],
+  ['--accept-quorum 2 --algorithm raft', /only with multi-paxos/],
+  ['--accept-quorum 2 --workload bank', /without shards/],
   ['--shards 4', /--shards.*other than register/],
   ['--workload kv --shards 257', /--shards.*1 to 256/],
   ['--workload kv --replicas 4', /--replicas.*at most --nodes/],

@@ -143,6 +143,23 @@ test('two algorithms are partners if each result has only one', () => {
   ]);
 });
 
+test('Raft is the partner of each accept quorum, and delayed links are a condition', () => {
+  const quorums = [2, 3].flatMap((acceptQuorum) => thrice({ algorithm: 'multi-paxos', acceptQuorum }));
+  const namesOf = ({ pairs }: Comparison) => pairs.map(({ name }) => name);
+  const names = ['multi-paxos, accept quorum 2', 'multi-paxos, accept quorum 3'];
+  expect(namesOf(compared(thrice(), quorums))).toEqual(names.map((name) => `raft → ${name}`));
+  expect(namesOf(compared(quorums, quorums))).toEqual(names);
+  expect(() => compared(thrice(), thrice({ linkDelayMs: 20 }))).toThrow(/differ in latency$/);
+});
+
+test('a cost is compared if both sides have it, and a higher one is no regression', () => {
+  const cost = { operations: 100, messages: 4, bytes: 300, syncs: null };
+  const comparison = compared(thrice({ cost }), thrice({ cost: { ...cost, messages: 6 } }));
+  expect(changesOf(comparison).slice(7)).toEqual(['higher', 'within noise']);
+  expect(isNoWorse(comparison)).toBe(true);
+  expect(changesOf(compared(thrice({ cost }), thrice()))).toHaveLength(7);
+});
+
 test('results without any partners are refused with the reason', () => {
   expect(() => compared(thrice(), thrice({ recorded: false, nodes: 5 }))).toThrow(/differ in nodes, history/);
 });

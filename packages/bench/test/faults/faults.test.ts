@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   faultList,
   followerKill,
+  laggingKill,
   leaderKill,
   leaderPause,
   partition,
@@ -51,6 +52,15 @@ describe('what a fault does, and undoes', () => {
     expect(done).toEqual(expected.slice(0, 1));
     await struck.mend?.();
     expect(done).toEqual(expected);
+  });
+
+  test('lagging-kill cuts only the link from the leader to its successor, and heals it before the restart', async () => {
+    const { scene, done } = sceneOf(3);
+    await laggingKill.prepare?.(scene);
+    const struck = await laggingKill.strike(scene);
+    await struck.mend?.();
+    expect(struck.target).toBe('a, while b lags');
+    expect(done).toEqual(['partition [["b","c"],["a","c"]]', 'kill "a"', 'heal', 'restart "a"']);
   });
 
   test('follower-kill hits every follower sooner or later, and never the leader', async () => {
@@ -127,6 +137,7 @@ describe('faults by name', () => {
       'partition',
       'leader-pause',
       'process-kill',
+      'lagging-kill',
     ]);
     for (const line of lines) expect(line).toMatch(/^[a-z-]+ +\w.{20,}$/);
   });

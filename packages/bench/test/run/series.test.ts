@@ -47,7 +47,7 @@ test.each([
   ['--sweep warm-up=1s,2s --warm-up 3s', /not both/],
   ['--sweep spread=off,on --workload kv', /--workload.*kv.*with --spread: register/],
   ['--sweep payload', /--sweep.*OPTION=V1,V2/],
-  ['--sweep json=a,b', /--sweep.*algorithm, workload, nodes/],
+  ['--sweep json=a,b', /--sweep.*algorithm, accept-quorum, workload, nodes/],
   ['--sweep payload=16,7', /--payload.*from 8/],
   ['--sweep payload=16,', /--payload.*from 8/],
   ['--sweep payload=1KiB,1024', /without duplicates/],
@@ -62,6 +62,20 @@ test.each([
   // A run that began would outlast the test.
   const typed = [...line.split(' '), '--duration', '1h'];
   await expect(runCommand().parseAsync(typed, { from: 'user' })).rejects.toThrow(message);
+});
+
+test('the order of the algorithms alternates between repeats, and only Multi-Paxos runs for each accept quorum', () => {
+  const both = {
+    ...options,
+    algorithms: ['raft', 'multi-paxos'],
+    acceptQuorums: [1, 2],
+    swept: { latency: 'a/b' },
+  };
+  const first = ['raft', 'multi-paxos-quorum-1', 'multi-paxos-quorum-2'];
+  expect(planSeries([both], 2).map((step) => step.kind === 'run' && step.plan.historyFile)).toEqual([
+    ...first.map((name) => `h-${name}-latency-a-b-repeat-1`),
+    ...first.toReversed().map((name) => `h-${name}-latency-a-b-repeat-2`),
+  ]);
 });
 
 test('repeats take turns, each run has its own history, and a limit is shared only by runs that are alike', () => {

@@ -228,6 +228,8 @@
     ...more,
   });
 
+  const dashOf = (lengths) => (lengths.match(/\d+/g) ?? []).map((length) => length * uPlot.pxRatio);
+
   const readoutOf = (kind, at) => document.querySelector(`[data-readout="${kind}"][data-run="${at}"]`);
 
   const showReadout = (kind, at, slices, words) => (chart) => {
@@ -258,7 +260,7 @@
         slices,
         y: { distr: 3, log: 10, range: scales.latency },
         values: [p50, p99],
-        lines: [series('p50', 'p50', slices), series('p99', 'p99', slices)],
+        lines: [series('p50', 'p50', slices), series('p99', 'p99', slices, { dash: dashOf('5 3') })],
         words: (idx) => `p50 ${ms(p50[idx])}, p99 ${ms(p99[idx])}`,
       };
     },
@@ -274,7 +276,12 @@
         y: { range: [0, (highest(values.flat()) || 1) * 1.06] },
         values,
         lines: legend.map((key) =>
-          series(key.node, key.colour, slices, key.node === newNode ? { width: 3 } : {}),
+          series(
+            key.node,
+            key.colour,
+            slices,
+            key.node === newNode ? { width: 3 } : { dash: dashOf(key.dashes) },
+          ),
         ),
         words: (idx) => legend.map(({ node }, line) => `${node} ${showCount(values[line][idx])}`).join(', '),
       };

@@ -1,6 +1,6 @@
 import { hasCode } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { choice, durationMs, listOf, share, sizeBytes, wholeNumber } from '../src/options.ts';
+import { choice, durationMs, listOf, share, sizeBytes, wholeNumber } from '../../src/options.ts';
 
 const anyDuration = { min: 0, max: 3_600_000 };
 const anySize = { min: 1, max: 2 ** 30 };

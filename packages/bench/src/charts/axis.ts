@@ -1,0 +1,55 @@
+/** The axes of a chart: where a value lies, and which values are labeled. */
+
+export interface Axis {
+  readonly title: string;
+  /** From 0 at the origin to 1 at the far end. */
+  readonly placeOf: (value: number) => number;
+  readonly ticks: readonly { readonly value: number; readonly label: string }[];
+}
+
+/** Few enough for their labels to fit on a phone. */
+const ticksMax = 6;
+/** The ticks within a decade of a logarithmic axis, from dense to sparse. */
+const factorSets = [
+  [1, 1.5, 2, 3, 5, 7],
+  [1, 2, 5],
+  [1, 3],
+];
+
+/** From zero to just beyond the highest value. */
+export function linearAxis(title: string, values: readonly number[], headroom = 1.05): Axis {
+  const max = Math.max(0, ...values) * headroom || 1;
+  const decade = 10 ** Math.floor(Math.log10(max / ticksMax));
+  const step = decade * ([1, 2, 5].find((factor) => max / (factor * decade) < ticksMax) ?? 10);
+  const ticks = Array.from({ length: Math.floor(max / step) + 1 }, (_, at) => tickAt(at * step));
+  return { title, placeOf: (value) => value / max, ticks };
+}
+
+/** Spans at least a factor of four, so that a difference of a few percent does not look large. */
+export function logAxis(title: string, values: readonly number[]): Axis {
+  const logs = values.length === 0 ? [0] : values.map(Math.log10);
+  const [least, most] = [Math.min(...logs), Math.max(...logs)];
+  const margin = Math.max((most - least) * 0.06, (Math.log10(4) - (most - least)) / 2);
+  const [low, high] = [least - margin, most + margin];
+  const decades = Array.from({ length: Math.ceil(high - low) + 1 }, (_, at) => 10 ** (Math.floor(low) + at));
+  const placeOf = (value: number): number => (Math.log10(value) - low) / (high - low);
+  const ticksOf = (factors: readonly number[]): number[] =>
+    decades
+      .flatMap((decade) => factors.map((factor) => factor * decade))
+      .filter((value) => placeOf(value) >= 0 && placeOf(value) <= 1);
+  const fitting = factorSets.map(ticksOf).find(({ length }) => length <= ticksMax);
+  return { title, placeOf, ticks: (fitting ?? ticksOf([1])).map(tickAt) };
+}
+
+/** Gives each further nine the same room, because the tail is where distributions differ. */
+export function percentileAxis(percentiles: readonly number[]): Axis {
+  const nines = (percentile: number): number => -Math.log10(1 - percentile / 100);
+  const max = Math.max(90, ...percentiles);
+  const ticks = [50, 90, 99, 99.9, 99.99].filter((value) => value <= max).map(tickAt);
+  return { title: 'percentile', placeOf: (value) => nines(value) / nines(max), ticks };
+}
+
+function tickAt(value: number): Axis['ticks'][number] {
+  const [divisor, suffix] = value >= 1e6 ? [1e6, 'M'] : value >= 1e3 ? [1e3, 'k'] : [1, ''];
+  return { value, label: `${Number((value / divisor).toPrecision(6))}${suffix}` };
+}

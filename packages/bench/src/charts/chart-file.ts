@@ -1,0 +1,26 @@
+/** A chart as an SVG file. It has its own background, so that it stays legible on a page of the other color scheme. */
+import { ownAsset } from '../report/assets.ts';
+import { html, trustedMarkup } from '../report/html.ts';
+import { type LineChart, plotOf, sampleOf } from './line-chart.ts';
+
+const width = 560;
+const plotHeight = 220;
+const legendRow = 20;
+
+export function chartFile(chart: LineChart): string {
+  const { title, lines } = chart;
+  const plotTop = 72 + legendRow * lines.length;
+  const height = plotTop + plotHeight + 50;
+  const legend = lines.map(
+    ({ name, style }, at) =>
+      html`<g transform="translate(16 ${40 + legendRow * at})">${sampleOf(style)}<text class="name" x="52" y="11">${name}</text></g>\n`,
+  );
+  return html`<svg xmlns="http://www.w3.org/2000/svg" class="chart-file" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">
+<title>${title}</title>
+<style>${trustedMarkup(ownAsset('chart.css').replaceAll(/\/\*.*?\*\/|\n */gs, ''))}</style>
+<rect width="100%" height="100%" rx="6"/>
+<text class="title" x="16" y="26">${title}</text>
+${legend}<svg x="56" y="${plotTop}" width="${width - 80}" height="${plotHeight}">${plotOf(chart)}</svg>
+</svg>
+`.text;
+}

@@ -1,0 +1,28 @@
+import { CodedError } from '@quorate/core';
+import { expect, test } from 'vitest';
+import { beginCost, type NodeCounters } from '../../src/measurement/cost.ts';
+
+const node = (count: number): NodeCounters => ({ messages: 2 * count, bytes: 100 * count, syncs: count });
+
+/** Ten operations are acknowledged between two readings, unless `acknowledged` says otherwise. */
+function costBetween(second: () => Promise<NodeCounters[]>, acknowledged = [5, 15]) {
+  const readings = [async () => [node(7), node(9)], second];
+  return beginCost({
+    counters: () => readings.shift()?.() ?? Promise.reject(new Error('a third reading')),
+    acknowledged: () => acknowledged.shift() ?? 0,
+    hasDisk: true,
+  });
+}
+
+test('the cost is the growth of all counters for each operation, and ends only once', async () => {
+  const end = costBetween(async () => [node(17), node(29)]);
+  const cost = { operations: 10, messages: 6, bytes: 300, syncs: 3 };
+  expect([await end(), await end()]).toEqual([cost, cost]);
+});
+
+test('there is no cost if a node restarted or did not answer, or if nothing was acknowledged', async () => {
+  const silent = () => Promise.reject(new CodedError('ERR_ASK_TIMEOUT', 'no answer'));
+  expect(await costBetween(async () => [node(99), node(1)])()).toBeUndefined();
+  expect(await costBetween(silent)()).toBeUndefined();
+  expect(await costBetween(async () => [node(17), node(29)], [5, 5])()).toBeUndefined();
+});
