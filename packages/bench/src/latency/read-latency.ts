@@ -32,11 +32,11 @@ export function readLatency(option: string, text: string): LinkDelay {
   return matrixOf(rowsOf(content.split(/\r\n|\r|\n/), 'line'), invalid);
 }
 
-/** Leaves out comments, and the empty rows and columns with which a spreadsheet surrounds a table. */
+/** Leaves out comments, and what a spreadsheet puts around a table: a `sep=` line, and empty rows and columns. */
 function rowsOf(lines: readonly string[], unit: string): Row[] {
   const rows = lines
     .map((line, at) => ({ place: `${unit} ${at + 1}`, cells: cellsOf(line) }))
-    .filter(({ cells }) => cells.some((cell) => cell !== '') && !cells[0]?.startsWith('#'));
+    .filter(({ cells }) => cells.some((cell) => cell !== '') && !/^(#|sep=)/.test(cells[0] ?? ''));
   const isUsed = (column: number): boolean => rows.some(({ cells }) => Boolean(cells[column]));
   return rows.map(({ place, cells }) => ({ place, cells: cells.filter((_, column) => isUsed(column)) }));
 }

@@ -34,6 +34,7 @@ test.each([
   ['a byte order mark, CRLF and blank lines', `\uFEFF\r\n${clean.replaceAll('\n', '\r\n\r\n')}`],
   ['UTF-16 and tabs', Buffer.from(`\uFEFF${clean.replaceAll(',', '\t')}`, 'utf16le')],
   ['semicolons and decimal commas', clean.replaceAll(',', ';').replace('.', ',')],
+  ['a line that names the separator', `sep=,\n${clean}`],
   ['quotes, and empty rows and columns', ',,,,\n,"0","10","40,5",\n,12,0,35,\n,40,35,0,'],
   ['spaces, units and a comment', '# one way\n  -  10 ms  40.5 ms\n12ms - 35\n40 0.035s -'],
   ['the names of regions', ',"Paris, FR",us-1,eu\n"Paris, FR",,10,40.5\nus-1,12,,35\neu,40,35,'],

@@ -12,6 +12,7 @@ import { peersCommand } from '../../src/commands/peers.ts';
 import { runCommand } from '../../src/commands/run.ts';
 import { sharedCommand } from '../../src/commands/sharing.ts';
 import { simCommand } from '../../src/commands/sim.ts';
+import { studyCommand } from '../../src/commands/study.ts';
 import { swapCommand } from '../../src/commands/swap.ts';
 import { startProgress } from '../../src/progress.ts';
 import { wrapped, wrappedCommand } from '../../src/terminal/lines.ts';
@@ -68,6 +69,7 @@ const commands = [
   peersCommand,
   runCommand,
   simCommand,
+  studyCommand,
   swapCommand,
 ].map((create) => create());
 
