@@ -54,8 +54,9 @@ interface Running {
 export class Controller {
   readonly #cluster: ActorSource;
   readonly #named: Pick<NamedGroups, 'numberOf'>;
-  #isActive: () => boolean;
+  readonly #isActive: () => boolean;
   readonly #running = new Map<string, Running>();
+  #isRetired = false;
 
   /** @param isActive whether this process is the controller at the moment; call `update` when that changes */
   constructor(cluster: ActorSource, named: Pick<NamedGroups, 'numberOf'>, isActive = (): boolean => true) {
@@ -68,7 +69,7 @@ export class Controller {
   /** Starts the services whose group is known, retries those that failed to start, and stops the others. */
   update(): void {
     const { stopped } = this.#cluster;
-    const isActive = !stopped.aborted && this.#isActive();
+    const isActive = !stopped.aborted && !this.#isRetired && this.#isActive();
     for (const [name, start] of registered) {
       const group = isActive ? this.#named.numberOf(name) : undefined;
       const running = this.#running.get(name);
@@ -81,12 +82,14 @@ export class Controller {
 
   /** Stops the services permanently, in a process that only watches the cluster. */
   retire(): void {
-    this.#isActive = () => false;
+    this.#isRetired = true;
     this.update();
   }
 
   /** The steps of the services that run. A service that cannot start fails its step, because it may have data. */
   handOvers(): ReadonlyMap<string, HandOverStep> {
+    // The owner of a shared directory may borrow a step from any guest, and data would be lost without it.
+    if (this.#isRetired) return this.standaloneHandOvers();
     this.update();
     const steps = new Map<string, HandOverStep>();
     for (const [name, { service }] of this.#running) {
