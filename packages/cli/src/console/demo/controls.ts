@@ -59,7 +59,7 @@ export class Controls {
       'slow-disk': async (node) => {
         faults.disk(node, { delayMs: slowDiskMs });
         this.#slow.add(node);
-        return `The disk of node ${node} takes ${slowDiskMs} ms longer for each call.`;
+        return `Slowed the disk of node ${node} by ${slowDiskMs} ms.`;
       },
       'normal-disk': async (node) => {
         faults.disk(node, {});
@@ -159,7 +159,7 @@ export class Controls {
     this.#slow.clear();
     this.#cut = new Set();
     await Promise.all(this.#nodes.filter((node) => this.#isDown(node)).map((node) => faults.restart(node)));
-    return 'Removed all faults, and restarted the nodes that were down.';
+    return 'Removed all faults.';
   }
 
   /** The request names one of the algorithms that were loaded at the start, and never a module. */
@@ -168,6 +168,6 @@ export class Controls {
     if (algorithm === undefined)
       throw optionInvalid('algorithm', name, this.#algorithms.map((one) => one.name).join(', '));
     const epoch = await this.#cluster.reconfigure({ algorithm }, { timeoutMs: swapMsMax });
-    return `Epoch ${epoch} runs ${name}.`;
+    return `Swapped to ${name}, in epoch ${epoch}.`;
   }
 }

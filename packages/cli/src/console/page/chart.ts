@@ -17,6 +17,19 @@ const dashes = [[], [5, 3]];
 const windowSecondsMin = 30;
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 });
 
+const linear: Plot.Scale = { range: (_, __, max) => [0, Math.max(1, 1.15 * max)] };
+const logarithmic: Plot.Scale = {
+  distr: 3,
+  range: (_, min, max) => [
+    10 ** Math.floor(Math.log10(min || 1)),
+    10 ** Math.floor(Math.log10(max || 1) + 1),
+  ],
+};
+
+function powersOfTen(_: Plot, __: number, min: number, max: number): number[] {
+  return Array.from({ length: Math.round(Math.log10(max / min)) + 1 }, (_, at) => min * 10 ** at);
+}
+
 export class Chart {
   readonly #lines: readonly Line[];
   readonly #format: (value: number | null) => string;
@@ -25,7 +38,13 @@ export class Chart {
   #samples: readonly Sample[] = [];
   #marksMs: readonly number[] = [];
 
-  constructor(panel: HTMLElement, lines: readonly Line[], format: (value: number | null) => string) {
+  /** @param isLogarithmic keeps ordinary values readable next to those of an outage */
+  constructor(
+    panel: HTMLElement,
+    lines: readonly Line[],
+    format: (value: number | null) => string,
+    isLogarithmic = false,
+  ) {
     this.#lines = lines;
     this.#format = format;
     this.#values = lines.map(() => element('b'));
@@ -46,16 +65,21 @@ export class Chart {
     const options: Plot.Options = {
       width: canvas.clientWidth,
       height,
-      padding: [8, 8, 0, 0],
+      padding: [8, 26, 0, 0],
       legend: { show: false },
       cursor: { y: false, drag: { x: false, y: false } },
       scales: {
         x: { range: (_, first, last) => [Math.min(first, last - windowSecondsMin), last] },
-        y: { range: (_, __, max) => [0, Math.max(1, 1.15 * max)] },
+        y: isLogarithmic ? logarithmic : linear,
       },
       axes: [
         { ...axis, size: 24, space: 90, values: (_, ticks) => ticks.map((tick) => timeOfDay(1_000 * tick)) },
-        { ...axis, size: 42, values: (_, ticks) => ticks.map((tick) => compact.format(tick)) },
+        {
+          ...axis,
+          ...(isLogarithmic && { splits: powersOfTen, filter: (_: Plot, ticks: number[]) => ticks }),
+          size: 42,
+          values: (_, ticks) => ticks.map((tick) => compact.format(tick)),
+        },
       ],
       series: [
         {},

@@ -85,7 +85,7 @@ function createCharts({ latencyNames }: Overview): Chart[] {
       [{ name: 'Commands per second', pick: ({ perSecond }) => perSecond }],
       whole,
     ),
-    new Chart(byId('latency'), latencies, duration),
+    new Chart(byId('latency'), latencies, duration, true),
     new Chart(byId('lag'), [{ name: 'Entries behind', pick: ({ lag }) => lag }], whole),
   ];
 }

@@ -9,7 +9,7 @@ export function createTable(): HTMLElement {
   // A keyboard can scroll a wide table only if this takes the focus.
   scroller.tabIndex = 0;
   scroller.role = 'region';
-  return element('section', 'panel', element('h2'), scroller, element('p', 'empty', 'Nothing here.'));
+  return element('section', 'panel', element('h2'), scroller, element('p', 'empty', 'Nothing on this page.'));
 }
 
 export function renderTable(panel: HTMLElement, { title, columns, rows }: Table): void {

@@ -59,6 +59,7 @@ export async function listen(site: Site, port: number): Promise<{ readonly url: 
   });
   server.maxConnections = connectionsMax;
   server.timeout = idleMs;
+  server.keepAliveTimeout = idleMs;
   try {
     await once(server.listen({ host: '127.0.0.1', port }), 'listening');
   } catch (cause) {

@@ -1,0 +1,122 @@
+/** The console's page in Chromium. `QUORATE_CHROMIUM` names the program if it is not Debian's. */
+import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
+import { Files, Jobs, Kv, Locks } from '@quorate/services';
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { Folder } from '../command.ts';
+import { RunningConsole } from './running-console.ts';
+
+const limits = { timeoutMs: 90_000 };
+const patient = { timeout: 90_000, interval: 200 };
+let browser: Browser;
+
+beforeAll(async () => {
+  browser = await chromium.launch({ executablePath: process.env['QUORATE_CHROMIUM'] ?? '/usr/bin/chromium' });
+});
+afterAll(() => browser?.close());
+
+/** `mishaps` collects requests to other hosts or with a Referer, violations of the security policy, and exceptions. */
+async function open(url: string): Promise<{ page: Page; mishaps: string[] }> {
+  const page = await browser.newPage({ viewport: { width: 1_440, height: 900 } });
+  onTestFinished(() => page.close());
+  page.setDefaultTimeout(patient.timeout);
+  const mishaps: string[] = [];
+  page.on('request', (request) => {
+    if (!request.url().startsWith(url) || request.headers()['referer']) mishaps.push(request.url());
+  });
+  page.on('pageerror', ({ message }) => mishaps.push(message));
+  page.on('console', (line) => {
+    if (/Content Security Policy|Trusted/.test(line.text())) mishaps.push(line.text());
+  });
+  await page.goto(url);
+  return { page, mishaps };
+}
+
+function textOf(locator: Locator, pattern: RegExp): Promise<string> {
+  return vi.waitUntil(async () => pattern.exec((await locator.textContent()) ?? '')?.[0], patient);
+}
+
+const numberIn = async (locator: Locator): Promise<number> =>
+  Number((await textOf(locator, /[\d,]+/)).replaceAll(',', ''));
+
+test('a click kills the leader, another node leads, and the keyboard brings the first one back', async () => {
+  const folder = new Folder();
+  const demo = await RunningConsole.start(folder, '--demo', { TMPDIR: folder.path });
+  const { page, mishaps } = await open(demo.url);
+  const figure = (id: string, line = 0): Locator => page.locator(`#${id} dd`).nth(line);
+  await textOf(figure('acknowledged'), /^[1-9]/);
+
+  const leader = await textOf(figure('leader'), /^[a-e]$/);
+  const card = page.getByRole('article', { name: `Node ${leader}` });
+  await card.getByRole('button', { name: 'Kill' }).click();
+  await textOf(card.locator('.role'), /Down/);
+  await textOf(figure('leader'), new RegExp(`^(?!${leader})[a-e]$`));
+  await textOf(page.locator('#events'), new RegExp(`node (?!${leader})[a-e] leads group 0`));
+  await textOf(card.locator('.lag'), /^[1-9][\d,]+$/);
+  const missed = (await numberIn(card.locator('.applied'))) + (await numberIn(card.locator('.lag')));
+  const acknowledged = await numberIn(figure('acknowledged'));
+
+  // The button has kept the focus through all updates, and now restarts the node.
+  await textOf(page.locator('button:focus:not([aria-busy])'), /Restart/);
+  await page.keyboard.press('Enter');
+  await vi.waitUntil(async () => (await numberIn(card.locator('.applied'))) >= missed, patient);
+  await textOf(card.locator('.role'), /Follower|Leader/);
+  await vi.waitUntil(async () => (await numberIn(figure('lost', 1))) > acknowledged, patient);
+  expect([await numberIn(figure('lost')), await numberIn(figure('duplicated'))]).toEqual([0, 0]);
+  expect(await page.locator('.charts canvas').count()).toBe(3);
+
+  await page.setViewportSize({ width: 375, height: 700 });
+  await vi.waitUntil(
+    async () => (await page.evaluate('document.documentElement.scrollWidth')) === 375,
+    patient,
+  );
+  expect(mishaps).toEqual([]);
+
+  await demo.run.end('SIGINT');
+  await textOf(page.locator('#link'), /Disconnected/);
+});
+
+test('markup in keys, values, names and errors is shown as text', async () => {
+  const markup = (what: string): string => `<img src=x onerror=alert(1) class=injected>${what}`;
+  const folder = new Folder();
+  const directory = '<i>';
+  await using cluster = await Cluster.start({
+    nodes: 1,
+    storage: { directory: join(folder.path, directory), shared: true },
+  });
+  await (await Kv.open(cluster, limits)).put(markup('key'), markup('value'), limits);
+  const locks = await Locks.open(cluster, { ...limits, ttlMs: 60_000 });
+  await locks.acquire(markup('lock'), { ...limits, value: markup('holder') });
+  await (await Files.open(cluster, limits)).writeFile(`/${markup('file')}`, 'text', limits);
+  const jobs = await Jobs.open(cluster, limits);
+  const options = { ...limits, id: markup('job'), queue: markup('queue'), retries: 0 };
+  const id = await jobs.enqueue(new URL('./failing-task.mjs', import.meta.url), markup('error'), options);
+  await expect(jobs.wait(id, limits)).rejects.toThrow(markup('error'));
+
+  const { url } = await RunningConsole.start(folder, `--directory ${directory} --write`);
+  const { page, mishaps } = await open(url);
+  const shows = async (where: string, text: string): Promise<void> => {
+    await page.locator(where).getByText(text).first().waitFor();
+    expect(await page.locator('.injected, i').count()).toBe(0);
+  };
+  const go = (name: string) => page.getByRole('link', { name }).press('Enter');
+  await shows('header', directory);
+  const views = {
+    Locks: ['lock', 'holder'],
+    Jobs: ['job', 'queue', 'error'],
+    Files: ['file'],
+    Keys: ['key', 'value'],
+  };
+  for (const [name, texts] of Object.entries(views)) {
+    await go(name);
+    for (const text of texts) await shows('#tables', markup(text));
+  }
+
+  await page.getByLabel('Key', { exact: true }).fill(markup('typed'));
+  await page.getByLabel('Value as JSON').fill('<i>');
+  await page.keyboard.press('Enter');
+  await go('Overview');
+  await shows('#events', `put ${markup('typed')} failed: ERR_OPTION_INVALID`);
+  expect(mishaps).toEqual([]);
+});
