@@ -21,7 +21,7 @@ async function serve({ canWrite }: { readonly canWrite: boolean }) {
     const sent = request({ hostname, port, path, headers, method: body === undefined ? 'GET' : 'POST' }).end(
       body,
     );
-    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    const response: IncomingMessage = (await once(sent, 'response'))[0];
     return { status: response.statusCode, headers: response.headers, body: await text(response) };
   }
   return { url: server.url, port, base, origin, performed, send };

@@ -1,9 +1,10 @@
-/** The controller of a process that only watches the cluster. */
-import { expect, test } from 'vitest';
+// @module-tag slow
+/** The controller of a process that only watches the cluster. The service that it registers must not reach other files. */
+import { expect, test, vi } from 'vitest';
 import { Controller, registerService } from '../../src/cluster/controller.ts';
 import type { ActorSource } from '../../src/groups/service-actor.ts';
 
-test('a retired controller stops its services permanently, but still lends their hand-over steps', () => {
+test('a retired controller stops its services permanently, but still lends their hand-over steps', async () => {
   const signals: AbortSignal[] = [];
   registerService('retiring', async (_, signal) => {
     signals.push(signal);
@@ -14,7 +15,7 @@ test('a retired controller stops its services permanently, but still lends their
     numberOf: (name) => (name === 'retiring' ? 4_096 : undefined),
   });
   controller.update();
-  expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+  await vi.waitFor(() => expect(signals.map(({ aborted }) => aborted)).toEqual([false]));
   controller.retire();
   controller.update();
   expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
