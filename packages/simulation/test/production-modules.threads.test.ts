@@ -31,7 +31,6 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/cluster/machines/loopback-name.js',
     'consensus/cluster/local/service-spawner.js',
     'consensus/cluster/monitoring/observer.js',
-    'consensus/node/surveyor.js',
     'consensus/cluster/monitoring/prometheus.js',
     'consensus/cluster/monitoring/readiness.js',
     'consensus/node/disk-trace.js',
