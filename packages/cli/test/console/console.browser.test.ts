@@ -113,10 +113,10 @@ test('markup in keys, values, names and errors is shown as text', async () => {
     for (const text of texts) await shows('#tables', markup(text));
   }
 
-  await page.getByLabel('Key', { exact: true }).fill(markup('typed'));
+  await page.getByLabel('Key', { exact: true }).fill(`${markup('typed')}\u202e`);
   await page.getByLabel('Value as JSON').fill('<i>');
   await page.keyboard.press('Enter');
   await go('Overview');
-  await shows('#events', `put ${markup('typed')} failed: ERR_OPTION_INVALID`);
+  await shows('#events', `put ${markup('typed')}\\u{202e} failed: ERR_OPTION_INVALID`);
   expect(mishaps).toEqual([]);
 });

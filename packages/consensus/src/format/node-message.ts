@@ -92,7 +92,7 @@ export interface NodeMetrics {
 /** Where one replica is in its group's log. */
 export type ReplicaPosition = Pick<
   ReplicaStatus,
-  'role' | 'epoch' | 'reign' | 'commitIndex' | 'appliedIndex'
+  'role' | 'epoch' | 'reign' | 'commitIndex' | 'appliedIndex' | 'position'
 > & {
   readonly group: number;
 };
@@ -103,7 +103,7 @@ export interface Survey {
   readonly positions: readonly ReplicaPosition[];
   /**
    * A counter of the commands that were applied in the groups that the node leads. It advances only when it is read. Its
-   * increases add up to the throughput of the cluster, however the groups are placed.
+   * increases add up to the throughput of the cluster, except for the groups whose leader has changed meanwhile.
    */
   readonly ledCommands: number;
 }

@@ -6,22 +6,25 @@ import type { ReplicaPosition, Survey } from '../format/node-message.ts';
 const groupsAsked = list(integer(), 256);
 
 export class Surveyor {
-  /** The number of commands in each group at the previous survey. */
-  #commands = new Map<number, number>();
+  /** The groups that the node led at the previous survey. */
+  #led = new Map<number, Pick<ReplicaStatus, 'epoch' | 'reign' | 'position'>>();
   #ledCommands = 0;
 
   /** @param statuses of all replicas of the node. @throws CodedError ERR_FRAME_INVALID */
   survey(statuses: Iterable<readonly [group: number, status: ReplicaStatus]>, groups: unknown): Survey {
     const wanted = new Set(groupsAsked(groups, 'groups'));
     const positions: ReplicaPosition[] = [];
-    const commands = new Map<number, number>();
+    const led = new Map<number, Pick<ReplicaStatus, 'epoch' | 'reign' | 'position'>>();
     for (const [group, { role, epoch, reign, commitIndex, appliedIndex, position }] of statuses) {
-      if (wanted.has(group)) positions.push({ group, role, epoch, reign, commitIndex, appliedIndex });
-      if (role === 'leader')
-        this.#ledCommands += Math.max(0, position - (this.#commands.get(group) ?? position));
-      commands.set(group, position);
+      if (wanted.has(group))
+        positions.push({ group, role, epoch, reign, commitIndex, appliedIndex, position });
+      if (role !== 'leader') continue;
+      // A new leader may have just caught up, and the previous one has counted those commands already.
+      const before = this.#led.get(group);
+      if (before?.epoch === epoch && before.reign === reign) this.#ledCommands += position - before.position;
+      led.set(group, { epoch, reign, position });
     }
-    this.#commands = commands;
+    this.#led = led;
     return { positions, ledCommands: this.#ledCommands };
   }
 }

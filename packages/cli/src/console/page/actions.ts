@@ -1,5 +1,5 @@
 /** The buttons that change something, and the message that reports the outcome. */
-import { byId, element, renderEach, setText } from './dom.ts';
+import { byId, element, inWrittenOrder, renderEach, setText } from './dom.ts';
 import type { Action, Button } from './messages.ts';
 
 const outcomeShownMs = 6_000;
@@ -33,7 +33,7 @@ export function renderButtons(parent: HTMLElement, buttons: readonly Button[], s
       button.ariaPressed = isPressed?.toString() ?? null;
       button.onclick = async () => {
         if (isDisabled || isPressed === true || button.ariaBusy === 'true') return;
-        if (question !== undefined && !confirm(question)) return;
+        if (question !== undefined && !confirm(inWrittenOrder(question))) return;
         button.ariaBusy = 'true';
         await perform(action);
         button.ariaBusy = null;

@@ -15,9 +15,15 @@ export function byId<Element extends HTMLElement = HTMLElement>(id: string): Ele
   return document.getElementById(id) as Element;
 }
 
+/** Escapes the characters that reorder text, with which one key could pass for another. */
+export function inWrittenOrder(text: string): string {
+  return text.replace(/\p{Bidi_Control}/gu, (mark) => `\\u{${mark.charCodeAt(0).toString(16)}}`);
+}
+
 /** Leaves unchanged text alone, so that a selection survives and a screen reader does not repeat it. */
 export function setText(target: Element, text: string): void {
-  if (target.textContent !== text) target.textContent = text;
+  const shown = inWrittenOrder(text);
+  if (target.textContent !== shown) target.textContent = shown;
 }
 
 /** Updates one child for each item in place, so that the focus and a click in progress survive. */

@@ -14,6 +14,7 @@ export class Feed {
   readonly #listeners = new Set<(update: Update) => void>();
   #history: Update | undefined;
   #unsent: LoggedEvent[] = [];
+  #knowsLeader = false;
 
   note(level: LoggedEvent['level'], name: string, message: string, atMs = Date.now()): void {
     this.#unsent.push({ atMs, level, name, message: shortened(message) });
@@ -39,6 +40,13 @@ export class Feed {
 
   #logged(level: LoggedEvent['level'], fields: object, message: string): void {
     const { event = '', term, epoch } = fields as { event?: string; term?: number; epoch?: number };
-    this.note(level, event, event === 'leader' ? `${message} in term ${term} of epoch ${epoch}` : message);
+    if (event !== 'leader') return this.note(level, event, message);
+    // The leader that the console finds when it connects is no election, so the charts must not mark it.
+    this.note(
+      level,
+      this.#knowsLeader ? event : 'first-leader',
+      `${message} in term ${term} of epoch ${epoch}`,
+    );
+    this.#knowsLeader = true;
   }
 }

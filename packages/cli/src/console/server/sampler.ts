@@ -25,6 +25,8 @@ export class Sampler {
   #counters = new Map<string, Counters>();
   /** By node, the latest report of its replica of group 0. It remains while the node is away, so that its lag grows. */
   readonly #positions = new Map<string, { readonly reign: number; readonly appliedIndex: number }>();
+  /** By group, the most commands that any replica has reported. */
+  readonly #applied = new Map<number, number>();
   #sampledMs = performance.now();
 
   constructor(cluster: Cluster, groups: GroupList) {
@@ -49,7 +51,10 @@ export class Sampler {
         Array.from(replicas.values(), ({ appliedIndex }) => commitIndex - appliedIndex),
       ),
     ];
-    const commands = this.#advance(answers);
+    const [ofLeaders, ofShown] = [this.#advance(answers), this.#newlyApplied(groups)];
+    // The positions are exact also when a leader changes, but only the leaders' counters cover any number of groups.
+    const commands = shown.length === this.#groups.all.length ? ofShown : ofLeaders;
+    const isLagKnown = lags.length > 0 && members.some(({ leads }) => leads !== undefined);
     const perSecond = commands === undefined ? null : (1_000 * commands) / (nowMs - this.#sampledMs);
     this.#sampledMs = nowMs;
     const leaders = members.filter(({ role }) => role === 'leader').map(({ name }) => name);
@@ -60,7 +65,7 @@ export class Sampler {
       members,
       groupCount: this.#groups.all.length,
       groups: groupTable('Groups', groups, answers),
-      sample: { atMs, perSecond, lag: lags.length === 0 ? null : Math.max(...lags) },
+      sample: { atMs, perSecond, lag: isLagKnown ? Math.max(...lags) : null },
     };
   }
 
@@ -94,6 +99,18 @@ export class Sampler {
         syncMs: metrics && before && syncs > 0 ? (metrics.syncs.totalMs - before.syncsMs) / syncs : undefined,
       };
     });
+  }
+
+  /** Stores the new positions. @returns how far they are beyond all earlier ones */
+  #newlyApplied(groups: readonly SurveyedGroup[]): number | undefined {
+    let commands: number | undefined;
+    for (const { number, replicas } of groups.filter((group) => group.replicas.size > 0)) {
+      const before = this.#applied.get(number);
+      const most = Math.max(before ?? 0, ...Array.from(replicas.values(), ({ position }) => position));
+      if (before !== undefined) commands = (commands ?? 0) + most - before;
+      this.#applied.set(number, most);
+    }
+    return commands;
   }
 
   /** Stores the new counters. @returns the commands that the leaders have applied since their previous answers */

@@ -35,13 +35,14 @@ export interface Subject extends Pick<Overview, 'title' | 'mode' | 'latencyNames
 
 const checkEveryMs = 2_000;
 const problemsMax = 10;
+const unknownHealth: Overview['health'] = { status: 'unknown', problems: [] };
 
 /** @throws CodedError ERR_LISTEN_FAILED; ERR_STOPPED if the cluster stops first */
 export async function serveConsole(subject: Subject, { port, signal, onListening }: Serving): Promise<void> {
   const { cluster, feed, sampleEveryMs, title, mode, latencyNames } = subject;
   const groups = new GroupList(observerOf(cluster));
   const sampler = new Sampler(cluster, groups);
-  let health: Overview['health'] = { status: 'unknown', problems: [] };
+  let health = unknownHealth;
 
   /** These wait for a quorum, so they run apart from the samples. Their work also grows with the number of groups. */
   async function check(): Promise<void> {
@@ -57,11 +58,13 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
     const measured = await sampler.measure(0.8 * sampleEveryMs);
     const { sample, members, algorithm, ...rest } = measured;
     const latencyMs = await subject.latencyMs(measured);
+    // A check takes seconds to notice what a sample has already seen.
+    const isOutdated = health.status === 'ok' && members.some(({ leads }) => leads === undefined);
     const overview = {
       ...rest,
       title,
       mode,
-      health,
+      health: isOutdated ? unknownHealth : health,
       latencyNames,
       algorithm: subject.algorithmName(algorithm),
       members: members.map((member) => ({ ...member, ...subject.controlsOf(member) })),
