@@ -208,9 +208,10 @@ export function findingsOf(run: RunResult): string[] {
   ];
 }
 
-/** With a matrix of delays, the latency depends on which node leads. */
-function leaderLines({ linkDelayMs, leaders = [] }: RunResult): string[] {
-  return typeof linkDelayMs === 'object' && leaders.length > 0 ? [`led by ${leaders.join(', then ')}`] : [];
+/** It matters which node leads with a matrix of delays, and when a follower lags at an election. */
+function leaderLines({ linkDelayMs, faults, leaders = [] }: RunResult): string[] {
+  const matters = typeof linkDelayMs === 'object' || faults.some(({ kind }) => kind === 'lagging-kill');
+  return matters && leaders.length > 0 ? [`led by ${leaders.join(', then ')}`] : [];
 }
 
 function conflictLines(conflicts: ConflictCounts | undefined): string[] {

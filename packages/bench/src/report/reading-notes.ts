@@ -54,7 +54,7 @@ election needs.`,
   ],
   [
     ({ faults }) => faults.length > 0,
-    html`The pale band of a fault lasts from its injection until it was healed; the darker part is the gap until the
+    html`The pale band of a fault lasts from its injection until it was healed; the stronger part is the gap until the
 first acknowledgement after it.`,
   ],
   [

@@ -29,7 +29,11 @@ function nameOf({ b: { conditions } }: ComparedPair): string {
 export function studyTables(result: BenchResult, { pairs, method }: Comparison): string {
   const { machine, commit, commandLine, diskSync } = result;
   const about = `Measured by \`${commandLine}\` at commit ${commit ?? 'unknown'} on ${showMachine(machine)}. The median sync took ${showMs(diskSync?.p50Ms ?? null)} ms. Figures are geometric means. The test is ${method}.`;
-  return `${[about, ...pairs.map(tableOf)].join('\n\n')}\n`;
+  const leaders = result.runs
+    .filter((run) => experimentOf(run) === 'lagging')
+    .map(({ algorithm, leaders = [] }) => `- ${algorithm}: ${leaders.join(', then ')}`);
+  const elections = ['The leaders in the runs with a lagging follower:', leaders.toSorted().join('\n')];
+  return `${[about, ...pairs.map(tableOf), ...elections].join('\n\n')}\n`;
 }
 
 function tableOf({ name, figures }: ComparedPair): string {

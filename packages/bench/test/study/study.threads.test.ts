@@ -15,6 +15,7 @@ test('a quick study runs every experiment, and writes the charts and tables of t
   const read = (name: string): string => readFileSync(join(out, name), 'utf8');
   expect(read('runs.csv').trimEnd().split('\r\n')).toHaveLength(1 + 13);
   expect(read('tables.md').match(/^\| (Steady load|Three regions)/gm)).toHaveLength(5);
+  expect(read('tables.md')).toMatch(/^- raft: [a-c], then [a-c]/m);
   for (const name of chartNames) expect(read(name)).toMatch(/^<svg xmlns.*>raft<.*>multi-paxos</s);
 
   // A write cannot commit before a round trip to the nearest member of its quorum.
