@@ -159,8 +159,8 @@ test('every error code has a row that says what to do', () => {
 });
 
 test('every option of a cluster is on the page of options', () => {
-  const source = ['options', 'machines/network-options'].map((file) =>
-    read(`packages/consensus/src/cluster/${file}.ts`),
+  const source = ['options', 'network-options'].map((file) =>
+    read(`packages/consensus/src/options/${file}.ts`),
   );
   const declared =
     source

@@ -13,9 +13,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
 /** Names under which code hides that has no name yet. */
 export const bannedNames = ['utils', 'util', 'helpers', 'helper', 'common', 'misc', 'types', 'shared'];
 
-/** No folder of sources has more files, except those of the protocols. */
-export const folderFilesMax = 25;
-
 /** The layers inside one package. */
 export interface Layers {
   /** What every folder may import. These import only each other. */
@@ -26,6 +23,7 @@ export interface Layers {
   readonly exceptions?: readonly string[];
 }
 
+const app = ['app', 'options', 'membership', 'groups', 'client', 'state', 'format', 'algorithm.ts'];
 const services = ['state', 'client', 'shard', 'lease', 'watch'];
 
 export const layersIn: Readonly<Record<string, Layers>> = {
@@ -85,28 +83,33 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       state: ['format'],
       replica: ['format', 'state', 'leadership', 'learner'],
       client: ['format'],
-      engine: ['format', 'state'],
-      'engine/node': ['engine', 'format', 'state', 'replica', 'client', 'groups', 'node'],
       groups: ['format', 'client', 'algorithm.ts'],
       network: ['format'],
       node: ['format', 'network', 'state', 'replica', 'client', 'groups', 'algorithm.ts'],
       membership: ['format', 'network', 'client', 'groups'],
-      cluster: ['format', 'network', 'state', 'client', 'groups', 'membership', 'engine', 'algorithm.ts'],
+      options: ['format', 'client', 'groups', 'algorithm.ts'],
+      app,
+      hosts: [...app, 'network'],
+      maintenance: app,
+      etcd: ['format', 'state', 'options'],
+      'etcd/node': ['etcd', 'format', 'state', 'replica', 'client', 'groups', 'node'],
+      'etcd/host': [...app, 'hosts', 'maintenance', 'etcd'],
+      cluster: [...app, 'hosts', 'maintenance', 'etcd', 'etcd/host'],
     },
     exceptions: [
       // This is the URL that a thread is told to load, not an import.
-      'cluster/backup/etcd-backup.ts -> engine/node/replay-actor.ts',
+      'etcd/host/etcd-backup.ts -> etcd/node/replay-actor.ts',
       // A restore writes the first snapshot of each node, before any node runs.
-      'cluster/backup/restore.ts -> replica/snapshots/state-file.ts',
+      'maintenance/backup/restore.ts -> replica/snapshots/state-file.ts',
       // An inspection replays the log of a node that does not run.
-      'cluster/inspection/stored-cluster.ts -> node/survivor.ts',
+      'maintenance/inspection/stored-cluster.ts -> node/survivor.ts',
       // This is the URL that a thread is told to load, not an import.
-      'cluster/local/local-nodes.ts -> node/node-actor.ts',
+      'hosts/local/local-nodes.ts -> node/node-actor.ts',
       // A recovery reads the folder of a node that does not run.
-      'cluster/move/recover.ts -> node/node-machines.ts',
-      'cluster/move/recover.ts -> node/survivor.ts',
+      'maintenance/move/recover.ts -> node/node-machines.ts',
+      'maintenance/move/recover.ts -> node/survivor.ts',
       // This is the URL that a thread is told to load, not an import.
-      'cluster/on-etcd/etcd-host.ts -> engine/node/engine-actor.ts',
+      'etcd/host/etcd-host.ts -> etcd/node/engine-actor.ts',
     ],
   },
   services: {

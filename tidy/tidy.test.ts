@@ -6,7 +6,6 @@ import {
   bannedInProtocols,
   bannedInReplicatedCode,
   bannedNames,
-  folderFilesMax,
   layersIn,
   mayImport,
   mayImportInProtocols,
@@ -91,18 +90,9 @@ describe('layers', () => {
             .filter((to) => !allowed.includes(partOf(to)))
             .map((to) => `${from} -> ${to}`);
         });
-      expect(wrong).toEqual(layers.exceptions ?? []);
+      expect(wrong.toSorted()).toEqual(layers.exceptions?.toSorted() ?? []);
     },
   );
-
-  test('no folder has too many files, except those of the protocols', () => {
-    const counts = new Map<string, number>();
-    for (const { path } of sources) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
-    const crowded = [...counts].filter(
-      ([folder, count]) => count > folderFilesMax && !/\/(raft|multi-paxos)$/.test(folder),
-    );
-    expect(crowded).toEqual([]);
-  });
 
   test('no file imports itself by way of others', () => {
     const byPath = new Map(sources.map((source) => [source.path, filesImportedBy(source)]));

@@ -1,40 +1,19 @@
 /** The public surface of `@quorate/consensus`. */
 export { CodedError, type ErrorCode, hasCode } from '@quorate/core';
 export { algorithms } from './algorithm.ts';
+export { registerStateMachine } from './app/app-modules.ts';
+export type { ClusterEvents } from './app/cluster-events.ts';
+export { type ControlledService, registerService } from './app/controller.ts';
+export type { ClusterFaults, LinkFault } from './app/faults.ts';
 export type { QueryOptions } from './client/queries.ts';
 export { Session } from './client/session.ts';
 export type { CallOptions } from './client/waiting-call.ts';
-export { registerStateMachine } from './cluster/app-modules.ts';
-export type { BackupSummary } from './cluster/backup/manifest.ts';
-export { type NeededFile, registerNeededFiles } from './cluster/backup/needed-files.ts';
-export type {
-  BackupOptions,
-  BackupProgress,
-  EtcdBackupOptions,
-  EtcdRestoreOptions,
-  RestoreOptions,
-  RestoreProgress,
-} from './cluster/backup/options.ts';
-export type { RestoreSummary } from './cluster/backup/restore.ts';
 export { Cluster } from './cluster/cluster.ts';
-export type { ConnectOptions } from './cluster/connect-options.ts';
-export { type ControlledService, registerService } from './cluster/controller.ts';
-export { inspectDirectory } from './cluster/inspection/inspect-directory.ts';
-export type { DirectoryReport } from './cluster/inspection/report.ts';
-export type { ClusterFaults, LinkFault } from './cluster/local/faults.ts';
-export type { NetworkOptions, TlsOptions } from './cluster/machines/network-options.ts';
-export type { ClusterEvents } from './cluster/monitoring/cluster-events.ts';
 export type { ClusterHealth } from './cluster/monitoring/cluster-health.ts';
-export type { ClusterLogger } from './cluster/monitoring/cluster-log.ts';
 export type { ClusterMetrics } from './cluster/monitoring/cluster-monitor.ts';
 export { prometheusText } from './cluster/monitoring/prometheus.ts';
 export type { ReadyOptions } from './cluster/monitoring/readiness.ts';
-export type { SplitSummary } from './cluster/move/split.ts';
-export type { EtcdStorage } from './cluster/on-etcd/instance-options.ts';
-export type { ClusterOptions, ClusterStorage } from './cluster/options.ts';
-export type { RestartOptions } from './cluster/restart-options.ts';
-export type { EtcdOptions, EtcdTls } from './engine/etcd/etcd-options.ts';
-export type { InstanceStatus } from './engine/format/messages.ts';
+export type { InstanceStatus } from './etcd/format/messages.ts';
 export { clockRateRatioMax } from './format/clock-bound.ts';
 export { type Consistency, consistencies, type MemberStatus } from './format/message.ts';
 export type { NodeMetrics, OperationMetrics } from './format/node-message.ts';
@@ -121,8 +100,29 @@ export {
   /** @deprecated Not meant for apps. Import it from `quorate/internal`. */
   traceNowMs,
 } from './internal.ts';
+export type { BackupSummary } from './maintenance/backup/manifest.ts';
+export { type NeededFile, registerNeededFiles } from './maintenance/backup/needed-files.ts';
+export type {
+  BackupOptions,
+  BackupProgress,
+  EtcdBackupOptions,
+  EtcdRestoreOptions,
+  RestoreOptions,
+  RestoreProgress,
+} from './maintenance/backup/options.ts';
+export type { RestoreSummary } from './maintenance/backup/restore.ts';
+export { inspectDirectory } from './maintenance/inspection/inspect-directory.ts';
+export type { DirectoryReport } from './maintenance/inspection/report.ts';
+export type { SplitSummary } from './maintenance/move/split.ts';
 export { multiPaxos } from './multi-paxos/multi-paxos.ts';
 export type { DiskTraceLine } from './node/disk-trace.ts';
+export type { ConnectOptions } from './options/connect-options.ts';
+export type { EtcdOptions, EtcdTls } from './options/etcd-options.ts';
+export type { EtcdStorage } from './options/instance-options.ts';
+export type { ClusterLogger } from './options/log-option.ts';
+export type { NetworkOptions, TlsOptions } from './options/network-options.ts';
+export type { ClusterOptions, ClusterStorage } from './options/options.ts';
+export type { RestartOptions } from './options/restart-options.ts';
 export type * from './protocol.ts';
 export { isMajority, majorityReached, majoritySize } from './quorum/majority.ts';
 export { raft } from './raft/raft.ts';

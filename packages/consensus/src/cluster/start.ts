@@ -1,20 +1,20 @@
 /** Gives a new `Cluster` object its nodes: threads in this process, a place in a shared directory, links to other machines, or etcd. */
 import { abortReasonOf, CodedError } from '@quorate/core';
 import { swapAdvice } from '../algorithm.ts';
+import type { App } from '../app/app.ts';
+import { importVersions } from '../app/app-modules.ts';
+import type { Host } from '../app/host.ts';
+import { EtcdHost } from '../etcd/host/etcd-host.ts';
 import { requireServed } from '../groups/caller-version.ts';
-import type { App } from './app.ts';
-import { importVersions } from './app-modules.ts';
-import type { checkConnectOptions } from './connect-options.ts';
-import type { Host } from './host.ts';
-import { lockStorage } from './local/cluster-lock.ts';
-import { LocalNodes } from './local/local-nodes.ts';
-import { familyWarnings, loopbackWarnings } from './machines/loopback-name.ts';
-import type { CheckedNetwork } from './machines/network-options.ts';
-import { reachMembers, reachOthers } from './machines/reach-members.ts';
-import { EtcdHost } from './on-etcd/etcd-host.ts';
-import { optionWarnings } from './option-warnings.ts';
-import type { CheckedOptions } from './options.ts';
-import { sharedHostOf } from './shared-directory/shared-directory.ts';
+import { lockStorage } from '../hosts/local/cluster-lock.ts';
+import { LocalNodes } from '../hosts/local/local-nodes.ts';
+import { familyWarnings, loopbackWarnings } from '../hosts/machines/loopback-name.ts';
+import { reachMembers, reachOthers } from '../hosts/machines/reach-members.ts';
+import { sharedHostOf } from '../hosts/shared-directory/shared-directory.ts';
+import type { checkConnectOptions } from '../options/connect-options.ts';
+import type { CheckedNetwork } from '../options/network-options.ts';
+import { optionWarnings } from '../options/option-warnings.ts';
+import type { CheckedOptions } from '../options/options.ts';
 
 /** The `Cluster` object that is being started. */
 export interface Starting {

@@ -1,6 +1,6 @@
 /**
  * A node's part in backups: it holds the commands of the groups that it leads, takes their snapshots, and gives these
- * and the files of its service actors to the client. `cluster/backup/cut.ts` says why the result is one state.
+ * and the files of its service actors to the client. `maintenance/backup/cut.ts` says why the result is one state.
  *
  * Whatever it keeps for a client ends when its link closes or a timer expires, so a client that dies leaves nothing behind.
  */

@@ -1,4 +1,4 @@
-/** The state machines of the named groups, in the thread of a node. `cluster/local/node-modules.ts` is the app's side. */
+/** The state machines of the named groups, in the thread of a node. `hosts/local/node-modules.ts` is the app's side. */
 import { type LoadOptions, loadModule } from '@quorate/core';
 import type { GuestsMessage } from '../format/guest-versions.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';

@@ -13,7 +13,7 @@ import {
   writeSealed,
 } from '@quorate/storage';
 import { expect, test } from 'vitest';
-import { split } from '../../dist/cluster/move/split.js';
+import { split } from '../../dist/maintenance/move/split.js';
 import { ledgerUrl, startLedger, temporaryDirectory } from '../cluster/running-cluster.ts';
 import { patient, Site } from './site.ts';
 

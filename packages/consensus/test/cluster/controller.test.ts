@@ -1,7 +1,7 @@
 // @module-tag slow
 /** The controller of a process that only watches the cluster. The service that it registers must not reach other files. */
 import { expect, test, vi } from 'vitest';
-import { Controller, registerService } from '../../src/cluster/controller.ts';
+import { Controller, registerService } from '../../src/app/controller.ts';
 import type { ActorSource } from '../../src/groups/service-actor.ts';
 
 test('a retired controller stops its services permanently, but still lends their hand-over steps', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diskError, type FileSystem, nodeFileSystem } from '@quorate/storage';
 import { expect, onTestFinished, test } from 'vitest';
-import { inspectNode } from '../../src/cluster/inspection/inspect-node.ts';
+import { inspectNode } from '../../src/maintenance/inspection/inspect-node.ts';
 
 /** The problems of a stored node with an old snapshot, to which something happens between the listing and the reading. */
 async function problemsIf(beforeOpening: (path: string) => void): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
 /** A blank node begins with a vote only if it cannot lack any decision. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { nodeArgument } from '../../src/cluster/local/node-argument.ts';
+import { nodeArgument } from '../../src/hosts/local/node-argument.ts';
 import { defaultTuning } from '../../src/index.ts';
 import type { ClusterIdentity } from '../../src/membership/cluster-directory.ts';
 

@@ -5,8 +5,8 @@ import { type FileSystem, MemoryFileSystem, nodeFileSystem, writeSealed } from '
 import { describe, expect, test } from 'vitest';
 import { manualClock } from '../../../core/test/manual-clock.ts';
 import { MemoryStream } from '../../../core/test/socket/memory-stream.ts';
-import { discover } from '../../src/cluster/machines/discovery.ts';
-import { foundOrJoin } from '../../src/cluster/machines/founder.ts';
+import { discover } from '../../src/hosts/machines/discovery.ts';
+import { foundOrJoin } from '../../src/hosts/machines/founder.ts';
 import { MemberMesh } from '../../src/network/member-mesh.ts';
 import { PeerEvidence } from '../../src/network/peer-evidence.ts';
 import { PeersFile } from '../../src/network/peers-file.ts';

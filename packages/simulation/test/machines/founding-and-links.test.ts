@@ -15,7 +15,7 @@ const keepsLease = rule(
   (leaseMsOf) => (tuning) => leaseMsOf({ ...tuning, isNetworked: false }),
 );
 const votesWhenBlank = rule(
-  'consensus/src/cluster/local/node-argument.ts#nodeArgument',
+  'consensus/src/hosts/local/node-argument.ts#nodeArgument',
   (nodeArgument) =>
     (...given) => ({ ...nodeArgument(...given), joins: undefined }),
 );

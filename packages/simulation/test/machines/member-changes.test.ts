@@ -7,7 +7,7 @@ import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
 
 const follower = 'consensus/src/membership/group-follower.ts#GroupFollower';
 const neverFinishes = method(
-  'consensus/src/cluster/machines/change-finisher.ts#ChangeFinisher#reported',
+  'consensus/src/hosts/machines/change-finisher.ts#ChangeFinisher#reported',
   () => () => undefined,
 );
 const fencesNothing = method(`${follower}#fence`, () => async () => true);

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { decodePresence } from '../../../consensus/src/engine/format/values.ts';
+import { decodePresence } from '../../../consensus/src/etcd/format/values.ts';
 import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { type first, second } from '../journal-versions.ts';
 

@@ -1,19 +1,10 @@
 /** Writes the events of a cluster to the app's logger. */
-import { CodedError, callApart } from '@quorate/core';
-import type { ClusterEvents } from './cluster-events.ts';
-
-/** A logger that takes the fields first and the message second, as those of pino, Fastify and Bunyan do. */
-export interface ClusterLogger {
-  debug(fields: object, message: string): void;
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-  error(fields: object, message: string): void;
-}
+import { callApart } from '@quorate/core';
+import type { ClusterEvents } from '../../app/cluster-events.ts';
+import type { ClusterLogger } from '../../options/log-option.ts';
 
 type Level = keyof ClusterLogger;
 type Line = readonly [level: Level, fields: object, message: string];
-
-const levels: readonly Level[] = ['debug', 'info', 'warn', 'error'];
 
 /** The name of a group is `groupName`, because loggers use `name` for their own. */
 const lines: { readonly [Name in keyof ClusterEvents]: (...event: ClusterEvents[Name]) => Line } = {
@@ -49,16 +40,4 @@ export function logEvent<Name extends keyof ClusterEvents>(
 ): void {
   const [level, fields, message] = lines[name](...event);
   callApart(() => logger[level]({ event: name, ...fields }, message));
-}
-
-/** @throws CodedError ERR_OPTION_INVALID */
-export function checkLogger(logger: ClusterLogger | undefined): ClusterLogger | undefined {
-  if (logger === undefined || levels.every((level) => typeof logger?.[level] === 'function')) return logger;
-  // Not the value itself: a logger may refer to itself, and then cannot be printed.
-  const allowed = `a logger with the methods ${levels.join(', ')}`;
-  throw new CodedError('ERR_OPTION_INVALID', `option log is not a logger; allowed: ${allowed}`, {
-    option: 'log',
-    value: '(not shown)',
-    allowed,
-  });
 }

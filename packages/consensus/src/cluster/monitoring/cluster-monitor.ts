@@ -1,13 +1,13 @@
 /** Gathers the metrics and the health of a cluster when the app asks for them: one message to each node. */
 import { abortReasonOf, CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
 import { eachOf } from '@quorate/core/internal';
+import type { App } from '../../app/app.ts';
+import type { Host, HostView } from '../../app/host.ts';
+import { missingModules } from '../../app/member-reports.ts';
 import type { Client } from '../../client/client.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import { nodeActorName } from '../../format/names.ts';
 import type { NodeMetrics, NodeReports, OperationMetrics, ReportMessage } from '../../format/node-message.ts';
-import type { App } from '../app.ts';
-import type { Host, HostView } from '../host.ts';
-import { missingModules } from '../machines/member-reports.ts';
 import { type ClusterHealth, type HealthFindings, judgeHealth } from './cluster-health.ts';
 import type { Observer } from './observer.ts';
 import { type ReadyOptions, reasonsNotReady } from './readiness.ts';

@@ -1,0 +1,93 @@
+/** Makes the data of a new cluster in etcd from a backup. */
+import { randomUUID } from 'node:crypto';
+import { type Clock, systemClock } from '@quorate/core';
+import { type FileSystem, nodeFileSystem } from '@quorate/storage';
+import { type Content, checkedChunks, pathOf, verifyContent } from '../../app/content.ts';
+import { timeoutMsOf } from '../../client/waiting-call.ts';
+import { requireKnownLevel } from '../../format/level.ts';
+import { notOnEtcd } from '../../format/on-etcd.ts';
+import { countFromOf } from '../../maintenance/backup/count-from.ts';
+import { contentsOf, type Manifest, readManifest, summaryOf } from '../../maintenance/backup/manifest.ts';
+import {
+  checkPath,
+  checkProgressListener,
+  type EtcdRestoreOptions,
+} from '../../maintenance/backup/options.ts';
+import { type RestoreSummary, requireWanted } from '../../maintenance/backup/restore.ts';
+import { checkEtcdOptions } from '../../options/etcd-options.ts';
+import { openEtcdStore } from '../client/etcd-store.ts';
+import { fillPrefix } from '../move/fill-prefix.ts';
+import type { Store } from '../store.ts';
+
+export interface EtcdRestoreParts {
+  readonly store: Pick<Store, 'transact'>;
+  readonly prefix: string;
+  readonly clock: Clock;
+  readonly fileSystem: FileSystem;
+  /** Of the new cluster. */
+  readonly clusterId: string;
+}
+
+/** See `Cluster.restore`. */
+export async function restoreToEtcd(folder: string, options: EtcdRestoreOptions): Promise<RestoreSummary> {
+  const source = checkPath('folder', folder);
+  timeoutMsOf(options, ['etcd', 'countFrom', 'signal', 'onProgress']);
+  const etcd = checkEtcdOptions(options.etcd);
+  const store = await openEtcdStore(etcd);
+  const transact: Store['transact'] = (guards, operations) => {
+    requireWanted(options.signal);
+    return store.transact(guards, operations);
+  };
+  const parts = {
+    store: { transact },
+    prefix: etcd.prefix,
+    clock: systemClock,
+    fileSystem: nodeFileSystem(),
+  };
+  return restoreToStore({ ...parts, clusterId: randomUUID() }, source, options).finally(() => store.close());
+}
+
+export async function restoreToStore(
+  parts: EtcdRestoreParts,
+  folder: string,
+  options: Pick<EtcdRestoreOptions, 'countFrom' | 'onProgress'>,
+): Promise<RestoreSummary> {
+  const { fileSystem, clock, clusterId } = parts;
+  const tell = checkProgressListener(options.onProgress);
+  const manifest = await readManifest(fileSystem, folder);
+  requireFitForEtcd(manifest);
+  const countFrom = countFromOf(manifest, clock.wallMs(), options.countFrom);
+  // A damaged backup should not leave an unfinished restore in etcd.
+  for (const content of contentsOf(manifest)) await verifyContent(fileSystem, folder, content);
+  const totalBytes = manifest.groups.reduce(
+    (sum, { index, sizeBytes }) => sum + (index > 0 ? sizeBytes : 0),
+    0,
+  );
+  let bytes = 0;
+  async function* read(content: Content): AsyncGenerator<Uint8Array> {
+    for await (const chunk of checkedChunks(fileSystem, pathOf(folder, content), content)) {
+      yield chunk;
+      bytes += chunk.byteLength;
+      tell({ bytes, totalBytes });
+    }
+  }
+  const groups = manifest.groups.map((saved) => ({
+    ...saved,
+    snapshot: saved.index > 0 ? () => read(saved) : undefined,
+  }));
+  await fillPrefix({ ...parts, id: clusterId, countFrom }, groups);
+  return { clusterId, countFrom, backup: summaryOf(manifest) };
+}
+
+/** @throws CodedError ERR_OPTION_INVALID, ERR_FOREIGN_DATA */
+function requireFitForEtcd({ groups, files, memories }: Manifest): void {
+  for (const { epoch } of groups) requireKnownLevel(epoch.level);
+  const [actor] = [...files.map(({ path }) => path.split('/')[0]), ...memories.map(({ name }) => name)];
+  if (actor !== undefined) {
+    const reason = `this one has data of ${actor}, which is outside the log and would be lost`;
+    throw notOnEtcd('a backup with Files, AvailableKv or other data of service actors', reason);
+  }
+  const numbered = groups.filter(({ name }) => name === undefined).length;
+  if (numbered > 1)
+    throw notOnEtcd('a backup with numbered groups', `this one has ${numbered}; use named groups`);
+}

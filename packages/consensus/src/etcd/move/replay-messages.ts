@@ -1,0 +1,17 @@
+/** What passes between a backup and the thread that replays the groups for it. */
+import type { EtcdOptions } from '../../options/etcd-options.ts';
+import type { ReplayedGroup } from './replay-groups.ts';
+
+export interface ReplayArgument {
+  readonly etcd: EtcdOptions;
+  readonly revision: number;
+  readonly stateMachine: string | undefined;
+  /** The URLs by key. */
+  readonly stateMachines: ReadonlyMap<string, string>;
+}
+
+/** Each ask gets the next of these: a group, then the parts of its snapshot, and null after the last group. */
+export type ReplayAnswer =
+  | { readonly group: Omit<ReplayedGroup, 'snapshot' | 'epoch'>; readonly epoch: unknown }
+  | { readonly bytes: Uint8Array; readonly isLast: boolean }
+  | null;

@@ -1,0 +1,52 @@
+/** Rebuilds the groups for a backup from etcd, in a thread of its own, and hands their snapshots over on request. */
+import {
+  type Behavior,
+  defineActor,
+  errorFromData,
+  errorToData,
+  outliveUnhandledRejections,
+} from '@quorate/core';
+import { encodeNextEpoch } from '../../format/epoch.ts';
+import { loadMachine } from '../../node/node-machines.ts';
+import { partsOfSnapshot } from '../../node/part-stream.ts';
+import { openEtcdStore } from '../client/etcd-store.ts';
+import { replayGroups } from '../move/replay-groups.ts';
+import type { ReplayAnswer, ReplayArgument } from '../move/replay-messages.ts';
+
+export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayAnswer> => {
+  // As on a node, a promise that the state machine leaves behind says nothing about its state.
+  outliveUnhandledRejections(
+    () => undefined,
+    () => true,
+    () => false,
+  );
+  const { etcd, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
+  async function* answers(): AsyncGenerator<ReplayAnswer, null> {
+    const groups = replayGroups({
+      store: await openEtcdStore(etcd),
+      prefix: etcd.prefix,
+      revision,
+      clock: context.clock,
+      async loadMachine(key) {
+        const module = key === undefined ? stateMachine : stateMachines.get(key);
+        return module === undefined ? undefined : loadMachine(module);
+      },
+    });
+    for await (const { snapshot, epoch, ...group } of groups) {
+      yield { group, epoch: encodeNextEpoch(epoch) };
+      for await (const [, bytes, isLast] of partsOfSnapshot(snapshot)) yield { bytes, isLast };
+    }
+    return null;
+  }
+  const remaining = answers();
+  return {
+    receive: () =>
+      remaining.next().then(
+        ({ value }) => value,
+        (error: unknown) => {
+          // Only a coded error becomes the reply; any other would restart the actor.
+          throw errorFromData(errorToData(error));
+        },
+      ),
+  };
+});

@@ -1,0 +1,145 @@
+/** Reads the named groups of a backup or of a stopped directory, without the app's modules and without changing a byte. */
+import { readFile } from 'node:fs/promises';
+import { CodedError, type NodeId, systemClock } from '@quorate/core';
+import { type FileSystem, inspectLock, inspectLog, MemoryFileSystem, nodeFileSystem } from '@quorate/storage';
+import { checkedChunks, pathOf } from '../../app/content.ts';
+import { type ClusterIdentity, identityName } from '../../membership/cluster-directory.ts';
+import { survivingState } from '../../node/survivor.ts';
+import type { StateMachineDefinition } from '../../state-machine.ts';
+import { manifestName, readManifest } from '../backup/manifest.ts';
+import { withoutHeader } from '../backup/needed-files.ts';
+import { inspectDirectory } from './inspect-directory.ts';
+import type { NodeReport } from './report.ts';
+
+export interface StoredCluster {
+  /** Set if this is the directory of some members only, which may lack the latest writes. */
+  readonly partOf: readonly string[] | undefined;
+  /** The bytes that `snapshot` of the group's state machine gives; undefined if no replica of it is stored here. */
+  stateOf(name: string, machine: StateMachineDefinition): Promise<AsyncIterable<Uint8Array> | undefined>;
+  /** Where the copies of a service actor's file may be. @param path below the folder `services` of a node */
+  placesOf(path: string): readonly string[];
+}
+
+/** Whether a process may be running the nodes in this directory. */
+export async function isDirectoryInUse(directory: string): Promise<boolean> {
+  const lock = await inspectLock(nodeFileSystem(), directory).catch(() => undefined);
+  return lock !== undefined && lock.isRunning !== false;
+}
+
+/** @throws CodedError ERR_NOT_FOUND; ERR_LOG_CORRUPT */
+export async function readStoredCluster(directory: string): Promise<StoredCluster> {
+  const fileSystem = nodeFileSystem();
+  const names = await fileSystem.list(directory);
+  if (names.includes(manifestName) && !names.includes(identityName)) return ofBackup(fileSystem, directory);
+  const report = await inspectDirectory(directory);
+  if (report.kind !== 'cluster' && report.kind !== 'backup') {
+    const line = `${directory} is neither the directory of a cluster nor a backup`;
+    throw new CodedError('ERR_NOT_FOUND', line, { directory });
+  }
+  // A damaged node may be the one with the latest writes.
+  if (report.kind === 'backup' || report.identity === undefined || report.problems.length > 0) {
+    const line = `${directory} cannot be read: ${report.problems.join('; ') || `it has no ${identityName}`}`;
+    throw new CodedError('ERR_LOG_CORRUPT', line, { directory });
+  }
+  return new StoppedDirectory(fileSystem, report.path, report.identity, report.nodes);
+}
+
+async function ofBackup(fileSystem: FileSystem, folder: string): Promise<StoredCluster> {
+  const { groups, files } = await readManifest(fileSystem, folder);
+  const places = new Map<string, string[]>();
+  for (const file of files) places.set(file.path, [...(places.get(file.path) ?? []), pathOf(folder, file)]);
+  return {
+    partOf: undefined,
+    async stateOf(name) {
+      const group = groups.find((one) => one.name === name);
+      return group && withoutHeader(checkedChunks(fileSystem, pathOf(folder, group), group));
+    },
+    placesOf: (path) => places.get(path) ?? [],
+  };
+}
+
+class StoppedDirectory implements StoredCluster {
+  readonly partOf: readonly string[] | undefined;
+  readonly #fileSystem: FileSystem;
+  readonly #directory: string;
+  readonly #identity: ClusterIdentity;
+  readonly #nodes: readonly NodeReport[];
+  /** Opening a log repairs it, so a copy in memory is opened. */
+  readonly #copy = new MemoryFileSystem().mount();
+  readonly #copied = new Set<string>();
+  /** A node's log can be open only once. */
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    fileSystem: FileSystem,
+    directory: string,
+    identity: ClusterIdentity,
+    nodes: readonly NodeReport[],
+  ) {
+    this.partOf = identity.here;
+    this.#fileSystem = fileSystem;
+    this.#directory = directory;
+    this.#identity = identity;
+    this.#nodes = nodes.filter(({ role }) => role !== 'former');
+  }
+
+  stateOf(name: string, machine: StateMachineDefinition): Promise<AsyncIterable<Uint8Array> | undefined> {
+    const state = this.#turn.then(() => this.#replay(name, machine));
+    this.#turn = state.catch(() => undefined);
+    return state;
+  }
+
+  placesOf(path: string): readonly string[] {
+    return this.#nodes.map(({ name }) => `${this.#directory}/${name}/services/${path}`);
+  }
+
+  async #replay(
+    name: string,
+    machine: StateMachineDefinition,
+  ): Promise<AsyncIterable<Uint8Array> | undefined> {
+    // A group that was removed and created again has a higher number.
+    const numbers = this.#nodes.flatMap(({ groups }) => groups.filter((one) => one.name === name));
+    const group = Math.max(-1, ...numbers.map(({ number }) => number));
+    const node = await this.#freshest(group);
+    if (node === undefined) return undefined;
+    const directory = `${this.#directory}/${node.name}`;
+    if (!this.#copied.has(directory)) await this.#load(directory);
+    const { clusterId, groups, countFrom } = this.#identity;
+    const survivor = {
+      ...{ fileSystem: this.#copy, directory, clusterId, groups, countFrom, clock: systemClock },
+      ...{ node: node.name as NodeId, diskId: node.diskId, loadMachine: async () => machine },
+    };
+    return withoutHeader(await survivingState(survivor, group));
+  }
+
+  /** The node that would win an election, which has every acknowledged write. */
+  async #freshest(group: number): Promise<NodeReport | undefined> {
+    const ranked: { readonly node: NodeReport; readonly rank: readonly number[] }[] = [];
+    for (const node of this.#nodes) {
+      const replica = node.groups.find(({ number }) => number === group);
+      if (replica === undefined || node.diskId === undefined) continue;
+      const directory = `${this.#directory}/${node.name}/log`;
+      const log = await inspectLog({ fileSystem: this.#fileSystem, directory, diskId: node.diskId });
+      const present = (await log.entriesOf(group)).find(({ epoch }) => epoch === replica.epoch);
+      const { reign = 0 } = present?.entries.at(-1) ?? present?.snapshot ?? {};
+      ranked.push({ node, rank: [replica.epoch, reign, replica.lastIndex] });
+    }
+    const lead = (one: readonly number[], other: readonly number[]): number =>
+      one.map((value, at) => value - (other[at] ?? 0)).find((difference) => difference !== 0) ?? 0;
+    return ranked.sort((one, other) => lead(other.rank, one.rank))[0]?.node;
+  }
+
+  async #load(directory: string): Promise<void> {
+    const paths = [`${directory}/superblock.json`];
+    for (const folder of [`${directory}/log`, `${directory}/snapshots`]) {
+      await this.#copy.makeDirectory(folder);
+      paths.push(...(await this.#fileSystem.list(folder)).map((name) => `${folder}/${name}`));
+    }
+    for (const path of paths) {
+      const file = await this.#copy.open(path, 'create');
+      await file.write([await readFile(path)], 0);
+      await file.close();
+    }
+    this.#copied.add(directory);
+  }
+}
