@@ -173,8 +173,6 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   ],
   'only an actor that asks for a disk on etcd calls it': ['consensus/etcd/node/no-disk.js'],
   'for values with types such as a Date: the commands of this test are plain': [
-    'core/wire/typed-reader.js',
-    'core/wire/typed-writer.js',
     'core/wire/without-types.js',
     'consensus/format/earlier-releases.js',
   ],

@@ -63,7 +63,7 @@ export function scan(bytes: Uint8Array, limits: ValueLimits): 'plain' | 'bytes' 
   }
 }
 
-/** The heads with which `typed-writer.ts` begins an extension type other than `undefined`. */
+/** The heads with which `value-writer.ts` begins an extension type other than `undefined`. */
 function isTypeHead(head: number): boolean {
   return head <= 0xc9 || head === 0xd6 || head === 0xd7;
 }

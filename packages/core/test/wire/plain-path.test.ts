@@ -5,7 +5,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type CodedError, seededRandom } from '../../src/index.ts';
 import {
-  checkAndPack,
   decodeCopy,
   decodeValue,
   encodeBehind,
@@ -16,8 +15,8 @@ import {
 } from '../../src/wire/codec.ts';
 import { BytesWithTypes } from '../../src/wire/extensions.ts';
 import { typedLimits, type ValueLimits, valueLimits } from '../../src/wire/limits.ts';
-import { readPlain, unread } from '../../src/wire/plain-reader.ts';
-import { declined, writePlain } from '../../src/wire/plain-writer.ts';
+import { readPlain, unread } from '../../src/wire/value-reader.ts';
+import { declined, writePlain } from '../../src/wire/value-writer.ts';
 import { countCost } from './decode-cost.ts';
 import { fuzzTimeoutMs, mutated, mutations } from './fuzzing.ts';
 
@@ -97,7 +96,7 @@ function expectSameDecoding(bytes: Uint8Array, limits: ValueLimits): void {
 }
 
 function expectPlainPath(value: unknown, target: Buffer): void {
-  const expected = Buffer.from(checkAndPack(value, valueLimits));
+  const expected = Buffer.from(packBorrowed(value, valueLimits));
   const end = writePlain(value, valueLimits, target, 3, target.length - 3);
   assert.notEqual(end, declined);
   assert.ok(expected.equals(target.subarray(3, end)));
@@ -126,12 +125,11 @@ test('every head changes at the same size as in msgpackr', () => {
 test('any value under any limits gives the same bytes or the same error', { timeout: fuzzTimeoutMs }, () => {
   fc.assert(
     fc.property(anyValue, anyLimits, anyLimits, (value, limits, readLimits) => {
-      const expected = outcomeOf(() => new Uint8Array(checkAndPack(value, limits)));
+      const expected = outcomeOf(() => new Uint8Array(packBorrowed(value, limits)));
       for (const encode of [
         () => encodeWithin(limits, value),
         () => encodeNested(limits, value),
         () => encodeBehind(5, limits, value).subarray(5),
-        () => packBorrowed(value, limits),
       ]) {
         const found = outcomeOf(() => new Uint8Array(encode()));
         assert.deepEqual(found, expected);

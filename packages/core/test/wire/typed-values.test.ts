@@ -6,8 +6,14 @@ import fc from 'fast-check';
 import { Unpackr } from 'msgpackr';
 import { expect, test } from 'vitest';
 import { decodeCopy, decodeValue, encodeValue, encodeWithin, valueLimits } from '../../src/index.ts';
-import { encodeNested, hasExtensionTypes, withoutTypes, withTypes } from '../../src/internal.ts';
-import { writeTyped } from '../../src/wire/typed-writer.ts';
+import {
+  encodeNested,
+  hasExtensionTypes,
+  packBorrowed,
+  withoutTypes,
+  withTypes,
+} from '../../src/internal.ts';
+import { writeTyped } from '../../src/wire/value-writer.ts';
 import { fuzz, fuzzTimeoutMs, mutations } from './fuzzing.ts';
 
 const limits = withTypes(valueLimits);
@@ -67,7 +73,7 @@ test('both encoders give a plain value the same bytes', () => {
     [Array(n).fill(0)],
   ]);
   fc.assert(
-    fc.property(plain, (value) => hexOf(writeTyped(value, 0, limits)) === hexOf(encodeValue(value))),
+    fc.property(plain, (value) => hexOf(writeTyped(value, 0, limits)) === hexOf(packBorrowed(value))),
     { numRuns: 300, examples },
   );
 });

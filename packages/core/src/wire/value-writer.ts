@@ -1,18 +1,18 @@
 /**
- * Encodes plain data in one pass, checking it while it writes. The bytes are exactly those of msgpackr, because replicas
- * compare hashes of results that either may have written.
+ * Encodes commands and results in one pass, checking them while it writes. Plain data gets exactly the bytes of msgpackr,
+ * because replicas compare hashes of results that either may have written.
  *
- * It never rejects a value. It declines anything that is invalid, has types or does not fit, and `codec.ts` then starts
- * again with `checkEncodable`. So that check alone decides what is allowed, and words every error.
+ * `writePlain` never rejects a value. It declines anything that is invalid, has types or does not fit, and `codec.ts` then
+ * starts again with `checkEncodable`. So that check alone decides what is allowed, and words every error.
  */
-import { BytesWithTypes, isMarkedText } from './extensions.ts';
+import { BytesWithTypes, extension, isMarkedText, kindOf } from './extensions.ts';
 import type { ValueLimits } from './limits.ts';
 
 /** Returned in place of an offset. */
 export const declined = -1;
 
-/** The most that a number, or the head of another value, takes. */
-const headBytesMax = 9;
+/** The most that a number, a date, or the head of another value takes. */
+const headBytesMax = 15;
 /** Up to this length, a loop is faster than a call into Node. */
 const loopedMax = 24;
 
@@ -20,6 +20,8 @@ let isWriting = false;
 /** No value may begin after this offset, and no string or byte array may end after it. */
 let last = 0;
 let keepsTypes = false;
+/** Whether the value has been checked. It may then have types, and is declined only for lack of room. */
+let isTyped = false;
 
 /**
  * Writes `value` into `target`, from the offset `from` on and in at most `room` bytes.
@@ -33,7 +35,7 @@ export function writePlain(
   room: number,
 ): number {
   // A getter in the value that is being written is encoding another value.
-  if (isWriting) return declined;
+  if (isWriting || isTyped) return declined;
   // Every value takes at least a byte, so limiting the bytes also limits the number of values.
   last = from + Math.min(room, limits.elementsMax, limits.bytesMax ?? room) - headBytesMax;
   keepsTypes = limits.types === 'kept';
@@ -42,6 +44,29 @@ export function writePlain(
     return writeValue(target, from, value, limits.depthMax);
   } finally {
     isWriting = false;
+  }
+}
+
+/**
+ * Encodes what msgpackr cannot encode, or not always alike: extension types, a NaN, and objects of another realm.
+ * @param value has passed `checkEncodable`
+ * @param length what that returned
+ * @returns bytes that may share their buffer with others
+ */
+export function writeTyped(value: unknown, length: number, { types }: ValueLimits): Uint8Array {
+  // A getter in a value that is being written may have called this.
+  const outer = { last, keepsTypes, isTyped };
+  keepsTypes = types === 'kept';
+  isTyped = true;
+  try {
+    for (let room = Math.min(4 * length, length + 2 ** 16) + 256; ; room *= 2) {
+      const target = Buffer.allocUnsafe(room);
+      last = room - headBytesMax;
+      const end = writeValue(target, 0, value, 2 ** 20);
+      if (end !== declined) return target.subarray(0, end);
+    }
+  } finally {
+    ({ last, keepsTypes, isTyped } = outer);
   }
 }
 
@@ -59,7 +84,10 @@ function writeValue(target: Buffer, at: number, value: unknown, depthLeft: numbe
     return writeObject(target, at, value, depthLeft);
   }
   if (typeof value === 'boolean') return writeByte(target, at, value ? 0xc3 : 0xc2);
-  return value === undefined ? writeWide(target, at, 0xd4, 0) : declined;
+  if (value !== undefined && !isTyped) return declined;
+  return typeof value === 'bigint'
+    ? writeBigint(target, at, value)
+    : writeWide(target, at, 0xd4, extension.undefined);
 }
 
 function writeByte(target: Buffer, at: number, byte: number): number {
@@ -92,8 +120,9 @@ function writeWide(target: Buffer, at: number, head: number, size: number): numb
 }
 
 function writeOtherNumber(target: Buffer, at: number, value: number): number {
-  if (value >> 0 !== value)
-    return Number.isNaN(value) ? declined : target.writeDoubleBE(value, writeByte(target, at, 0xcb));
+  // The bits of a computed NaN depend on the processor, and on whether V8 has optimized the code.
+  if (Number.isNaN(value)) return isTyped ? at + target.write('cb7ff8000000000000', at, 'hex') : declined;
+  if (value >> 0 !== value) return target.writeDoubleBE(value, writeByte(target, at, 0xcb));
   if (value >= -0x20) return writeByte(target, at, value);
   if (value >= -0x80) return writeByte(target, writeByte(target, at, 0xd0), value);
   if (value >= -0x8000) return target.writeInt16BE(value, writeByte(target, at, 0xd1));
@@ -103,7 +132,7 @@ function writeOtherNumber(target: Buffer, at: number, value: number): number {
 function writeText(target: Buffer, at: number, text: string): number {
   const { length } = text;
   // A UTF-16 unit takes at most three bytes.
-  if (at + 3 * length > last) return declined;
+  if (at + 3 * length > last && (!isTyped || at + Buffer.byteLength(text) > last)) return declined;
   const start = writeTextHead(target, at, length);
   if (length <= loopedMax) {
     let bits = 0;
@@ -119,8 +148,9 @@ function writeText(target: Buffer, at: number, text: string): number {
 
 /** @param start where the text begins if it is ASCII; otherwise it may need a longer head */
 function writeUtf8(target: Buffer, at: number, start: number, text: string): number {
-  if (!(text as string & { isWellFormed(): boolean }).isWellFormed() || isMarkedText(text)) return declined;
-  const length = target.write(text, start, 3 * text.length);
+  if (isMarkedText(text)) return writeExtension(target, at, extension.markedText, Buffer.from(text));
+  if (!isTyped && !(text as string & { isWellFormed(): boolean }).isWellFormed()) return declined;
+  const length = target.write(text, start);
   const headBytes = length < 0x20 ? 1 : length < 0x100 ? 2 : length < 0x10000 ? 3 : 5;
   if (at + headBytes !== start) target.copyWithin(at + headBytes, start, start + length);
   return writeTextHead(target, at, length) + length;
@@ -133,7 +163,8 @@ function writeTextHead(target: Buffer, at: number, length: number): number {
 function writeBytes(target: Buffer, at: number, bytes: Uint8Array): number {
   const { length } = bytes;
   if (at + length > last) return declined;
-  if (keepsTypes && (bytes instanceof Buffer || bytes instanceof BytesWithTypes)) return declined;
+  if (keepsTypes && bytes instanceof Buffer) return writeExtension(target, at, extension.buffer, bytes);
+  if (keepsTypes && !isTyped && bytes instanceof BytesWithTypes) return declined;
   const start = writeSized(target, at, 0xc4, length);
   target.set(bytes, start);
   return start + length;
@@ -150,14 +181,64 @@ function writeArray(target: Buffer, from: number, items: readonly unknown[], dep
 
 function writeObject(target: Buffer, from: number, fields: object, depthLeft: number): number {
   const prototype = Object.getPrototypeOf(fields);
-  if (depthLeft <= 0 || (prototype !== Object.prototype && prototype !== null)) return declined;
+  if (depthLeft <= 0) return declined;
+  if (prototype !== Object.prototype && prototype !== null) {
+    const end = isTyped ? writeInstance(target, from, fields, depthLeft) : declined;
+    if (end !== undefined) return end;
+  }
   const keys = Object.keys(fields);
   const { length } = keys;
   let at = length < 0x10 ? writeByte(target, from, 0x80 | length) : writeWide(target, from, 0xde, length);
   for (let next = 0; next < length && at !== declined; next++) {
     const key = keys[next] as string;
-    at = key === '__proto__' ? declined : writeText(target, at, key);
+    at = key === '__proto__' && !isTyped ? declined : writeText(target, at, key);
     if (at !== declined) at = writeValue(target, at, (fields as Record<string, unknown>)[key], depthLeft - 1);
   }
   return at;
+}
+
+/** @returns undefined for a plain object of another realm */
+function writeInstance(target: Buffer, from: number, value: object, depthLeft: number): number | undefined {
+  const kind = kindOf(value);
+  if (kind === 'bytes') return writeBytes(target, from, value as Uint8Array);
+  if (kind === 'date') return writeDate(target, from, (value as Date).getTime());
+  if (kind !== 'map' && kind !== 'set') return undefined;
+  // The length is known only afterwards, so it always has 32 bits.
+  const start = writeByte(target, from + 5, extension[kind]);
+  let at = start;
+  for (const [key, item] of (value as Map<unknown, unknown> | Set<unknown>).entries()) {
+    if (kind === 'map') at = writeValue(target, at, key, depthLeft - 1);
+    if (at !== declined) at = writeValue(target, at, item, depthLeft - 1);
+    if (at === declined) return declined;
+  }
+  target.writeUInt32BE(at - start, writeByte(target, from, 0xc9));
+  return at;
+}
+
+function writeExtension(target: Buffer, at: number, type: number, bytes: Uint8Array): number {
+  if (!isTyped || at + bytes.length > last) return declined;
+  const start = writeByte(target, writeSized(target, at, 0xc7, bytes.length), type);
+  target.set(bytes, start);
+  return start + bytes.length;
+}
+
+function writeBigint(target: Buffer, at: number, value: bigint): number {
+  const digits = (value < 0n ? -value : value).toString(16);
+  const hex = `${value < 0n ? '01' : '00'}${digits.length % 2 === 0 ? '' : '0'}${digits}`;
+  return writeExtension(target, at, extension.bigint, Buffer.from(hex, 'hex'));
+}
+
+/** Writes the shortest of the three forms of a timestamp. */
+function writeDate(target: Buffer, from: number, timeMs: number): number {
+  const restMs = ((timeMs % 1_000) + 1_000) % 1_000;
+  const seconds = (timeMs - restMs) / 1_000;
+  const nanoseconds = restMs * 1e6;
+  const high = Math.floor(seconds / 2 ** 32);
+  const length = high === 0 && nanoseconds === 0 ? 4 : high >= 0 && high < 4 ? 8 : 12;
+  let at =
+    length === 12 ? writeSized(target, from, 0xc7, 12) : writeByte(target, from, length === 4 ? 0xd6 : 0xd7);
+  at = writeByte(target, at, extension.date);
+  if (length === 8) at = target.writeUInt32BE(nanoseconds * 4 + high, at);
+  if (length === 12) at = target.writeUInt32BE(high >>> 0, target.writeUInt32BE(nanoseconds, at));
+  return target.writeUInt32BE(seconds >>> 0, at);
 }

@@ -1,10 +1,12 @@
 /**
- * Decodes plain data in one pass, checking the bytes while it reads. The values are exactly those of msgpackr.
+ * Decodes commands and results in one pass, checking the bytes while it reads. Plain values are exactly those of msgpackr.
  *
- * It never rejects bytes. It declines anything that is invalid or has types, and `codec.ts` then starts again with `scan`.
- * So the scan alone decides what is allowed, and words every error.
+ * `readPlain` never rejects bytes. It declines anything that is invalid or has types, and `codec.ts` then starts again
+ * with `scan`, which decides what is allowed. If the scan meets an extension type, `readTyped` decides instead.
  */
+import { extension } from './extensions.ts';
 import type { ValueLimits } from './limits.ts';
+import { invalid } from './scan.ts';
 
 /** Returned in place of a value. */
 export const unread = Symbol('unread');
@@ -12,6 +14,8 @@ export const unread = Symbol('unread');
 /** Up to this length, a loop is faster than a call into Node. */
 const loopedMax = 24;
 const unitsByLength = Array.from({ length: loopedMax + 1 }, (_, length) => Array.from({ length }, () => 0));
+/** V8 has no larger bigint, in bytes. */
+const bigintBytesMax = 2 ** 27;
 const float = new DataView(new ArrayBuffer(8));
 /** Short ASCII keys by a hash of their bytes. V8 would otherwise have to look up each new string before using it as a key. */
 const knownKeys = new Array<string>(1_024).fill('');
@@ -19,10 +23,13 @@ const knownKeys = new Array<string>(1_024).fill('');
 // Reading runs no code of the app, so one state serves the whole thread.
 const noBytes = new Uint8Array(0);
 let source: Uint8Array = noBytes;
+/** Undefined during `readPlain`. */
+let typedLimits: ValueLimits | undefined;
+/** The end of the innermost Map or Set, or of all bytes. */
 let end = 0;
 /** The next offset. It never decreases, and is beyond `end` once the bytes are declined. */
 let at = 0;
-/** Every item takes at least a byte, so all arrays together cannot claim more items, however they are nested. */
+/** How many more items all containers together may claim. Each takes at least a byte, however they are nested. */
 let itemsLeft = 0;
 /** What byte arrays in the result are views of; undefined until a copy is needed. */
 let viewed: Uint8Array | undefined;
@@ -34,24 +41,39 @@ let texts: Buffer | undefined;
  * @returns the value, or {@link unread}
  */
 export function readPlain(bytes: Uint8Array, limits: ValueLimits, isCopy: boolean): unknown {
-  // Every value takes at least a byte, so there is no need to count them.
-  if (!(bytes instanceof Uint8Array) || bytes.length > limits.elementsMax) return unread;
+  return bytes instanceof Uint8Array ? read(bytes, limits, isCopy, false) : unread;
+}
+
+/** Byte arrays in the result are views of `bytes`. @throws CodedError `ERR_FRAME_INVALID` */
+export function readTyped(bytes: Uint8Array, limits: ValueLimits): unknown {
+  return read(bytes, limits, false, true);
+}
+
+function read(bytes: Uint8Array, limits: ValueLimits, isCopy: boolean, hasTypes: boolean): unknown {
   source = bytes;
+  typedLimits = hasTypes ? limits : undefined;
   texts = undefined;
   viewed = isCopy ? undefined : bytes;
   at = 0;
   end = bytes.length;
-  itemsLeft = end;
-  const value = readValue(limits.depthMax);
+  itemsLeft = Math.min(end, limits.elementsMax) - 1;
+  const value = itemsLeft < 0 ? decline() : readValue(limits.depthMax);
   source = noBytes;
   viewed = undefined;
   texts = undefined;
+  if (at < end) decline('bytes after the value');
   return at === end ? value : unread;
 }
 
-function decline(): undefined {
+function decline(what = 'bytes end inside a value'): undefined {
+  if (typedLimits !== undefined) throw invalid(what, Math.min(at, end));
   at = end + 1;
   return undefined;
+}
+
+function declineItems(count: number, depthLeft: number): undefined {
+  if (depthLeft <= 0) return decline(`deeper than ${typedLimits?.depthMax}`);
+  return count > end - at ? decline() : decline(`more than ${typedLimits?.elementsMax} values`);
 }
 
 function readValue(depthLeft: number): unknown {
@@ -77,6 +99,9 @@ function readOther(head: number, depthLeft: number): unknown {
     case 0xc5:
     case 0xc6:
       return readBytes(readUnsigned(1 << (head - 0xc4)));
+    case 0xca:
+      float.setUint32(0, readUnsigned(4));
+      return float.getFloat32(0);
     case 0xcb:
       float.setUint32(0, readUnsigned(4));
       float.setUint32(4, readUnsigned(4));
@@ -88,6 +113,7 @@ function readOther(head: number, depthLeft: number): unknown {
     case 0xd2:
       return readUnsigned(4) >> 0;
     case 0xd4:
+      if (typedLimits !== undefined) return readExtension(head, depthLeft);
       return readUnsigned(2) === 0 ? undefined : decline();
     case 0xd9:
     case 0xda:
@@ -100,7 +126,8 @@ function readOther(head: number, depthLeft: number): unknown {
     case 0xdf:
       return readObject(readUnsigned(2 << (head - 0xde)), depthLeft);
     default:
-      return head >= 0xe0 ? head - 0x100 : decline();
+      if (head >= 0xe0) return head - 0x100;
+      return typedLimits !== undefined ? readExtension(head, depthLeft) : decline();
   }
 }
 
@@ -108,7 +135,7 @@ function readOther(head: number, depthLeft: number): unknown {
 function readUnsigned(size: number): number {
   const from = at;
   at += size;
-  if (at > end) return 0;
+  if (at > end) return decline() ?? 0;
   const bytes = source;
   const first = bytes[from] as number;
   if (size === 1) return first;
@@ -140,14 +167,16 @@ function readText(length: number): string | undefined {
     }
     if (bits < 0x80) return String.fromCharCode.apply(null, units);
   }
-  texts ??= Buffer.from(bytes.buffer, bytes.byteOffset, end);
+  texts ??= Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const text = texts.toString('utf8', from, at);
+  if (typedLimits !== undefined) return text;
   // What msgpackr makes of a byte order mark and of invalid UTF-8 depends on the length of the text.
   return text.charCodeAt(0) === 0xfeff || text.includes('\ufffd') ? decline() : text;
 }
 
 function readArray(length: number, depthLeft: number): unknown[] | undefined {
-  if (depthLeft <= 0 || length > itemsLeft || length > end - at) return decline();
+  if ((depthLeft <= 0 && length > 0) || length > itemsLeft || length > end - at)
+    return declineItems(length, depthLeft);
   itemsLeft -= length;
   const items = new Array<unknown>(length);
   for (let next = 0; next < length; next++) items[next] = readValue(depthLeft - 1);
@@ -155,11 +184,13 @@ function readArray(length: number, depthLeft: number): unknown[] | undefined {
 }
 
 function readObject(size: number, depthLeft: number): object | undefined {
-  if (depthLeft <= 0) return decline();
+  if ((depthLeft <= 0 && size > 0) || 2 * size > itemsLeft) return declineItems(2 * size, depthLeft);
+  itemsLeft -= 2 * size;
   const fields: Record<string, unknown> = {};
   for (let left = size; left > 0; left--) {
     const key = readKey();
-    if (typeof key !== 'string' || key === '__proto__') return decline();
+    if (typeof key !== 'string') return decline('a map key that is not a string');
+    if (key === '__proto__') return decline('a map key __proto__');
     fields[key] = readValue(depthLeft - 1);
   }
   return fields;
@@ -189,4 +220,76 @@ function readKey(): unknown {
   const key = readValue(0) as string;
   knownKeys[hash] = key;
   return key;
+}
+
+function readExtension(head: number, depthLeft: number): unknown {
+  const isFixed = head >= 0xd4 && head <= 0xd8;
+  if (!isFixed && (head < 0xc7 || head > 0xc9)) return decline(`type 0x${head.toString(16)}`);
+  const length = isFixed ? 1 << (head - 0xd4) : readUnsigned(1 << (head - 0xc7));
+  const type = readUnsigned(1);
+  if (length > end - at) return decline();
+  switch (type) {
+    case extension.undefined:
+      return length === 1 && readUnsigned(1) === 0 ? undefined : decline('a malformed undefined');
+    case extension.bigint:
+      return readBigint(length);
+    case extension.buffer:
+      return readBuffer(length);
+    case extension.map: {
+      const items = readItems(length, depthLeft);
+      const map = new Map<unknown, unknown>();
+      for (let next = 0; next < items.length; next += 2) map.set(items[next], items[next + 1]);
+      return items.length % 2 === 0 ? map : decline();
+    }
+    case extension.set:
+      return new Set(readItems(length, depthLeft));
+    case extension.markedText:
+      return readText(length);
+    case extension.date:
+      return readDate(length);
+    default:
+      return decline(`extension type ${type}`);
+  }
+}
+
+function readBuffer(length: number): Buffer {
+  at += length;
+  return Buffer.from(source.buffer, source.byteOffset + at - length, length);
+}
+
+/** @param length in bytes */
+function readItems(length: number, depthLeft: number): unknown[] {
+  const outerEnd = end;
+  const items: unknown[] = [];
+  end = at + length;
+  while (at < end) {
+    if (depthLeft <= 0 || --itemsLeft < 0) declineItems(1, depthLeft);
+    items.push(readValue(depthLeft - 1));
+  }
+  end = outerEnd;
+  return items;
+}
+
+function readBigint(length: number): bigint | undefined {
+  const sign = source[at];
+  if (length < 2 || length > 1 + bigintBytesMax || (sign !== 0 && sign !== 1))
+    return decline('a malformed bigint');
+  const magnitude = BigInt(`0x${readBuffer(length).toString('hex', 1)}`);
+  return sign === 0 ? magnitude : -magnitude;
+}
+
+function readDate(length: number): Date | undefined {
+  let nanoseconds = 0;
+  let high = 0;
+  if (length === 8) {
+    const word = readUnsigned(4);
+    nanoseconds = word >>> 2;
+    high = word & 3;
+  } else if (length === 12) {
+    nanoseconds = readUnsigned(4);
+    high = readUnsigned(4) | 0;
+  } else if (length !== 4) return decline('a malformed timestamp');
+  const date = new Date((high * 2 ** 32 + readUnsigned(4)) * 1_000 + nanoseconds / 1e6);
+  const isDate = nanoseconds < 1e9 && nanoseconds % 1e6 === 0 && !Number.isNaN(date.getTime());
+  return isDate ? date : decline('a timestamp that is no Date');
 }
