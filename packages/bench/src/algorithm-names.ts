@@ -4,6 +4,7 @@
  */
 import { optionInvalid, printable } from '@quorate/core';
 import { loadAlgorithm } from '@quorate/simulation';
+import type { OnProgress } from './progress.ts';
 
 /** Like the modules themselves, their names are loaded once in a process. */
 const names = new Map<string, string>();
@@ -26,4 +27,20 @@ export async function loadAlgorithmNames(sources: readonly string[]): Promise<vo
 /** The name of a built-in algorithm, or of one that {@link loadAlgorithmNames} has loaded. */
 export function algorithmName(source: string): string {
   return names.get(source) ?? source;
+}
+
+/** Measures the algorithms one after the other, each with an equal share of the progress, and names their figures. */
+export async function measureEach<Figures>(
+  sources: readonly string[],
+  onProgress: OnProgress,
+  measure: (source: string, onProgress: OnProgress) => Promise<Figures>,
+): Promise<({ readonly algorithm: string } & Figures)[]> {
+  const rows = [];
+  for (const [at, source] of sources.entries()) {
+    const algorithm = algorithmName(source);
+    const onOwn: OnProgress = (done, note) =>
+      onProgress((at + done) / sources.length, `${algorithm}: ${note}`);
+    rows.push({ algorithm, ...(await measure(source, onOwn)) });
+  }
+  return rows;
 }

@@ -2,6 +2,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { CodedError, type ErrorData, errorFromData, errorToData } from '@quorate/core';
+import { withStarted } from './cleanup.ts';
 import { killIfLeft } from './watchdog.ts';
 
 type AnyRequests = Readonly<Record<string, (...values: never[]) => Promise<unknown>>>;
@@ -36,6 +37,14 @@ export class CalledProcess<Requests extends AnyRequests> {
     this.#child.kill('SIGKILL');
     return this.#exited;
   }
+}
+
+/** Works with a new process, and kills it afterwards. */
+export function withProcess<Requests extends AnyRequests, T>(
+  module: URL,
+  work: (child: CalledProcess<Requests>) => Promise<T>,
+): Promise<T> {
+  return withStarted(Promise.resolve(new CalledProcess<Requests>(module)), (child) => child.kill(), work);
 }
 
 /** The child's side. */

@@ -8,24 +8,26 @@
 import { inspect } from 'node:util';
 import { CodedError, printableLines } from '@quorate/core';
 import { Command, CommanderError } from 'commander';
+import { actorsCommand } from './actors/command.ts';
+import { DeliveryError } from './actors/operations.ts';
 import { isInterrupted } from './cleanup.ts';
-import { actorsCommand } from './commands/actors.ts';
-import { checkCommand } from './commands/check.ts';
-import { compareCommand } from './commands/compare.ts';
-import { failoverCommand } from './commands/failover.ts';
-import { groupsCommand } from './commands/groups.ts';
-import { keysCommand } from './commands/keys.ts';
-import { limitCommand } from './commands/limit.ts';
-import { linkCommand } from './commands/link.ts';
-import { newProtocolCommand } from './commands/new-protocol.ts';
-import { peersCommand } from './commands/peers.ts';
-import { runCommand } from './commands/run.ts';
-import { sharedCommand } from './commands/sharing.ts';
 import { simCommand } from './commands/sim.ts';
-import { studyCommand } from './commands/study.ts';
-import { swapCommand } from './commands/swap.ts';
+import { compareCommand } from './compare/command.ts';
+import { reportFailures } from './define-measurement.ts';
+import { failoverCommand } from './failover/command.ts';
+import { groupsCommand } from './groups/command.ts';
+import { keysCommand } from './keys/command.ts';
+import { limitCommand } from './limit/command.ts';
+import { linkCommand } from './link/command.ts';
 import { packageVersion } from './machine.ts';
+import { newProtocolCommand } from './new-protocol/command.ts';
+import { peersCommand } from './peers/command.ts';
+import { runCommand } from './run/command.ts';
+import { sharedCommand } from './sharing/command.ts';
+import { studyCommand } from './study/command.ts';
+import { swapCommand } from './swap/command.ts';
 import { printError, terminalWidth } from './terminal/lines.ts';
+import { checkCommand } from './verification/command.ts';
 
 const examples = `
 Examples:
@@ -102,6 +104,8 @@ async function main(argv: readonly string[]): Promise<void> {
     if (isInterrupted()) return;
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? 0 : 2;
+    } else if (error instanceof DeliveryError) {
+      reportFailures([error.message]);
     } else if (error instanceof CodedError) {
       printError(`${program.name()}: ${onOneLine(error.message)}`);
       process.exitCode = 2;

@@ -15,15 +15,9 @@ import { workloadDefault, workloadNames } from './workloads/kinds.ts';
 
 /**
  * An option with a value, for commander.
- * @param read turns the text into the value, or throws
  * @param byDefault as it would be typed, and as `--help` shows it
  */
-export function option<T>(
-  flags: string,
-  about: string,
-  read: (name: string, text: string) => T,
-  byDefault?: string,
-): Option {
+export function option<T>(flags: string, about: string, read: Reader<T>, byDefault?: string): Option {
   const name = flags.split(' ')[0] ?? flags;
   const made = new Option(flags, about).argParser((text) => read(name, text));
   return byDefault === undefined ? made : made.default(read(name, byDefault), byDefault);
@@ -34,26 +28,16 @@ export const algorithmsOption = (flags = '--algorithm <list>', about = algorithm
   option(
     flags,
     `${about}; for a custom protocol, give the path of its module`,
-    (name, text) => listOf(name, text, algorithmSource),
+    list(algorithmSource),
     algorithms.join(','),
   );
 
 export const workloadOption = () =>
-  option(
-    '--workload <name>',
-    workloadNames.join(', '),
-    (name, text) => choice(name, text, workloadNames),
-    workloadDefault,
-  );
+  option('--workload <name>', workloadNames.join(', '), oneOf(workloadNames), workloadDefault);
 
 /** Several workloads, with a run for each. */
 export const workloadsOption = (names: readonly string[], byDefault: string) =>
-  option(
-    '--workload <list>',
-    `one run per workload: ${names.join(', ')}`,
-    (name, text) => listOf(name, text, (item, one) => choice(item, one, names)),
-    byDefault,
-  );
+  option('--workload <list>', `one run per workload: ${names.join(', ')}`, list(oneOf(names)), byDefault);
 
 /** What the options of {@link operationOptions} were given. */
 export interface OperationFlags {
@@ -78,12 +62,7 @@ export const operationOptions = () => [
   ),
   option('--reads <share>', 'fraction of operations that are reads, 0 to 1', share, '0.5'),
   option('--cas <share>', 'fraction of writes that are compare-and-set, 0 to 1', share, '0'),
-  option(
-    '--timeout <time>',
-    'timeout of each operation',
-    (name, text) => durationMs(name, text, { min: 1, max: 600_000 }),
-    timeDefaults.timeout,
-  ),
+  option('--timeout <time>', 'timeout of each operation', time(1, 600_000), timeDefaults.timeout),
 ];
 
 export function operationSettings({ payload, keys, reads, cas, timeout }: OperationFlags) {
@@ -91,24 +70,38 @@ export function operationSettings({ payload, keys, reads, cas, timeout }: Operat
 }
 
 export const runDurationOption = (byDefault: string) =>
-  option(
-    '--duration <time>',
-    'duration of each run, excluding warm-up',
-    (name, text) => durationMs(name, text, { min: 500, max: 3_600_000 }),
-    byDefault,
-  );
+  option('--duration <time>', 'duration of each run, excluding warm-up', time(500, 3_600_000), byDefault);
 
 export const warmUpOption = () =>
   option(
     '--warm-up <time>',
     'time under load before measuring; with few clients, the JIT compiler needs about 20s',
-    (name, text) => durationMs(name, text, { min: 0, max: 600_000 }),
+    time(0, 600_000),
     `${warmUpMsDefault / 1_000}s`,
   );
 
-/** Reads a whole number within these bounds, both included. */
-export const count = (min: number, max: number) => (name: string, text: string) =>
-  wholeNumber(name, text, { min, max });
+/** Turns the text of an option into its value, or throws. Bounds are inclusive. */
+type Reader<T> = (name: string, text: string) => T;
+
+export function count(min: number, max: number): Reader<number> {
+  return (name, text) => wholeNumber(name, text, { min, max });
+}
+
+export function time(minMs: number, maxMs: number): Reader<number> {
+  return (name, text) => durationMs(name, text, { min: minMs, max: maxMs });
+}
+
+export function oneOf<const T extends string>(choices: readonly T[]): Reader<T> {
+  return (name, text) => choice(name, text, choices);
+}
+
+export function list<T>(item: Reader<T>): Reader<T[]> {
+  return (name, text) => listOf(name, text, item);
+}
+
+export const clientCount = count(1, 100_000);
+
+export const verifyOption = () => new Option('--no-verify', 'do not record or check the history');
 
 /** The size of a written value, as `run` and `limit` take it. */
 export const payloadOption = () =>
@@ -135,43 +128,11 @@ export const preloadOption = () =>
 /** Seeds are 32 bits wide. */
 export const seedMax = 2 ** 32 - 1;
 
+export const seedOption = (chooses: string) =>
+  option('--seed <number>', `seed for ${chooses} (default: random)`, count(0, seedMax));
+
 export function drawnSeed(): number {
   return Math.floor(Math.random() * (seedMax + 1));
-}
-
-/** What the options of {@link electionOptions} were given. */
-export interface ElectionFlags {
-  readonly electionTimeout: readonly [min: number, max: number];
-  readonly heartbeat: number;
-}
-
-/** How soon followers elect another leader when theirs is silent. */
-export const electionOptions = () => [
-  option(
-    '--election-timeout <min-max>',
-    'milliseconds without a heartbeat before a follower starts an election',
-    (name, text) => rangeMs(name, text, { min: 10, max: 60_000 }),
-    '150-300',
-  ),
-  option(
-    '--heartbeat <time>',
-    "interval between the leader's heartbeats",
-    (name, text) => durationMs(name, text, { min: 1, max: 30_000 }),
-    '50ms',
-  ),
-];
-
-/** @throws CodedError `ERR_OPTION_INVALID` where heartbeats are too rare for the election timeout */
-export function electionTimes({ electionTimeout, heartbeat }: ElectionFlags): {
-  readonly electionTimeoutMs: readonly [min: number, max: number];
-  readonly heartbeatMs: number;
-} {
-  const [shortestMs] = electionTimeout;
-  if (heartbeat > shortestMs / 2) {
-    const allowed = `at most half of the shortest election timeout (${shortestMs / 2}ms)`;
-    throw optionInvalid('--heartbeat', `${heartbeat}ms`, allowed);
-  }
-  return { electionTimeoutMs: electionTimeout, heartbeatMs: heartbeat };
 }
 
 /** The least and the greatest value allowed, in the unit of the result. */
@@ -244,7 +205,7 @@ export function choice<const T extends string>(option: string, text: string, cho
 }
 
 /** Reads a list such as `1,64,1024`: at least one item, none twice, each as `item` reads it. */
-export function listOf<T>(option: string, text: string, item: (option: string, text: string) => T): T[] {
+export function listOf<T>(option: string, text: string, item: Reader<T>): T[] {
   const items = text.split(',').map((part) => item(option, part.trim()));
   if (new Set(items).size !== items.length)
     throw optionInvalid(option, text, 'a comma-separated list without duplicates');

@@ -1,8 +1,10 @@
 /** The result of `actors`: its shape in `--json` (fields are added, never renamed), and its tables. */
+
+import { median } from '../measurement/samples.ts';
 import { showCount, showMicroseconds } from '../report/figures.ts';
 import type { ResultContext } from '../result.ts';
 import { wrapped } from '../terminal/lines.ts';
-import { type Column, renderTable } from '../terminal/table.ts';
+import { type Column, figure, label, renderTable } from '../terminal/table.ts';
 import type { Operation } from './operations.ts';
 
 export interface ActorConditions {
@@ -67,19 +69,9 @@ function sortedRates({ rounds }: Measured): number[] {
   return rounds.map(({ perSecond }) => perSecond).sort((a, b) => a - b);
 }
 
-function medianRate(measured: Measured): number {
-  const rates = sortedRates(measured);
-  const middle = (rates.length - 1) / 2;
-  return ((rates[Math.floor(middle)] as number) + (rates[Math.ceil(middle)] as number)) / 2;
-}
+const medianRate = (measured: Measured): number => median(sortedRates(measured));
 
-const figure = (head: string, cell: (row: Figures) => string): Column<Figures> => ({
-  head,
-  align: 'right',
-  cell,
-});
-
-const columns = [
+const columns: readonly Column<Figures>[] = [
   figure('median\nok/s', ({ throughputPerSecond }) => showCount(throughputPerSecond)),
   figure('lowest\nok/s', (row) => showCount(sortedRates(row)[0] as number)),
   figure('highest\nok/s', (row) => showCount(sortedRates(row).at(-1) as number)),
@@ -95,11 +87,7 @@ export function actorTables(rows: readonly ActorRow[]): string {
     const measured = own.flatMap((row) => ('unsupported' in row ? [] : row));
     return [
       `${operation}: ${meaning}`,
-      renderTable<Figures>(
-        [{ head: 'system', align: 'left', cell: ({ system }) => system }],
-        columns,
-        measured,
-      ),
+      renderTable<Figures>([label('system', ({ system }) => system)], columns, measured),
       ...own.flatMap((row) =>
         'unsupported' in row ? `${row.system} has no ${operation}: ${row.unsupported}.` : [],
       ),

@@ -4,24 +4,20 @@
  */
 
 import { CodedError, seededRandom } from '@quorate/core';
-import { algorithmName, loadAlgorithmNames } from '../algorithm-names.ts';
+import { algorithmName } from '../algorithm-names.ts';
 import { type AccountedLoad, accountOf } from '../outage/account.ts';
-import { type ClusterLayout, type LoadedCluster, underAuditedLoad } from '../outage/audited-load.ts';
+import { type LoadedCluster, type OutageSettings, underAuditedLoad } from '../outage/audited-load.ts';
 import { summaryOf } from '../outage/distribution.ts';
 import type { OnProgress } from '../progress.ts';
-import { type FailoverConditions, type FailoverSeries, type FailoverTrial, outageOf } from './result.ts';
+import { type FailoverSeries, type FailoverTrial, outageOf } from './result.ts';
 import { type FailoverKind, runTrial } from './trial.ts';
 
-export interface FailoverOptions
-  extends Pick<FailoverConditions, 'outstanding' | 'electionTimeoutMs' | 'heartbeatMs' | 'peerDownHints'> {
-  readonly workload: string;
-  readonly layout: ClusterLayout;
+interface FailoverOptions extends OutageSettings {
   readonly algorithms: readonly string[];
   readonly kinds: readonly FailoverKind[];
   /** For each algorithm and each way to lose the leader. */
   readonly trials: number;
-  readonly seed: number;
-  readonly verify: boolean;
+  readonly peerDownHints: boolean;
 }
 
 /** Few enough for a quick check of the history, and enough for the logs to be compacted meanwhile. */
@@ -32,9 +28,8 @@ const calmHeartbeats = 2;
 /** @throws CodedError whatever keeps a cluster from starting */
 export async function measureFailovers(
   options: FailoverOptions,
-  onProgress: OnProgress = () => undefined,
+  onProgress: OnProgress,
 ): Promise<FailoverSeries[]> {
-  await loadAlgorithmNames(options.algorithms);
   const plans = options.algorithms.flatMap((algorithm) => options.kinds.map((kind) => ({ algorithm, kind })));
   const series: FailoverSeries[] = [];
   for (const plan of plans) {
@@ -84,10 +79,11 @@ async function measureSeries(
 }
 
 function measureRound(
-  { electionTimeoutMs, heartbeatMs, peerDownHints, workload, layout, outstanding, verify }: FailoverOptions,
+  options: FailoverOptions,
   { algorithm, kind }: Plan,
   round: { readonly trials: number; readonly seed: number; readonly onTrials: (trials: number) => void },
 ): Promise<AccountedLoad<Round>> {
+  const { heartbeatMs, peerDownHints } = options;
   const { seed } = round;
   const random = seededRandom(seed).fork('strikes');
   const strikeAll = async (loaded: LoadedCluster): Promise<Round> => {
@@ -108,8 +104,7 @@ function measureRound(
     }
     return { trials, failure: undefined };
   };
-  const cluster = { algorithm, electionTimeoutMs, heartbeatMs, peerDownHints };
-  return underAuditedLoad({ cluster, workload, layout, outstanding, seed, verify }, strikeAll);
+  return underAuditedLoad({ ...options, seed }, { algorithm, peerDownHints }, strikeAll);
 }
 
 function seriesOf(

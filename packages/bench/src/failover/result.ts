@@ -2,11 +2,12 @@
 import { noiseStatements } from '../compare/noise.ts';
 import { type Account, faultOf } from '../outage/account.ts';
 import { distributionLines, type OutageSummary } from '../outage/distribution.ts';
+import type { OutageConditions } from '../outage/options.ts';
 import { accountLines, showCount, showMs } from '../report/figures.ts';
-import type { Layout, ResultContext } from '../result.ts';
+import type { ResultContext } from '../result.ts';
 import { wrapped } from '../terminal/lines.ts';
-import { verdictColumn } from '../terminal/run-tables.ts';
-import { type Column, renderTable } from '../terminal/table.ts';
+import { algorithmColumn, verdictColumn } from '../terminal/run-tables.ts';
+import { type Column, figure, label, renderTable } from '../terminal/table.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 
 /**
@@ -51,13 +52,7 @@ export interface FailoverSeries extends Account {
   readonly failure?: string;
 }
 
-export interface FailoverConditions extends Layout {
-  readonly nodes: number;
-  readonly storage: 'disk';
-  readonly payloadBytes: number;
-  readonly outstanding: number;
-  readonly electionTimeoutMs: readonly [min: number, max: number];
-  readonly heartbeatMs: number;
+interface FailoverConditions extends OutageConditions {
   /** Whether the end of a node's thread was reported to the other nodes. */
   readonly peerDownHints: boolean;
 }
@@ -84,29 +79,23 @@ export function whatDoesNotHold(series: FailoverSeries): string | undefined {
 }
 
 const nameColumns: readonly Column<FailoverSeries>[] = [
-  { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
-  { head: 'leader\nlost by', align: 'left', cell: ({ kind }) => kind },
+  algorithmColumn,
+  label('leader\nlost by', ({ kind }) => kind),
 ];
 
-const trialsColumn: Column<FailoverSeries> = {
-  head: 'trials',
-  align: 'right',
-  cell: ({ trials }) => showCount(trials.length),
-};
+const trialsColumn: Column<FailoverSeries> = figure('trials', ({ trials }) => showCount(trials.length));
 
 const outageColumns: readonly Column<FailoverSeries>[] = [
-  { head: 'measured', align: 'left', cell: ({ measure }) => measures[measure] },
-  { head: 'median\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.median) },
-  { head: 'p99\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.p99) },
-  { head: 'max\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.max) },
-  { head: 'mean\nms', align: 'right', cell: ({ outageMs }) => showMs(outageMs.mean) },
+  label('measured', ({ measure }) => measures[measure]),
+  figure('median\nms', ({ outageMs }) => showMs(outageMs.median)),
+  figure('p99\nms', ({ outageMs }) => showMs(outageMs.p99)),
+  figure('max\nms', ({ outageMs }) => showMs(outageMs.max)),
+  figure('mean\nms', ({ outageMs }) => showMs(outageMs.mean)),
 ];
 
-const auditColumn: Column<FailoverSeries> = {
-  head: 'lost, doubled',
-  align: 'left',
-  cell: ({ audit }) => (audit === null ? 'not checked' : `${audit.lost}, ${audit.doubled}`),
-};
+const auditColumn: Column<FailoverSeries> = label('lost, doubled', ({ audit }) =>
+  audit === null ? 'not checked' : `${audit.lost}, ${audit.doubled}`,
+);
 
 const measures: Readonly<Record<FailoverSeries['measure'], string>> = {
   'first-ack': 'to first ack',

@@ -3,7 +3,7 @@
  */
 import { type ClusterFaults, majoritySize } from '@quorate/consensus';
 import { invariant, optionInvalid, type Random } from '@quorate/core';
-import { choice, listOf } from '../options.ts';
+import { listOf, oneOf } from '../options.ts';
 import { wordsOf } from '../report/words.ts';
 import type { StorageKind } from '../result.ts';
 import { filled, terminalWidth } from '../terminal/lines.ts';
@@ -159,7 +159,7 @@ export function faultList(): string {
  * @throws CodedError `ERR_OPTION_INVALID`.
  */
 export function readFaults(text: string): readonly Fault[] {
-  const chosen = listOf(option, text, (name, item) => choice(name, item, names));
+  const chosen = listOf(option, text, oneOf(names));
   if (chosen.includes(none.name) && chosen.length > 1) {
     throw optionInvalid(option, text, `${none.name} alone, or other faults`);
   }

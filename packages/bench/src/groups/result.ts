@@ -1,7 +1,11 @@
 /** The result of `groups`: its shape in `--json` (fields are added, never renamed), and its table. */
 import { absent, showBytes, showCount, showMs, showShare } from '../report/figures.ts';
 import type { ResultContext } from '../result.ts';
-import { type Column, renderTable } from '../terminal/table.ts';
+import { algorithmColumn } from '../terminal/run-tables.ts';
+import { type Column, figure, renderTable } from '../terminal/table.ts';
+
+/** After this time without requests every group is quiesced, and the idle figures are taken. */
+export const calmMs = 3_000;
 
 /** What a number of groups costs on three nodes. CPU time is that of the whole process: nodes, disks and client. */
 export interface GroupsRow {
@@ -35,23 +39,23 @@ export interface GroupsResult extends ResultContext {
 }
 
 const nameColumns: readonly Column<GroupsRow>[] = [
-  { head: 'algorithm', align: 'left', cell: ({ algorithm }) => algorithm },
-  { head: 'groups', align: 'right', cell: ({ groups }) => showCount(groups) },
+  algorithmColumn,
+  figure('groups', ({ groups }) => showCount(groups)),
 ];
 
 /** A table of what it takes to start and to write, and one of what idle groups cost. */
 export function groupsTable(rows: readonly GroupsRow[]): string {
   const busy: readonly Column<GroupsRow>[] = [
-    { head: 'start ms', align: 'right', cell: ({ startMs }) => showMs(startMs) },
-    { head: 'first writes ms', align: 'right', cell: ({ firstWritesMs }) => showMs(firstWritesMs) },
-    { head: 'CPU ms', align: 'right', cell: ({ cpuMs }) => showMs(cpuMs) },
-    { head: 'a write each ms', align: 'right', cell: ({ writesMs }) => showMs(writesMs) },
+    figure('start ms', ({ startMs }) => showMs(startMs)),
+    figure('first writes ms', ({ firstWritesMs }) => showMs(firstWritesMs)),
+    figure('CPU ms', ({ cpuMs }) => showMs(cpuMs)),
+    figure('a write each ms', ({ writesMs }) => showMs(writesMs)),
   ];
   const idle: readonly Column<GroupsRow>[] = [
-    { head: 'idle messages/s', align: 'right', cell: (row) => showCount(row.idleMessagesPerSecond) },
-    { head: 'idle CPU', align: 'right', cell: ({ idleCpuShare }) => showShare(idleCpuShare) },
-    { head: 'memory', align: 'right', cell: ({ residentBytes }) => showBytes(residentBytes) },
-    { head: 'a group', align: 'right', cell: (row) => memoryOfOne(row, rows) },
+    figure('idle messages/s', (row) => showCount(row.idleMessagesPerSecond)),
+    figure('idle CPU', ({ idleCpuShare }) => showShare(idleCpuShare)),
+    figure('memory', ({ residentBytes }) => showBytes(residentBytes)),
+    figure('a group', (row) => memoryOfOne(row, rows)),
   ];
   return [busy, idle].map((columns) => renderTable(nameColumns, columns, rows)).join('\n');
 }
@@ -62,14 +66,10 @@ export function loadsTable(rows: readonly GroupsRow[]): string {
     return ratesOf(row).map((rate, at) => ({ ...row, ...rate, fewest: fewest[at] ?? rate }));
   });
   type Line = (typeof lines)[number];
-  const clients: Column<Line> = { head: 'clients', align: 'right', cell: (line) => line.clients };
+  const clients: Column<Line> = figure('clients', (line) => line.clients);
   const columns: readonly Column<Line>[] = [
-    { head: 'writes/s', align: 'right', cell: ({ writesPerSecond }) => showCount(writesPerSecond) },
-    {
-      head: 'of the fewest groups',
-      align: 'right',
-      cell: (line) => showShare(line.writesPerSecond / line.fewest.writesPerSecond),
-    },
+    figure('writes/s', ({ writesPerSecond }) => showCount(writesPerSecond)),
+    figure('of the fewest groups', (line) => showShare(line.writesPerSecond / line.fewest.writesPerSecond)),
   ];
   return renderTable([...nameColumns, clients], columns, lines);
 }

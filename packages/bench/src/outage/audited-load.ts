@@ -42,10 +42,11 @@ export interface ClusterLayout extends Layout {
   readonly nodes: number;
 }
 
-interface LoadSettings {
+export interface OutageSettings {
   readonly layout: ClusterLayout;
   readonly workload: string;
-  readonly cluster: Pick<ClusterOptions, 'algorithm' | 'electionTimeoutMs' | 'heartbeatMs' | 'peerDownHints'>;
+  readonly electionTimeoutMs: readonly [min: number, max: number];
+  readonly heartbeatMs: number;
   /** Operations outstanding. */
   readonly outstanding: number;
   readonly seed: number;
@@ -68,15 +69,17 @@ export interface LoadedCluster {
  * @throws CodedError whatever keeps the cluster from starting, or `work` throws
  */
 export async function underAuditedLoad<T>(
-  settings: LoadSettings,
+  settings: OutageSettings,
+  protocol: Pick<ClusterOptions, 'algorithm' | 'peerDownHints'>,
   work: (loaded: LoadedCluster) => Promise<T>,
 ): Promise<AccountedLoad<T>> {
-  const { workload, layout, seed, verify, outstanding } = settings;
+  const { workload, layout, seed, verify, outstanding, electionTimeoutMs, heartbeatMs } = settings;
+  const options = { ...protocol, electionTimeoutMs, heartbeatMs, nodes: layout.nodes };
   const { evidence, ...load } = await withTemporaryDirectory('outage', (directory) =>
     withWorkload(
       workloadNamed(workload),
       { ...steadyLoad, ...layout, seed, isRecorded: verify, measuresOutages: true },
-      { ...settings.cluster, nodes: layout.nodes, storage: { directory: join(directory, 'cluster') } },
+      { ...options, storage: { directory: join(directory, 'cluster') } },
       (cluster, opened) => loadDuring(work, cluster, opened, outstanding),
     ),
   );

@@ -2,7 +2,8 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePorts, type MemberPlan, type Server, startMsMax, withMembers } from './member-processes.ts';
+import { freePorts } from '../free-ports.ts';
+import { type MemberPlan, type Server, startMsMax, withMembers } from './member-processes.ts';
 import { members } from './peer.ts';
 
 const { PATH } = process.env;

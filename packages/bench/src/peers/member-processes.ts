@@ -1,7 +1,5 @@
 /** The processes of a peer's cluster on loopback, which end with the work on them. */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { CodedError } from '@quorate/core';
 import { withStarted } from '../cleanup.ts';
@@ -92,15 +90,4 @@ export function startMember(
       await closed;
     },
   };
-}
-
-/** Members must know each other's ports before they start, so they cannot let the system choose. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  try {
-    await Promise.all(servers.map((server) => once(server, 'listening')));
-    return servers.map((server) => (server.address() as AddressInfo).port);
-  } finally {
-    await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  }
 }

@@ -4,7 +4,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { asDiskError } from '@quorate/storage';
-import { freePorts, type MemberPlan, startMsMax, withMembers } from './member-processes.ts';
+import { freePorts } from '../free-ports.ts';
+import { type MemberPlan, startMsMax, withMembers } from './member-processes.ts';
 import { members } from './peer.ts';
 
 const command = 'nats-server';

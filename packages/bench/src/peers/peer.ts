@@ -1,4 +1,6 @@
 /** A system that `peers` measures: Quorate with one algorithm, or what one would take in its place. */
+
+import { label } from '../terminal/table.ts';
 import type { KvStore } from '../workloads/kv.ts';
 import type { LockService } from '../workloads/lock.ts';
 
@@ -19,7 +21,7 @@ export function syncedByQuorum(meaning: string): Acknowledgement {
   return { isSynced: true, syncedCopies: Math.floor(members / 2) + 1, copies: members, meaning };
 }
 
-export function showCopies({ syncedCopies, copies }: Acknowledgement): string {
+function showCopies({ syncedCopies, copies }: Acknowledgement): string {
   return `synced on ${syncedCopies} of ${copies}`;
 }
 
@@ -39,3 +41,10 @@ export interface PeerServices {
   openKv(): Promise<KvStore>;
   openLocks(): Promise<LockService>;
 }
+
+/** On two lines, because another column would not fit. A system that is not installed has no acknowledgement. */
+export const systemColumn = label<{ readonly system: string; readonly acknowledgement?: Acknowledgement }>(
+  'system\n  acknowledgement',
+  ({ system, acknowledgement }) =>
+    `${system}\n  ${acknowledgement ? showCopies(acknowledgement) : 'not installed'}`,
+);

@@ -3,8 +3,9 @@ import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { asDiskError } from '@quorate/storage';
+import { freePorts } from '../free-ports.ts';
 import { isInstalled } from './client-packages.ts';
-import { freePorts, type MemberPlan, startMsMax, withMembers } from './member-processes.ts';
+import { type MemberPlan, startMsMax, withMembers } from './member-processes.ts';
 import type { Acknowledgement } from './peer.ts';
 
 export interface RedisAddress {

@@ -13,9 +13,9 @@ import type { ResultContext, RunResult, WriteAudit } from '../result.ts';
 import type { RunConditions } from '../run/plan.ts';
 import { wrapped } from '../terminal/lines.ts';
 import { clientsColumn } from '../terminal/run-tables.ts';
-import { type Column, renderTable } from '../terminal/table.ts';
+import { type Column, figure, label, renderTable } from '../terminal/table.ts';
 import type { JobRow } from './jobs/result.ts';
-import { type Acknowledgement, showCopies } from './peer.ts';
+import { type Acknowledgement, systemColumn } from './peer.ts';
 
 export type PeerConditions = Omit<RunConditions, 'ratePerSecond' | 'faults' | 'spread'> & {
   readonly warmUpMs: number;
@@ -83,31 +83,18 @@ export function peerTables({ conditions, rows }: Pick<PeersResult, 'conditions' 
 }
 
 function tableOf(rows: readonly PeerRow[]): string {
-  const figure = (head: string, show: (figures: PeerFigures) => string): Column<PeerRow> => ({
-    head,
-    align: 'right',
-    cell: (row) => ('verified' in row ? show(row) : absent),
-  });
+  const measured = (head: string, show: (figures: PeerFigures) => string): Column<PeerRow> =>
+    figure(head, (row) => ('verified' in row ? show(row) : absent));
   return renderTable<PeerRow>(
-    [{ head: 'system\n  acknowledgement', align: 'left', cell: systemCell }, clientsColumn],
+    [systemColumn, clientsColumn],
     [
-      figure('ok/s', ({ throughputPerSecond }) => showCount(Math.round(throughputPerSecond))),
-      figure('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
-      figure('p99\nms', ({ latencyMs }) => showMs(latencyMs.p99)),
-      {
-        head: showProperty(rows),
-        align: 'left',
-        cell: (row) => ('verified' in row ? showVerdict(row.verified) : 'not measured'),
-      },
+      measured('ok/s', ({ throughputPerSecond }) => showCount(Math.round(throughputPerSecond))),
+      measured('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
+      measured('p99\nms', ({ latencyMs }) => showMs(latencyMs.p99)),
+      label(showProperty(rows), (row) => ('verified' in row ? showVerdict(row.verified) : 'not measured')),
     ],
     rows,
   );
-}
-
-/** On two lines, because another column would not fit. */
-function systemCell(row: PeerRow): string {
-  if ('install' in row) return `${row.system}\n  not installed`;
-  return `${row.system}\n  ${showCopies(row.acknowledgement)}`;
 }
 
 function noteLines(row: PeerRow): string[] {

@@ -1,12 +1,12 @@
 /** A cluster whose members are processes of their own, linked by TLS on loopback. The bench's process is only a client. */
-import { randomInt } from 'node:crypto';
-import { createServer } from 'node:net';
+
 import { join } from 'node:path';
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import { invariant } from '@quorate/core';
 import { newSecret } from '@quorate/core/internal';
 import { CalledProcess } from '../called-process.ts';
 import type { Scene } from '../faults/faults.ts';
+import { freePorts } from '../free-ports.ts';
 import type { NodeCounters } from '../measurement/cost.ts';
 import type { MemberOptions, MemberRequests } from './member-process.ts';
 
@@ -42,7 +42,7 @@ export class MemberProcesses {
       typeof count === 'number' && typeof storage === 'object' && 'directory' in storage,
       'the plan was checked',
     );
-    const ports = await sparePorts(count);
+    const ports = await freePorts(count);
     const nodes = Object.fromEntries(
       ports.map((port, at) => [String.fromCharCode(97 + at), `127.0.0.1:${port}`]),
     );
@@ -96,23 +96,4 @@ export class MemberProcesses {
   async #onAll(act: (member: Member) => Promise<void>): Promise<void> {
     await Promise.all([...this.#running.values()].map(act));
   }
-}
-
-/** Free ports below the range from which the system assigns them, so that none is taken while its member is down. */
-async function sparePorts(count: number): Promise<readonly number[]> {
-  const ports = new Set<number>();
-  while (ports.size < count) {
-    const port = randomInt(20_000, 30_000);
-    const server = createServer();
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', (error: NodeJS.ErrnoException) =>
-        error.code === 'EADDRINUSE' ? resolve() : reject(error),
-      );
-      server.listen(port, '127.0.0.1', () => {
-        ports.add(port);
-        server.close(() => resolve());
-      });
-    });
-  }
-  return [...ports];
 }

@@ -1,7 +1,7 @@
 /** Measures a guest of a shared directory beside its owner, and a takeover beside a start. */
 import { systemClock } from '@quorate/core';
-import { CalledProcess } from '../called-process.ts';
-import { undoOnInterrupt, withTemporaryDirectory } from '../cleanup.ts';
+import { type CalledProcess, withProcess } from '../called-process.ts';
+import { withTemporaryDirectory } from '../cleanup.ts';
 import { median } from '../measurement/samples.ts';
 import type { Requests } from './worker.ts';
 
@@ -109,17 +109,13 @@ export function measureTakeovers({ algorithm, repeat, onStep }: SharingOptions):
   });
 }
 
-async function withTwoWorkers<T>(work: (one: Worker, other: Worker) => Promise<T>): Promise<T> {
+function withTwoWorkers<T>(work: (one: Worker, other: Worker) => Promise<T>): Promise<T> {
   const module = new URL('./worker.js', import.meta.url);
-  const workers = [new CalledProcess<Requests>(module), new CalledProcess<Requests>(module)] as const;
-  const killAll = async (): Promise<void> => void (await Promise.all(workers.map((worker) => worker.kill())));
-  const release = undoOnInterrupt(killAll);
-  try {
-    // A process that is still loading its modules would slow down the start of the other.
-    await Promise.all(workers.map((worker) => worker.ask('loaded')));
-    return await work(...workers);
-  } finally {
-    await killAll();
-    release();
-  }
+  return withProcess(module, (one: Worker) =>
+    withProcess(module, async (other: Worker) => {
+      // A process that is still loading its modules would slow down the start of the other.
+      await Promise.all([one.ask('loaded'), other.ask('loaded')]);
+      return work(one, other);
+    }),
+  );
 }

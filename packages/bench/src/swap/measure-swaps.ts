@@ -2,23 +2,18 @@
 
 import { CodedError, seededRandom } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { algorithmName, loadAlgorithmNames } from '../algorithm-names.ts';
+import { algorithmName } from '../algorithm-names.ts';
 import { accountOf } from '../outage/account.ts';
-import { type ClusterLayout, type LoadedCluster, underAuditedLoad } from '../outage/audited-load.ts';
+import { type LoadedCluster, type OutageSettings, underAuditedLoad } from '../outage/audited-load.ts';
 import { summaryOf } from '../outage/distribution.ts';
 import { awaitWhole } from '../outage/wholeness.ts';
 import type { OnProgress } from '../progress.ts';
-import type { Swap, SwapConditions, SwapSeries } from './result.ts';
+import type { Swap, SwapSeries } from './result.ts';
 
-export interface SwapOptions
-  extends Pick<SwapConditions, 'outstanding' | 'electionTimeoutMs' | 'heartbeatMs'> {
+interface SwapOptions extends OutageSettings {
   /** The cluster starts with the first one. */
   readonly algorithms: readonly [string, string];
-  readonly workload: string;
-  readonly layout: ClusterLayout;
   readonly swaps: number;
-  readonly seed: number;
-  readonly verify: boolean;
 }
 
 /** How long a swap may take, and how long the cluster may take to become whole again. */
@@ -29,12 +24,8 @@ const aftermathMs = 50;
 const calmHeartbeats = 3;
 
 /** @throws CodedError whatever keeps the cluster from starting */
-export async function measureSwaps(
-  options: SwapOptions,
-  onProgress: OnProgress = () => undefined,
-): Promise<SwapSeries> {
-  const { algorithms, electionTimeoutMs, heartbeatMs, workload, layout, outstanding, seed, verify } = options;
-  await loadAlgorithmNames(algorithms);
+export async function measureSwaps(options: SwapOptions, onProgress: OnProgress): Promise<SwapSeries> {
+  const { algorithms, heartbeatMs, workload, seed, verify } = options;
   const random = seededRandom(seed).fork('swaps');
   const swaps: Swap[] = [];
   const swapAll = async (loaded: LoadedCluster): Promise<string | undefined> => {
@@ -53,8 +44,7 @@ export async function measureSwaps(
       return `swap ${swaps.length + 1}: ${error.code}: ${error.message}`;
     }
   };
-  const cluster = { algorithm: algorithms[0], electionTimeoutMs, heartbeatMs };
-  const load = await underAuditedLoad({ cluster, workload, layout, outstanding, seed, verify }, swapAll);
+  const load = await underAuditedLoad(options, { algorithm: algorithms[0] }, swapAll);
   const stallsTo = (algorithm: string): number[] =>
     swaps.flatMap(({ to, stallMs }) => (to === algorithm ? stallMs : []));
   return {

@@ -4,10 +4,11 @@
 import { noiseStatements } from '../compare/noise.ts';
 import { type Account, faultOf } from '../outage/account.ts';
 import { distributionLines, type OutageSummary } from '../outage/distribution.ts';
+import type { OutageConditions } from '../outage/options.ts';
 import { accountLines, showAudit, showCount, showMs, showVerdict } from '../report/figures.ts';
-import type { Layout, ResultContext } from '../result.ts';
+import type { ResultContext } from '../result.ts';
 import { wrapped } from '../terminal/lines.ts';
-import { type Column, renderTable } from '../terminal/table.ts';
+import { type Column, figure, label, renderTable } from '../terminal/table.ts';
 import { workloadNamed } from '../workloads/kinds.ts';
 
 /** One swap of the algorithm. Times are in milliseconds since it was ordered. */
@@ -26,15 +27,6 @@ export interface Swap {
   readonly wholeAfterMs: number;
 }
 
-export interface SwapConditions extends Layout {
-  readonly nodes: number;
-  readonly storage: 'disk';
-  readonly payloadBytes: number;
-  readonly outstanding: number;
-  readonly electionTimeoutMs: readonly [min: number, max: number];
-  readonly heartbeatMs: number;
-}
-
 export interface SwapSeries extends Account {
   readonly workload: string;
   readonly swapsWanted: number;
@@ -50,7 +42,7 @@ export interface SwapSeries extends Account {
 
 export interface SwapResult extends ResultContext {
   readonly seed: number;
-  readonly conditions: SwapConditions;
+  readonly conditions: OutageConditions;
   readonly series: SwapSeries;
 }
 
@@ -69,14 +61,14 @@ interface Row {
   readonly stallMs: OutageSummary;
 }
 
-const nameColumn: Column<Row> = { head: 'swaps', align: 'left', cell: ({ to }) => to };
+const nameColumn: Column<Row> = label('swaps', ({ to }) => to);
 
 const columns: readonly Column<Row>[] = [
-  { head: 'count', align: 'right', cell: ({ swaps }) => showCount(swaps) },
-  { head: 'stall p50\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.median) },
-  { head: 'p99\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.p99) },
-  { head: 'max\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.max) },
-  { head: 'mean\nms', align: 'right', cell: ({ stallMs }) => showMs(stallMs.mean) },
+  figure('count', ({ swaps }) => showCount(swaps)),
+  figure('stall p50\nms', ({ stallMs }) => showMs(stallMs.median)),
+  figure('p99\nms', ({ stallMs }) => showMs(stallMs.p99)),
+  figure('max\nms', ({ stallMs }) => showMs(stallMs.max)),
+  figure('mean\nms', ({ stallMs }) => showMs(stallMs.mean)),
 ];
 
 /** The table for the terminal, and under it how the stalls are distributed. */

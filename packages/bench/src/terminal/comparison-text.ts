@@ -3,7 +3,7 @@ import { printable } from '@quorate/core';
 import type { Change, ComparedFigure, ComparedPair, Comparison } from '../compare/comparison.ts';
 import { absent, showCost, showCount, showMachine, showMicroseconds, showMs } from '../report/figures.ts';
 import { wrapped } from './lines.ts';
-import { type Column, renderTable } from './table.ts';
+import { type Column, figure, label, renderTable } from './table.ts';
 
 export const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
   throughputPerSecond: 'ok/s',
@@ -18,22 +18,14 @@ export const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
   syncsPerOperation: 'syncs/op',
 };
 
-const nameColumn: Column<ComparedFigure> = {
-  head: 'figure',
-  align: 'left',
-  cell: ({ figure }) => figureNames[figure],
-};
+const nameColumn: Column<ComparedFigure> = label('figure', ({ figure }) => figureNames[figure]);
 
 const columns: readonly Column<ComparedFigure>[] = [
-  { head: 'A', align: 'right', cell: ({ figure, a }) => showFigure(figure, a) },
-  { head: 'B', align: 'right', cell: ({ figure, b }) => showFigure(figure, b) },
-  { head: 'change\n%', align: 'right', cell: ({ ratio }) => (ratio === null ? absent : showChange(ratio)) },
-  {
-    head: '95 % interval\nof the change',
-    align: 'right',
-    cell: ({ interval }) => interval?.map(showChange).join(' to ') ?? absent,
-  },
-  { head: 'B is', align: 'left', cell: ({ change }) => change },
+  figure('A', ({ figure, a }) => showFigure(figure, a)),
+  figure('B', ({ figure, b }) => showFigure(figure, b)),
+  figure('change\n%', ({ ratio }) => (ratio === null ? absent : showChange(ratio))),
+  figure('95 % interval\nof the change', ({ interval }) => interval?.map(showChange).join(' to ') ?? absent),
+  label('B is', ({ change }) => change),
 ];
 
 export function comparisonText(comparison: Comparison): string {

@@ -18,36 +18,35 @@ import {
 import type { LimitRow, RunResult } from '../result.ts';
 import { limitMedians, type Medians, repeatKey, runMedians } from '../run/medians.ts';
 import { terminalWidth, wrapped } from './lines.ts';
-import { type Column, renderTable } from './table.ts';
+import { type Column, figure, label, renderTable } from './table.ts';
 
 const latencyColumns: readonly Column<Pick<RunResult, 'latencyMs'>>[] = [
-  { head: 'p50\nms', align: 'right', cell: ({ latencyMs }) => showMs(latencyMs.p50) },
-  { head: 'p99\nms', align: 'right', cell: ({ latencyMs }) => showMs(latencyMs.p99) },
-  { head: 'max\nms', align: 'right', cell: ({ latencyMs }) => showMs(latencyMs.max) },
+  figure('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
+  figure('p99\nms', ({ latencyMs }) => showMs(latencyMs.p99)),
+  figure('max\nms', ({ latencyMs }) => showMs(latencyMs.max)),
 ];
 
-export const clientsColumn: Column<Pick<RunResult, 'clients'>> = {
-  head: 'clients',
-  align: 'right',
-  cell: ({ clients }) => showCount(clients),
-};
+export const algorithmColumn: Column<Pick<RunResult, 'algorithm'>> = label(
+  'algorithm',
+  (row) => row.algorithm,
+);
+
+export const clientsColumn: Column<Pick<RunResult, 'clients'>> = figure('clients', ({ clients }) =>
+  showCount(clients),
+);
 
 type Speeds = Medians<RunResult | LimitRow>;
 
-const noiseColumn: Column<Speeds> = { head: '±\n%', align: 'right', cell: ({ noise }) => showNoise(noise) };
+const noiseColumn: Column<Speeds> = figure('±\n%', ({ noise }) => showNoise(noise));
 
 const speedColumns = (rows: readonly Speeds[]): readonly Column<Speeds>[] => [
-  { head: 'ok/s', align: 'right', cell: (row) => showCount(Math.round(row.throughputPerSecond)) },
+  figure('ok/s', (row) => showCount(Math.round(row.throughputPerSecond))),
   ...(rows.some(({ noise }) => noise !== undefined) ? [noiseColumn] : []),
   ...latencyColumns,
-  { head: 'CPU\nµs/op', align: 'right', cell: (row) => showMicroseconds(row.cpuMicrosecondsPerOperation) },
+  figure('CPU\nµs/op', (row) => showMicroseconds(row.cpuMicrosecondsPerOperation)),
 ];
 
-const nameColumn: Column<RunResult> = {
-  head: 'algorithm',
-  align: 'left',
-  cell: (run) => stacked(showRunName(run)),
-};
+const nameColumn: Column<RunResult> = label('algorithm', (run) => stacked(showRunName(run)));
 
 /** A long name takes several lines, which leaves the width to the figures. */
 function stacked(name: string): string {
@@ -60,27 +59,21 @@ function stacked(name: string): string {
 const nameWidthMax = 16;
 
 const outcomeColumns: readonly Column<RunResult>[] = [
-  { head: 'failed', align: 'right', cell: ({ operations }) => showCount(operations.failed) },
-  { head: 'unknown', align: 'right', cell: ({ operations }) => showCount(operations.unknown) },
+  figure('failed', ({ operations }) => showCount(operations.failed)),
+  figure('unknown', ({ operations }) => showCount(operations.unknown)),
 ];
 
-const costColumns: readonly Column<RunResult>[] = (['messages', 'bytes', 'syncs'] as const).map((name) => ({
-  head: `${name}\nper op`,
-  align: 'right',
-  cell: ({ cost }) => showCost(cost?.[name]),
-}));
+const costColumns: readonly Column<RunResult>[] = (['messages', 'bytes', 'syncs'] as const).map((name) =>
+  figure(`${name}\nper op`, ({ cost }) => showCost(cost?.[name])),
+);
 
 type Judged = Pick<RunResult, 'workload' | 'verified'>;
 
 export function verdictColumn(rows: readonly Judged[]): Column<Judged> {
-  return { head: showProperty(rows), align: 'left', cell: ({ verified }) => showVerdict(verified) };
+  return label(showProperty(rows), ({ verified }) => showVerdict(verified));
 }
 
-const limitShareColumn: Column<RunResult> = {
-  head: 'of limit',
-  align: 'right',
-  cell: ({ limitRatio }) => showShare(limitRatio),
-};
+const limitShareColumn: Column<RunResult> = figure('of limit', ({ limitRatio }) => showShare(limitRatio));
 
 /** Tables of speeds, outcomes and costs, with a row for each run; below them a line for each fault, with the outage that it caused, and the notes. */
 export function runTable(runs: readonly RunResult[]): string {
@@ -158,10 +151,8 @@ function namesAmong(runs: readonly RunResult[]): (run: RunResult) => string {
 /** A row for each load, with opaque and with decoded commands. */
 export function limitTable(measured: readonly LimitRow[]): string {
   const rows = limitMedians(measured);
-  const mode: Column<LimitRow> = {
-    head: 'commands',
-    align: 'left',
-    cell: (row) => stacked([row.mode, ...showSwept(row)].join(', ')),
-  };
+  const mode: Column<LimitRow> = label('commands', (row) =>
+    stacked([row.mode, ...showSwept(row)].join(', ')),
+  );
   return renderTable<LimitRow>([mode, clientsColumn], speedColumns(rows), rows);
 }

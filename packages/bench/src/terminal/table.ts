@@ -9,6 +9,16 @@ export interface Column<Row> {
   readonly cell: (row: Row) => string;
 }
 
+/** A column of text, aligned left. */
+export function label<Row>(head: string, cell: (row: Row) => string): Column<Row> {
+  return { head, align: 'left', cell };
+}
+
+/** A column of numbers, aligned right. */
+export function figure<Row>(head: string, cell: (row: Row) => string): Column<Row> {
+  return { head, align: 'right', cell };
+}
+
 /**
  * A table within the width of a terminal. Columns that do not fit go on in another table below.
  * @param names the columns that tell the rows apart; every table repeats them

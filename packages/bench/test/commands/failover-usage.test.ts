@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failoverCommand } from '../../src/commands/failover.ts';
+import { failoverCommand } from '../../src/failover/command.ts';
 
 /** Parses as the command line does; what is refused, is refused before anything starts. */
 async function refusal(...args: readonly string[]): Promise<string> {

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { newProtocolCommand, writeProject } from '../../src/commands/new-protocol.ts';
+import { newProtocolCommand, writeProject } from '../../src/new-protocol/command.ts';
 import { writeFolder } from '../../src/new-protocol/project-folder.ts';
 import { temporaryDirectory } from '../start-bench.ts';
 

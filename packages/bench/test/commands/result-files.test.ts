@@ -1,10 +1,10 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkCommand } from '../../src/commands/check.ts';
-import { compareCommand } from '../../src/commands/compare.ts';
-import { runCommand } from '../../src/commands/run.ts';
 import { simCommand } from '../../src/commands/sim.ts';
+import { compareCommand } from '../../src/compare/command.ts';
+import { runCommand } from '../../src/run/command.ts';
+import { checkCommand } from '../../src/verification/command.ts';
 import { sampleResult } from '../sample-result.ts';
 import { temporaryDirectory } from '../start-bench.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { swapCommand } from '../../src/commands/swap.ts';
+import { swapCommand } from '../../src/swap/command.ts';
 
 /** Parses as the command line does; what is refused, is refused before anything starts. */
 async function refusal(...args: readonly string[]): Promise<string> {

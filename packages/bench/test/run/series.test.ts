@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { runCommand } from '../../src/commands/run.ts';
 import { renderReport } from '../../src/report/page.ts';
+import { runCommand } from '../../src/run/command.ts';
 import { planSeries } from '../../src/run/series.ts';
 import { forEachStep } from '../../src/run/series-progress.ts';
 import { combinationsOf } from '../../src/run/sweep.ts';

@@ -3,7 +3,7 @@ import { median } from '../../measurement/samples.ts';
 import type { Turn } from '../../measurement/turn.ts';
 import { showCount, showMicroseconds } from '../../report/figures.ts';
 import { clientsColumn } from '../../terminal/run-tables.ts';
-import { type Column, renderTable } from '../../terminal/table.ts';
+import { type Column, figure, label, renderTable } from '../../terminal/table.ts';
 
 /** The medians of its turns, and of their ratios to the baseline's turn in the same round. */
 export interface DurableRow extends Turn {
@@ -41,12 +41,12 @@ export function rowsOf(sides: readonly Pick<DurableRow, 'name' | 'turns'>[], cli
   });
 }
 
-const nameColumn: Column<DurableRow> = { head: 'auctions', align: 'left', cell: ({ name }) => name };
+const nameColumn: Column<DurableRow> = label('auctions', ({ name }) => name);
 const columns: readonly Column<DurableRow>[] = [
-  { head: 'calls/s', align: 'right', cell: ({ perSecond }) => showCount(perSecond) },
-  { head: 'rate\nratio', align: 'right', cell: ({ rateRatio }) => rateRatio.toFixed(2) },
-  { head: 'CPU\nµs/call', align: 'right', cell: ({ cpuMicroseconds }) => showMicroseconds(cpuMicroseconds) },
-  { head: 'CPU\nratio', align: 'right', cell: ({ cpuRatio }) => cpuRatio.toFixed(2) },
+  figure('calls/s', ({ perSecond }) => showCount(perSecond)),
+  figure('rate\nratio', ({ rateRatio }) => rateRatio.toFixed(2)),
+  figure('CPU\nµs/call', ({ cpuMicroseconds }) => showMicroseconds(cpuMicroseconds)),
+  figure('CPU\nratio', ({ cpuRatio }) => cpuRatio.toFixed(2)),
 ];
 
 export function durableTables({ overhead, scale, idleMs, idleSyncs }: DurableFigures): string {

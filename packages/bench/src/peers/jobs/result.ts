@@ -2,8 +2,8 @@
 import { noiseStatements } from '../../compare/noise.ts';
 import { absent, showCount, showMs } from '../../report/figures.ts';
 import { wrapped } from '../../terminal/lines.ts';
-import { type Column, renderTable } from '../../terminal/table.ts';
-import { type Acknowledgement, showCopies } from '../peer.ts';
+import { type Column, figure, renderTable } from '../../terminal/table.ts';
+import { type Acknowledgement, systemColumn } from '../peer.ts';
 import { type JobLoad, type JobOperation, jobOperations } from './job-system.ts';
 
 export interface JobRun {
@@ -52,30 +52,19 @@ export function jobTables(rows: readonly JobRow[], repeat: number): string {
 }
 
 function tableOf(rows: readonly JobRow[]): string {
-  const figure = (head: string, show: (figures: JobFigures) => string): Column<JobRow> => ({
-    head,
-    align: 'right',
-    cell: (row) => ('runs' in row ? show(row) : absent),
-  });
+  const measured = (head: string, show: (figures: JobFigures) => string): Column<JobRow> =>
+    figure(head, (row) => ('runs' in row ? show(row) : absent));
   const rate = (perSecond: number): string => showCount(Math.round(perSecond));
   return renderTable<JobRow>(
+    [systemColumn, figure('in\nflight', ({ clients }) => showCount(clients))],
     [
-      {
-        head: 'system\n  acknowledgement',
-        align: 'left',
-        cell: (row) =>
-          `${row.system}\n  ${'install' in row ? 'not installed' : showCopies(row.acknowledgement)}`,
-      },
-      { head: 'in\nflight', align: 'right', cell: ({ clients }) => showCount(clients) },
-    ],
-    [
-      figure('jobs/s', ({ perSecond }) => rate(perSecond)),
-      figure('lowest\nhighest', ({ runs }) => {
+      measured('jobs/s', ({ perSecond }) => rate(perSecond)),
+      measured('lowest\nhighest', ({ runs }) => {
         const rates = runs.map(({ perSecond }) => perSecond);
         return `${rate(Math.min(...rates))}\n${rate(Math.max(...rates))}`;
       }),
-      figure('p50\nms', ({ p50Ms }) => showMs(p50Ms)),
-      figure('p99\nms', ({ p99Ms }) => showMs(p99Ms)),
+      measured('p50\nms', ({ p50Ms }) => showMs(p50Ms)),
+      measured('p99\nms', ({ p99Ms }) => showMs(p99Ms)),
     ],
     rows,
   );

@@ -3,13 +3,13 @@
 import { optionInvalid, printable } from '@quorate/core';
 import { loadAlgorithm } from '@quorate/simulation';
 import { Command } from 'commander';
-import { compareResults, isNoWorse } from '../compare/comparison.ts';
-import { readResult, type StoredResult } from '../compare/read-result.ts';
 import { comparisonCsv } from '../csv.ts';
 import { choice, option } from '../options.ts';
 import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
 import { comparisonText } from '../terminal/comparison-text.ts';
 import { print } from '../terminal/lines.ts';
+import { compareResults, isNoWorse } from './comparison.ts';
+import { readResult, type StoredResult } from './read-result.ts';
 
 interface CompareFlags {
   readonly algorithm?: readonly [a: string, b: string];

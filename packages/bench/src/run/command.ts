@@ -3,48 +3,51 @@
 import { pathToFileURL } from 'node:url';
 import { type Consistency, consistencies } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { loadAlgorithmNames } from '../algorithm-names.ts';
 import { type AppModules, requireLoadable } from '../app/app-modules.ts';
 import { appKind } from '../app/app-workload.ts';
 import { runsCsv } from '../csv.ts';
+import { reportFailures } from '../define-measurement.ts';
 import { type Fault, faultList, readFaults } from '../faults/faults.ts';
 import { readLatency } from '../latency/read-latency.ts';
 import { describeContext } from '../machine.ts';
 import {
   algorithmsOption,
-  choice,
+  clientCount,
   count,
   drawnSeed,
-  listOf,
+  list,
   type OperationFlags,
+  oneOf,
   operationOptions,
   operationSettings,
   option,
   preloadOption,
   replicasOption,
   runDurationOption,
-  seedMax,
+  seedOption,
   shardCount,
   spanCount,
   timeDefaults,
+  verifyOption,
   warmUpOption,
   workloadsOption,
 } from '../options.ts';
 import { writeReport } from '../report/page.ts';
 import type { BenchResult, LinkDelay, StorageKind, Swept } from '../result.ts';
 import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
-import { requireFeasible } from '../run/feasible.ts';
-import type { Measured } from '../run/measure-runs.ts';
-import { measureWithBar } from '../run/measure-with-bar.ts';
-import { planRuns, type RunOptions, type RunPlan, withFlexibleQuorums } from '../run/plan.ts';
-import { planSeries, type Series } from '../run/series.ts';
-import { combinationsOf, requireFewRuns } from '../run/sweep.ts';
-import { failedRuns } from '../run/verdict.ts';
-import { print, printError, terminalWidth } from '../terminal/lines.ts';
+import { print, terminalWidth } from '../terminal/lines.ts';
 import { resultText } from '../terminal/run-text.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../workloads/kinds.ts';
 import { nodesDefault, requireUsed } from '../workloads/layout.ts';
+import { requireFeasible } from './feasible.ts';
+import type { Measured } from './measure-runs.ts';
+import { measureWithBar } from './measure-with-bar.ts';
+import { planRuns, type RunOptions, type RunPlan, withFlexibleQuorums } from './plan.ts';
+import { planSeries, type Series } from './series.ts';
+import { combinationsOf, requireFewRuns } from './sweep.ts';
+import { failedRuns } from './verdict.ts';
 
 interface RunFlags extends OperationFlags {
   readonly workload: string[];
@@ -155,106 +158,73 @@ Examples:
   quorate-bench run --latency "0,10,40;10,0,35;40,35,0" --csv regions.csv
   quorate-bench run --sweep payload=16,1KiB --repeat 5 --json before.json`;
 
+const sweepableOptions = () => [
+  algorithmsOption(),
+  option(
+    '--accept-quorum <list>',
+    'multi-paxos: acceptors that must accept a write; one run per value (default: a majority)',
+    list(count(1, 31)),
+  ),
+  workloadsOption(workloadNames, workloadDefault),
+  option('--state-machine <file>', 'measure your own state machine; needs --commands', (_, path) => path),
+  option('--commands <file>', 'module whose default export returns the next command', (_, path) => path),
+  option('--nodes <count>', 'number of nodes (default: 3; 4 for migration)', count(1, 31)),
+  option(
+    '--processes <count>',
+    'run each node in a process of its own, over TLS on loopback (default: 1)',
+    count(1, 26),
+  ),
+  option('--latency <delay|matrix>', 'one-way delay between nodes, such as 20ms, or a matrix', readLatency),
+  option('--shards <list>', 'number of shards; one run per value (default: see below)', list(shardCount)),
+  replicasOption(1),
+  option(
+    '--span <list>',
+    'bank: shards per transaction, 1 or 2; one run per value (default: 2)',
+    list(spanCount),
+  ),
+  preloadOption(),
+  option(
+    '--storage <kind>',
+    'disk (acknowledge after fdatasync on a quorum) or memory',
+    oneOf(['disk', 'memory']),
+    'disk',
+  ),
+  option(
+    '--clients <list>',
+    'operations in flight; one run per value (default: 64; 1024 with --rate)',
+    list(clientCount),
+  ),
+  option(
+    '--rate <per-second>',
+    'operations per second (open loop); latency counts from the scheduled start, and --clients limits the operations in flight',
+    count(1, 10_000_000),
+  ),
+  runDurationOption(timeDefaults.duration),
+  warmUpOption(),
+  ...operationOptions(),
+  option(
+    '--consistency <level>',
+    `read consistency: ${consistencies.join(', ')}`,
+    oneOf(consistencies),
+    'linearizable',
+  ),
+  new Option('--spread', 'register: spread reads over the leader and the followers'),
+  option(
+    '--faults <list>',
+    'faults to inject, in order; "list" shows the choices',
+    (_, text) => (text === 'list' ? text : readFaults(text)),
+    'none',
+  ),
+  seedOption('keys, operations and fault targets'),
+  verifyOption(),
+];
+
 export function runCommand(): Command {
-  const command = new Command('run')
-    .description(
-      'Measure throughput and latency, optionally under faults, and check the history for linearizability.',
-    )
-    .addOption(algorithmsOption())
-    .addOption(
-      option(
-        '--accept-quorum <list>',
-        'multi-paxos: acceptors that must accept a write; one run per value (default: a majority)',
-        (name, text) => listOf(name, text, count(1, 31)),
-      ),
-    )
-    .addOption(workloadsOption(workloadNames, workloadDefault))
-    .addOption(
-      option('--state-machine <file>', 'measure your own state machine; needs --commands', (_, path) => path),
-    )
-    .addOption(
-      option('--commands <file>', 'module whose default export returns the next command', (_, path) => path),
-    )
-    .addOption(option('--nodes <count>', 'number of nodes (default: 3; 4 for migration)', count(1, 31)))
-    .addOption(
-      option(
-        '--processes <count>',
-        'run each node in a process of its own, over TLS on loopback (default: 1)',
-        count(1, 26),
-      ),
-    )
-    .addOption(
-      option(
-        '--latency <delay|matrix>',
-        'one-way delay between nodes, such as 20ms, or a matrix',
-        readLatency,
-      ),
-    )
-    .addOption(
-      option('--shards <list>', 'number of shards; one run per value (default: see below)', (name, text) =>
-        listOf(name, text, shardCount),
-      ),
-    )
-    .addOption(replicasOption(1))
-    .addOption(
-      option(
-        '--span <list>',
-        'bank: shards per transaction, 1 or 2; one run per value (default: 2)',
-        (name, text) => listOf(name, text, spanCount),
-      ),
-    )
-    .addOption(preloadOption())
-    .addOption(
-      option(
-        '--storage <kind>',
-        'disk (acknowledge after fdatasync on a quorum) or memory',
-        (name, text) => choice(name, text, ['disk', 'memory']),
-        'disk',
-      ),
-    )
-    .addOption(
-      option(
-        '--clients <list>',
-        'operations in flight; one run per value (default: 64; 1024 with --rate)',
-        (name, text) => listOf(name, text, count(1, 100_000)),
-      ),
-    )
-    .addOption(
-      option(
-        '--rate <per-second>',
-        'operations per second (open loop); latency counts from the scheduled start, and --clients limits the operations in flight',
-        count(1, 10_000_000),
-      ),
-    )
-    .addOption(runDurationOption(timeDefaults.duration))
-    .addOption(warmUpOption());
-  for (const one of operationOptions()) command.addOption(one);
+  const command = new Command('run').description(
+    'Measure throughput and latency, optionally under faults, and check the history for linearizability.',
+  );
+  for (const one of sweepableOptions()) command.addOption(one);
   return command
-    .addOption(
-      option(
-        '--consistency <level>',
-        `read consistency: ${consistencies.join(', ')}`,
-        (name, text) => choice(name, text, consistencies),
-        'linearizable',
-      ),
-    )
-    .option('--spread', 'register: spread reads over the leader and the followers')
-    .addOption(
-      option(
-        '--faults <list>',
-        'faults to inject, in order; "list" shows the choices',
-        (_, text) => (text === 'list' ? text : readFaults(text)),
-        'none',
-      ),
-    )
-    .addOption(
-      option(
-        '--seed <number>',
-        'seed for keys, operations and fault targets (default: random)',
-        count(0, seedMax),
-      ),
-    )
-    .option('--no-verify', 'do not record or check the history')
     .option(
       '--sweep <option=list>',
       'run once per value, such as payload=16,1KiB; can be repeated',
@@ -291,10 +261,7 @@ async function run(flags: RunFlags, command: Command): Promise<void> {
   writeData(result, flags);
   if (flags.report !== undefined) writeReport(result, flags.report);
   printResult(result, plans, flags.report);
-  for (const failure of failedRuns(result.runs, series)) {
-    printError(failure);
-    process.exitCode = 1;
-  }
+  reportFailures(failedRuns(result.runs, series));
 }
 
 function writeData(result: BenchResult, { json, csv }: RunFlags): void {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { optionInvalid } from '@quorate/core';
 import { Command } from 'commander';
 import { runsCsv } from '../csv.ts';
+import { reportFailures } from '../define-measurement.ts';
 import { describeContext } from '../machine.ts';
 import { count, option, seedMax } from '../options.ts';
 import { writeReport } from '../report/page.ts';
@@ -13,10 +14,10 @@ import type { Measured } from '../run/measure-runs.ts';
 import { measureWithBar } from '../run/measure-with-bar.ts';
 import { planSeries } from '../run/series.ts';
 import { failedRuns } from '../run/verdict.ts';
-import { experimentOptions } from '../study/experiments.ts';
-import { chartNames, studyCharts, studyComparison, studyTables } from '../study/findings.ts';
 import { comparisonText } from '../terminal/comparison-text.ts';
-import { print, printError } from '../terminal/lines.ts';
+import { print } from '../terminal/lines.ts';
+import { experimentOptions } from './experiments.ts';
+import { chartNames, studyCharts, studyComparison, studyTables } from './findings.ts';
 
 interface StudyFlags {
   readonly out: string;
@@ -76,10 +77,7 @@ async function study(flags: StudyFlags): Promise<void> {
 
   print(comparisonText(comparison));
   print(`charts, tables and results: ${out}`);
-  for (const failure of failedRuns(result.runs, series)) {
-    printError(failure);
-    process.exitCode = 1;
-  }
+  reportFailures(failedRuns(result.runs, series));
 }
 
 /** @throws CodedError `ERR_OPTION_INVALID` */

@@ -5,11 +5,11 @@ import { algorithms } from '@quorate/consensus';
 import { optionInvalid, printable } from '@quorate/core';
 import { Command } from 'commander';
 import { quoteForShell } from '../machine.ts';
-import { guide, nextSteps, projectFiles } from '../new-protocol/project-files.ts';
-import { requireEmptyFolder, writeFolder } from '../new-protocol/project-folder.ts';
-import { pack, quoratePackage, tarballName } from '../new-protocol/quorate-package.ts';
 import { option } from '../options.ts';
 import { print } from '../terminal/lines.ts';
+import { guide, nextSteps, projectFiles } from './project-files.ts';
+import { requireEmptyFolder, writeFolder } from './project-folder.ts';
+import { pack, quoratePackage, tarballName } from './quorate-package.ts';
 
 interface NewProtocolFlags {
   readonly name?: string;

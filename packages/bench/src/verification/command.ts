@@ -2,11 +2,11 @@
 import { optionInvalid } from '@quorate/core';
 import { type LinearizabilityVerdict, type ModelName, modelNames } from '@quorate/simulation';
 import { Command, Option } from 'commander';
-import { durationMs, option } from '../options.ts';
+import { option, time } from '../options.ts';
 import { requireWritable, writeJsonFile } from '../result-file.ts';
 import { printError, printVerdict } from '../terminal/lines.ts';
-import { checkFiles } from '../verification/check-files.ts';
-import type { Malformed } from '../verification/file-worker.ts';
+import { checkFiles } from './check-files.ts';
+import type { Malformed } from './file-worker.ts';
 
 const notes = `
 Exit code:
@@ -40,8 +40,10 @@ export function checkCommand(): Command {
       new Option('--model <name>', 'data type of each key').choices([...modelNames]).makeOptionMandatory(),
     )
     .addOption(
-      option('--timeout <time>', 'time limit per file, after which the verdict is unknown', (name, text) =>
-        durationMs(name, text, { min: 1, max: 86_400_000 }),
+      option(
+        '--timeout <time>',
+        'time limit per file, after which the verdict is unknown',
+        time(1, 86_400_000),
       ),
     )
     .option('--json <file>', 'write the verdicts to this file')

@@ -1,0 +1,84 @@
+/** `quorate-bench actors`: messages between two threads beside other libraries, or the cost of durable actors. */
+
+import { systemClock } from '@quorate/core';
+import { Option } from 'commander';
+import { defineMeasurement } from '../define-measurement.ts';
+import { clientCount, count, option, time } from '../options.ts';
+import { comlink } from './comlink.ts';
+import { fewActors, measureDurable } from './durable/measure-durable.ts';
+import { durableTables } from './durable/result.ts';
+import { measureActors } from './measure-actors.ts';
+import { messagePort } from './message-port.ts';
+import { piscina } from './piscina.ts';
+import { quorate } from './quorate.ts';
+import { actorTables } from './result.ts';
+
+interface ActorsFlags {
+  readonly clients: number;
+  readonly rounds: number;
+  readonly duration: number;
+  readonly durable?: true;
+  readonly actors: number;
+}
+
+const difference = `Quorate batches the messages of one event-loop turn and gives each ask a
+deadline. The other libraries post each message separately. Spawning creates an
+actor in Quorate, a proxied function in comlink, and a channel with MessagePort.`;
+
+const notes = `
+The main thread sends small numbered messages to one other thread. The receiver
+counts them, and every reply is checked against its request. The libraries take
+turns in each round, after a warm-up as long as three rounds.
+
+${difference}
+
+With --durable, it measures bids on auctions on three Raft nodes instead: 1,000
+durable actors against a hand-written state machine, and --actors against 1,000.
+It also counts the writes to the logs while the actors wait for their timers.
+Data is written to the temporary directory. Set TMPDIR to use another disk.
+
+Exit code:
+  0  success
+  1  a message or reply was lost, duplicated or out of order
+  2  invalid usage
+
+Examples:
+  quorate-bench actors --durable --rounds 15
+  quorate-bench actors --json actors.json`;
+
+const libraries = [quorate, messagePort, comlink, piscina];
+
+export const actorsCommand = defineMeasurement({
+  name: 'actors',
+  description: "Compare the speed of Quorate's actors with comlink, piscina and MessagePort.",
+  notes,
+  options: [
+    option('--clients <count>', 'tells per burst, and asks in flight', clientCount, '1024'),
+    option('--rounds <count>', 'number of rounds; the median is reported', count(1, 1_000), '5'),
+    option('--duration <time>', 'time per measurement in each round', time(10, 600_000), '300ms'),
+    new Option('--durable', 'measure durable actors instead'),
+    option(
+      '--actors <count>',
+      'durable actors in the large cluster; implies --durable',
+      count(fewActors, 10_000_000),
+      '1000000',
+    ).implies({ durable: true }),
+  ],
+  async measure({ durable, actors, clients, rounds, duration }: ActorsFlags, onProgress) {
+    const conditions = { clients, rounds, durationMs: duration };
+    if (!durable)
+      return { conditions, rows: await measureActors(libraries, conditions, systemClock, onProgress) };
+    const withActors = { actors, ...conditions };
+    return { conditions: withActors, ...(await measureDurable(withActors, onProgress)) };
+  },
+  tables: (figures, { rounds, duration }) =>
+    'overhead' in figures
+      ? [
+          `raft · 3 nodes · disk · medians of alternating turns, ${rounds} × ${duration} ms`,
+          durableTables(figures),
+        ]
+      : [
+          `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${duration} ms · every message arrived once and in order`,
+          `\n${actorTables(figures.rows)}\n\n${difference}`,
+        ],
+});
