@@ -147,6 +147,36 @@ export const layersIn: Readonly<Record<string, Layers>> = {
     // A backup has to check the blocks of files in every process that can load the state machine.
     exceptions: ['machine.ts -> files/needed-blocks.ts'],
   },
+  bench: {
+    // The other commands build on `run` and its parts, which know none of them.
+    basics: [
+      ...['run', 'limit', 'app', 'workloads', 'load', 'faults', 'latency', 'migration', 'outage'],
+      ...['measurement', 'verification', 'compare', 'report', 'charts', 'terminal', 'csv.ts'],
+      ...['define-measurement.ts', 'options.ts', 'algorithm-names.ts', 'progress.ts', 'pace.ts'],
+      ...['result.ts', 'result-file.ts', 'text-file.ts', 'machine.ts', 'quiet-log.ts'],
+      ...['called-process.ts', 'free-ports.ts', 'cleanup.ts', 'watchdog.ts', 'watchdog-process.ts'],
+    ],
+    mayImport: {
+      sharing: ['groups'],
+      commands: ['sim'],
+      'cli.ts': [
+        'actors',
+        'commands',
+        'failover',
+        'groups',
+        'keys',
+        'link',
+        'new-protocol',
+        'peers',
+        'sharing',
+        'sim',
+        'study',
+        'swap',
+      ],
+    },
+    // One file has the columns of every CSV file.
+    exceptions: ['csv.ts -> failover/result.ts'],
+  },
   simulation: {
     basics: ['algorithms.ts'],
     mayImport: {
