@@ -1,6 +1,6 @@
 /**
  * Measures the resident memory of a process with three nodes on disk, a counter as the state, and default options:
- * `npm run build && node packages/consensus/test/measure/measure-memory.mjs [seconds] [outstanding] [bytes] [algorithm] [down]`.
+ * `npm run build && node packages/bench/scripts/measure-memory.mjs [seconds] [outstanding] [bytes] [algorithm] [down]`.
  * With `down`, a follower is killed before the load begins.
  *
  * Each row covers a fifth of the run. It also shows the heap and the buffers of each thread at its end.

@@ -1,6 +1,6 @@
 /**
  * Measures keys, transactions and locks beside a bare state machine, with 1,024 callers in bare loops:
- * `npm run build && npx tsx packages/services/test/measure-calls.ts [raft | multi-paxos] [rounds] [pattern]`, where the
+ * `npm run build && npx tsx packages/bench/scripts/measure-calls.ts [raft | multi-paxos] [rounds] [pattern]`, where the
  * pattern is a regular expression that chooses rows by their name.
  * Each caller has keys of its own, so no transaction conflicts. With two callers for each lock, every acquire waits.
  */
@@ -12,9 +12,9 @@ import { mock } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type Group } from '@quorate/consensus';
 import { Kv, Locks, servicesGroupName } from '@quorate/services';
-import type { Command, Query } from '../src/message.ts';
-import { callsIn } from './intercept.ts';
-import { median } from './median.ts';
+import type { Command, Query } from '../../services/src/message.ts';
+import { callsIn } from '../../services/test/intercept.ts';
+import { median } from '../src/measurement/samples.ts';
 
 const [algorithm = 'raft', roundsText = '5', only = ''] = process.argv.slice(2);
 const rounds = Number(roundsText);
@@ -130,7 +130,7 @@ async function report(works: readonly Work[]): Promise<void> {
 
 const directory = await mkdtemp(join(tmpdir(), 'quorate-calls-'));
 try {
-  const stateMachine = new URL('./counter.mjs', import.meta.url);
+  const stateMachine = new URL('../../services/test/counter.mjs', import.meta.url);
   const start = (name: string) =>
     Cluster.start({ algorithm, nodes: 3, stateMachine, storage: { directory: join(directory, name) } });
   // A cluster has one store, so the sharded one needs a cluster of its own.

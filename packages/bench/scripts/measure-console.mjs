@@ -1,9 +1,9 @@
 /**
  * Measures the console, with its page open in Chromium. Run it after `npm run build`, on an otherwise idle Linux machine:
  *
- *   node packages/cli/test/console/measure.mjs cost [PAIRS]   throughput with and without it, in alternating turns
- *   node packages/cli/test/console/measure.mjs keys [COUNT]   the page on a million keys
- *   node packages/cli/test/console/measure.mjs groups [COUNT] the page on 4,096 groups
+ *   node packages/bench/scripts/measure-console.mjs cost [PAIRS]   throughput with and without it, in alternating turns
+ *   node packages/bench/scripts/measure-console.mjs keys [COUNT]   the page on a million keys
+ *   node packages/bench/scripts/measure-console.mjs groups [COUNT] the page on 4,096 groups
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,7 +18,7 @@ import { chromium } from 'playwright-core';
 
 const limits = { timeoutMs: 120_000 };
 const turnMs = 2_000;
-const program = fileURLToPath(new URL('../../bin/quorate.js', import.meta.url));
+const program = fileURLToPath(new URL('../../cli/bin/quorate.js', import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'quorate-console-'));
 process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
 const median = (numbers) => numbers.toSorted((one, other) => one - other)[numbers.length >> 1];
@@ -128,7 +128,7 @@ const [name, given] = process.argv.slice(2);
 const measure = new Map(Object.entries({ cost, keys, groups })).get(name);
 if (measure === undefined) throw new Error('name a measurement; allowed: cost, keys, groups');
 const size = given === undefined ? { groups: 4_096 }[name] : Number(given);
-const stateMachine = new URL('../../dist/console/demo/ledger.js', import.meta.url);
+const stateMachine = new URL('../../cli/dist/console/demo/ledger.js', import.meta.url);
 const browser = await chromium.launch({
   executablePath: process.env.QUORATE_CHROMIUM ?? '/usr/bin/chromium',
 });

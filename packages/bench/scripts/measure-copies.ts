@@ -1,6 +1,6 @@
 /**
  * Measures a file on three nodes beside a plain copy that writes and syncs as many replicas, in rounds that take turns:
- * `npm run build && npx tsx packages/services/test/files/measure-copies.ts [mebibytes] [rounds]`.
+ * `npm run build && npx tsx packages/bench/scripts/measure-copies.ts [mebibytes] [rounds]`.
  * Each round needs nine times that room in the temporary directory.
  */
 import assert from 'node:assert/strict';
@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Files } from '@quorate/services';
-import { median } from '../median.ts';
+import { median } from '../src/measurement/samples.ts';
 
 const [mebibytes = 128, rounds = 5] = process.argv.slice(2).map(Number);
 assert(

@@ -1,5 +1,5 @@
 /**
- * Measures a large file on four nodes with three copies: `npm run build && npx tsx packages/services/test/files/measure-gigabyte.ts [MB]`.
+ * Measures a large file on four nodes with three copies: `npm run build && npx tsx packages/bench/scripts/measure-gigabyte.ts [MB]`.
  * It needs five times that room in the temporary directory, and fails if memory or repair miss their bounds.
  */
 import assert from 'node:assert/strict';
@@ -12,7 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { Files } from '@quorate/services';
-import { blocksOnDisk } from './blocks-on-disk.ts';
+import { blocksOnDisk } from '../../services/test/files/blocks-on-disk.ts';
 
 const megabytes = Number(process.argv[2] ?? 1_000);
 assert(Number.isInteger(megabytes) && megabytes > 0, 'the argument is a size in MB');

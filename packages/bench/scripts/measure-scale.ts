@@ -2,7 +2,7 @@
  * How the store grows with its keys of 100 bytes: the time for each key, and the longest time for which the thread was held.
  * `list` reads from a cluster, as an app does. The others run one replica's state in this thread, with snapshots on a real
  * disk. After a build:
- * `npx tsx packages/services/test/kv/measure-scale.ts`.
+ * `npx tsx packages/bench/scripts/measure-scale.ts`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -14,10 +14,10 @@ import { Cluster } from '@quorate/consensus';
 import { encodeValue } from '@quorate/core';
 import { Kv } from '@quorate/services';
 import { nodeFileSystem, SnapshotStore } from '@quorate/storage';
-import { pagesOf } from '../../src/client/pages.ts';
-import { commandKind, type EntryRow, type Page } from '../../src/message.ts';
-import { defaultHistoryLimits } from '../../src/state/history.ts';
-import { ServicesState } from '../../src/state/services-state.ts';
+import { pagesOf } from '../../services/src/client/pages.ts';
+import { commandKind, type EntryRow, type Page } from '../../services/src/message.ts';
+import { defaultHistoryLimits } from '../../services/src/state/history.ts';
+import { ServicesState } from '../../services/src/state/services-state.ts';
 
 const sizes = [100_000, 1_000_000];
 const rounds = 5;

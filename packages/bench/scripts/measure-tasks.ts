@@ -1,6 +1,6 @@
 /**
  * Tasks a second on three nodes with disks, beside bare piscina with as many threads. After a build:
- * `npx tsx packages/services/test/compute/measure-tasks.ts [ROUNDS]`.
+ * `npx tsx packages/bench/scripts/measure-tasks.ts [ROUNDS]`.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';

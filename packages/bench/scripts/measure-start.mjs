@@ -1,6 +1,6 @@
 /**
  * Measures a start after many commands of 16 bytes, on three nodes with default options, after `kill -9` and after an
- * orderly stop: `npm run build && node packages/consensus/test/measure/measure-start.mjs [commands] [starts] [alone]`.
+ * orderly stop: `npm run build && node packages/bench/scripts/measure-start.mjs [commands] [starts] [alone]`.
  * With `alone` each caller has a session of its own, so that each command is an entry.
  *
  * Each start is a process of its own, timed from its beginning to the answer of a linearizable read. This is plain

@@ -1,5 +1,5 @@
 /**
- * What a backlog costs, after a build: `npx tsx measure-backlog.ts [JOBS]`. It enqueues and completes the same number of jobs
+ * What a backlog costs, after a build: `npx tsx packages/bench/scripts/measure-backlog.ts [JOBS]`. It enqueues and completes the same number of jobs
  * behind a thousand, and behind a million, that are waiting or delayed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { Jobs } from '@quorate/services';
 
-const task = new URL('../compute/task.mjs', import.meta.url);
+const task = new URL('../../services/test/compute/task.mjs', import.meta.url);
 const patient = { timeoutMs: 120_000 };
 const measured = 20_000;
 

@@ -1,6 +1,6 @@
 /**
  * Measures writes while three nodes with default options save a large `SnapshotMap`, beside the same writes in the calm
- * before: `npm run build && node packages/consensus/test/measure/measure-saving.mjs [MB] [rounds]`.
+ * before: `npm run build && node packages/bench/scripts/measure-saving.mjs [MB] [rounds]`.
  * It needs four times that size in memory, and nine times in the temporary directory.
  *
  * Writes begin at a steady rate, whether or not earlier ones were answered, so a pause counts for all that it delays.

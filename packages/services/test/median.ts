@@ -1,4 +1,0 @@
-/** Of an even number of values, the higher of the two in the middle. */
-export function median(values: readonly number[]): number {
-  return [...values].sort((one, other) => one - other)[values.length >> 1] as number;
-}
