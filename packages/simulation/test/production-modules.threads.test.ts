@@ -172,10 +172,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/etcd/node/replay-actor.js',
   ],
   'only an actor that asks for a disk on etcd calls it': ['consensus/etcd/node/no-disk.js'],
-  'for values with types such as a Date: the commands of this test are plain': [
-    'core/wire/without-types.js',
-    'consensus/format/earlier-releases.js',
-  ],
+  'for values with types such as a Date: the commands of this test are plain': ['core/wire/without-types.js'],
   'the real clock': ['core/clock.js'],
   'for other actors: replicas and clients send no requests of this kind': [
     'core/link/loopback.js',

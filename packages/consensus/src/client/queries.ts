@@ -13,7 +13,6 @@ import type { Traffic } from './traffic.ts';
 import {
   type CallOptions,
   callOptionNames,
-  dropTypes,
   encodeTogether,
   expire,
   fail,
@@ -227,10 +226,6 @@ export class Queries {
         this.#ask(route, waiting);
       },
       rejected: (refusal) => {
-        // This is how a node of an earlier release rejects queries with types.
-        const isUndecodable = refusal.code === 'ERR_FRAME_INVALID';
-        if (isUndecodable && asked.filter((call) => dropTypes(call, refusal)).length > 0)
-          return this.#ask(route, waiting);
         const error = refusalError(refusal.code, refusal.message, false);
         for (const call of waiting) fail(call, error);
       },

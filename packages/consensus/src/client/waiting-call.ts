@@ -276,7 +276,7 @@ const inputLimits = withTypes({ ...valueLimits, bytesMax: callBytesMax });
 const batchLimits = withTypes({ ...limitsAround(1), bytesMax: callBytesMax });
 
 /**
- * @returns whether `input` holds types that an earlier release cannot decode
+ * @returns whether `input` holds types, which need level 3
  * @throws CodedError ERR_OPTION_INVALID that says what MessagePack cannot encode in `input` and where, or that it is far too large
  */
 export function requireEncodable(input: unknown, limits: ValueLimits = inputLimits): boolean {
@@ -301,27 +301,18 @@ export function isEncodable(call: WaitingCall): boolean {
 }
 
 /**
- * Handles the rejection of types. Where its cause is an earlier release, a Buffer goes as plain bytes, as it did in that
- * release, and a call with any other type fails.
- * @returns whether the call held types
+ * Handles the rejection of types. While a group is still below level 3, a Buffer goes as plain bytes, and a call with any
+ * other type fails.
  */
-export function dropTypes(
-  call: WaitingCall,
-  { code, message }: Pick<CodedError, 'code' | 'message'>,
-): boolean {
-  if (!isEncodable(call) || !requireEncodable(call.input)) return false;
-  if (code !== 'ERR_FRAME_INVALID' && code !== 'ERR_UPGRADE_PENDING') {
-    fail(call, new CodedError(code, message, {}));
-    return true;
-  }
+export function dropTypes(call: WaitingCall, { code, message }: Pick<CodedError, 'code' | 'message'>): void {
+  if (!isEncodable(call) || !requireEncodable(call.input)) return;
+  if (code !== 'ERR_UPGRADE_PENDING') return fail(call, new CodedError(code, message, {}));
   try {
     call.input = withoutTypes(call.input);
   } catch (cause) {
-    const why = code === 'ERR_FRAME_INVALID' ? 'a member runs an earlier release' : message;
-    const line = `${messageOf(cause)} until every member of the group supports level 3: ${why}`;
-    fail(call, new CodedError('ERR_UPGRADE_PENDING', line, {}, { cause }));
+    const line = `${messageOf(cause)} until every member of the group supports level 3: ${message}`;
+    fail(call, new CodedError(code, line, {}, { cause }));
   }
-  return true;
 }
 
 export function refuseSize(call: WaitingCall): void {

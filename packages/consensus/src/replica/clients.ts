@@ -6,7 +6,6 @@
 
 import { type ActorRef, assertNever, type ErrorCode, type NodeId, nodeOf } from '@quorate/core';
 import { tellWith } from '@quorate/core/internal';
-import { firstRequestWithTypes, outcomesWithoutTypes } from '../format/earlier-releases.ts';
 import type { ClientMessage, ReplicaMessage, ReplicaStatus } from '../format/message.ts';
 import { encodeClientMessage } from '../format/message-codec.ts';
 import type { Applied } from '../format/outcomes.ts';
@@ -145,15 +144,10 @@ function keyOf(outcome: Exclude<Applied, { type: 'nothing' }>): string {
   }
 }
 
-export function answer({ client, request }: Asker, message: ClientMessage): void {
-  const wire = encodeClientMessage(request >= firstRequestWithTypes ? message : forEarlierRelease(message));
+export function answer({ client }: Asker, message: ClientMessage): void {
+  const wire = encodeClientMessage(message);
   // The result may be that of a lease renewal, which must not wait behind the answers to large reads.
   tellWith(client, wire, { isUrgent: message.type === 'results' });
-}
-
-function forEarlierRelease(message: ClientMessage): ClientMessage {
-  if (message.type === 'answers') return { ...message, answers: outcomesWithoutTypes(message.answers) };
-  return 'results' in message ? { ...message, results: outcomesWithoutTypes(message.results) } : message;
 }
 
 /** Rejects for now: the client may ask again, here or at `leader`. */

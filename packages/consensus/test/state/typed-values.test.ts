@@ -6,7 +6,6 @@ import { runInNewContext } from 'node:vm';
 import { decodeValue } from '@quorate/core';
 import { typedLimits } from '@quorate/core/internal';
 import { expect, test } from 'vitest';
-import { outcomesWithoutTypes } from '../../src/format/earlier-releases.ts';
 import { encodeAtLevel, encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 import { ReplicatedState } from '../../src/state/replicated-state.ts';
@@ -157,15 +156,11 @@ test.each([
   ).toThrow(message);
 });
 
-test('a client of an earlier release gets a Buffer as bytes, and a failure for each other type', () => {
+test('the answers to queries keep their types', () => {
   const answers = stateOf(() => ({ ...keeping()(), query: (query) => query })).query([
     Buffer.from('hi'),
     [1n],
     2,
   ]);
   assert.deepStrictEqual(decodeValue(answers, typedLimits), [[Buffer.from('hi'), [1n], 2], null]);
-  expect(decodeValue(outcomesWithoutTypes(answers))).toEqual([
-    [Uint8Array.of(104, 105), null, 2],
-    [[1, expect.stringContaining('needs a later release')]],
-  ]);
 });

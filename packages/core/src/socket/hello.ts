@@ -12,10 +12,8 @@ import { decodeControlFrame, encodeControlFrame, frameTypeOf, frameTypes } from 
 import { integer, optional, type Schema, schemaViolation, text, tuple } from '../wire/schema.ts';
 import type { Access } from './transport.ts';
 
-/** Version 2 has values with types, and the messages in which replicas compare their wall clocks. */
-const wireVersion = 2;
-/** A release also speaks the version before its own, so that the members can be updated one at a time. */
-const wireVersions = [wireVersion - 1, wireVersion] as const;
+/** The lowest and the highest. A release also speaks that of the one before, so that members are updated one at a time. */
+const wireVersions = [2, 2] as const;
 
 /** The longest frame before the handshake is complete, and the longest ping. */
 export const helloBytesMax = 4_096;
@@ -92,7 +90,7 @@ export function decodeHello(frame: Uint8Array): Hello {
   const [lowest, highest] = versionRange(wire, 'hello.wire');
   if (Math.max(lowest, wireVersions[0]) > Math.min(highest, wireVersions[1])) {
     const ranges = `one speaks ${lowest} to ${highest}, the other ${wireVersions.join(' to ')}`;
-    const line = `the two processes have no wire version in common (${ranges}); run the same release of Quorate in both`;
+    const line = `the two processes have no wire version in common (${ranges}); update Quorate in the process with the lower one, which cannot run beside the other`;
     throw new CodedError('ERR_INCOMPATIBLE', line);
   }
   return {

@@ -17,7 +17,6 @@ import { NodeCalls } from './node-calls.ts';
 import { nextPutId } from './put-id.ts';
 import { reasonNotCaughtUp } from './readiness.ts';
 import { untilAllHavePulled } from './sync.ts';
-import { TypesCheck } from './types-check.ts';
 import { parseVersion, versionOf } from './version.ts';
 
 /** Options for {@link AvailableKv.get}. */
@@ -114,7 +113,6 @@ registerMemberService(availableActorName, {
 export class AvailableKv implements AsyncDisposable {
   readonly #lifetime: Lifetime<ActorSource>;
   readonly #calls: NodeCalls;
-  readonly #types: TypesCheck;
 
   /**
    * Opens the store. A cluster has one, which lasts until the cluster stops. After a backup has been
@@ -134,12 +132,10 @@ export class AvailableKv implements AsyncDisposable {
       );
     const actors = await call.step((step) => spawnStore(cluster, step));
     const calls = new NodeCalls(actors, cluster.clock, networkRoleOf(cluster)?.ownMembers);
-    const types = new TypesCheck(calls, cluster.clock, networkRoleOf(cluster) !== undefined);
-    return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), calls, types);
+    return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), calls);
   }
 
-  private constructor(lifetime: Lifetime<ActorSource>, calls: NodeCalls, types: TypesCheck) {
-    this.#types = types;
+  private constructor(lifetime: Lifetime<ActorSource>, calls: NodeCalls) {
     this.#lifetime = lifetime;
     this.#calls = calls;
   }
@@ -189,10 +185,9 @@ export class AvailableKv implements AsyncDisposable {
       sizeOf(stored),
     ];
     await this.#write(call, { node, key, bytes: sizeOf(stored) }, async () => {
-      const readable = this.#types.isDueFor(stored) ? await this.#types.readable(call, stored) : stored;
       // The dot is fixed first, so that all attempts to store the value are the same write, at whichever node.
       const [dot, timeMs] = await this.#calls.ask(call, node, reserve, answers.reserve);
-      return putOf(replaced, [dot, timeMs, readable]);
+      return putOf(replaced, [dot, timeMs, stored]);
     });
   }
 

@@ -82,7 +82,7 @@ const requests = {
   /** A write that a peer has taken. */
   copy: request('copy', key, keyState),
   status: request('status'),
-  /** Whether the node's release decodes values with types. An earlier one rejects the request. */
+  /** A client of 0.1.0 asks this before it stores a value with types. */
   types: request('types'),
   /**
    * The sender has opened the store for the first time, and names the argument of its `spawn`. If the actors run with

@@ -42,10 +42,7 @@ export interface Settled {
 interface Exchanges {
   /** Answered when the block is durable. */
   put: [{ name: string; bytes: Uint8Array; mark: number }, null];
-  /**
-   * The bytes are not verified; the receiver does that. Clients of earlier releases, which know no small files, do not send
-   * `isOnDisk`, and get their contents too.
-   */
+  /** The receiver verifies the bytes. Without `isOnDisk`, a node of 0.1.0 would also look among the small files. */
   get: [{ name: string; isOnDisk?: true }, Uint8Array | null];
   /** Whether an intact copy is durable here. */
   verify: [{ name: string }, boolean];

@@ -1,19 +1,14 @@
 /** The actor that stores a node's blocks. Each node loads this module. */
-import { defineServiceActor, type ServiceContext } from '@quorate/consensus';
+import { defineServiceActor } from '@quorate/consensus';
 import { hasClientSecret, needsFullSecret } from '@quorate/consensus/internal';
 import { assertNever, freeIfLarge, nodeOf } from '@quorate/core';
 import { isFromGuest } from '@quorate/core/internal';
-import { Call } from '../../client/call.ts';
-import { ServiceGroup } from '../../client/service-group.ts';
 import type { BlockMessage } from '../block-message.ts';
-import { filesGroupName } from '../needed-blocks.ts';
-import { SmallFiles } from '../small-files.ts';
 import { BlockKeeper } from './block-keeper.ts';
 import { anyBlockMessage } from './block-schema.ts';
 
 /** What reading and writing files needs. Everything else belongs to repair or to a hand-over. */
 const forClients: readonly BlockMessage['type'][] = ['put', 'get', 'verify', 'probe', 'changed'];
-const smallFileTimeoutMs = 5_000;
 
 /**
  * The actor that stores the blocks of {@link Files} on each node. You need it only for a simulated cluster:
@@ -29,10 +24,7 @@ export const blockActor = defineServiceActor<BlockMessage, unknown>((context) =>
       if (hasClientSecret(from) && !forClients.includes(message.type))
         throw needsFullSecret(`the maintenance of blocks (${message.type})`);
       if (message.type === 'put') keeper.uploads.blockArrived(from);
-      const answer =
-        message.type === 'get' && message.isOnDisk !== true
-          ? await getFromDiskOrState(context, keeper, message.name)
-          : await handle(keeper, message, startedAtMs);
+      const answer = await handle(keeper, message, startedAtMs);
       // On the same node bytes go by reference, and stay the sender's.
       if (nodeOf(from) === context.node) return answer;
       // A guest cannot be trusted to send a large block in a frame of its own, and freeing it would empty the others.
@@ -46,19 +38,6 @@ export const blockActor = defineServiceActor<BlockMessage, unknown>((context) =>
 });
 
 export default blockActor;
-
-/** For a client of an earlier release, which asks the nodes for every block, also for that of a small file. */
-async function getFromDiskOrState(
-  { cluster, clock }: ServiceContext<BlockMessage, unknown>,
-  keeper: BlockKeeper,
-  name: string,
-): Promise<Uint8Array | null> {
-  const onDisk = await keeper.get(name);
-  if (onDisk !== null) return onDisk;
-  using call = new Call(clock, { timeoutMs: smallFileTimeoutMs });
-  const group = await ServiceGroup.open(cluster, filesGroupName, call.remaining());
-  return (await new SmallFiles(group).block(name, call)) ?? null;
-}
 
 function handle(keeper: BlockKeeper, message: BlockMessage, startedAtMs: number): unknown {
   switch (message.type) {
