@@ -30,6 +30,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
   core: {
     basics: [
       'abort-signal.ts',
+      'backoff.ts',
       'brand.ts',
       'call-apart.ts',
       'clock.ts',

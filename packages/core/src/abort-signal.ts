@@ -3,7 +3,9 @@
  * frameworks create signals in another realm. Their methods may be the app's own code, so an error that they throw must
  * not interrupt ours.
  */
+
 import { callApart } from './call-apart.ts';
+import { CodedError } from './coded-error.ts';
 
 /** Describes a valid signal, for error messages. */
 export const abortSignalWanted =
@@ -69,4 +71,9 @@ export function abortReasonOf(signal: AbortSignal | undefined): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** The error for a signal that the caller has aborted. */
+export function abortedBy(signal: AbortSignal | undefined, message = 'the call was aborted'): CodedError {
+  return new CodedError('ERR_ABORTED', message, {}, { cause: abortReasonOf(signal) });
 }

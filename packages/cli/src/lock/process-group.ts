@@ -1,6 +1,6 @@
-/** A command together with the processes that it has started. */
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { backoffMs } from '@quorate/core/internal';
 import { hasVariable, ownProcess, type ProcessEntry, processesOfSession } from './process-table.ts';
 import type { Launch } from './protocol.ts';
 import { systemProgram } from './windows-command.ts';
@@ -36,7 +36,7 @@ export class ProcessGroup {
   /** Resolves when none of the processes can work any more. */
   async ended(): Promise<void> {
     let before: string | undefined;
-    for (let waitMs = 10; ; waitMs = Math.min(2 * waitMs, 500)) {
+    for (let round = 0; ; round++) {
       // A process may have started another just before it was killed.
       if (this.#isKilled) this.signal('SIGKILL');
       const found = this.find();
@@ -49,7 +49,7 @@ export class ProcessGroup {
       const exited = isIdle ? found.map(({ pid }) => pid).join() : undefined;
       if (isIdle && exited === before) return;
       before = exited;
-      await sleep(isIdle ? 10 : waitMs);
+      await sleep(isIdle ? 10 : backoffMs([10, 500], round));
     }
   }
 

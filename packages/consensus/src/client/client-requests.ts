@@ -16,7 +16,7 @@ import {
   type Random,
   type Timer,
 } from '@quorate/core';
-import { isPaced, movedAtMs, tellWith } from '@quorate/core/internal';
+import { backoffMs, isPaced, movedAtMs, tellWith } from '@quorate/core/internal';
 import type { ClientMessage, ReplicaMessage } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import type { LeaderView } from './leader-view.ts';
@@ -292,7 +292,7 @@ export class ClientRequests {
     if (!isBusy) view.refusedBy(from, refusal.leader);
     if (!this.#running.has(running)) return this.#awaitTurn(running);
     running.target = undefined;
-    const grown = Math.min(backOffMs * 2 ** Math.min(running.refusals, 5), this.#options.retryAfterMs);
+    const grown = backoffMs([backOffMs, this.#options.retryAfterMs], Math.min(running.refusals, 5));
     // Half of the pause is random, so that clients rejected at the same moment do not return at the same moment.
     running.retryAtMs = clock.nowMs() + (grown * (1 + random.next())) / 2;
     // Only twice: two replicas that each name the other as leader would otherwise bounce the request without a pause.

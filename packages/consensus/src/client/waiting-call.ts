@@ -2,8 +2,8 @@
  * A call of the app that waits for its result: a command or a query with its promise, its deadline and its signal. Also
  * how calls are encoded, and how they are settled.
  */
+
 import {
-  abortReasonOf,
   abortSignalWanted,
   CodedError,
   checkEncodable,
@@ -18,7 +18,14 @@ import {
   type ValueLimits,
   valueLimits,
 } from '@quorate/core';
-import { lastChecked, optionUnknown, typedLimits, withoutTypes, withTypes } from '@quorate/core/internal';
+import {
+  abortedBy,
+  lastChecked,
+  optionUnknown,
+  typedLimits,
+  withoutTypes,
+  withTypes,
+} from '@quorate/core/internal';
 import { isShortage, lackingResource } from '../format/memory-shortage.ts';
 import { type Carried, type CarriedByPlace, lostGroupMessage, type Outcomes } from '../format/outcomes.ts';
 import { unknownDateMessage } from '../format/payload.ts';
@@ -89,9 +96,7 @@ export function waitFor<Options extends CallOptions>(
   }
   const { signal } = options;
   if (signal?.aborted === true) {
-    return Promise.reject(
-      new CodedError('ERR_ABORTED', 'aborted before anything was sent', {}, { cause: abortReasonOf(signal) }),
-    );
+    return Promise.reject(abortedBy(signal, 'aborted before anything was sent'));
   }
   const promise = new Promise(takeSettling);
   const call = newestCall(input, nowMs + timeoutMs, signal);

@@ -1,5 +1,7 @@
 /** Gives a new `Cluster` object its nodes: threads in this process, a place in a shared directory, links to other machines, or etcd. */
-import { abortReasonOf, CodedError } from '@quorate/core';
+
+import type { CodedError } from '@quorate/core';
+import { abortedBy } from '@quorate/core/internal';
 import { swapAdvice } from '../algorithm.ts';
 import type { App } from '../app/app.ts';
 import { importVersions } from '../app/app-modules.ts';
@@ -100,6 +102,5 @@ function warnGuestOfAlgorithm(app: App, running: string, wanted: string): void {
 }
 
 function requireWanted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted === true)
-    throw new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
+  if (signal?.aborted === true) throw abortedBy(signal);
 }

@@ -4,6 +4,7 @@
  * The pause before a restart doubles with every failure inside the window, so that an actor which fails at each start
  * does not use up the thread.
  */
+import { backoffMs } from '../backoff.ts';
 import { optionInvalid } from '../coded-error.ts';
 
 /** How often a failing actor is restarted, and after what delay. */
@@ -38,8 +39,8 @@ export function judge(
   if (policy === undefined) return { type: 'stop' };
   const recent = failuresMs.filter((atMs) => nowMs - atMs < policy.withinMs).length;
   if (recent > policy.max) return { type: policy.beyond ?? 'stop' };
-  const doubled = (policy.backoffMs ?? 10) * 2 ** Math.max(0, recent - 1);
-  return { type: 'restart', afterMs: Math.min(doubled, policy.backoffMsMax ?? 1_000) };
+  const afterMs = backoffMs([policy.backoffMs ?? 10, policy.backoffMsMax ?? 1_000], Math.max(0, recent - 1));
+  return { type: 'restart', afterMs };
 }
 
 /** @throws CodedError `ERR_OPTION_INVALID` naming the wrong field */

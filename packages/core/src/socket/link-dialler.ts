@@ -1,5 +1,7 @@
 /** The dialling end of a connection: keeps a runtime linked to one peer, and retries with a back-off. */
+
 import type { NodeRuntime } from '../actor/node-runtime.ts';
+import { backoffMs } from '../backoff.ts';
 import type { NodeId } from '../brand.ts';
 import { callApart } from '../call-apart.ts';
 import type { Timer } from '../clock.ts';
@@ -54,8 +56,7 @@ export interface LinkDiallerOptions extends ConnectionLimits {
   onFailed?(error: unknown): void;
 }
 
-const backOffMsMin = 50;
-const backOffMsMax = 1_000;
+const redialMs = [50, 1_000] as const;
 
 /** One call of `connect`, and the connection that came of it. */
 interface Attempt {
@@ -75,7 +76,7 @@ export class LinkDialler {
   #attempt: Attempt | undefined;
   /** The deadline of the handshake, or the back-off. */
   #timer: Timer | undefined;
-  #backOffMs = backOffMsMin;
+  #failures = 0;
   #isClosed = false;
 
   constructor(options: LinkDiallerOptions) {
@@ -85,7 +86,7 @@ export class LinkDialler {
 
   /** Resets the back-off, and dials unless there is a link or an attempt in progress. */
   dialNow(): void {
-    this.#backOffMs = backOffMsMin;
+    this.#failures = 0;
     if (this.#attempt === undefined && !this.#isClosed) this.#dial();
   }
 
@@ -154,7 +155,7 @@ export class LinkDialler {
       return this.#dialLater();
     }
     this.#timer?.cancel();
-    this.#backOffMs = backOffMsMin;
+    this.#failures = 0;
     attempt.isLinked = true;
     sent.connection.link(answer.name, terms, sent.hello.paces && answer.paces);
     callApart(onLinked);
@@ -183,7 +184,8 @@ export class LinkDialler {
   }
 
   #dialLater(): void {
-    this.#timer = this.#options.runtime.clock.after(this.#backOffMs, () => this.#dial());
-    this.#backOffMs = Math.min(this.#backOffMs * 2, backOffMsMax);
+    this.#timer = this.#options.runtime.clock.after(backoffMs(redialMs, this.#failures++), () =>
+      this.#dial(),
+    );
   }
 }

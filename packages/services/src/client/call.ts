@@ -1,7 +1,8 @@
 /** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
+
 import type { CallOptions } from '@quorate/consensus';
-import { abortReasonOf, type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
-import { whenAborted } from '@quorate/core/internal';
+import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
+import { abortedBy, whenAborted } from '@quorate/core/internal';
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { Outcome, type Receiver } from './outcome.ts';
 import { type Expiring, SharedDeadline } from './shared-deadline.ts';
@@ -199,9 +200,4 @@ function listenTo(signal: AbortSignal): LinkedList<Call> {
 
 function noLeaderAnswered(): CodedError {
   return new CodedError('ERR_NO_QUORUM', 'no leader answered in time', {});
-}
-
-/** The error for the caller's own signal. */
-export function abortedBy(signal: AbortSignal): CodedError {
-  return new CodedError('ERR_ABORTED', 'the call was aborted', {}, { cause: abortReasonOf(signal) });
 }

@@ -1,7 +1,8 @@
 /** Writes and reads single blocks. A block belongs on the first nodes of its rendezvous order, and may be on any. */
+
 import { majoritySize } from '@quorate/consensus';
 import { type Clock, CodedError, hasCode, messageOf } from '@quorate/core';
-import { movedAtMs, pause, Turns } from '@quorate/core/internal';
+import { backoffMs, movedAtMs, pause, Turns } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
 import { askBlocks, type BlockActors, type BlockMessage } from './block-message.ts';
@@ -235,7 +236,7 @@ export function isOfDisk(error: unknown): boolean {
 }
 
 function timeoutMsOf(attempt: number): number {
-  return Math.min(firstTimeoutMs * 2 ** attempt, timeoutMsMax);
+  return backoffMs([firstTimeoutMs, timeoutMsMax], attempt);
 }
 
 function lost(block: string, failures: ReadonlyMap<string, unknown>): CodedError {

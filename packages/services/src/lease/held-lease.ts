@@ -2,11 +2,12 @@
  * A lease of a `Kv` on the client's side. The root group gives it its id. In a sharded store it takes a further lease in each
  * shard that it is used in, and when one of them is lost, all are abandoned.
  */
+
 import type { CallOptions } from '@quorate/consensus';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
-import { whenAborted } from '@quorate/core/internal';
-import { abortedBy, type Call } from '../client/call.ts';
+import { abortedBy, whenAborted } from '@quorate/core/internal';
+import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Lease } from './lease.ts';

@@ -5,8 +5,9 @@
  * - Otherwise it pauses for a random time and tries again, which is cheapest while conflicts are rare.
  * - If it keeps losing, it claims its keys for the whole of its next attempt.
  */
+
 import { CodedError, hasCode, messageOf, type Random } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { backoffMs, pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { isClaimed, lastAttemptMs } from '../client/claimed.ts';
 import type { Conditions } from '../message.ts';
@@ -164,8 +165,8 @@ export class Retries {
 
   #pause(tookMs: number): Promise<void> {
     const { shards, call, random } = this.#parts;
-    const boundMs = Math.max(1, tookMs) * 2 ** (this.#conflicts - 1);
-    const pauseMs = random.next() * Math.min(boundMs, pauseMsMax, this.#spareMs(tookMs));
+    const boundMs = backoffMs([Math.max(1, tookMs), pauseMsMax], this.#conflicts - 1);
+    const pauseMs = random.next() * Math.min(boundMs, this.#spareMs(tookMs));
     return pause(shards.root.clock, pauseMs, call.signal);
   }
 

@@ -1,6 +1,7 @@
 /** Gathers the metrics and the health of a cluster when the app asks for them: one message to each node. */
-import { abortReasonOf, CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
-import { eachOf } from '@quorate/core/internal';
+
+import { CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
+import { abortedBy, eachOf } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import type { Host, HostView } from '../../app/host.ts';
 import { missingModules } from '../../app/member-reports.ts';
@@ -242,7 +243,7 @@ export class ClusterMonitor {
   /** Runs `step`, unless the caller aborts or the cluster stops. @param step gets a promise that rejects then */
   async #unlessEnded<T>({ signal }: CallOptions, step: (ended: Promise<never>) => Promise<T>): Promise<T> {
     const { stopped } = this.#parts.app;
-    const aborted = () => new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
+    const aborted = () => abortedBy(signal);
     stopped.throwIfAborted();
     if (signal?.aborted === true) throw aborted();
     const unwatch: (() => void)[] = [];

@@ -1,21 +1,17 @@
 /** Retries for a backup or a restore, whose requests are safe to repeat. */
+
 import { type Clock, hasCode } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { retry } from '@quorate/core/internal';
 
 /** Long enough to get past two members that hang and an election. */
 const outageMsMax = 15_000;
 const pauseMs = 100;
 
 /** Repeats a step while etcd is unavailable, for a limited time. It ends early if the store is closed. */
-export async function retrying<T>(clock: Clock, step: () => Promise<T>): Promise<T> {
+export function retrying<T>(clock: Clock, step: () => Promise<T>): Promise<T> {
   let failingSinceMs: number | undefined;
-  for (;;) {
-    try {
-      return await step();
-    } catch (error) {
-      failingSinceMs ??= clock.nowMs();
-      if (!hasCode(error, 'ERR_NO_QUORUM') || clock.nowMs() - failingSinceMs > outageMsMax) throw error;
-      await pause(clock, pauseMs);
-    }
-  }
+  return retry({ clock, backoff: [pauseMs, pauseMs] }, step, (error) => {
+    failingSinceMs ??= clock.nowMs();
+    return hasCode(error, 'ERR_NO_QUORUM') && clock.nowMs() - failingSinceMs <= outageMsMax;
+  });
 }

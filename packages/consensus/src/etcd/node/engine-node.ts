@@ -2,8 +2,9 @@
  * Assembles the only node of an instance on a given store: its groups, its service actors and its reports. A worker thread
  * (`engine-actor.ts`) and the simulation both run it.
  */
+
 import { type ActorContext, type Behavior, CodedError, hasCode } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { retry } from '@quorate/core/internal';
 import { clientNodeName } from '../../format/names.ts';
 import type { ReportMessage } from '../../format/node-message.ts';
 import { localNodeName } from '../../format/on-etcd.ts';
@@ -196,18 +197,12 @@ export class EngineNode {
   }
 
   /** A wrong password or a missing permission fails the first start. Later an operator can still correct it. */
-  async #retrying<T>(work: () => Promise<T>): Promise<T> {
+  #retrying<T>(work: () => Promise<T>): Promise<T> {
     const { signal } = this.#stopping;
-    for (let pauseMs = 25; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
-      try {
-        return await work();
-      } catch (error) {
-        const isStarting = !this.#isOpen && this.#options.clusterId === undefined;
-        if (!isTemporary(error) || (isStarting && error.code !== 'ERR_NO_QUORUM')) throw error;
-      }
-      await pause(this.#context.clock, pauseMs, signal);
-      signal.throwIfAborted();
-    }
+    return retry({ clock: this.#context.clock, backoff: [25, retryMsMax], signal }, work, (error) => {
+      const isStarting = !this.#isOpen && this.#options.clusterId === undefined;
+      return isTemporary(error) && (!isStarting || error.code === 'ERR_NO_QUORUM');
+    });
   }
 
   #tick(): void {

@@ -5,7 +5,9 @@
  * version therefore counts the records and reveals every gap. Whenever something is in doubt, the instance *joins* again:
  * it reads what it lacks from the existing keys, and watches from there.
  */
+
 import { atDeadline, type Clock, CodedError, hasCode, type Random, type Timer } from '@quorate/core';
+import { backoffMs } from '@quorate/core/internal';
 import type { Keys } from '../format/keys.ts';
 import {
   decodeMark,
@@ -273,7 +275,8 @@ export class SharedLog {
 
   #joinLater(): void {
     const { clock, random } = this.#parts;
-    const pauseMs = Math.min(retryMsMin * (2 ** Math.min(this.#attempts++, 10) - 1), retryMsMax);
+    // The first attempt follows without a pause.
+    const pauseMs = backoffMs([retryMsMin, retryMsMax + retryMsMin], this.#attempts++) - retryMsMin;
     this.#retry = clock.after((pauseMs * (1 + random.next())) / 2, () => this.start());
   }
 

@@ -1,19 +1,12 @@
 /**
  * Locks the storage of a cluster for this process: before anything is read, and until nothing can write there any more.
  */
+
 import { randomBytes, randomUUID } from 'node:crypto';
 import { fsyncSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import {
-  type ActorSystem,
-  abortReasonOf,
-  CodedError,
-  hasCode,
-  inTime,
-  type NodeId,
-  systemClock,
-} from '@quorate/core';
-import { CertificateFiles, tlsTransport, whenAborted } from '@quorate/core/internal';
+import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
+import { abortedBy, CertificateFiles, tlsTransport, whenAborted } from '@quorate/core/internal';
 import { DiskReserve, lockDirectory, nodeFileSystem } from '@quorate/storage';
 import { swapAdvice } from '../../algorithm.ts';
 import type { App } from '../../app/app.ts';
@@ -139,11 +132,7 @@ async function untilAborted<Result>(
   work: (ended: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const aborted = new AbortController();
-  const stopListening =
-    signal &&
-    whenAborted(signal, () =>
-      aborted.abort(new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) })),
-    );
+  const stopListening = signal && whenAborted(signal, () => aborted.abort(abortedBy(signal)));
   return work(AbortSignal.any([stopped, aborted.signal])).finally(() => {
     stopListening?.();
     aborted.abort();

@@ -3,7 +3,9 @@
  *
  * It never ends a thread itself. A replica that has failed in a living thread waits for an operator.
  */
+
 import { type Clock, type ErrorCode, messageOf, type NodeId, type Timer } from '@quorate/core';
+import { backoffMs } from '@quorate/core/internal';
 import type { ClusterEvents } from '../../app/cluster-events.ts';
 import type { EpochControl } from '../../membership/epoch-control.ts';
 import type { RestartOptions } from '../../options/restart-options.ts';
@@ -157,7 +159,7 @@ export class NodeRestarts {
     const state = this.#stateOf(node);
     if (this.#isStopped || state.isKilled || state.isGivenUp) return;
     const obstacle = this.#obstacle(node, options);
-    const delayMs = Math.min(options.delayMs * 2 ** Math.min(state.attempts, 32), options.delayMsMax);
+    const delayMs = backoffMs([options.delayMs, options.delayMsMax], state.attempts);
     this.#cancelTimer(state);
     // Giving up waits for a timer too, so that the app hears of the death first and can restart the node itself.
     state.timer = this.#parts.clock.after(obstacle === undefined ? delayMs : 0, () => {

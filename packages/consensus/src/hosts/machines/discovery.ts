@@ -1,6 +1,7 @@
 /** Finds the cluster for `Cluster.connect`: it dials all given addresses, and the members that answer tell the rest. */
-import { abortReasonOf, CodedError, messageOf, type NodeId, type NodeRuntime } from '@quorate/core';
-import { LinkDialler, type Transport } from '@quorate/core/internal';
+
+import { CodedError, messageOf, type NodeId, type NodeRuntime } from '@quorate/core';
+import { abortedBy, LinkDialler, type Transport } from '@quorate/core/internal';
 import { Changes } from '../../app/changes.ts';
 import { isRejection } from '../../network/greeting.ts';
 import type { Seed } from '../../options/connect-options.ts';
@@ -46,8 +47,7 @@ export async function discover(parts: DiscoveryParts): Promise<Discovered> {
   } finally {
     for (const dialler of diallers) dialler.close();
   }
-  if (signal?.aborted === true)
-    throw new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
+  if (signal?.aborted === true) throw abortedBy(signal);
   if (found !== undefined) return found;
   const reasons = seeds.map(([node, address]) => {
     const why = failures.has(address) ? messageOf(failures.get(address)) : 'no answer';

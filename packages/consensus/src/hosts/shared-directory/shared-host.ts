@@ -2,7 +2,9 @@
  * The nodes of a shared directory, in this process or in another. A call that needs the owner waits for one, and is
  * retried at the next owner if this one ends.
  */
+
 import { CodedError, hasCode, inTime, invariant, messageOf, type NodeInspection } from '@quorate/core';
+import { abortedBy } from '@quorate/core/internal';
 import type { Change, Host, HostCalls, HostView, Service } from '../../app/host.ts';
 import type { MemorySources } from '../../app/service-memories.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
@@ -178,8 +180,7 @@ export class SharedHost implements Host {
       if (succession.tenure === undefined)
         await succession.changes.until(() => succession.tenure !== undefined, waitMs, signal);
       app.stopped.throwIfAborted();
-      if (signal?.aborted === true)
-        throw new CodedError('ERR_ABORTED', 'aborted', {}, { cause: signal.reason });
+      if (signal?.aborted === true) throw abortedBy(signal);
       const { tenure } = succession;
       if (tenure === undefined)
         throw new CodedError('ERR_NO_QUORUM', `no process serves ${directory}`, { directory });

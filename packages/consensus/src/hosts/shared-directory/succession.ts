@@ -4,8 +4,10 @@
  * Safety rests on the directory lock alone. The delays here only choose who gets it: the youngest process tries first, so
  * that a rolling reload changes the owner once.
  */
-import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId, type Random } from '@quorate/core';
+
+import { CodedError, hasCode, messageOf, type NodeId, type Random } from '@quorate/core';
 import type { ByteStream } from '@quorate/core/internal';
+import { abortedBy, backoffMs } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { Changes } from '../../app/changes.ts';
 import { controlledGroups } from '../../app/controller.ts';
@@ -85,7 +87,7 @@ export class Succession {
     const deadlineMs = clock.nowMs() + timeoutMs;
     let inUse: CodedError | undefined;
     let listenedAtMs = clock.nowMs();
-    for (let pauseMs: number = inUseMs[0]; ; pauseMs = Math.min(2 * pauseMs, inUseMs[1])) {
+    for (let round = 0; ; round++) {
       if (claim !== undefined && this.ownerLink?.isLinked !== true) {
         const holder = inUse?.details['pid'];
         inUse = await this.#tryToOwn(() => claim(false));
@@ -94,11 +96,10 @@ export class Succession {
       }
       const link = this.#beGuest();
       const refusal = (): CodedError | undefined => refusalOf(link.failure, directory);
-      const withinMs = Math.min(pauseMs, deadlineMs - clock.nowMs());
+      const withinMs = Math.min(backoffMs(inUseMs, round), deadlineMs - clock.nowMs());
       await this.changes.until(() => this.tenure !== undefined || refusal() !== undefined, withinMs, signal);
       if (this.tenure !== undefined) break;
-      if (signal?.aborted === true)
-        throw new CodedError('ERR_ABORTED', 'aborted', {}, { cause: abortReasonOf(signal) });
+      if (signal?.aborted === true) throw abortedBy(signal);
       const refused = refusal();
       if (refused !== undefined) throw refused;
       const isListening = !['ENOENT', 'ECONNREFUSED'].includes(
@@ -150,7 +151,7 @@ export class Succession {
     const { app, directory } = this.#parts;
     const isVacant = (): boolean => this.ownership === undefined && this.ownerLink?.isLinked !== true;
     let notBeforeMs = 0;
-    let [inUsePauseMs, failedPauseMs]: [number, number] = [inUseMs[0], failedMs[0]];
+    let [timesInUse, failures] = [0, 0];
     while (!stopped.aborted) {
       if (!isVacant()) {
         const wasOwner = this.ownership !== undefined;
@@ -159,24 +160,22 @@ export class Succession {
           notBeforeMs,
           app.clock.nowMs() + (wasOwner ? outdatedMs : this.#headStartMs()),
         );
-        inUsePauseMs = inUseMs[0];
+        timesInUse = 0;
       }
       await this.changes.until(() => !isVacant(), notBeforeMs - app.clock.nowMs());
       if (stopped.aborted || !isVacant()) continue;
       try {
         if ((await this.#tryToOwn(claim)) === undefined) {
-          failedPauseMs = failedMs[0];
+          failures = 0;
           this.#tookOver();
           continue;
         }
         this.ownerLink?.dialNow();
-        notBeforeMs = app.clock.nowMs() + inUsePauseMs;
-        inUsePauseMs = Math.min(2 * inUsePauseMs, inUseMs[1]);
+        notBeforeMs = app.clock.nowMs() + backoffMs(inUseMs, timesInUse++);
       } catch (error) {
         if (stopped.aborted) return;
         app.emit('warning', { message: `this process cannot take over ${directory}: ${messageOf(error)}` });
-        notBeforeMs = app.clock.nowMs() + failedPauseMs;
-        failedPauseMs = Math.min(2 * failedPauseMs, failedMs[1]);
+        notBeforeMs = app.clock.nowMs() + backoffMs(failedMs, failures++);
       }
     }
   }

@@ -1,7 +1,7 @@
 /** One attempt of a backup, as its client talks to the nodes. `node/backup-source.ts` is their side. */
 
 import { type ActorRef, type Clock, hasCode, type NodeId, type Timer } from '@quorate/core';
-import { askPatiently } from '@quorate/core/internal';
+import { askPatiently, backoffMs } from '@quorate/core/internal';
 import {
   abandonedAfterMs,
   type BackupRequest,
@@ -55,8 +55,8 @@ export class Attempt {
   async ask(node: NodeId, request: BackupRequest, withinMs: number): Promise<unknown> {
     const { clock } = this.#parts;
     const untilMs = clock.nowMs() + withinMs;
-    for (let waitMs = repeatAfterMsMin; ; waitMs *= 2) {
-      const timeoutMs = Math.max(1, Math.min(waitMs, untilMs - clock.nowMs()));
+    for (let round = 0; ; round++) {
+      const timeoutMs = Math.max(1, backoffMs([repeatAfterMsMin, untilMs - clock.nowMs()], round));
       try {
         this.#operation.check();
         return await this.#send(node, request, { timeoutMs, signal: this.#operation.signal });

@@ -1,5 +1,7 @@
 /** A backup from its beginning to its end: attempts of a cut and a copy, until one of them is whole. */
-import { abortReasonOf, CodedError, hasCode, messageOf, type NodeId, optionInvalid } from '@quorate/core';
+
+import { CodedError, hasCode, messageOf, type NodeId, optionInvalid } from '@quorate/core';
+import { abortedBy, backoffMs } from '@quorate/core/internal';
 import type { FileSystem } from '@quorate/storage';
 import type { MemorySources } from '../../app/service-memories.ts';
 import { callTimeoutMsMax, timeoutMsOf } from '../../client/waiting-call.ts';
@@ -117,7 +119,7 @@ class Backup {
       }
       if (number === attemptsMax && this.#options.timeoutMs === undefined)
         throw this.#noCut(`${attemptsMax} attempts have failed`);
-      await operation.pause(Math.min(pauseMs[0] * 2 ** (number - 1), pauseMs[1]));
+      await operation.pause(backoffMs(pauseMs, number - 1));
     }
   }
 
@@ -159,13 +161,7 @@ class Backup {
 
   #givenUp(): unknown {
     const { signal } = this.#options;
-    if (signal?.aborted === true)
-      return new CodedError(
-        'ERR_ABORTED',
-        'no backup was made: aborted',
-        {},
-        { cause: abortReasonOf(signal) },
-      );
+    if (signal?.aborted === true) return abortedBy(signal, 'no backup was made: aborted');
     if (this.#parts.stopped.aborted)
       return new CodedError('ERR_STOPPED', 'no backup was made: the cluster has stopped', {});
     if (this.#lack !== undefined) return this.#lack.error;

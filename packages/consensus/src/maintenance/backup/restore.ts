@@ -4,11 +4,12 @@
  * The identity is written first, under another name, and renamed to `cluster.json` when all else is durable. Until then
  * no cluster starts there, and the next restore knows which folders are its to remove.
  */
+
 import { randomBytes, randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { abortReasonOf, CodedError, invariant, type NodeId, optionInvalid, systemClock } from '@quorate/core';
-import { eachOf, failureIn } from '@quorate/core/internal';
+import { type CodedError, invariant, type NodeId, optionInvalid, systemClock } from '@quorate/core';
+import { abortedBy, eachOf, failureIn } from '@quorate/core/internal';
 import {
   asDiskError,
   type FileSystem,
@@ -164,7 +165,7 @@ function readerOf(fileSystem: FileSystem, all: readonly Content[], source: Resto
 
 export function requireWanted(signal: AbortSignal | undefined): void {
   if (signal?.aborted !== true) return;
-  throw new CodedError('ERR_ABORTED', 'nothing was restored: aborted', {}, { cause: abortReasonOf(signal) });
+  throw abortedBy(signal, 'nothing was restored: aborted');
 }
 
 function identityOf(groups: readonly RestoredGroup[], countFrom: number): ClusterIdentity {

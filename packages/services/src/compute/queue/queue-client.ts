@@ -1,10 +1,12 @@
 /** The caller's side of job queues. `Jobs` documents these calls. */
+
 import { createHash, randomBytes } from 'node:crypto';
 import type { CallOptions } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient, type OwnProcess } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
+import { abortedBy } from '@quorate/core/internal';
 import { Batcher } from '../../client/batcher.ts';
-import { abortedBy, type Call } from '../../client/call.ts';
+import type { Call } from '../../client/call.ts';
 import type { Lifetime } from '../../client/lifetime.ts';
 import { callOptionsOf, type ServiceGroup } from '../../client/service-group.ts';
 import { checkFunction, checkName, checkWhole, invalid } from '../../limits.ts';

@@ -1,5 +1,7 @@
 /** The modules that a worker could not load. It leaves their enqueued jobs to other workers, for longer after each failure. */
+
 import type { Clock } from '@quorate/core';
+import { backoffMs } from '@quorate/core/internal';
 
 const delayMs = { first: 250, max: 30_000 };
 /** The limit of `workExcept`. */
@@ -8,7 +10,7 @@ const modulesMax = 1_000;
 export class SkippedModules {
   readonly #clock: Clock;
   readonly #warn: (line: string, error: string) => void;
-  readonly #skips = new Map<string, { readonly forMs: number; readonly untilMs: number }>();
+  readonly #skips = new Map<string, { readonly count: number; readonly untilMs: number }>();
 
   constructor(clock: Clock, warn: (line: string, error: string) => void) {
     this.#clock = clock;
@@ -30,8 +32,9 @@ export class SkippedModules {
     const last = this.#skips.get(module);
     // Several threads fail together.
     if (last !== undefined && last.untilMs > nowMs) return;
-    const forMs = last === undefined ? delayMs.first : Math.min(2 * last.forMs, delayMs.max);
-    this.#skips.set(module, { forMs, untilMs: nowMs + forMs });
+    const count = last?.count ?? 0;
+    const forMs = backoffMs([delayMs.first, delayMs.max], count);
+    this.#skips.set(module, { count: count + 1, untilMs: nowMs + forMs });
     this.#warn(
       `this worker cannot load the task ${module}, and leaves its enqueued jobs to other workers for ${forMs} ms`,
       error,
