@@ -1,3 +1,5 @@
+/** As `kill` takes it: negative for a whole group. */
+
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs } from '@quorate/core/internal';
@@ -6,7 +8,6 @@ import type { Launch } from './protocol.ts';
 import { systemProgram } from './windows-command.ts';
 
 export class ProcessGroup {
-  /** As `kill` takes it: negative for a whole group. */
   readonly #id: number;
   readonly #launch: Launch;
   /** The start time of each process that was found last, by its id. */
