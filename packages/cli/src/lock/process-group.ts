@@ -1,5 +1,4 @@
-/** As `kill` takes it: negative for a whole group. */
-
+/** A command together with the processes that it has started. */
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs } from '@quorate/core/internal';
@@ -8,6 +7,7 @@ import type { Launch } from './protocol.ts';
 import { systemProgram } from './windows-command.ts';
 
 export class ProcessGroup {
+  /** As `kill` takes it: negative for a whole group. */
   readonly #id: number;
   readonly #launch: Launch;
   /** The start time of each process that was found last, by its id. */
