@@ -37,6 +37,7 @@ export async function keeperOf(
       applyQueue: { holdUntil: () => undefined },
       exchange: { taken: () => seen.push(`taken ${snapshots.latest(0)?.index}`) },
       compacted: ({ index }) => seen.push(`forgets up to ${index}`),
+      releaseEntries: ({ index }) => seen.push(`releases up to ${index}`),
     },
     warn: (message) => seen.push(message),
     ...options,

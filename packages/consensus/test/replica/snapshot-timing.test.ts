@@ -1,6 +1,6 @@
 // @module-tag slow
 /** When a small state is saved early, and when its writing pauses for commands. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
@@ -12,7 +12,7 @@ import { keeperOf } from './keeper-of.ts';
 const mebibyte = 2 ** 20;
 
 /** A keeper of a state of that size, with a clock on which each reading takes a millisecond. */
-async function keptState(stateBytes: number, everyBytes: number, hasDigest = false) {
+async function keptState(stateBytes: number, everyBytes: number, hasDigest = false, budgetBytes?: number) {
   const machine = defineStateMachine({ version: 1 }, () => ({
     apply: () => null,
     query: () => null as never,
@@ -29,7 +29,7 @@ async function keptState(stateBytes: number, everyBytes: number, hasDigest = fal
     return { cancel: () => undefined };
   };
   const clock = { nowMs: () => nowMs++, after, defer: setImmediate };
-  const { keeper, snapshots } = await keeperOf(state, { everyBytes, clock });
+  const { keeper, snapshots, seen } = await keeperOf(state, { everyBytes, budgetBytes, clock });
   const applyPayload = (payload: Uint8Array, weight = payload.byteLength) => {
     const place = { index: (state.appliedIndex + 1) as LogIndex, reign: 1 as Reign };
     const applied = state.apply({ ...place, timeMs: 0, payload });
@@ -60,7 +60,7 @@ async function keptState(stateBytes: number, everyBytes: number, hasDigest = fal
     }
     return saved;
   };
-  return { machine, keeper, snapshots, pauses, apply, savesAfter, savesAmong };
+  return { machine, state, keeper, snapshots, seen, pauses, apply, savesAfter, savesAmong };
 }
 
 test('a small state is saved after half a million commands, which count from the restored snapshot', async () => {
@@ -96,6 +96,31 @@ test.each([
 ])('a state of $stateBytes bytes, due every $everyMiB MiB, is saved after $saved MiB', async (given) => {
   const { savesAmong } = await keptState(given.stateBytes, given.everyMiB * mebibyte, true);
   expect(await savesAmong(20)).toEqual(given.saved);
+});
+
+test.each([
+  { stateMiB: 1, hasDigest: true, saved: [4, 12, 20, 28] },
+  { stateMiB: 10, hasDigest: true, saved: [4, 15, 26] },
+  { stateMiB: 1, hasDigest: false, saved: [4] },
+])('on a budget of 8 MiB: %j', async ({ stateMiB, hasDigest, saved }) => {
+  const { savesAmong } = await keptState(stateMiB * mebibyte, 64 * mebibyte, hasDigest, 8 * mebibyte);
+  expect(await savesAmong(30)).toEqual(saved);
+});
+
+test.each([
+  { stateMiB: 1, isOnTrial: false, released: ['releases up to 5'] },
+  { stateMiB: 1, isOnTrial: true, released: [] },
+  { stateMiB: 9, isOnTrial: false, released: [] },
+])('entries leave memory 4 MiB after the newest snapshot: %j', async ({ stateMiB, isOnTrial, released }) => {
+  const { state, seen, savesAmong } = await keptState(stateMiB * mebibyte, 8 * mebibyte, true);
+  await savesAmong(4);
+  await vi.waitFor(() => expect(seen).toEqual(['taken 5']));
+  await savesAmong(1);
+  if (!isOnTrial) state.trials.conclude();
+  await savesAmong(2);
+  expect(seen).toHaveLength(1);
+  await savesAmong(2);
+  expect(seen.slice(1)).toEqual(released);
 });
 
 test('without a digest, early snapshots wait for the whole trial of the first', async () => {

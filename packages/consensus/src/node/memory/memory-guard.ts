@@ -1,5 +1,6 @@
 /**
- * Tells when a node is low on memory, and when it is too full to take more data.
+ * Tells when a node is low on memory, and when it is too full to take more data. It also sets the node's budget
+ * for applied log entries and for buffers that are garbage.
  *
  * A reading includes garbage. So any reading can lower the level, but only one after a collection can raise it.
  * docs/design/storage.md has the reasons.
@@ -48,6 +49,9 @@ const processShares = [0.8, 0.87, 0.9, 0.93];
 const slackShare = 0.02;
 /** With this much room left, commands need not wait for a collection. */
 const ampleBytes = 256 * 2 ** 20;
+/** The budget is the smaller of these shares. Several nodes and the app may share the process. */
+const budgetShares = { heap: 1 / 16, process: 1 / 32 };
+const budgetBytesMin = 8 * 2 ** 20;
 const largeBatchBytes = 2 ** 15;
 const readEveryMs = 5;
 const releaseMsMax = 10_000;
@@ -65,6 +69,7 @@ interface Usage {
 }
 
 export class MemoryGuard implements MemoryRoom {
+  readonly budgetBytes: number;
   readonly #parts: MemoryGuardParts;
   readonly #peers = new Map<NodeId, { readonly shortage: Shortage; readonly untilMs: number }>();
   readonly #batchBytes = new Map<Waiting, number>();
@@ -72,6 +77,9 @@ export class MemoryGuard implements MemoryRoom {
   #level: number = levels.ok;
   /** The reading with the most resident memory since that became scarce. */
   #peak: MemoryReading | undefined;
+  /** The lowest reading of the buffers since they were last freed. */
+  #bufferFloorBytes = Number.POSITIVE_INFINITY;
+  #isFreeingBuffers = false;
   #isCollecting = false;
   #isConfirming = false;
   #isRecheckDue = false;
@@ -82,6 +90,9 @@ export class MemoryGuard implements MemoryRoom {
 
   constructor(parts: MemoryGuardParts) {
     this.#parts = parts;
+    const { heapLimitBytes, processLimitBytes } = parts.gauge;
+    const bytes = Math.min(budgetShares.heap * heapLimitBytes, budgetShares.process * processLimitBytes);
+    this.budgetBytes = Math.max(budgetBytesMin, bytes);
   }
 
   /** Cheap enough to call for every write. */
@@ -89,10 +100,12 @@ export class MemoryGuard implements MemoryRoom {
     const nowMs = this.#parts.clock.nowMs();
     if (nowMs < this.#readAtMs) return;
     this.#readAtMs = nowMs + readEveryMs;
-    const seen = this.#read();
+    const reading = this.#parts.gauge.read();
+    const seen = this.#read(reading);
     const isUrgent = seen >= levels.urgent && this.#level < levels.full;
     const isDue = Math.max(seen, this.#level) > levels.ok && nowMs >= this.#collectAtMs;
     if ((isUrgent || isDue) && !this.#isCollecting) void this.#collect();
+    this.#freeBuffersIfDue(reading);
     this.#announce();
   }
 
@@ -145,10 +158,24 @@ export class MemoryGuard implements MemoryRoom {
     return bytes;
   }
 
+  /**
+   * V8 lets buffers grow by 64 MiB between full collections, however little memory there is. A collection costs in
+   * proportion to the heap, so a large heap gets fewer.
+   */
+  #freeBuffersIfDue({ bufferBytes, heapBytes }: MemoryReading): void {
+    this.#bufferFloorBytes = Math.min(this.#bufferFloorBytes, bufferBytes);
+    if (this.#isFreeingBuffers || this.#isCollecting) return;
+    if (bufferBytes - this.#bufferFloorBytes < Math.max(this.budgetBytes, heapBytes) / 2) return;
+    this.#isFreeingBuffers = true;
+    void this.#parts.gauge.collect().then(() => {
+      this.#isFreeingBuffers = false;
+      this.#bufferFloorBytes = Number.POSITIVE_INFINITY;
+    });
+  }
+
   /** @returns the level that the reading suggests */
-  #read(): number {
+  #read(reading = this.#parts.gauge.read()): number {
     const { gauge } = this.#parts;
-    const reading = gauge.read();
     this.#usages = [
       {
         usedBytes: reading.heapBytes,

@@ -17,6 +17,8 @@ interface LocalShortage extends Shortage {
 
 /** What a node knows about its own memory and that of its peers. */
 export interface MemoryRoom {
+  /** The bytes of applied entries that all groups of this node should keep at most. Default: no limit. */
+  readonly budgetBytes?: number;
   /** Of this node or one of the members. */
   shortageAmong(members: readonly NodeId[]): LocalShortage | undefined;
   /** Called before a rejection. @returns true if the memory is measured again first, so that the client should retry */
