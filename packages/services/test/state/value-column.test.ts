@@ -16,3 +16,15 @@ test('each value is read as it was pushed, whether its run was joined or not', (
     { seed: 1 },
   );
 });
+
+test.each([
+  [512, 1],
+  [513, 32],
+])('32 encoded values of up to %i bytes take %i buffers', (bytes, buffers) => {
+  const column = new ValueColumn(70);
+  const values = Array.from({ length: 70 }, (_, at) => new Uint8Array(bytes - (at % 7)).fill(at));
+  for (const pushed of values) column.push(pushed);
+  const read = values.map((_, at) => column.at(at) as Uint8Array);
+  expect(read).toEqual(values);
+  expect(new Set(read.slice(32, 64).map(({ buffer }) => buffer)).size).toBe(buffers);
+});
