@@ -85,13 +85,15 @@ export const putPassesQueue: ContractTest = {
   async run(cluster) {
     const queued = new Hold();
     const client = intercepted(cluster.addClient(), ([kind]) => kind === 'turn' && void queued.pass());
-    const [rivals, kv] = [await Kv.open(client, patient), await open(cluster)];
+    // The transactions of one `Kv` would take turns without claims.
+    const rivals = await Promise.all(range(6).map(() => Kv.open(client, patient)));
+    const kv = await open(cluster);
     const slowly = async (t: Transaction): Promise<void> => {
       await add(t, 'ann', 1);
       await sleep(cluster, 100);
     };
     await beside(
-      range(6).map(() => () => rivals.transact(slowly, patient)),
+      rivals.map((rival) => () => rival.transact(slowly, patient)),
       async () => {
         await queued.reached;
         await within(cluster, 10_000, 'the put has starved', kv.put('ann', 1_000_000, patient));
