@@ -11,7 +11,7 @@ await using cluster = await Cluster.start<typeof counter>({
 await cluster.propose({ add: 1 });
 
 const reads = [
-  await cluster.query('value'), // linearizable: a quorum confirms the leader; nothing is written
+  await cluster.query('value'), // linearizable: the leader answers; nothing is written
   await cluster.query('value', { node: 'b' }), // also linearizable, served by node b
   await cluster.query('value', { consistency: 'lease' }), // skips the quorum while the lease is valid
   await cluster.query('value', { consistency: 'session' }), // sees this session's reads and writes

@@ -24,3 +24,8 @@ export function leaseMsFor(electionTimeoutMinMs: number): number {
 export function leaseMsOf({ isNetworked, electionTimeoutMs }: ReplicaTuning): number {
   return isNetworked === true ? 0 : leaseMsFor(electionTimeoutMs[0]);
 }
+
+/** Members that read one clock cannot drift apart, so their lease assumes nothing and may serve linearizable reads. */
+export function isLeaseCertain({ sharesClock }: ReplicaTuning): boolean {
+  return sharesClock === true;
+}

@@ -162,6 +162,7 @@ test('with nodes that are down or have failed a call says which, and of what', a
   await cluster.propose('before', { timeoutMs });
   await cluster.faults.kill('a');
   await cluster.faults.kill('b');
+  await eventually('c has no lease', () => cluster.status().nodes['c']?.role !== 'leader');
   const ofTwo = ['a is down (killed)', 'b is down (killed)'];
   await expect(cluster.query('size', { timeoutMs: 500 })).rejects.toMatchObject({
     code: 'ERR_NO_QUORUM',

@@ -110,6 +110,15 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(await cluster.propose('after', { timeoutMs })).toMatchObject({ id: 'after' });
   });
 
+  test('a leader that is cut off answers reads under its lease, but does not count as healthy', async () => {
+    const cluster = await startLedger({ algorithm, electionTimeoutMs: [4_000, 4_100] });
+    await cluster.propose('before', { timeoutMs });
+    await cluster.query('size', { timeoutMs });
+    await cluster.faults.partition([['a'], ['b'], ['c']]);
+    expect(await cluster.query('size', { timeoutMs })).toBe(1);
+    expect((await cluster.health({ timeoutMs: 200 })).status).toBe('unavailable');
+  });
+
   test('a leader whose thread hangs is replaced; when it goes on it answers no read from its past', async () => {
     // The timeout is so long that nobody has stepped down when the old leader stops.
     const cluster = await startLedger({ algorithm, nodes: 5, electionTimeoutMs: [400, 800] });

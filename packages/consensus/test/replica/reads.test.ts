@@ -14,7 +14,7 @@ const at = (index: number): LogIndex => index as LogIndex;
 const retryAfterMs = 1_200;
 
 /** Replica a, which leads, has applied up to 5, and answers every query with where it stands. */
-function setUp() {
+function setUp({ isLeaseCertain = false } = {}) {
   const is = {
     role: 'leader' as Role,
     leader: a as NodeId | undefined,
@@ -59,6 +59,7 @@ function setUp() {
     send: (to, message) => void sent.push({ to, message }),
     retryAfterMs,
     firstRead: 1,
+    isLeaseCertain,
     wallClock: { outdates: () => false },
     gate: { admits: () => true },
     waitingReads: { ask: () => expect.unreachable('no query here waits') },
@@ -137,6 +138,13 @@ describe('a linearizable read', () => {
     reads.serve();
     expect(client.told()).toEqual(['1: answers']);
     expect(client.messages[0]).toMatchObject({ index: 7 });
+  });
+
+  test('may use the lease if all members read one clock, unless it only asks for a quorum', () => {
+    const { inputs, read } = setUp({ isLeaseCertain: true });
+    read(1, 'linearizable');
+    read(2, 'linearizable', { queries: encodeValue([]) });
+    expect(inputs).toMatchObject([{ mayUseLease: true }, { mayUseLease: false }]);
   });
 
   test('by lease may be answered by lease', () => {

@@ -116,7 +116,9 @@ export const promises = {
     await cluster.faults.partition([[leader], majority]);
 
     const soon = { timeoutMs: 2_000 };
-    const [read, write] = await Promise.allSettled([kv.get('cap', soon), kv.put('unsure', 1, soon)]);
+    // The leader's lease runs out while the write waits.
+    const [write] = await Promise.allSettled([kv.put('unsure', 1, soon)]);
+    const [read] = await Promise.allSettled([kv.get('cap', soon)]);
     expect(read.status, 'the read in the minority').toBe('rejected');
     expect(read).toMatchObject({ reason: { code: 'ERR_NO_QUORUM' } });
     expect(write.status, 'the write in the minority').toBe('rejected');

@@ -12,6 +12,8 @@ console.log((await cluster.propose('used')).id);
 await cluster.session('named').propose('too');
 console.log(await cluster.query('size'));
 await cluster.faults.partition([['a'], ['b'], ['c']]);
+// The leader answers reads until its lease of 100 ms has run out.
+await new Promise((resolve) => setTimeout(resolve, 200));
 const options = { timeoutMs: 600_000, signal: new AbortController().signal };
 const waiting = [cluster.propose('never', options), cluster.query('size', options)];
 const codes = waiting.map((call) =>
