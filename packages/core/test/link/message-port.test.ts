@@ -33,13 +33,14 @@ test('records and frames arrive in the order of sending, also when the ring fill
   const { port1, port2 } = new MessageChannel();
   const one = listenTo(port1);
   const other = listenTo(port2);
-  const sent = [1, 30_000, 30_000, 30_000, 1, 70_000, 70_000, 1].map((length, at) => {
-    if (one.link.sendRecord?.([new Uint8Array(length).fill(at)], length))
-      return { record: length > 1 ? [at, at] : [at] };
-    one.link.send(Uint8Array.of(at));
-    return [at];
+  const sent = [1, 30_000, 30_000, 30_000, 0, 1, 70_000, 0, 70_000, 1].map((length, at) => {
+    if (length === 0) {
+      one.link.send(Uint8Array.of(at));
+      return [at];
+    }
+    expect(one.link.sendRecord?.([Uint8Array.of(at), new Uint8Array(length).fill(9)], 1 + length)).toBe(true);
+    return { record: [at, 9] };
   });
-  expect(sent.filter((message) => Array.isArray(message))).toEqual([[3], [5], [6]]);
   await expect.poll(() => other.heard).toEqual(sent);
   one.link.close();
   expect(one.link.sendRecord?.([Uint8Array.of(1)], 1)).toBe(false);
