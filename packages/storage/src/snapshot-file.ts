@@ -24,7 +24,7 @@ export const snapshotFooterBytes = 32;
 export const blockPayloadBytes = 64 * 1024;
 /** Checksum and length, which precede the content. */
 export const blockHeadBytes = 8;
-const blockBytes = blockPayloadBytes + blockHeadBytes;
+export const blockBytes = blockPayloadBytes + blockHeadBytes;
 const formatVersion = 1;
 const headerMagic = new TextEncoder().encode('QUORSNAP');
 const footerMagic = new TextEncoder().encode('QUORSEND');

@@ -7,6 +7,7 @@
  * to its ballot, and older leaders get no acknowledgement any more.
  */
 import { invariant, type NodeId } from '@quorate/core';
+import { pageBytes, pieceBytesMin } from '../leadership/flow-control.ts';
 import { lostCommits } from '../leadership/lost-commits.ts';
 import type { Entry, Input, PageLimits } from '../protocol.ts';
 import { pieceLimits, takeBatch } from './accept-pipeline.ts';
@@ -14,7 +15,7 @@ import { earlierSlot, higherBallot, nextSlot, previousSlot, type Slot } from './
 import { knownChosenUpTo } from './chosen-rule.ts';
 import { raisePromise, resetStandTimer } from './following.ts';
 import type { CatchUp, CatchUpRequest, MultiPaxosMessage } from './message.ts';
-import { firstUnderWay } from './peer-progress.ts';
+import { firstUnderWay, type PeerProgress } from './peer-progress.ts';
 import { type MultiPaxosState, writeEntry } from './state.ts';
 
 /** Tells the state machine that every slot up to `upTo` is chosen, as this node holds it. */
@@ -73,8 +74,19 @@ export function onCatchUpRequest(state: MultiPaxosState, from: NodeId, request: 
   const progress = state.proposer.phase === 'leading' ? state.proposer.peers.get(from) : undefined;
   const taughtUpTo = progress === undefined ? state.chosenUpTo : previousSlot(firstUnderWay(progress));
   const last = earlierSlot(taughtUpTo, state.chosenUpTo);
-  const entries = takeBatch(state.log, { first: request.fromSlot, last }, pieceLimits(state));
+  const limits = nextPage(state, progress, request.fromSlot);
+  const entries = takeBatch(state.log, { first: request.fromSlot, last }, limits);
   if (entries.length > 0) state.outbox.send(from, { type: 'catch-up', entries });
+}
+
+/** Notes a request, and returns the limits of its page. A repeated request shows that the page was too slow, or lost. */
+function nextPage(state: MultiPaxosState, peer: PeerProgress | undefined, first: Slot): PageLimits {
+  if (peer === undefined) return pieceLimits(state, pieceBytesMin);
+  const { nowMs, options } = state;
+  const tookMs = first > peer.page.first ? nowMs - peer.page.askedAtMs : Number.POSITIVE_INFINITY;
+  const limits = pieceLimits(state, pageBytes(peer.page.bytesMax, tookMs, options.heartbeatMs));
+  peer.page = { first, bytesMax: limits.bytesMax, askedAtMs: nowMs };
+  return limits;
 }
 
 /** Chosen values from `from` on, without a gap; undefined where some of them are forgotten. */

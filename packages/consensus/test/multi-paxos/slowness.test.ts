@@ -138,7 +138,7 @@ describe('a node that comes back under load', () => {
   }
 
   test.each(['the leader that it missed', 'a leader that came since'])(
-    'gets it from %s in small pieces, once',
+    'gets it from %s in growing pieces, once',
     (who) => {
       const cluster = missedMuch();
       if (who !== 'the leader that it missed') {
@@ -150,8 +150,9 @@ describe('a node that comes back under load', () => {
       }
       const sizes = rejoin(cluster);
       const total = sizes.reduce((sum, bytes) => sum + bytes, 0);
-      expect(Math.max(...sizes)).toBeLessThanOrEqual(128 << 10);
-      expect(sizes.length).toBeGreaterThan(30);
+      expect(sizes[0]).toBeLessThanOrEqual(128 << 10);
+      expect(Math.max(...sizes)).toBeGreaterThan(512 << 10);
+      expect(Math.max(...sizes)).toBeLessThanOrEqual(1 << 20);
       expect(total).toBeLessThan(1.2 * 400 * 10_000);
     },
   );

@@ -68,9 +68,9 @@ describe('one more append may go out', () => {
   });
 
   test('and holds less for one who lacks what is committed', () => {
-    expect(appendLimits(false, limits)).toEqual({ bytesMax: 1 << 20, entriesMax: 4_096 });
-    expect(appendLimits(true, limits)).toEqual({ bytesMax: 128 << 10, entriesMax: 1_024 });
-    expect(appendLimits(true, { ...limits, appendBytesMax: 99 }).bytesMax).toBe(99);
+    expect(appendLimits(undefined, limits)).toEqual({ bytesMax: 1 << 20, entriesMax: 4_096 });
+    expect(appendLimits(128 << 10, limits)).toEqual({ bytesMax: 128 << 10, entriesMax: 1_024 });
+    expect(appendLimits(128 << 10, { ...limits, appendBytesMax: 99 }).bytesMax).toBe(99);
   });
 });
 

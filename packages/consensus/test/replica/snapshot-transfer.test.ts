@@ -34,6 +34,7 @@ function life(
   snapshots: SnapshotStore,
   offeredAt: SnapshotSenderOptions['offeredAt'] = () => ({ brings: 1, reign: 4 as Reign, leads: true }),
   growth?: SnapshotSenderOptions['growth'],
+  takesWindow = false,
 ): {
   readonly sender: SnapshotSender;
   readonly sent: ReplicaMessage[];
@@ -50,6 +51,7 @@ function life(
     firstTransfer: 1,
     chunkBytes: 256 * 1024,
     growth,
+    takesWindow: () => takesWindow,
     retryAfterMs: 10,
     send: (_, message) => sent.push(message),
     warn: () => undefined,
@@ -359,4 +361,79 @@ test('between machines, chunks grow, and the second answer after a retry sends n
   // A chunk that was lost is sent again.
   expect(await after(() => sender.tick(10))).toEqual(['snapshot-offer']);
   expect(await asked(768)).toEqual([256]);
+});
+
+describe('a window of chunks', () => {
+  const mebibyte = 2 ** 20;
+  const content = Buffer.alloc(26 * mebibyte + 5, 'a pattern of 21 bytes');
+
+  /** Delivers in rounds what `carry` makes of the messages, checks the file, and returns the chunks' sizes by round. */
+  async function transfer(takesWindow: boolean, carry = (sent: ReplicaMessage[]) => sent) {
+    const source = await openStore();
+    const writer = await source.create({ group: 0, epoch: 1, index: 9, reign: 4 });
+    await writer.append(content);
+    await writer.commit();
+    const { sender, sent } = life(
+      source,
+      undefined,
+      { bytesMax: 8 * mebibyte, heartbeatMs: 100 },
+      takesWindow,
+    );
+    const { receiver, store, received, answers } = await receiverOnItsOwn();
+    const quiet = async (): Promise<void> => {
+      for (let turn = 0; turn < 100; turn++) await settled();
+    };
+    const rounds: number[][] = [];
+    sender.start(lagging);
+    while (received.length === 0 && rounds.length < 300) {
+      await quiet();
+      if (sent.length === 0) sender.tick(10);
+      rounds.push(sent.flatMap((one) => (one.type === 'snapshot-chunk' ? one.chunk.length : [])));
+      for (const one of carry(sent.splice(0))) {
+        if (one.type === 'snapshot-offer') receiver.offered(leader, one);
+        if (one.type === 'snapshot-chunk')
+          receiver.chunk(leader, one.transfer, one.offset, one.chunk.slice());
+      }
+      await quiet();
+      for (const one of answers.splice(0))
+        if (one.type === 'snapshot-progress') sender.progress(lagging, one.transfer, one.nextOffset);
+    }
+    const reader = await store.reader(store.latest(0) as SnapshotMeta);
+    expect(content.equals(await reader.read(0, reader.sizeBytes))).toBe(true);
+    return rounds;
+  }
+
+  const sum = (sizes: number[]): number => sizes.reduce((all, size) => all + size, 0);
+
+  test('grows to its limit, and no byte is sent twice', async () => {
+    const rounds = await transfer(true);
+    expect(Math.max(...rounds.map(sum))).toBe(8 * mebibyte);
+    expect(sum(rounds.flat())).toBe(content.length);
+  });
+
+  test('is not sent to an earlier release', async () => {
+    const rounds = await transfer(false);
+    expect(rounds.filter(({ length }) => length > 1)).toEqual([]);
+    expect(Math.max(...rounds.flat())).toBe(2 * mebibyte);
+  });
+
+  test('is given up if the receiver drops what arrives while it writes', async () => {
+    const rounds = await transfer(true, (sent) => sent.slice(0, 1));
+    expect(rounds.slice(-8).map(({ length }) => length)).toEqual(Array(8).fill(1));
+    expect(sum(rounds.flat())).toBeLessThan(1.3 * content.length);
+  });
+
+  test.each([1, 2])(
+    'brings every byte although chunks are lost, doubled and reordered: seed %i',
+    async (seed) => {
+      const random = seededRandom(seed);
+      const rounds = await transfer(true, (sent) => {
+        const carried = sent.flatMap((one) =>
+          random.chance(0.1) ? [] : random.chance(0.2) ? [one, one] : [one],
+        );
+        return random.chance(0.2) ? carried.reverse() : carried;
+      });
+      expect(sum(rounds.flat())).toBeGreaterThan(content.length);
+    },
+  );
 });

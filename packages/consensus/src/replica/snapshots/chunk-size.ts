@@ -1,8 +1,8 @@
 /**
- * Chooses the size of the next chunk of a snapshot.
+ * Chooses how many bytes of a snapshot are in flight, as one chunk or as several.
  *
- * One chunk is in flight at a time, so a long round trip needs large chunks. But heartbeats wait behind a chunk on the same
- * connection, so it may take only about one heartbeat longer than the quickest answer did.
+ * A long round trip needs many. But other messages wait behind them, and all transfers share the link and the receiver's
+ * memory, so they may take only about one heartbeat longer than the quickest answer did.
  */
 
 export interface ChunkGrowth {
