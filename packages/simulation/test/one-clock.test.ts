@@ -35,7 +35,7 @@ isolate a
 client 1 reaches b c
 expect one of b c leads within 500ms
 put x 2
-client 2: get x within 50ms
+client 2: get x linearizable within 50ms
 `,
   );
 }

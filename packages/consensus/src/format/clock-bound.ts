@@ -26,6 +26,6 @@ export function leaseMsOf({ isNetworked, electionTimeoutMs }: ReplicaTuning): nu
 }
 
 /** Members that read one clock cannot drift apart, so their lease assumes nothing and may serve linearizable reads. */
-export function isLeaseCertain({ sharesClock }: ReplicaTuning): boolean {
-  return sharesClock === true;
+export function isLeaseCertain(tuning: ReplicaTuning | undefined): boolean {
+  return tuning?.sharesClock === true;
 }

@@ -1,9 +1,11 @@
 /** Passes each request of a client to the part of the replica that handles it, whatever orders the log. */
 import { type ActorRef, assertNever, type NodeId } from '@quorate/core';
+import { isLeaseCertain } from '../format/clock-bound.ts';
 import { typesQuestion } from '../format/earlier-releases.ts';
 import { keepsTypes } from '../format/level.ts';
 import type { ClientRequest, MemberStatus } from '../format/message.ts';
 import { noQueries } from '../format/message-codec.ts';
+import type { ReplicaTuning } from '../format/tuning.ts';
 import { noMachineMessage } from '../state/no-machine.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import { type Asker, answer, refuse, reject, type StatusWatchers } from './clients.ts';
@@ -18,6 +20,8 @@ export type ChangeRequest = ClientRequest & { readonly type: 'transfer' | 'recon
 interface ClientOptions {
   readonly node: NodeId;
   readonly state: ReplicatedState;
+  /** Absent on etcd, where there is no lease. */
+  readonly tuning?: ReplicaTuning;
   readonly memberStatuses?: (() => readonly MemberStatus[] | undefined) | undefined;
 }
 
@@ -80,7 +84,7 @@ export class ClientDispatch {
     if (Buffer.compare(message.queries, typesQuestion) === 0) return this.#tellOfTypes(asker);
     // A read without queries only confirms the leader, which needs no state machine.
     if (this.#options.state.hasMachine || Buffer.compare(message.queries, noQueries) === 0)
-      this.#parts.reads.read(asker, message);
+      this.#parts.reads.read(asker, message, isLeaseCertain(this.#options.tuning));
     else reject(asker, 'ERR_MODULE_INVALID', noMachineMessage);
   }
 

@@ -1,5 +1,6 @@
 /** Passes the messages of peers, and the requests that change leader or epoch, to the parts of the replica that handle them. */
 import { assertNever, type NodeId } from '@quorate/core';
+import { isPaced } from '@quorate/core/internal';
 import type { PeerMessage } from '../format/message.ts';
 import { mayListen } from './apply-queue.ts';
 import { type ChangeRequest, takesOrders } from './client-dispatch.ts';
@@ -7,7 +8,7 @@ import type { Asker } from './clients.ts';
 import { admitsChange, mayAdminister } from './guests.ts';
 import type { PartsReplica, ReplicaOptions, ReplicaParts } from './parts.ts';
 
-type PeerOptions = Pick<ReplicaOptions, 'group' | 'tuning'>;
+type PeerOptions = Pick<ReplicaOptions, 'group' | 'tuning' | 'peer'>;
 type PeerHandlers = Pick<
   ReplicaParts,
   'applyQueue' | 'checks' | 'clocks' | 'epochs' | 'exchange' | 'proposals' | 'reads' | 'repair' | 'upgrade'
@@ -63,7 +64,8 @@ export class PeerDispatch {
       case 'snapshot-chunk':
         return parts.exchange.chunk(from, message);
       case 'snapshot-progress':
-        return parts.exchange.progress(from, message);
+        // The releases that drop overlapping chunks have no paced links.
+        return parts.exchange.progress(from, message, isPaced(this.#options.peer(from)));
       case 'placed':
         return parts.proposals.proposePlaced(message.placed);
       default:

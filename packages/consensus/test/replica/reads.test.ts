@@ -59,7 +59,6 @@ function setUp({ isLeaseCertain = false } = {}) {
     send: (to, message) => void sent.push({ to, message }),
     retryAfterMs,
     firstRead: 1,
-    isLeaseCertain,
     wallClock: { outdates: () => false },
     gate: { admits: () => true },
     waitingReads: { ask: () => expect.unreachable('no query here waits') },
@@ -70,14 +69,18 @@ function setUp({ isLeaseCertain = false } = {}) {
     consistency: Consistency,
     { isLocal = false, atLeast = 0, queries = encodeValue(['where']) } = {},
   ): void =>
-    reads.read(client.asks(request), {
-      type: 'read',
-      request,
-      consistency,
-      isLocal,
-      atLeast: at(atLeast),
-      queries,
-    });
+    reads.read(
+      client.asks(request),
+      {
+        type: 'read',
+        request,
+        consistency,
+        isLocal,
+        atLeast: at(atLeast),
+        queries,
+      },
+      isLeaseCertain,
+    );
   return { is, reads, client, inputs, sent, read };
 }
 

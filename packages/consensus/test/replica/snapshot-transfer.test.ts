@@ -34,7 +34,6 @@ function life(
   snapshots: SnapshotStore,
   offeredAt: SnapshotSenderOptions['offeredAt'] = () => ({ brings: 1, reign: 4 as Reign, leads: true }),
   growth?: SnapshotSenderOptions['growth'],
-  takesWindow = false,
 ): {
   readonly sender: SnapshotSender;
   readonly sent: ReplicaMessage[];
@@ -51,7 +50,6 @@ function life(
     firstTransfer: 1,
     chunkBytes: 256 * 1024,
     growth,
-    takesWindow: () => takesWindow,
     retryAfterMs: 10,
     send: (_, message) => sent.push(message),
     warn: () => undefined,
@@ -373,12 +371,7 @@ describe('a window of chunks', () => {
     const writer = await source.create({ group: 0, epoch: 1, index: 9, reign: 4 });
     await writer.append(content);
     await writer.commit();
-    const { sender, sent } = life(
-      source,
-      undefined,
-      { bytesMax: 8 * mebibyte, heartbeatMs: 100 },
-      takesWindow,
-    );
+    const { sender, sent } = life(source, undefined, { bytesMax: 8 * mebibyte, heartbeatMs: 100 });
     const { receiver, store, received, answers } = await receiverOnItsOwn();
     const quiet = async (): Promise<void> => {
       for (let turn = 0; turn < 100; turn++) await settled();
@@ -396,7 +389,8 @@ describe('a window of chunks', () => {
       }
       await quiet();
       for (const one of answers.splice(0))
-        if (one.type === 'snapshot-progress') sender.progress(lagging, one.transfer, one.nextOffset);
+        if (one.type === 'snapshot-progress')
+          sender.progress(lagging, one.transfer, one.nextOffset, takesWindow);
     }
     const reader = await store.reader(store.latest(0) as SnapshotMeta);
     expect(content.equals(await reader.read(0, reader.sizeBytes))).toBe(true);
