@@ -87,9 +87,10 @@ export function isKey(algorithm: string): boolean {
 export async function loadProtocol(
   algorithm: string,
   options?: LoadOptions,
+platform = { loadModule },
 ): Promise<Protocol<unknown, unknown>> {
   if (Object.hasOwn(builtIn, algorithm)) return builtIn[algorithm as keyof typeof builtIn];
-  const loaded = await loadModule(algorithm, options);
+  const loaded = await platform.loadModule(algorithm, options);
   const candidate = loaded['default'] as Partial<Protocol<unknown, unknown>> | undefined;
   const missing = protocolFunctions.filter((name) => typeof candidate?.[name] !== 'function');
   if (missing.length === 0) return candidate as Protocol<unknown, unknown>;

@@ -98,3 +98,4 @@ export {
 } from './state/state-bytes.ts';
 export { type WallTimeUser, wallSkewMsMax, wallTimeKey } from './state/wall-time.ts';
 export { type AnyDefinition, asStateMachineDefinition } from './state-machine.ts';
+export { type Platform, platformOf } from './platform/platform.ts';

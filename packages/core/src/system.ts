@@ -5,7 +5,6 @@
  * direct port and never pass through it. The app also takes part as a node, `local`.
  */
 
-import { randomInt } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { ActorRef } from './actor/actor-ref.ts';
 import { type Address, checkName, parseAddress } from './actor/address.ts';
@@ -14,7 +13,7 @@ import { checkMailboxOptions } from './actor/mailbox.ts';
 import { type ActorFailure, type NodeInspection, NodeRuntime } from './actor/node-runtime.ts';
 import { checkRestartPolicy } from './actor/supervision.ts';
 import type { NodeId } from './brand.ts';
-import { systemClock } from './clock.ts';
+import { platformKey } from './clock.ts';
 import { type ErrorData, errorToData, optionInvalid } from './coded-error.ts';
 import { assertNever } from './invariant.ts';
 import { checkConditions, type LinkConditions } from './link/conditions.ts';
@@ -31,6 +30,8 @@ import { Placements } from './thread/placements.ts';
 import { PortMesh } from './thread/port-mesh.ts';
 import { shownLetter } from './thread/reporter.ts';
 import { Threads } from './thread/threads.ts';
+import { type ThreadPlatform } from './thread/thread-platform.ts';
+import { workerThreads } from './thread/worker-threads.ts';
 
 /** The events of {@link ActorSystem.on}. */
 export interface ActorSystemEvents {
@@ -81,7 +82,8 @@ export class ActorSystem {
   #stopping: Promise<void> | undefined;
 
   private constructor(options: ActorSystemOptions) {
-    const seed = options.seed ?? randomInt(2 ** 32);
+    const platform: ThreadPlatform = Reflect.get(options.local?.clock ?? options, platformKey) ?? workerThreads;
+const seed = options.seed ?? platform.randomSeed();
     const limits = options.limits ?? {};
     const { heapMiB } = options;
     const node = (options.localNode ?? 'app') as NodeId;
@@ -96,7 +98,7 @@ export class ActorSystem {
       options.local ??
       new NodeRuntime({
         node,
-        clock: systemClock,
+        clock: platform.clock,
         random: seededRandom(seed).fork(node),
         log,
         limits,
@@ -108,12 +110,13 @@ export class ActorSystem {
       });
     this.#log = logApart(log);
     const heapWarning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
-    this.#warnings = options.log === undefined ? new ProcessWarnings(systemClock) : undefined;
+    this.#warnings = options.log === undefined ? new ProcessWarnings(platform.clock) : undefined;
     if (heapWarning !== undefined) {
       this.#log.warn(heapWarning);
       this.#warnings?.emit(heapWarning);
     }
     this.#threads = new Threads({
+platform,
       settings: {
         seed,
         limits,
@@ -139,7 +142,7 @@ export class ActorSystem {
         this.#listeners.emit('node-down', { node, incarnation, ...exit });
       },
     });
-    this.#mesh = new PortMesh(this.local, this.#threads);
+    this.#mesh = new PortMesh(this.local, this.#threads, platform);
   }
 
   /**

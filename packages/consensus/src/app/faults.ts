@@ -4,15 +4,7 @@
  * `kill` ends a thread in the middle of its work, `pause` stops one as SIGSTOP stops a process, and a partitioned link
  * loses what is sent over it.
  */
-import {
-  type ActorSystem,
-  CodedError,
-  inTime,
-  type LinkSettings,
-  type NodeId,
-  optionInvalid,
-  systemClock,
-} from '@quorate/core';
+import { type ActorSystem, CodedError, inTime, type LinkSettings, type NodeId, optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import type { DiskConditions, DiskOperationKind, FaultErrno } from '@quorate/storage';
 import { clientNodeName, nodeActorName } from '../format/names.ts';
@@ -109,7 +101,7 @@ export class ClusterFaults {
   async kill(node: string): Promise<void> {
     const { system, restarts, stopTimeoutMs } = this.#parts;
     const killed = restarts.kill(this.#known(node), () => system.kill(node));
-    await inTime(systemClock, stopTimeoutMs, killed, () => {
+    await inTime(system.local.clock, stopTimeoutMs, killed, () => {
       throw threadHangs(node, stopTimeoutMs);
     });
   }
@@ -131,7 +123,7 @@ export class ClusterFaults {
   async restart(node: string): Promise<void> {
     const { system, restarts, stopped, startTimeoutMs } = this.#parts;
     stopped.throwIfAborted();
-    await inTime(systemClock, startTimeoutMs, restarts.restart(this.#known(node)), () => {
+    await inTime(system.local.clock, startTimeoutMs, restarts.restart(this.#known(node)), () => {
       throw system.isUp(node) ? diskHangs(node, startTimeoutMs) : threadHangs(node, startTimeoutMs);
     });
   }

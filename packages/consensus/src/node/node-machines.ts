@@ -1,14 +1,15 @@
 /** The state machines of the named groups, in the thread of a node. `hosts/local/node-modules.ts` is the app's side. */
-import { type LoadOptions, loadModule } from '@quorate/core';
+import { type LoadOptions } from '@quorate/core';
 import type { GuestsMessage } from '../format/guest-versions.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
 import { createMachine } from '../state/app-machine.ts';
 import { limitUpgrades, servedVersionsOf, upgradeHolds, versionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
+import { type Platform, realPlatform } from '../platform/platform.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
-export async function loadMachine(module: string, options?: LoadOptions): Promise<StateMachineDefinition> {
-  return asStateMachineDefinition((await loadModule(module, options))['default'], module);
+export async function loadMachine(module: string, options?: LoadOptions, platform = realPlatform): Promise<StateMachineDefinition> {
+  return asStateMachineDefinition((await platform.loadModule(module, options))['default'], module);
 }
 
 export class NodeMachines {
@@ -19,6 +20,7 @@ export class NodeMachines {
   readonly #waiting = new Map<string, ((module: string) => void)[]>();
   readonly #startedVersions: NodeArgument['startedVersions'];
   readonly #isShared: boolean;
+readonly #platform: Platform;
   /** The keys under which each module runs here, by URL. */
   readonly #keysOf = new Map<string, Set<string>>();
   #guests: GuestsMessage | undefined;
@@ -27,7 +29,8 @@ export class NodeMachines {
     stateMachines,
     startedVersions,
     guestSocket,
-  }: Pick<NodeArgument, 'stateMachines' | 'startedVersions' | 'guestSocket'>) {
+  }: Pick<NodeArgument, 'stateMachines' | 'startedVersions' | 'guestSocket'>, platform: Platform) {
+this.#platform = platform;
     this.#isShared = guestSocket !== undefined;
     this.#modules = new Map(stateMachines);
     this.#startedVersions = startedVersions;
@@ -35,7 +38,7 @@ export class NodeMachines {
 
   /** Loads a module for the replicas of this node. @throws CodedError ERR_MODULE_INVALID */
   async loadUrl(module: string, options?: LoadOptions, key = ''): Promise<StateMachineDefinition> {
-    const definition = await loadMachine(module, options);
+    const definition = await loadMachine(module, options, this.#platform);
     const started = this.#startedVersions?.get(module);
     if (started !== undefined) limitUpgrades(definition, started);
     const keys = (this.#keysOf.get(module) ?? new Set<string>()).add(key);
@@ -71,7 +74,7 @@ export class NodeMachines {
 
   async receive(message: MachineMessage): Promise<readonly number[] | undefined> {
     if (message.type === 'try-machine') {
-      const definition = await loadMachine(message.module);
+      const definition = await loadMachine(message.module, {}, this.#platform);
       createMachine(definition);
       return servedVersionsOf(definition);
     }

@@ -1,7 +1,7 @@
 /** The context that an actor's factory is given, and the resources that end with that life of the actor. */
 
 import type { NodeId } from '../brand.ts';
-import { type Clock, delayMsMax, type Timer } from '../clock.ts';
+import { type Clock, delayMsMax, platformKey, type Timer } from '../clock.ts';
 import { CodedError, messageOf, optionInvalid } from '../coded-error.ts';
 import type { SignsOfLife } from '../link/link.ts';
 import type { Log } from '../log.ts';
@@ -141,7 +141,8 @@ function supervised(clock: Clock, fail: (error: unknown) => void): Clock {
     }
   };
   return {
-    nowMs: () => clock.nowMs(),
+    ...(platformKey in clock && { [platformKey]: clock[platformKey] }),
+nowMs: () => clock.nowMs(),
     wallMs: () => clock.wallMs(),
     after: (delayMs, run) => clock.after(delayMs, guarded(run)),
     defer: (run) => clock.defer(guarded(run)),

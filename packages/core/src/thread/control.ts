@@ -17,18 +17,26 @@ export type Outcome<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: ErrorData };
 
+/** One end of a channel between two threads. Only the platform that made it knows its type. */
+export type Port = object;
+
+/** The control plane as the app's thread calls it. */
+export type RemoteControl = {
+  readonly [Call in keyof NodeControl]: (...given: Parameters<NodeControl[Call]>) => Promise<Awaited<ReturnType<NodeControl[Call]>>>;
+};
+
 /** The calls that a worker answers. */
 export interface NodeControl {
   /** Answers when the worker has started. */
   ready(): Outcome<void>;
-  attach(peer: NodeId, port: MessagePort, incarnation: number): Outcome<void>;
+  attach(peer: NodeId, port: Port, incarnation: number): Outcome<void>;
   /** The thread of `peer` has ended. */
   peerEnded(peer: NodeId, reason: string): Outcome<void>;
   setConditions(peer: NodeId, conditions: Partial<LinkConditions>): Outcome<void>;
   /** Loads the module and starts the actor; answers when its factory has succeeded. */
   spawn(name: string, moduleUrl: string, options: SpawnOptions, id: number): Promise<Outcome<void>>;
   inspect(): Outcome<NodeInspection>;
-  /** Blocks the thread until the flag in `NodeSettings.pauseFlags` is cleared. */
+  /** Blocks the thread until the flag in `WorkerSettings.pauseFlags` is cleared. */
   pause(): Outcome<void>;
   stop(): Promise<Outcome<void>>;
 }
@@ -60,15 +68,26 @@ export interface ReportSink {
   take(reports: readonly NodeReport[]): void;
 }
 
-/** What a worker is started with. */
-export interface NodeSettings {
+interface NodeSettings {
   readonly node: NodeId;
   readonly incarnation: number;
   readonly seed: number;
   readonly limits: NodeLimits;
   readonly isLogging: boolean;
   readonly isStandalone: boolean;
-  readonly pauseFlags: Int32Array;
+  }
+
+/** What a node is started with. */
+export interface NodeBirth extends NodeSettings {
+  /** Heap limit of the thread in MiB; without it, Node's default. */
+  readonly heapMiB?: number;
+  readonly onReports: (reports: readonly NodeReport[]) => void | Promise<void>;
+  readonly onActorEnded: (id: number) => void;
+}
+
+/** What a worker thread is given. */
+export interface WorkerSettings extends NodeSettings {
+readonly pauseFlags: Int32Array;
   /** The thread writes its number here for `process-end.ts`. */
   readonly threadNumber: Int32Array;
   readonly reports: MessagePort;

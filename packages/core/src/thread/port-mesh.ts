@@ -1,31 +1,33 @@
 /** Connects each pair of nodes in this process by a message port, and keeps the faults injected into those links. */
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { healthy, type LinkConditions } from '../link/conditions.ts';
-import { closePort } from '../link/message-port.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import type { ThreadLinks, Threads } from './threads.ts';
 import { Wiring } from './wiring.ts';
+import { type ThreadPlatform } from './thread-platform.ts';
+import { type Port } from './control.ts';
 
 type MeshThreads = Pick<Threads, 'upNodes' | 'find' | 'notify'>;
 
 export class PortMesh implements ThreadLinks {
   readonly #localNode: NodeId;
   readonly #localWiring: Wiring;
-  readonly #threads: MeshThreads;
+  readonly #platform: ThreadPlatform;
+readonly #threads: MeshThreads;
   /** Keyed by `from>to`. Healthy links are omitted. */
   readonly #conditions = new Map<string, { from: NodeId; to: NodeId; conditions: LinkConditions }>();
 
-  constructor(local: NodeRuntime, threads: MeshThreads) {
+  constructor(local: NodeRuntime, threads: MeshThreads, platform: ThreadPlatform) {
+this.#platform = platform;
     this.#localNode = local.node;
-    this.#localWiring = new Wiring(local);
+    this.#localWiring = new Wiring(local, platform);
     this.#threads = threads;
   }
 
   /** Connects `node` and `peer` by a new port. This does not fail if either of them ends in the meantime. */
   async connect(node: NodeId, peer: NodeId): Promise<void> {
-    const { port1, port2 } = new MessageChannel();
+    const [port1, port2] = this.#platform.newChannel();
     await Promise.all([this.#attach(node, peer, port1), this.#attach(peer, node, port2)]);
   }
 
@@ -70,13 +72,13 @@ export class PortMesh implements ThreadLinks {
     }
   }
 
-  async #attach(node: NodeId, peer: NodeId, port: MessagePort): Promise<void> {
+  async #attach(node: NodeId, peer: NodeId, port: Port): Promise<void> {
     const incarnation = this.#threads.find(peer)?.incarnation ?? 0;
     if (node === this.#localNode) return this.#localWiring.attach(peer, port, incarnation);
     await this.#threads.notify(node, (handle) =>
-      handle.attach(peer, port, incarnation).catch((error) => {
+      handle.call((control) => control.attach(peer, port, incarnation)).catch((error) => {
         // The port may not have been transferred. Closing it tells the other end that there is no node.
-        closePort(port);
+        this.#platform.closePort(port);
         throw error;
       }),
     );

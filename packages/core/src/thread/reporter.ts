@@ -6,7 +6,7 @@
  */
 import { inspect } from 'node:util';
 import type { DeadLetter } from '../actor/node-runtime.ts';
-import { systemClock } from '../clock.ts';
+import { type Clock, systemClock } from '../clock.ts';
 import { messageOf } from '../coded-error.ts';
 import type { Log, LogFields, LogLevel } from '../log.ts';
 import type { DeadLetterReport, NodeReport } from './control.ts';
@@ -17,12 +17,13 @@ const shownCharactersMax = 200;
 
 export class Reporter {
   readonly #send: (reports: readonly NodeReport[]) => Promise<void>;
-  #waiting: NodeReport[] = [];
+  readonly #clock: Clock;
+#waiting: NodeReport[] = [];
   #suppressed = 0;
   #sending: Promise<void> | undefined;
 
-  constructor(send: (reports: readonly NodeReport[]) => Promise<void>) {
-    this.#send = send;
+  constructor(send: (reports: readonly NodeReport[]) => Promise<void>, clock = systemClock) { this.#send = send;
+this.#clock = clock;
   }
 
   report(report: NodeReport): void {
@@ -49,7 +50,7 @@ export class Reporter {
 
   async #sendAll(): Promise<void> {
     // Deferred, so that all reports of one turn go together.
-    await new Promise<void>((resolve) => systemClock.defer(resolve));
+    await new Promise<void>((resolve) => this.#clock.defer(resolve));
     while (this.#waiting.length > 0) {
       const batch = this.#waiting;
       this.#waiting = [];

@@ -2,9 +2,10 @@
 import type { NodeId } from '../brand.ts';
 import { CodedError, optionInvalid } from '../coded-error.ts';
 import type { Log } from '../log.ts';
-import type { NodeReport } from './control.ts';
+import type { NodeBirth, NodeReport } from './control.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
-import { answerMsMax, type NodeBirth, type NodeExit, NodeHandle, settlesWithin } from './node-handle.ts';
+import { answerMsMax, type NodeExit, NodeHandle, settlesWithin } from './node-handle.ts';
+import { type ThreadPlatform } from './thread-platform.ts';
 
 /** Connects threads as they start, and disconnects them as they end. */
 export interface ThreadLinks {
@@ -22,7 +23,8 @@ export interface ThreadsParts {
     NodeBirth,
     'seed' | 'limits' | 'isLogging' | 'isStandalone' | 'onActorEnded' | 'heapMiB'
   >;
-  readonly stopTimeoutMs: number;
+  readonly platform: ThreadPlatform;
+readonly stopTimeoutMs: number;
   readonly log: Log;
   readonly links: ThreadLinks;
   readonly onReports: (node: NodeId, reports: readonly NodeReport[]) => void;
@@ -82,13 +84,8 @@ export class Threads {
 
   async #start(node: NodeId, incarnation: number): Promise<void> {
     const { settings, links, onReports, onUp } = this.#parts;
-    const handle = new NodeHandle({
-      ...settings,
-      node,
-      incarnation,
-      onReports: (reports) => onReports(node, reports),
-    });
-    this.#handles.set(node, handle);
+    const handle = new NodeHandle({ ...settings, node, incarnation, onReports: (reports) => onReports(node, reports) }, this.#parts.platform);
+this.#handles.set(node, handle);
     void handle.exited.then((exit) => this.#announceDown(handle, exit));
     await handle.call((control) => control.ready());
     await links.connectLocal(node);
@@ -195,7 +192,7 @@ export class Threads {
         this.#silent.delete(handle);
       });
     if (handle.isPaused || this.#silent.has(handle)) return;
-    if (await settlesWithin(settled, answerMsMax)) return;
+    if (await settlesWithin(this.#parts.platform.clock, settled, answerMsMax)) return;
     this.#silent.add(handle);
     this.#parts.log.warn(`its thread has not answered for ${answerMsMax} ms: it is blocked in a call`, {
       node,

@@ -3,25 +3,27 @@
  *
  * Conditions are stored by peer and not by port, so they outlive a restart of the peer.
  */
-import type { MessagePort } from 'node:worker_threads';
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { type ConditionedLink, conditionedLink, healthy, type LinkConditions } from '../link/conditions.ts';
-import { messagePortLink } from '../link/message-port.ts';
+import { type ThreadPlatform } from './thread-platform.ts';
+import { type Port } from './control.ts';
 
 export class Wiring {
   readonly #runtime: NodeRuntime;
-  readonly #links = new Map<NodeId, ConditionedLink>();
+  readonly #platform: Pick<ThreadPlatform, 'linkOver'>;
+readonly #links = new Map<NodeId, ConditionedLink>();
   readonly #conditions = new Map<NodeId, Partial<LinkConditions>>();
 
-  constructor(runtime: NodeRuntime) {
+  constructor(runtime: NodeRuntime, platform: Pick<ThreadPlatform, 'linkOver'>) {
+this.#platform = platform;
     this.#runtime = runtime;
   }
 
   /** Connects `port` to `peer`, which is in this incarnation. */
-  attach(peer: NodeId, port: MessagePort, incarnation: number): void {
+  attach(peer: NodeId, port: Port, incarnation: number): void {
     const runtime = this.#runtime;
-    const straight = messagePortLink(port, {
+    const straight = this.#platform.linkOver(port, {
       onFrame: (frame) => {
         if (this.#links.get(peer) === link) runtime.receiveFrame(peer, frame);
       },

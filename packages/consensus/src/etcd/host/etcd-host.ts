@@ -1,6 +1,6 @@
 /** The `Host` of an instance on etcd: one node in a thread of this process, which follows the log of every group. */
 import { setMaxListeners } from 'node:events';
-import { ActorSystem, type CodedError, type NodeInspection, systemClock } from '@quorate/core';
+import { ActorSystem, type CodedError, type NodeInspection } from '@quorate/core';
 import type { App } from '../../app/app.ts';
 import { warningsOnly } from '../../app/cluster-events.ts';
 import type { Change, Host, Service } from '../../app/host.ts';
@@ -79,7 +79,7 @@ export class EtcdHost implements Host {
       actorsOf: (name) => app.services.actorsOf(name),
     });
     this.#restarts = new NodeRestarts({
-      clock: systemClock,
+      clock: app.clock,
       options: options.restart,
       lifecycle: node,
       failureOf: () => node.failureOf() ?? app.clients.failureOf(localNodeName),
@@ -127,7 +127,7 @@ export class EtcdHost implements Host {
     );
     const early = this.#early ?? [];
     this.#early = undefined;
-    for (const message of early) systemClock.defer(() => this.#warn(message));
+    for (const message of early) this.#app.clock.defer(() => this.#warn(message));
   }
 
   /** See `Cluster.instances`. */

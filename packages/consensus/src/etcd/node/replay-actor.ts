@@ -1,35 +1,26 @@
 /** Rebuilds the groups for a backup from etcd, in a thread of its own, and hands their snapshots over on request. */
-import {
-  type Behavior,
-  defineActor,
-  errorFromData,
-  errorToData,
-  outliveUnhandledRejections,
-} from '@quorate/core';
+import { type Behavior, defineActor, errorFromData, errorToData } from '@quorate/core';
 import { encodeNextEpoch } from '../../format/epoch.ts';
 import { loadMachine } from '../../node/node-machines.ts';
 import { partsOfSnapshot } from '../../node/part-stream.ts';
-import { openEtcdStore } from '../client/etcd-store.ts';
 import { replayGroups } from '../move/replay-groups.ts';
 import type { ReplayAnswer, ReplayArgument } from '../move/replay-messages.ts';
+import { platformOf } from '../../platform/platform.ts';
+import { silentLog } from '@quorate/core';
 
 export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayAnswer> => {
-  // As on a node, a promise that the state machine leaves behind says nothing about its state.
-  outliveUnhandledRejections(
-    () => undefined,
-    () => true,
-    () => false,
-  );
-  const { etcd, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
+  const platform = platformOf(context.clock);
+platform.outliveAppErrors(silentLog);
+const { etcd, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
   async function* answers(): AsyncGenerator<ReplayAnswer, null> {
     const groups = replayGroups({
-      store: await openEtcdStore(etcd),
+      store: await platform.openStore(etcd),
       prefix: etcd.prefix,
       revision,
       clock: context.clock,
       async loadMachine(key) {
         const module = key === undefined ? stateMachine : stateMachines.get(key);
-        return module === undefined ? undefined : loadMachine(module);
+        return module === undefined ? undefined : loadMachine(module, {}, platform);
       },
     });
     for await (const { snapshot, epoch, ...group } of groups) {

@@ -1,5 +1,5 @@
 /** Asks the actor of a node until it answers, because it may not be open yet, and a link with faults loses messages. */
-import { type ActorSystem, hasCode, type NodeId, systemClock } from '@quorate/core';
+import { type ActorSystem, hasCode, type NodeId } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { nodeActorName } from '../../format/names.ts';
 
@@ -29,6 +29,6 @@ export async function askNode(
       if (!unansweredCodes.some((code) => hasCode(error, code)) || stopped.aborted || !isWanted())
         throw error;
     }
-    await pause(systemClock, waitMs, stopped);
+    await pause(system.local.clock, waitMs, stopped);
   }
 }

@@ -1,5 +1,5 @@
 /** Has every node run the actors of `Cluster.spawn`. `service-host.ts` is the node's side. */
-import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
+import { type ActorSystem, CodedError, hasCode, inTime, type NodeId } from '@quorate/core';
 import type { Service } from '../../app/host.ts';
 import type { ServiceMemories } from '../../app/service-memories.ts';
 import type { SpawnMessage } from '../../format/node-message.ts';
@@ -82,6 +82,6 @@ export class ServiceSpawner {
       this.#spawned.delete(message.name);
       throw invalid;
     }
-    await inTime<unknown>(systemClock, slowNodeMs, Promise.allSettled(asked), () => undefined);
+    await inTime<unknown>(system.local.clock, slowNodeMs, Promise.allSettled(asked), () => undefined);
   }
 }

@@ -1,5 +1,5 @@
 /** What a start needs to know of replicas whose state is in doubt: see `replica/state-repair.ts`. */
-import { errorFromData, type NodeId, systemClock } from '@quorate/core';
+import { errorFromData, type NodeId } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { acceptOption } from '../../format/mismatch.ts';
 import type { Doubts, DoubtsMessage } from '../../format/node-message.ts';
@@ -32,10 +32,14 @@ export class StartDoubts {
    */
   async awaitAcceptance(timeoutMs: number): Promise<string> {
     const { stopped, nodes, isOpen } = this.#parts;
-    const over = AbortSignal.any([stopped, AbortSignal.timeout(timeoutMs)]);
+    const { clock } = this.#parts.system.local;
+const late = new AbortController();
+const timer = clock.after(timeoutMs, () => late.abort());
+const over = AbortSignal.any([stopped, late.signal]);
     for (const node of nodes().filter(isOpen))
       while (!over.aborted && (await this.#ask(node, over))?.isAnyInDoubt === true)
-        await pause(systemClock, pollMs, over);
+        await pause(clock, pollMs, over);
+timer.cancel();
     const when = over.aborted
       ? `not all replicas had the accepted state after ${timeoutMs} ms. Once they have, `
       : '';

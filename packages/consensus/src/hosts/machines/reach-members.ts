@@ -1,13 +1,13 @@
 /** Connects the app's thread to the members of a cluster with addresses, over TLS. */
-import { randomBytes } from 'node:crypto';
 import type { NodeId } from '@quorate/core';
-import { accessOf, CertificateFiles, clientPrefix, guestPrefix, tlsTransport } from '@quorate/core/internal';
+import { accessOf, CertificateFiles, clientPrefix, guestPrefix } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { importVersions } from '../../app/app-modules.ts';
 import type { Host } from '../../app/host.ts';
 import type { Credentials } from '../../format/roster.ts';
 import { type DiscoveryParts, discover } from './discovery.ts';
 import { NetworkHost, type NetworkHostParts } from './network-host.ts';
+import { platformOf } from '../../platform/platform.ts';
 
 interface Reaching {
   readonly app: App;
@@ -59,13 +59,14 @@ export async function reachMembers(
 
 function clientOf(app: App, { secrets, tls }: Credentials) {
   const warn = (message: string): void => app.emit('warning', { message });
-  const files = tls && new CertificateFiles(tls, { signal: app.stopped, warn });
+  const platform = platformOf(app.clock);
+const files = tls && new CertificateFiles(tls, { signal: app.stopped, warn });
   const prefix =
     (files?.current.access ?? accessOf(secrets[0] ?? '')) === 'client' ? clientPrefix : guestPrefix;
   return {
     app,
-    transport: tlsTransport(secrets, files),
-    self: `${prefix}${randomBytes(12).toString('hex')}` as NodeId,
-    loadVersions: (module: string) => importVersions(module, loadMsMax),
+    transport: platform.transport(secrets, files),
+    self: `${prefix}${platform.randomBytes(12).toString('hex')}` as NodeId,
+    loadVersions: (module: string) => importVersions(module, loadMsMax, app.clock),
   };
 }

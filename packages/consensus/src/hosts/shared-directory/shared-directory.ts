@@ -1,6 +1,4 @@
-/** Connects the succession of owners to the real directory, with its lock and its sockets. */
-import { randomBytes } from 'node:crypto';
-import { realpath } from 'node:fs/promises';
+/** Connects the succession of owners to the directory, with its lock and its sockets. */
 import type { CodedError, NodeId } from '@quorate/core';
 import { guestPrefix } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
@@ -10,6 +8,7 @@ import type { LocalNodesParts } from '../local/local-nodes.ts';
 import type { Claim } from './ownership.ts';
 import { SharedHost } from './shared-host.ts';
 import { claimDirectory, connectIn } from './socket-folder.ts';
+import { platformOf } from '../../platform/platform.ts';
 
 export interface SharedDirectoryParts {
   readonly app: App;
@@ -23,11 +22,12 @@ export interface SharedDirectoryParts {
 const loadMsDefault = 60_000;
 
 export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirectoryParts): SharedHost {
-  const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
+  const platform = platformOf(app.clock);
+const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
   // A symbolic link is followed once. If it were changed to a copy, a takeover would continue from older data.
   let realPath: string | undefined;
   const locate = async (): Promise<string> => {
-    realPath ??= await realpath(directory);
+    realPath ??= await platform.realPath(directory);
     return realPath;
   };
   const claim = async (parts: NonNullable<typeof nodes>, isTakeover: boolean): Promise<Claim> => {
@@ -45,11 +45,11 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     onReplaced,
     mayFound: nodes?.options.network !== undefined,
     random: app.runtime.random.fork('shared directory'),
-    self: `${guestPrefix}${process.pid}-${randomBytes(6).toString('hex')}` as NodeId,
+    self: `${guestPrefix}${platform.pid}-${platform.randomBytes(6).toString('hex')}` as NodeId,
     stateMachine: nodes?.options.stateMachine?.href,
-    connect: async (socket) => connectIn(await locate(), socket),
+    connect: async (socket) => connectIn(platform, await locate(), socket),
     claim: nodes && ((isTakeover) => claim(nodes, isTakeover)),
-    loadVersions: (module) => importVersions(module, withinMs),
+    loadVersions: (module) => importVersions(module, withinMs, app.clock),
   });
 }
 

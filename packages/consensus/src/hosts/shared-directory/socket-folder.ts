@@ -4,23 +4,21 @@
  *
  * On Windows the folder has the tokens of named pipes, and its mode is ignored (`fs__mkdir` in libuv's `src/win/fs.c`).
  */
-import { randomBytes } from 'node:crypto';
-import { mkdir, rm } from 'node:fs/promises';
 import { CodedError, invariant, messageOf, type NodeId } from '@quorate/core';
-import { type ByteStream, connectTo, listenAt } from '@quorate/core/internal';
-import { openPlace } from '@quorate/storage/internal';
+import { type ByteStream } from '@quorate/core/internal';
 import { type LockedStorage, lockStorage, releaseReserves } from '../local/cluster-lock.ts';
 import { LocalNodes, type LocalNodesParts } from '../local/local-nodes.ts';
 import type { Claim, OwnNodes } from './ownership.ts';
 import { ownerSocket } from './roster.ts';
+import { type Platform, platformOf } from '../../platform/platform.ts';
 
 /** No member may have a name that begins with `lock.`, so this cannot collide with the folder of a node. */
 const folderName = 'lock.sockets';
 
 /** The path of the directory may be longer than that of a socket is allowed to be. */
-export async function connectIn(directory: string, socket: string): Promise<ByteStream> {
-  const place = await openPlace(`${directory}/${folderName}`);
-  return connectTo(`${place.socketPath}/${socket}`).finally(() => place.close());
+export async function connectIn(platform: Platform, directory: string, socket: string): Promise<ByteStream> {
+  const place = await platform.openPlace(`${directory}/${folderName}`);
+  return platform.connectTo(`${place.socketPath}/${socket}`).finally(() => place.close());
 }
 
 type NodesParts = Pick<LocalNodesParts, 'app' | 'options' | 'isDownHeard'>;
@@ -31,7 +29,7 @@ export async function claimDirectory(parts: NodesParts): Promise<Claim & { reado
   const claim = new DirectoryClaim(locked, parts);
   const { directory } = claim;
   // If the lock files of an owner in another container were removed, this socket is the last sign of it.
-  const owner = await connectIn(directory, ownerSocket).catch(() => undefined);
+  const owner = await connectIn(platformOf(parts.app.clock), directory, ownerSocket).catch(() => undefined);
   if (owner === undefined) return claim;
   owner.close();
   await locked.release();
@@ -45,8 +43,9 @@ class DirectoryClaim implements Claim {
   readonly directory: string;
   readonly #locked: LockedStorage;
   readonly #parts: NodesParts;
+readonly #platform: Platform;
   readonly #sockets = new Map<NodeId, string>();
-  #place: Awaited<ReturnType<typeof openPlace>> | undefined;
+  #place: Awaited<ReturnType<Platform['openPlace']>> | undefined;
   #listener: { close(): void } | undefined;
 
   constructor(locked: LockedStorage, parts: NodesParts) {
@@ -54,6 +53,7 @@ class DirectoryClaim implements Claim {
     this.clusterId = locked.identity.clusterId;
     this.#locked = locked;
     this.#parts = parts;
+this.#platform = platformOf(parts.app.clock);
     this.directory = locked.storage.directory;
   }
 
@@ -63,17 +63,16 @@ class DirectoryClaim implements Claim {
 
   async listen(onStream: (stream: ByteStream) => void): Promise<void> {
     const folder = this.#folder;
-    const makeFolder = () => mkdir(folder, { mode: 0o700 });
+    const makeFolder = () => this.#platform.makePrivateFolder(folder);
     try {
-      // On Windows, a guest that is reading a token delays the removal.
-      await rm(folder, { recursive: true, force: true, maxRetries: 5 });
-      await makeFolder().catch(async (error: NodeJS.ErrnoException) => {
+      await this.#platform.removeTree(folder);
+await makeFolder().catch(async (error: NodeJS.ErrnoException) => {
         if (error.code !== 'ENOSPC') throw error;
-        await releaseReserves(this.directory);
+        await releaseReserves(this.#platform.fileSystem, this.directory);
         await makeFolder();
       });
-      this.#place = await openPlace(folder);
-      this.#listener = await listenAt(`${this.#place.socketPath}/${ownerSocket}`, onStream);
+      this.#place = await this.#platform.openPlace(folder);
+      this.#listener = await this.#platform.listenAt(`${this.#place.socketPath}/${ownerSocket}`, onStream);
     } catch (cause) {
       const line = `cannot listen for guests in ${folder}: ${messageOf(cause)}`;
       throw new CodedError('ERR_LISTEN_FAILED', line, { path: folder }, { cause });
@@ -101,8 +100,8 @@ class DirectoryClaim implements Claim {
   /** The name is new each time, because the thread before may have left its socket behind. */
   #newSocket(node: NodeId): string {
     const former = this.#sockets.get(node);
-    if (former !== undefined) rm(`${this.#folder}/${former}`, { force: true }).catch(() => undefined);
-    const socket = `${randomBytes(6).toString('hex')}.sock`;
+    if (former !== undefined) this.#platform.removeTree(`${this.#folder}/${former}`).catch(() => undefined);
+    const socket = `${this.#platform.randomBytes(6).toString('hex')}.sock`;
     this.#sockets.set(node, socket);
     return `${this.#place?.socketPath}/${socket}`;
   }
@@ -113,6 +112,6 @@ class DirectoryClaim implements Claim {
     this.#listener?.close();
     this.#listener = this.#place = undefined;
     if (place === undefined) return;
-    await Promise.allSettled([rm(this.#folder, { recursive: true, force: true }), place.close()]);
+    await Promise.allSettled([this.#platform.removeTree(this.#folder), place.close()]);
   }
 }

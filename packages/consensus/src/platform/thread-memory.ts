@@ -3,7 +3,7 @@ import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import { resourceLimits } from 'node:worker_threads';
-import type { MemoryGauge } from './memory-guard.ts';
+import type { MemoryGauge } from '../node/memory/memory-guard.ts';
 
 export function threadMemory(): MemoryGauge {
   const heapLimitBytes = oldGenerationLimit();

@@ -1,0 +1,83 @@
+/** Runs nodes in the worker threads of Node, and connects them by message ports. */
+import { randomInt } from 'node:crypto';
+import { MessageChannel, SHARE_ENV } from 'node:worker_threads';
+import * as comlink from 'comlink';
+import { systemClock } from '../clock.ts';
+import { closePort, messagePortLink } from '../link/message-port.ts';
+import { type EndNotice, type NodeControl, pauseBlocked, pauseWanted, type ReportSink, type WorkerSettings } from './control.ts';
+import { endpointOf } from './endpoint.ts';
+import { heapLimitsOf, nodeYoungMiB } from './heap-limits.ts';
+import { loadModule } from './module-loading.ts';
+import { joinInTime } from './process-end.ts';
+import { startThread } from './thread.ts';
+import type { ThreadPlatform } from './thread-platform.ts';
+
+// In Node since 16, but TypeScript lists it with ES2024, which is not our target.
+const { waitAsync } = Atomics as unknown as {
+  waitAsync(
+    flags: Int32Array,
+    at: number,
+    expected: number,
+    timeoutMs: number,
+  ): { value: string | Promise<string> };
+};
+
+export const workerThreads: ThreadPlatform = {
+  clock: systemClock,
+  loadModule,
+  randomSeed: () => randomInt(2 ** 32),
+  linkOver: messagePortLink,
+  closePort,
+
+  newChannel() {
+    const { port1, port2 } = new MessageChannel();
+    return [comlink.transfer(port1, [port1]), comlink.transfer(port2, [port2])];
+  },
+
+  startNode({ onReports, onActorEnded, heapMiB, ...settings }, onExit) {
+    const { port1: reports, port2 } = new MessageChannel();
+    const pauseFlags = new Int32Array(new SharedArrayBuffer(8));
+    const threadNumber = new Int32Array(new SharedArrayBuffer(4));
+    const worker = startThread(new URL('./worker-entry.js', import.meta.url), {
+      name: `node ${settings.node}`,
+      workerData: { ...settings, pauseFlags, threadNumber, reports: port2 } satisfies WorkerSettings,
+      transferList: [port2],
+      resourceLimits: heapLimitsOf(heapMiB, nodeYoungMiB),
+      // The threads that a node starts later, such as those of tasks, copy the environment that the app has by then.
+      env: SHARE_ENV,
+    });
+    // Only after the thread has started: a port with a listener keeps the process alive.
+    comlink.expose({ take: onReports } satisfies ReportSink, endpointOf(reports));
+    const joined = { worker, threadNumber, isGivenUp: false };
+    const ended = joinInTime(joined);
+    let failure: unknown;
+    worker.on('message', (notice: Partial<EndNotice> | undefined) => {
+      if (notice?.endedActor !== undefined) onActorEnded(notice.endedActor);
+    });
+    worker.on('error', (error) => {
+      failure = error;
+    });
+    worker.on('exit', (exitCode) => {
+      ended();
+      reports.close();
+      onExit(exitCode, failure);
+    });
+    return {
+      control: comlink.wrap<NodeControl>(endpointOf(worker)),
+      async block(withinMs) {
+        Atomics.store(pauseFlags, pauseWanted, 1);
+        return (await waitAsync(pauseFlags, pauseBlocked, 0, withinMs).value) !== 'timed-out';
+      },
+      unblock() {
+        Atomics.store(pauseFlags, pauseWanted, 0);
+        Atomics.notify(pauseFlags, pauseWanted);
+      },
+      terminate: () => void worker.terminate(),
+      abandon() {
+        worker.unref();
+        reports.close();
+        joined.isGivenUp = true;
+      },
+    };
+  },
+};
