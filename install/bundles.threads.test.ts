@@ -6,7 +6,7 @@ import { App } from './app.ts';
 
 const source = `
   import { placeOf, seededRandom } from 'quorate/core';
-  import { ProtocolCode } from './packages/consensus/dist/node/protocol-code.js';
+  import { ProtocolCode } from './packages/consensus/dist/platform/protocol-code.js';
   import { tellingOfThrows } from './packages/consensus/dist/state/app-machine.js';
   import { SortedMap } from 'quorate';
   const thrownBy = (run) => { try { run(); } catch (error) { return error; } };

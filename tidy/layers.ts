@@ -71,7 +71,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
     },
   },
   consensus: {
-    basics: ['protocol.ts', 'state-machine.ts', 'quorum'],
+    basics: ['platform', 'protocol.ts', 'state-machine.ts', 'quorum'],
     mayImport: {
       leadership: [],
       learner: [],
@@ -111,6 +111,9 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'maintenance/move/recover.ts -> node/survivor.ts',
       // This is the URL that a thread is told to load, not an import.
       'etcd/host/etcd-host.ts -> etcd/node/engine-actor.ts',
+// The platform provides the real etcd and the real gauge.
+'platform/platform.ts -> etcd/client/etcd-store.ts',
+'platform/thread-memory.ts -> node/memory/memory-guard.ts',
     ],
   },
   services: {
@@ -186,10 +189,11 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       cluster: [],
       seeds: ['history', 'cluster'],
       workload: ['cluster'],
-      processes: ['cluster'],
-      machines: ['cluster', 'processes'],
+      processes: ['cluster', 'world'],
+      machines: ['cluster', 'world', 'processes'],
       scenario: ['history', 'cluster'],
-      etcd: ['cluster'],
+      etcd: ['cluster', 'world'],
+world: ['cluster'],
     },
   },
 };

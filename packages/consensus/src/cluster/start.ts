@@ -17,6 +17,7 @@ import type { checkConnectOptions } from '../options/connect-options.ts';
 import type { CheckedNetwork } from '../options/network-options.ts';
 import { optionWarnings } from '../options/option-warnings.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import { platformOf } from '../platform/platform.ts';
 
 /** The `Cluster` object that is being started. */
 export interface Starting {
@@ -40,7 +41,7 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
   if (options.network !== undefined) void warnOfLoopback(app, options.network);
   // This comes first, because nodes that open may upgrade the data, which cannot be undone.
   if (version !== undefined && stateMachine !== undefined)
-    requireServed(version, await importVersions(stateMachine.href, options.startTimeoutMs));
+    requireServed(version, await importVersions(stateMachine.href, options.startTimeoutMs, app.clock));
   if (options.etcd !== undefined) {
     const host = await EtcdHost.start(app, options, options.etcd);
     setHost(host);
@@ -90,7 +91,9 @@ export async function connectToNodes(
 
 /** The start does not wait for this, because a lookup can take many seconds. */
 async function warnOfLoopback(app: App, network: CheckedNetwork): Promise<void> {
-  for (const message of [...(await loopbackWarnings(network)), ...(await familyWarnings(network))])
+  const platform = platformOf(app.clock);
+const hidden = await loopbackWarnings(network, async (host) => (await platform.lookUp(host))[0]);
+for (const message of [...hidden, ...(await familyWarnings(network, platform))])
     if (!app.stopped.aborted) app.emit('warning', { message });
 }
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { encodeValue, InvariantError, invariant, seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { ProtocolCode } from '../../src/node/protocol-code.ts';
+import { ProtocolCode } from '../../src/platform/protocol-code.ts';
 
 function brokenBy(run: () => unknown): InvariantError {
   try {

@@ -6,52 +6,16 @@
  */
 
 import type { ServiceActorDefinition, StateMachineDefinition } from '@quorate/consensus';
-import {
-  type FirstEpoch,
-  nodeActorName,
-  type OpenedReplica,
-  type OpenNodeOptions,
-  type RunNodeOptions,
-  type RunningNode,
-  runNode,
-} from '@quorate/consensus/internal';
-import {
-  type ActorContext,
-  CodedError,
-  defineActor,
-  errorFromData,
-  invariant,
-  type NodeId,
-  NodeRuntime,
-  type Random,
-} from '@quorate/core';
-import {
-  type CrashReport,
-  type DiskConditions,
-  type DiskOperation,
-  type FaultyFileSystem,
-  faultyFileSystem,
-  readNodeDirectory,
-} from '@quorate/storage';
+import { type FirstEpoch, nodeActorName, type OpenedReplica, type OpenNodeOptions, type RunNodeOptions, type RunningNode, runNode } from '@quorate/consensus/internal';
+import { type ActorContext, CodedError, defineActor, errorFromData, invariant, type NodeId, NodeRuntime, type Random } from '@quorate/core';
+import { type CrashReport, type DiskConditions, type FaultyFileSystem, faultyFileSystem, readNodeDirectory } from '@quorate/storage';
 import { SimulatedDisk } from './simulated-disk.ts';
-import type { Trace } from './trace.ts';
-import { NodeClock, type VirtualTime } from './virtual-time.ts';
+import { NodeClock } from './virtual-time.ts';
+import { DiskDrive, type DiskDriveOptions } from './disk-drive.ts';
 
-/** How long the disk takes, in milliseconds of virtual time. */
-export interface DiskLatency {
-  readonly writeMs: readonly [min: number, max: number];
-  readonly datasyncMs: readonly [min: number, max: number];
-  /** Share of syncs that take ten times as long. */
-  readonly slowRate: number;
-}
-
-export interface SimulatedNodeOptions {
-  readonly name: NodeId;
-  readonly time: VirtualTime;
-  readonly trace: Trace;
-  readonly random: Random;
-  readonly latency: DiskLatency;
-  readonly wallSkewMs: number;
+export interface SimulatedNodeOptions extends DiskDriveOptions {
+readonly name: NodeId;
+readonly wallSkewMs: number;
   /** How fast the node's clocks run; default 1. */
   readonly clockRate?: number;
   readonly replica: Omit<OpenNodeOptions, 'fileSystem' | 'directory'>;
@@ -90,17 +54,7 @@ export interface MachineLife {
 /** Where every node keeps its data on its own disk, so that disks can be swapped. */
 export const dataDirectory = '/data';
 
-const changesDisk: ReadonlySet<DiskOperation['kind']> = new Set([
-  'write',
-  'datasync',
-  'truncate',
-  'create',
-  'rename',
-  'remove',
-  'sync-directory',
-]);
-
-export class SimulatedNode {
+export class SimulatedNode extends DiskDrive {
   readonly name: NodeId;
   readonly #options: SimulatedNodeOptions;
   #disk = new SimulatedDisk();
@@ -121,14 +75,12 @@ export class SimulatedNode {
   #joins: FirstEpoch | undefined;
   /** Rejects the promise of `open` when the life ends before. */
   #openingFailed: ((error: CodedError) => void) | undefined;
-  #atWrite: { left: number; readonly strike: () => void } | undefined;
-  #diskChanges = 0;
-  #atNextSync: { readonly moment: 'during' | 'after'; readonly strike: () => void } | undefined;
   /** Whether anything ran on this node since the last check. */
   isTouched = false;
 
   constructor(options: SimulatedNodeOptions) {
-    this.name = options.name;
+    super(options);
+this.name = options.name;
     this.#options = options;
     this.#wallSkewMs = options.wallSkewMs;
     this.#clockRate = options.clockRate ?? 1;
@@ -290,24 +242,6 @@ export class SimulatedNode {
     return undefined;
   }
 
-  /** Runs `strike` while the next sync of a file is under way, or just after everything that waited for it has run. */
-  strikeAtNextSync(moment: 'during' | 'after', strike: () => void): void {
-    this.#atNextSync = { moment, strike };
-  }
-
-  /**
-   * Runs `strike` in the middle of an operation that changes the disk; undefined cancels that.
-   * @param which 1 for the next such operation, 2 for the one after it
-   */
-  strikeAtWrite(strike: (() => void) | undefined, which = 1): void {
-    this.#atWrite = strike === undefined ? undefined : { left: which, strike };
-  }
-
-  /** Operations that changed the disk so far, over all lives. */
-  get diskChanges(): number {
-    return this.#diskChanges;
-  }
-
   pause(): void {
     this.#clock.pause();
   }
@@ -350,7 +284,7 @@ export class SimulatedNode {
   /** Puts another disk into a node that is down: that of another node, or a blank one. */
   insertDisk(disk: SimulatedDisk): void {
     invariant(this.#runtime === undefined, 'a disk is changed while the node is down');
-    disk.plugInto((operation) => this.#settle(operation));
+    disk.plugInto((operation) => this.settle(operation, this.#clock));
     this.#disk = disk;
   }
 
@@ -376,44 +310,4 @@ export class SimulatedNode {
     });
   }
 
-  #settle(operation: DiskOperation): Promise<void> {
-    const { time, trace, random } = this.#options;
-    const clock = this.#clock;
-    const latencyMs = this.#latencyMs(operation, random);
-    if (changesDisk.has(operation.kind)) this.#strikeIfDue(latencyMs);
-    const atSync = operation.kind === 'datasync' ? this.#atNextSync : undefined;
-    if (atSync !== undefined) this.#atNextSync = undefined;
-    if (atSync?.moment === 'during') time.after(latencyMs / 2, atSync.strike);
-    return new Promise((resolve) => {
-      time.after(latencyMs, () =>
-        clock.whenRunning(() => {
-          trace.add(time.nowMs, `${this.name} disk ${operation.kind} ${operation.path} ${operation.bytes}`);
-          resolve();
-        }),
-      );
-      // Scheduled later for the same moment, so everything that waited for the sync has run by then.
-      if (atSync?.moment === 'after') time.after(latencyMs, atSync.strike);
-    });
   }
-
-  #strikeIfDue(latencyMs: number): void {
-    this.#diskChanges += 1;
-    const atWrite = this.#atWrite;
-    if (atWrite === undefined) return;
-    atWrite.left -= 1;
-    if (atWrite.left !== 0) return;
-    this.#options.time.after(latencyMs * this.#options.random.next(), () => {
-      // It may have been cancelled meanwhile.
-      if (this.#atWrite !== atWrite) return;
-      this.#atWrite = undefined;
-      atWrite.strike();
-    });
-  }
-
-  #latencyMs({ kind }: DiskOperation, random: Random): number {
-    const { writeMs, datasyncMs, slowRate } = this.#options.latency;
-    const [min, max] = kind === 'datasync' || kind === 'sync-directory' ? datasyncMs : writeMs;
-    const drawnMs = min + (max - min) * random.next();
-    return random.chance(slowRate) ? 10 * drawnMs : drawnMs;
-  }
-}

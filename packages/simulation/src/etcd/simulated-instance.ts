@@ -43,8 +43,8 @@ import {
 } from '@quorate/core';
 import { appName } from '../cluster/simulated-app.ts';
 import { NodeClock, type NodeClockOptions } from '../cluster/virtual-time.ts';
-import type { SimulatedEtcd } from './simulated-etcd.ts';
-import type { SimulatedStore } from './simulated-store.ts';
+import type { SimulatedEtcd } from '../world/simulated-etcd.ts';
+import type { SimulatedStore } from '../world/simulated-store.ts';
 
 /** The options of `Cluster.start`, with definitions in place of modules. */
 export interface InstanceOptions<D extends AnyDefinition = AnyDefinition>

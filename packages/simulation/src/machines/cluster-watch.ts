@@ -3,7 +3,7 @@ import type { ClusterIdentity, OpenedReplica } from '@quorate/consensus/internal
 import type { NodeId } from '@quorate/core';
 import { haveAllApplied } from '../cluster/run-judgement.ts';
 import { SafetyWatch } from '../cluster/safety-watch.ts';
-import type { SimulatedStream } from '../processes/simulated-sockets.ts';
+import type { SimulatedStream } from '../world/simulated-sockets.ts';
 import type { Site } from './network-process.ts';
 import type { MemberMachine } from './simulated-machine.ts';
 

@@ -11,7 +11,7 @@
 import { drawWeighted, oneOf } from '../cluster/fault-plan.ts';
 import type { MachinesRun } from './machines-run.ts';
 import type { MemberMachine, SimulatedMachine } from './simulated-machine.ts';
-import { addressOf } from './simulated-routes.ts';
+import { addressOf } from '../world/simulated-routes.ts';
 
 type Strike = (run: MachinesRun, target: MemberMachine, durationMs: number) => void;
 

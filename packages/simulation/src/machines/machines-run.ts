@@ -16,7 +16,7 @@ import {
   MemberMachine,
   type SimulatedMachine,
 } from './simulated-machine.ts';
-import { SimulatedRoutes } from './simulated-routes.ts';
+import { SimulatedRoutes } from '../world/simulated-routes.ts';
 
 export interface MachinesOptions {
   readonly algorithm: string;

@@ -4,7 +4,7 @@ import { App, type Host } from '@quorate/consensus/internal';
 import { CodedError, type NodeId, NodeRuntime, type Random } from '@quorate/core';
 import { appName } from '../cluster/simulated-app.ts';
 import { NodeClock } from '../cluster/virtual-time.ts';
-import type { SocketsParts } from './simulated-sockets.ts';
+import type { SocketsParts } from '../world/simulated-sockets.ts';
 
 /** Longer than the faults of a run last. */
 export const deadlineMs = 300_000;

@@ -12,7 +12,7 @@ import { VirtualTime } from '../cluster/virtual-time.ts';
 import { CheckedCalls, idList } from './checked-calls.ts';
 import { type Machine, SimulatedLock } from './simulated-claim.ts';
 import { SimulatedProcess } from './simulated-process.ts';
-import { SimulatedSockets } from './simulated-sockets.ts';
+import { SimulatedSockets } from '../world/simulated-sockets.ts';
 
 export interface ProcessesOptions {
   readonly algorithm: string;

@@ -6,7 +6,7 @@ import { type ByteStream, LinkAcceptor } from '@quorate/core/internal';
 import { SimulatedApp } from '../cluster/simulated-app.ts';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import type { NodeClock } from '../cluster/virtual-time.ts';
-import type { SimulatedSockets, SocketsParts } from './simulated-sockets.ts';
+import type { SimulatedSockets, SocketsParts } from '../world/simulated-sockets.ts';
 
 /** What all processes of the machine share. */
 export interface Machine extends SocketsParts {

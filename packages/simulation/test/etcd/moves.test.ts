@@ -12,7 +12,7 @@ import { replayGroups } from '../../../consensus/src/etcd/move/replay-groups.ts'
 import { endOf, type StoreRequests } from '../../../consensus/src/etcd/store.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { simulatedPrefix as prefix } from '../../src/etcd/simulated-instance.ts';
-import { noEtcdFaults, usualEtcdFaults } from '../../src/etcd/simulated-store.ts';
+import { noEtcdFaults, usualEtcdFaults } from '../../src/world/simulated-store.ts';
 
 const patient = { timeoutMs: 120_000 };
 const keys = keysOf(prefix);

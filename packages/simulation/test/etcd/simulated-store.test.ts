@@ -2,8 +2,8 @@
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { NodeClock, VirtualTime } from '../../src/cluster/virtual-time.ts';
-import { SimulatedEtcd } from '../../src/etcd/simulated-etcd.ts';
-import { type EtcdFaults, noEtcdFaults } from '../../src/etcd/simulated-store.ts';
+import { SimulatedEtcd } from '../../src/world/simulated-etcd.ts';
+import { type EtcdFaults, noEtcdFaults } from '../../src/world/simulated-store.ts';
 import { quotaBytes, type Subject, testStore } from './store-behaviour.ts';
 
 async function withTwin<T>(work: (subject: Subject, etcd: SimulatedEtcd) => Promise<T>): Promise<T> {

@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { restart } from '../../src/machines/machine-strikes.ts';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import type { MemberMachine } from '../../src/machines/simulated-machine.ts';
-import { addressOf } from '../../src/machines/simulated-routes.ts';
+import { addressOf } from '../../src/world/simulated-routes.ts';
 import { both } from '../guards/removal.ts';
 
 vi.setConfig({ testTimeout: 240_000 });

@@ -22,7 +22,7 @@ const votesWhenBlank = rule(
 prepare([foundsByMajority, keepsLease, votesWhenBlank]);
 const { restart, restoreImage, separate, strike } = await import('../../src/machines/machine-strikes.ts');
 const { MachinesRun } = await import('../../src/machines/machines-run.ts');
-const { addressOf } = await import('../../src/machines/simulated-routes.ts');
+const { addressOf } = await import('../../src/world/simulated-routes.ts');
 const { interruptFounding, simulateMachines } = await import('../../src/machines/simulate-machines.ts');
 
 vi.setConfig({ testTimeout: 240_000 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import type { SimulatedInstance } from '../../src/etcd/simulated-instance.ts';
-import { noEtcdFaults, usualEtcdFaults } from '../../src/etcd/simulated-store.ts';
+import { noEtcdFaults, usualEtcdFaults } from '../../src/world/simulated-store.ts';
 import { keys, type Ledger, ledgerWith, patient, read, snapshotsIn, tuning } from './ledger.ts';
 
 const stateMachine = ledgerWith({ isTimed: true });

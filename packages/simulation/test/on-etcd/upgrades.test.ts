@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { decodeGate } from '../../../consensus/src/etcd/format/values.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import type { SimulatedInstance } from '../../src/etcd/simulated-instance.ts';
-import { usualEtcdFaults } from '../../src/etcd/simulated-store.ts';
+import { usualEtcdFaults } from '../../src/world/simulated-store.ts';
 import { first, second, third } from '../journal-versions.ts';
 import { atWrite, failureOf, keys, patient, snapshotsIn } from './ledger.ts';
 

@@ -60,7 +60,7 @@ function parentOf(path: string): string {
  */
 export class MemoryFileSystem implements FileSystem {
   readonly #settle: ((operation: DiskOperation) => Promise<void>) | undefined;
-  readonly #directories = new Set<string>(['', '/']);
+  #directories = new Set<string>(['', '/']);
   /** Names as running code sees them. */
   #names = new Map<string, MemoryFile>();
   /** Names as they would be after a crash. */
@@ -127,6 +127,8 @@ export class MemoryFileSystem implements FileSystem {
       this.#syncedNames.get(path)?.crash(random, report);
     }
     this.#names = new Map(this.#syncedNames);
+// A file whose removal was lost brings its directory back.
+for (const path of this.#names.keys()) this.#addDirectory(parentOf(path));
     return {
       ...report,
       directoryOperationsKept,
@@ -259,13 +261,18 @@ export class MemoryFileSystem implements FileSystem {
     const operation: DiskOperation = { kind: 'make-directory', path: directory, bytes: 0 };
     this.#requireAlive(generation, operation);
     await this.#settled(generation, operation);
-    for (let at = directory; !this.#directories.has(at); at = parentOf(at)) this.#directories.add(at);
+    this.#addDirectory(directory);
+}
+
+#addDirectory(directory: string): void {
+for (let at = directory; !this.#directories.has(at); at = parentOf(at)) this.#directories.add(at);
   }
 
   async #rename(generation: number, from: string, to: string): Promise<void> {
     const operation: DiskOperation = { kind: 'rename', path: from, bytes: 0 };
     this.#requireAlive(generation, operation);
-    this.#changeName({ kind: 'rename', from, path: to, file: this.#existing(from, 'rename') });
+    if (this.#directories.has(from)) this.#renameDirectory(from, to);
+else this.#changeName({ kind: 'rename', from, path: to, file: this.#existing(from, 'rename') });
     await this.#settled(generation, operation);
   }
 
@@ -273,6 +280,7 @@ export class MemoryFileSystem implements FileSystem {
     const operation: DiskOperation = { kind: 'remove', path, bytes: 0 };
     this.#requireAlive(generation, operation);
     if (this.#names.has(path)) this.#changeName({ kind: 'remove', path });
+else if (this.#directories.has(path) && this.#isEmpty(path)) this.#directories.delete(path);
     await this.#settled(generation, operation);
   }
 
@@ -286,7 +294,24 @@ export class MemoryFileSystem implements FileSystem {
     this.#nameChanges = this.#nameChanges.filter((change) => !isCovered.has(change));
   }
 
-  #changeName(change: NameChange): void {
+  #isEmpty(directory: string): boolean {
+return ![...this.#names.keys(), ...this.#directories].some((path) => path.startsWith(`${directory}/`));
+}
+
+/** Like the creation of a directory, this is durable at once. What was not synced inside it can still be lost. */
+#renameDirectory(from: string, to: string): void {
+if (!this.#isEmpty(to)) throw diskError('ENOTEMPTY', 'rename', to);
+const moved = (path: string): string => `${path}/`.startsWith(`${from}/`) ? to + path.slice(from.length) : path;
+const allMoved = (names: Map<string, MemoryFile>) => new Map(Array.from(names, ([path, file]) => [moved(path), file]));
+this.#directories = new Set(Array.from(this.#directories, moved));
+this.#names = allMoved(this.#names);
+this.#syncedNames = allMoved(this.#syncedNames);
+// A sync that is in progress holds these same objects.
+for (const change of this.#nameChanges)
+Object.assign(change, { path: moved(change.path) }, 'from' in change && { from: moved(change.from) });
+}
+
+#changeName(change: NameChange): void {
     applyNameChange(this.#names, change);
     this.#nameChanges.push(change);
   }

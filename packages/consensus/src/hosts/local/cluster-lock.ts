@@ -2,26 +2,20 @@
  * Locks the storage of a cluster for this process: before anything is read, and until nothing can write there any more.
  */
 
-import { randomBytes, randomUUID } from 'node:crypto';
 import { fsyncSync } from 'node:fs';
-import { realpath } from 'node:fs/promises';
 import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
-import { abortedBy, CertificateFiles, tlsTransport, whenAborted } from '@quorate/core/internal';
-import { DiskReserve, lockDirectory, nodeFileSystem } from '@quorate/storage';
+import { abortedBy, CertificateFiles, whenAborted } from '@quorate/core/internal';
+import { DiskReserve, type FileSystem } from '@quorate/storage';
 import { swapAdvice } from '../../algorithm.ts';
 import type { App } from '../../app/app.ts';
 import { importMachine } from '../../app/app-modules.ts';
-import {
-  type ClusterIdentity,
-  nodesOf,
-  openClusterDirectory,
-  withdrawIdentity,
-} from '../../membership/cluster-directory.ts';
+import { type ClusterIdentity, nodesOf, openClusterDirectory, withdrawIdentity } from '../../membership/cluster-directory.ts';
 import type { CheckedNetwork } from '../../options/network-options.ts';
 import type { CheckedOptions } from '../../options/options.ts';
 import { versionsOf } from '../../state/machine-versions.ts';
 import { noMachine } from '../../state/no-machine.ts';
 import { foundOrJoin } from '../machines/founder.ts';
+import { platformOf } from '../../platform/platform.ts';
 
 type LockingApp = Pick<App, 'runtime' | 'stopped' | 'emit'>;
 
@@ -43,24 +37,25 @@ export interface LockedStorage {
  */
 export async function lockStorage(options: CheckedOptions, app: LockingApp): Promise<LockedStorage> {
   const { storage, network } = options;
-  const wanted = newIdentity(options);
+  const platform = platformOf(app.runtime.clock);
+const wanted = newIdentity(options, platform.randomUuid());
   const nothing = async (): Promise<void> => undefined;
   if (storage === 'memory')
     return { storage, identity: wanted, release: nothing, abandon: nothing, warnings: [] };
   requireSync(storage.directory);
   const { takeOverLock = false } = storage;
-  const fileSystem = nodeFileSystem();
-  const placeOf = async (path: string): Promise<string> => {
+  const { fileSystem } = platform;
+const placeOf = async (path: string): Promise<string> => {
     await fileSystem.makeDirectory(path);
-    return realpath(path);
+    return platform.realPath(path);
   };
   const directory = await placeOf(storage.directory);
-  const lock = await lockDirectory(directory, { takeOverLock }).catch(async (error: unknown) => {
+  const lock = await platform.lockDirectory(directory, { takeOverLock }).catch(async (error: unknown) => {
     if (hasCode(error, 'ERR_DIRECTORY_IN_USE') && storage.shared !== true)
       throw withSharingHint(error as CodedError);
     if (!hasCode(error, 'ERR_DISK_FULL')) throw error;
-    await releaseReserves(directory);
-    return lockDirectory(directory, { takeOverLock });
+    await releaseReserves(fileSystem, directory);
+    return platform.lockDirectory(directory, { takeOverLock });
   });
   try {
     const { identity, isNew } =
@@ -108,19 +103,20 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
 
 function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, emit, stopped }: LockingApp) {
   const warn = (message: string): void => emit('warning', { message });
-  const files = network.tls && new CertificateFiles(network.tls, { signal: stopped, warn });
+  const platform = platformOf(runtime.clock);
+const files = network.tls && new CertificateFiles(network.tls, { signal: stopped, warn });
   const { members, algorithm, acceptQuorum, groups, stateMachine } = options;
   return {
     ...{ runtime, network, timeoutMs: options.startTimeoutMs },
-    transport: tlsTransport(network.secrets, files),
+    transport: platform.transport(network.secrets, files),
     terms: { members, algorithm, acceptQuorum, groups },
     loadVersions: async () =>
       versionsOf(
         stateMachine === undefined
           ? noMachine
-          : await importMachine(stateMachine.href, options.startTimeoutMs),
+          : await importMachine(stateMachine.href, options.startTimeoutMs, runtime.clock),
       ),
-    newDiskId: () => randomBytes(16).toString('hex'),
+    newDiskId: () => platform.randomBytes(16).toString('hex'),
     warn,
   };
 }
@@ -140,8 +136,7 @@ async function untilAborted<Result>(
 }
 
 /** A reserve holds no data, so it is safe to shrink one without the lock. */
-export async function releaseReserves(directory: string): Promise<void> {
-  const fileSystem = nodeFileSystem();
+export async function releaseReserves(fileSystem: FileSystem, directory: string): Promise<void> {
   for (const name of await fileSystem.list(directory))
     await new DiskReserve(fileSystem, `${directory}/${name}`).release();
 }
@@ -152,9 +147,9 @@ function withSharingHint(error: CodedError): CodedError {
   return new CodedError(error.code, line, { ...error.details, option: 'storage.shared' });
 }
 
-function newIdentity({ algorithm, acceptQuorum, groups, members }: CheckedOptions): ClusterIdentity {
+function newIdentity({ algorithm, acceptQuorum, groups, members }: CheckedOptions, clusterId: string): ClusterIdentity {
   const quorum = acceptQuorum === undefined ? {} : { acceptQuorum };
-  return { clusterId: randomUUID(), epoch: 1, algorithm, ...quorum, groups, members, joining: [] };
+  return { clusterId, epoch: 1, algorithm, ...quorum, groups, members, joining: [] };
 }
 
 /** Rejects a directory if nothing written there could be made durable. */
@@ -200,6 +195,7 @@ export async function releaseAfter(
   { system, ownWrites }: Writers,
   release: () => Promise<void>,
   withinMs: number,
+clock = systemClock,
 ): Promise<readonly string[]> {
   const { hanging } = system;
   const released = Promise.all([system.threadsEnded(), ownWrites]).then(release);
@@ -208,5 +204,5 @@ export async function releaseAfter(
     return hanging;
   }
   const all = released.then((): readonly string[] => []);
-  return inTime(systemClock, withinMs, all, () => ['the directory itself']);
+  return inTime(clock, withinMs, all, () => ['the directory itself']);
 }

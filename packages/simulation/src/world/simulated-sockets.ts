@@ -23,7 +23,7 @@ export interface SlowLine {
 
 interface Listener {
   readonly thread: NodeClock;
-  readonly onStream: (stream: ByteStream) => void;
+  readonly onStream: (stream: SimulatedStream) => void;
 }
 
 /** What the operating system buffers for one direction. It is small, so that a stalled reader is noticed. */
@@ -45,11 +45,21 @@ export class SimulatedSockets {
     return this.#streams;
   }
 
-  listen(socket: string, thread: NodeClock, onStream: Listener['onStream']): void {
-    this.#listeners.set(socket, { thread, onStream });
-  }
+  isTaken(socket: string): boolean {
+return this.#listeners.has(socket);
+}
 
-  /** The accepted streams stay open. */
+listen(socket: string, thread: NodeClock, onStream: Listener['onStream']): { close(): void } {
+const listener = { thread, onStream };
+this.#listeners.set(socket, listener);
+return {
+close: () => {
+if (this.#listeners.get(socket) === listener) this.stopListening(socket);
+},
+};
+}
+
+/** The accepted streams stay open. */
   stopListening(socket: string): void {
     this.#listeners.delete(socket);
   }

@@ -1,15 +1,12 @@
 /**
  * The network between simulated machines, in place of TLS over TCP: it decides which machine an address leads to, and
- * which directions are cut. Every dialler has the full secret.
+ * which directions are cut. Every secret is accepted.
  */
 import { type Transport, whenAborted } from '@quorate/core/internal';
 import type { NodeClock } from '../cluster/virtual-time.ts';
-import {
-  SimulatedSockets,
-  type SimulatedStream,
-  type SlowLine,
-  type SocketsParts,
-} from '../processes/simulated-sockets.ts';
+import { SimulatedSockets, type SimulatedStream, type SlowLine, type SocketsParts } from './simulated-sockets.ts';
+import { CodedError } from '@quorate/core';
+import { type Access } from '@quorate/core/internal';
 
 /** While it lasts, `from` reaches the machine `to` when it dials `address`. */
 interface Detour {
@@ -29,7 +26,8 @@ export class SimulatedRoutes {
   dials = 0;
   readonly #parts: SocketsParts;
   readonly #machineOf = new WeakMap<NodeClock, string>();
-  /** By direction. */
+  readonly #accessOf = new WeakMap<NodeClock, Access>();
+/** By direction. */
   readonly #cutUntilMs = new Map<string, number>();
   readonly #lines = new Map<string | undefined, { readonly up: SlowLine; readonly down: SlowLine }>();
   #detours: Detour[] = [];
@@ -49,23 +47,25 @@ export class SimulatedRoutes {
     return this.#parts.time.nowMs >= this.#healedAtMs;
   }
 
-  transportOf(machine: string, thread: NodeClock): Transport {
+  transportOf(machine: string, thread: NodeClock, access: Access = 'full'): Transport {
     const { sockets } = this;
     this.#machineOf.set(thread, machine);
+this.#accessOf.set(thread, access);
     return {
       connect: (address, signal) =>
         new Promise((resolve, reject) => {
           const stopWatching = whenAborted(signal, () => reject(signal.reason));
           this.#connect(machine, address, thread, signal).then(resolve, reject).finally(stopWatching);
         }),
-      async listen(_address, { onStream }) {
-        sockets.listen(machine, thread, (stream) => onStream(stream, 'full'));
-        return { close: () => sockets.stopListening(machine) };
-      },
-    };
-  }
+      listen: async (address, { onStream }) => {
+const socket = `${machine}${portOf(address)}`;
+if (sockets.isTaken(socket)) throw new CodedError('ERR_LISTEN_FAILED', `cannot listen on ${address}: EADDRINUSE`, { address });
+return sockets.listen(socket, thread, (stream) => onStream(stream, this.#accessOf.get(stream.other.thread) ?? 'full'));
+},
+};
+}
 
-  /** The open ends on the machine `at` whose other end is on `peer`; by default on any machine. */
+/** The open ends on the machine `at` whose other end is on `peer`; by default on any machine. */
   endsAt(at: string, peer?: string): readonly SimulatedStream[] {
     const isOn = ({ thread }: SimulatedStream, machine: string) => this.#machineOf.get(thread) === machine;
     return this.sockets.streams.filter(
@@ -110,7 +110,7 @@ export class SimulatedRoutes {
     const blockedMs = (): number => Math.max(this.#cutMs(from, to), this.#cutMs(to, from));
     while (blockedMs() > 0) await new Promise<void>((resolve) => thread.after(blockedMs() + 1, resolve));
     signal.throwIfAborted();
-    const stream = await this.sockets.connect(to, from, thread);
+    const stream = await this.sockets.connect(`${to}${portOf(address)}`, from, thread);
     // A cut may have begun during the handshake.
     if (blockedMs() > 0) for (const end of [stream, stream.other]) end.stall(blockedMs());
     if (signal.aborted) stream.close();
@@ -120,4 +120,8 @@ export class SimulatedRoutes {
   #cutMs(from: string, to: string): number {
     return (this.#cutUntilMs.get(`${from}>${to}`) ?? 0) - this.#parts.time.nowMs;
   }
+}
+
+function portOf(address: string): string {
+  return address.slice(address.lastIndexOf(':'));
 }

@@ -1,0 +1,126 @@
+/** The simulated worker of a node. It runs the real control plane, and lets a run look at the replicas. */
+import type { ReplicaTuning } from '@quorate/consensus';
+import { type EngineReplica, nodeActorName, type OpenedReplica, type Platform } from '@quorate/consensus/internal';
+import type { NodeId, NodeRuntime } from '@quorate/core';
+import { type NodeBirth, type NodeThread, type RemoteControl, serveNode } from '@quorate/core/internal';
+import { portMs } from './simulated-port.ts';
+import type { SimulatedThread } from './simulated-thread.ts';
+
+export interface NodeProbes {
+  /** Overrides what the options give the nodes, also with values that no option allows. */
+  readonly tuning?: Partial<ReplicaTuning> | undefined;
+  /** Called when a node cannot be opened, or has stopped permanently. */
+  readonly onFailure?: (error: unknown) => void;
+  readonly onEtcdReplica?: (group: number, replica: EngineReplica) => void;
+}
+
+interface NodeWorkerParts extends NodeProbes {
+  readonly main: SimulatedThread;
+  readonly thread: SimulatedThread;
+  readonly platform: Platform;
+  readonly onExit: (exitCode: number, failure: unknown) => void;
+}
+
+const startMsMax = 30;
+
+export class NodeWorker implements NodeThread {
+  readonly name: NodeId;
+  /** Differs between all threads that have run this node. */
+  readonly life: number;
+  readonly clock: SimulatedThread;
+  readonly runtime: NodeRuntime;
+  readonly control: RemoteControl;
+  /** On etcd, by group. Those that have stopped are included. */
+  readonly etcdReplicas = new Map<number, EngineReplica>();
+  /** Whether anything ran on this node since the last check. */
+  isTouched = false;
+  readonly #parts: NodeWorkerParts;
+  readonly #opened = new Map<number, OpenedReplica>();
+
+  constructor(birth: NodeBirth, parts: NodeWorkerParts) {
+    const { main, thread, platform } = parts;
+    const { time } = thread.kernel.world;
+    const reach = (to: SimulatedThread) => new Promise<void>((resolve) => time.after(portMs, () => to.whenRunning(resolve)));
+    const between = (from: SimulatedThread, to: SimulatedThread) =>
+      <Given extends unknown[], Result>(call: (...given: Given) => Result | Promise<Result>) =>
+      (...given: Given): Promise<Result> => reach(to).then(() => call(...given)).finally(() => reach(from));
+    const [inMain, inNode] = [between(thread, main), between(main, thread)];
+    const settings = { ...birth, onReports: inMain(birth.onReports), onActorEnded: inMain(birth.onActorEnded) };
+    const { runtime, control } = serveNode(settings, platform, () => undefined);
+    this.name = birth.node;
+    this.life = time.steps;
+    this.clock = thread;
+    this.runtime = runtime;
+    this.#parts = parts;
+    this.control = {
+      ready: inNode(() => thread.takeTime(startMsMax).then(control.ready)),
+      attach: inNode(control.attach),
+      peerEnded: inNode(control.peerEnded),
+      setConditions: inNode(control.setConditions),
+      inspect: inNode(control.inspect),
+      pause: inNode(control.pause),
+      stop: inNode(control.stop),
+      spawn: (name, url, options, id) => {
+        const copy = structuredClone(options.argument);
+        const argument = name === nodeActorName ? this.#withProbes(copy as { tuning: ReplicaTuning }) : copy;
+        return inNode(control.spawn)(name, url, { ...options, argument }, id);
+      },
+    };
+  }
+
+  get replicas(): Iterable<OpenedReplica> {
+    return this.#opened.values();
+  }
+
+  /** The replica of group 0; undefined while the node is recovering. */
+  get opened(): OpenedReplica | undefined {
+    return this.openedOf(0);
+  }
+
+  openedOf(group: number): OpenedReplica | undefined {
+    return this.#opened.get(group);
+  }
+
+  /** The thread dies of an uncaught error. */
+  crash(): void {
+    this.terminate(new Error('the simulation has ended this thread'));
+  }
+
+  terminate(failure?: Error): void {
+    if (this.clock.isEnded) return;
+    this.clock.end();
+    this.#parts.main.after(1, () => this.#parts.onExit(1, failure));
+  }
+
+  async block(): Promise<boolean> {
+    this.clock.pause();
+    return true;
+  }
+
+  unblock(): void {
+    this.clock.resume();
+  }
+
+  /** No simulated thread hangs when it is terminated. */
+  abandon(): void {}
+
+  /** The actor of a node passes its whole argument on as options. Between real threads it cannot contain functions. */
+  #withProbes(argument: { readonly tuning: ReplicaTuning }): object {
+    const { tuning, onFailure, onEtcdReplica } = this.#parts;
+    const tuned = { ...argument, tuning: { ...argument.tuning, ...tuning } };
+    if ('etcd' in argument)
+      return {
+        ...tuned,
+        onOpened: (group: number, replica: EngineReplica) => {
+          this.etcdReplicas.set(group, replica);
+          onEtcdReplica?.(group, replica);
+        },
+      };
+    return {
+      ...tuned,
+      onFailure,
+      onOpened: (opened: OpenedReplica) => this.#opened.set(opened.group, opened),
+      onClosed: (group: number) => this.#opened.delete(group),
+    };
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Machines, the network between them and an etcd, in one virtual time. Their processes run the real `Cluster`: only the
+ * platform below it is simulated.
+ */
+import { type Random, seededRandom } from '@quorate/core';
+import { runPhase } from '../cluster/run-phase.ts';
+import { Trace } from '../cluster/trace.ts';
+import { VirtualTime } from '../cluster/virtual-time.ts';
+import { Machine } from './machine.ts';
+import { SimulatedEtcd } from './simulated-etcd.ts';
+import { SimulatedRoutes } from './simulated-routes.ts';
+
+export interface WorldOptions {
+  readonly seed: number;
+  readonly keepTrace?: boolean;
+}
+
+/** It covers the longest pause, and after it the time in which a link notices silence. */
+export const settleMsMax = 60_000;
+
+export class World {
+  readonly time = new VirtualTime();
+  readonly trace: Trace;
+  readonly random: Random;
+  readonly routes: SimulatedRoutes;
+  readonly etcd: SimulatedEtcd;
+  /** Called after every step. Returns what does not hold. */
+  check: () => string | undefined = () => undefined;
+  /** Describes the state for the message of a wait that does not end. */
+  describe: () => string = () => '';
+  readonly #machines = new Map<string, Machine>();
+  #violation: string | undefined;
+
+  constructor({ seed, keepTrace = false }: WorldOptions) {
+    const { time } = this;
+    this.trace = new Trace(keepTrace);
+    this.random = seededRandom(seed);
+    this.routes = new SimulatedRoutes({ time, trace: this.trace, random: this.random.fork('sockets') });
+    this.etcd = new SimulatedEtcd(time, this.random.fork('etcd'));
+  }
+
+  /** The machine to which addresses with this host lead. The first call creates it. */
+  machine(name: string): Machine {
+    const machine = this.#machines.get(name) ?? new Machine(this, name);
+    this.#machines.set(name, machine);
+    return machine;
+  }
+
+  /** Fails the run after the present step. The first violation is reported. */
+  violated(what: string): void {
+    this.#violation ??= what;
+  }
+
+  /** For scripts that run inside {@link complete}. It does not make time pass itself. */
+  sleep(durationMs: number): Promise<void> {
+    return new Promise((resolve) => this.time.after(durationMs, resolve));
+  }
+
+  /** Lets time pass. @throws what did not hold */
+  async runUntil(isOver: () => boolean, otherwise: string, withinMs = settleMsMax): Promise<void> {
+    await this.time.settle();
+    const check = (): string | undefined => this.#violation ?? this.check();
+    const violation = await runPhase(this.time, { isOver, otherwise, withinMs, check, describe: this.describe });
+    if (violation !== undefined) throw new Error(violation);
+  }
+
+  runFor(durationMs: number): Promise<void> {
+    return this.complete('a pause', this.sleep(durationMs), Number.POSITIVE_INFINITY);
+  }
+
+  /** Lets time pass until `work` has settled. @throws its error, or what did not hold */
+  async complete<T>(what: string, work: Promise<T>, withinMs?: number): Promise<T> {
+    let isOver = false;
+    void Promise.allSettled([work]).then(() => {
+      isOver = true;
+    });
+    await this.runUntil(() => isOver, `${what} did not complete`, withinMs);
+    return work;
+  }
+
+  /** Kills all processes. */
+  end(): void {
+    for (const machine of this.#machines.values()) machine.killAll();
+  }
+}
