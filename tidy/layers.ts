@@ -111,9 +111,9 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'maintenance/move/recover.ts -> node/survivor.ts',
       // This is the URL that a thread is told to load, not an import.
       'etcd/host/etcd-host.ts -> etcd/node/engine-actor.ts',
-// The platform provides the real etcd and the real gauge.
-'platform/platform.ts -> etcd/client/etcd-store.ts',
-'platform/thread-memory.ts -> node/memory/memory-guard.ts',
+      // The platform provides the real etcd and the real gauge.
+      'platform/platform.ts -> etcd/client/etcd-store.ts',
+      'platform/thread-memory.ts -> node/memory/memory-guard.ts',
     ],
   },
   services: {
@@ -193,7 +193,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       machines: ['cluster', 'world', 'processes'],
       scenario: ['history', 'cluster'],
       etcd: ['cluster', 'world'],
-world: ['cluster'],
+      world: ['cluster'],
     },
   },
 };

@@ -87,7 +87,7 @@ export function isKey(algorithm: string): boolean {
 export async function loadProtocol(
   algorithm: string,
   options?: LoadOptions,
-platform = { loadModule },
+  platform = { loadModule },
 ): Promise<Protocol<unknown, unknown>> {
   if (Object.hasOwn(builtIn, algorithm)) return builtIn[algorithm as keyof typeof builtIn];
   const loaded = await platform.loadModule(algorithm, options);

@@ -82,6 +82,7 @@ export { checkConnectOptions } from './options/connect-options.ts';
 export { checkEtcdOptions } from './options/etcd-options.ts';
 export { isUnexpanded } from './options/option-warnings.ts';
 export { checkOptions, clusterOptionNames } from './options/options.ts';
+export { type Platform, platformOf } from './platform/platform.ts';
 export type { OpenedReplica } from './replica/open-replica.ts';
 export { createMachine } from './state/app-machine.ts';
 export { type BuiltIn, builtInKey } from './state/built-in.ts';
@@ -98,4 +99,3 @@ export {
 } from './state/state-bytes.ts';
 export { type WallTimeUser, wallSkewMsMax, wallTimeKey } from './state/wall-time.ts';
 export { type AnyDefinition, asStateMachineDefinition } from './state-machine.ts';
-export { type Platform, platformOf } from './platform/platform.ts';

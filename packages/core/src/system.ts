@@ -29,8 +29,8 @@ import type { NodeDownReason } from './thread/node-down-reason.ts';
 import { Placements } from './thread/placements.ts';
 import { PortMesh } from './thread/port-mesh.ts';
 import { shownLetter } from './thread/reporter.ts';
-import { Threads } from './thread/threads.ts';
 import { type ThreadPlatform } from './thread/thread-platform.ts';
+import { Threads } from './thread/threads.ts';
 import { workerThreads } from './thread/worker-threads.ts';
 
 /** The events of {@link ActorSystem.on}. */
@@ -82,8 +82,9 @@ export class ActorSystem {
   #stopping: Promise<void> | undefined;
 
   private constructor(options: ActorSystemOptions) {
-    const platform: ThreadPlatform = Reflect.get(options.local?.clock ?? options, platformKey) ?? workerThreads;
-const seed = options.seed ?? platform.randomSeed();
+    const platform: ThreadPlatform =
+      Reflect.get(options.local?.clock ?? options, platformKey) ?? workerThreads;
+    const seed = options.seed ?? platform.randomSeed();
     const limits = options.limits ?? {};
     const { heapMiB } = options;
     const node = (options.localNode ?? 'app') as NodeId;
@@ -116,7 +117,7 @@ const seed = options.seed ?? platform.randomSeed();
       this.#warnings?.emit(heapWarning);
     }
     this.#threads = new Threads({
-platform,
+      platform,
       settings: {
         seed,
         limits,

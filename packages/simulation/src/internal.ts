@@ -1,9 +1,8 @@
 /** `@quorate/simulation/internal`: simulations for Quorate's own tests. They may change in any version. */
 
+export { SimulatedDisk } from './cluster/simulated-disk.ts';
 export { type InstancesRun, simulateInstances } from './etcd/simulate-instances.ts';
-export { SimulatedEtcd } from './world/simulated-etcd.ts';
 export type { SimulatedInstance } from './etcd/simulated-instance.ts';
-export { noEtcdFaults, usualEtcdFaults } from './world/simulated-store.ts';
 export { type MachinesResult, simulateMachines } from './machines/simulate-machines.ts';
 export {
   interruptJoins,
@@ -12,7 +11,8 @@ export {
   simulateProcesses,
   withWorkers,
 } from './processes/simulate-processes.ts';
-export { SimulatedDisk } from './cluster/simulated-disk.ts';
 export type { Machine } from './world/machine.ts';
 export type { Process, ProcessOptions } from './world/process.ts';
+export { SimulatedEtcd } from './world/simulated-etcd.ts';
+export { noEtcdFaults, usualEtcdFaults } from './world/simulated-store.ts';
 export { World } from './world/world.ts';

@@ -14,42 +14,59 @@ const secret = '5f0c1e7a9b3d48c6a2e4f6081b3d5c79';
 const ways: Record<string, (readonly [string, ClusterOptions])[]> = {
   'one process': [['a', { storage: { directory } }]],
   'a shared directory': ['a', 'a'].map((name) => [name, { storage: { directory, shared: true } }]),
-  'several machines': Object.keys(nodes).map((here) => [here, { storage: { directory }, nodes, here, secret }]),
-  etcd: ['a', 'b'].map((name) => [name, { storage: { etcd: { endpoints: ['http://localhost:2379'], prefix: '/app' } } }]),
+  'several machines': Object.keys(nodes).map((here) => [
+    here,
+    { storage: { directory }, nodes, here, secret },
+  ]),
+  etcd: ['a', 'b'].map((name) => [
+    name,
+    { storage: { etcd: { endpoints: ['http://localhost:2379'], prefix: '/app' } } },
+  ]),
 };
 
-async function play(way: string, script: (world: World, start: () => Promise<Cluster<Ledger>>) => Promise<void>) {
+async function play(
+  way: string,
+  script: (world: World, start: () => Promise<Cluster<Ledger>>) => Promise<void>,
+) {
   const world = new World({ seed: 1 });
   const start = async () => {
-    const starts = ways[way]?.map(([name, options]) => world.machine(name).spawn({ modules }).start<Ledger>({ ...options, stateMachine }));
+    const starts = ways[way]?.map(([name, options]) =>
+      world
+        .machine(name)
+        .spawn({ modules })
+        .start<Ledger>({ ...options, stateMachine }),
+    );
     return (await Promise.all(starts ?? []))[0] as Cluster<Ledger>;
   };
   await world.complete('the script', script(world, start)).finally(() => world.end());
   return world.trace.checksum;
 }
 
-test.each(Object.keys(ways))('%s: dead threads are restarted, and the data survives a power failure', async (way) => {
-  const once = () =>
-    play(way, async (world, start) => {
-      const first = await start();
-      await first.propose('one', patient);
-      const threads = () => world.machine('a').processes.flatMap((process) => [...process.nodes.values()]);
-      const before = threads();
-      for (const thread of before) thread.crash();
-      expect(threads()).toEqual([]);
-      await first.propose('two', patient);
-      await world.sleep(3_000);
-      expect(threads()).toHaveLength(before.length);
-      expect(await first.health()).toMatchObject({ status: 'ok' });
+test.each(Object.keys(ways))(
+  '%s: dead threads are restarted, and the data survives a power failure',
+  async (way) => {
+    const once = () =>
+      play(way, async (world, start) => {
+        const first = await start();
+        await first.propose('one', patient);
+        const threads = () => world.machine('a').processes.flatMap((process) => [...process.nodes.values()]);
+        const before = threads();
+        for (const thread of before) thread.crash();
+        expect(threads()).toEqual([]);
+        await first.propose('two', patient);
+        await world.sleep(3_000);
+        expect(threads()).toHaveLength(before.length);
+        expect(await first.health()).toMatchObject({ status: 'ok' });
 
-      for (const name of Object.keys(nodes)) world.machine(name).losePower();
-      const second = await start();
-      await second.ready();
-      expect(await second.query(null, patient)).toEqual(['one', 'two']);
-      await second.stop();
-    });
-  expect(await once()).toBe(await once());
-});
+        for (const name of Object.keys(nodes)) world.machine(name).losePower();
+        const second = await start();
+        await second.ready();
+        expect(await second.query(null, patient)).toEqual(['one', 'two']);
+        await second.stop();
+      });
+    expect(await once()).toBe(await once());
+  },
+);
 
 test('a replaced member keeps its old folder, and a stop frees the directory', () =>
   play('one process', async (world, start) => {
@@ -58,6 +75,8 @@ test('a replaced member keeps its old folder, and a stop frees the directory', (
     await cluster.replace('c');
     await expect(start()).rejects.toMatchObject({ code: 'ERR_DIRECTORY_IN_USE' });
     await cluster.stop();
-    expect((await world.machine('a').disk.content.list(directory)).filter((name) => /^c\b/.test(name))).toHaveLength(2);
+    expect(
+      (await world.machine('a').disk.content.list(directory)).filter((name) => /^c\b/.test(name)),
+    ).toHaveLength(2);
     expect(await (await start()).query(null)).toEqual(['one']);
   }));

@@ -2,15 +2,14 @@
  * Which module a key stands for in this process. The log holds only keys, because paths differ between machines and
  * between releases.
  */
-import { checkName, optionInvalid } from '@quorate/core';
+import { type Clock, checkName, optionInvalid } from '@quorate/core';
 import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
 import { checkModule } from '../options/options.ts';
+import { platformOf } from '../platform/platform.ts';
 import { servedVersionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 import type { Host } from './host.ts';
 import { announceRegistration } from './registrations.ts';
-import { platformOf } from '../platform/platform.ts';
-import { type Clock } from '@quorate/core';
 
 const registered = new Map<string, string>();
 
@@ -113,12 +112,23 @@ export class AppModules implements GroupMachines {
 }
 
 /** Imports a state machine in the app's thread. @throws CodedError ERR_MODULE_INVALID */
-export async function importMachine(module: string, withinMs: number, clock: Clock): Promise<StateMachineDefinition> {
-  return asStateMachineDefinition((await platformOf(clock).loadModule(module, { withinMs }))['default'], module);
+export async function importMachine(
+  module: string,
+  withinMs: number,
+  clock: Clock,
+): Promise<StateMachineDefinition> {
+  return asStateMachineDefinition(
+    (await platformOf(clock).loadModule(module, { withinMs }))['default'],
+    module,
+  );
 }
 
 /** The versions that a state machine serves. @throws CodedError as {@link importMachine} */
-export async function importVersions(module: string, withinMs: number, clock: Clock): Promise<readonly number[]> {
+export async function importVersions(
+  module: string,
+  withinMs: number,
+  clock: Clock,
+): Promise<readonly number[]> {
   return servedVersionsOf(await importMachine(module, withinMs, clock));
 }
 

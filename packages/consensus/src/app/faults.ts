@@ -4,7 +4,14 @@
  * `kill` ends a thread in the middle of its work, `pause` stops one as SIGSTOP stops a process, and a partitioned link
  * loses what is sent over it.
  */
-import { type ActorSystem, CodedError, inTime, type LinkSettings, type NodeId, optionInvalid } from '@quorate/core';
+import {
+  type ActorSystem,
+  CodedError,
+  inTime,
+  type LinkSettings,
+  type NodeId,
+  optionInvalid,
+} from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import type { DiskConditions, DiskOperationKind, FaultErrno } from '@quorate/storage';
 import { clientNodeName, nodeActorName } from '../format/names.ts';

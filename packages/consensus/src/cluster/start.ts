@@ -92,8 +92,8 @@ export async function connectToNodes(
 /** The start does not wait for this, because a lookup can take many seconds. */
 async function warnOfLoopback(app: App, network: CheckedNetwork): Promise<void> {
   const platform = platformOf(app.clock);
-const hidden = await loopbackWarnings(network, async (host) => (await platform.lookUp(host))[0]);
-for (const message of [...hidden, ...(await familyWarnings(network, platform))])
+  const hidden = await loopbackWarnings(network, async (host) => (await platform.lookUp(host))[0]);
+  for (const message of [...hidden, ...(await familyWarnings(network, platform))])
     if (!app.stopped.aborted) app.emit('warning', { message });
 }
 

@@ -2,13 +2,17 @@
 import { type LoadOptions } from '@quorate/core';
 import type { GuestsMessage } from '../format/guest-versions.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
+import { type Platform, realPlatform } from '../platform/platform.ts';
 import { createMachine } from '../state/app-machine.ts';
 import { limitUpgrades, servedVersionsOf, upgradeHolds, versionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
-import { type Platform, realPlatform } from '../platform/platform.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
-export async function loadMachine(module: string, options?: LoadOptions, platform = realPlatform): Promise<StateMachineDefinition> {
+export async function loadMachine(
+  module: string,
+  options?: LoadOptions,
+  platform = realPlatform,
+): Promise<StateMachineDefinition> {
   return asStateMachineDefinition((await platform.loadModule(module, options))['default'], module);
 }
 
@@ -20,17 +24,20 @@ export class NodeMachines {
   readonly #waiting = new Map<string, ((module: string) => void)[]>();
   readonly #startedVersions: NodeArgument['startedVersions'];
   readonly #isShared: boolean;
-readonly #platform: Platform;
+  readonly #platform: Platform;
   /** The keys under which each module runs here, by URL. */
   readonly #keysOf = new Map<string, Set<string>>();
   #guests: GuestsMessage | undefined;
 
-  constructor({
-    stateMachines,
-    startedVersions,
-    guestSocket,
-  }: Pick<NodeArgument, 'stateMachines' | 'startedVersions' | 'guestSocket'>, platform: Platform) {
-this.#platform = platform;
+  constructor(
+    {
+      stateMachines,
+      startedVersions,
+      guestSocket,
+    }: Pick<NodeArgument, 'stateMachines' | 'startedVersions' | 'guestSocket'>,
+    platform: Platform,
+  ) {
+    this.#platform = platform;
     this.#isShared = guestSocket !== undefined;
     this.#modules = new Map(stateMachines);
     this.#startedVersions = startedVersions;

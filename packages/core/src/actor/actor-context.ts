@@ -142,7 +142,7 @@ function supervised(clock: Clock, fail: (error: unknown) => void): Clock {
   };
   return {
     ...(platformKey in clock && { [platformKey]: clock[platformKey] }),
-nowMs: () => clock.nowMs(),
+    nowMs: () => clock.nowMs(),
     wallMs: () => clock.wallMs(),
     after: (delayMs, run) => clock.after(delayMs, guarded(run)),
     defer: (run) => clock.defer(guarded(run)),

@@ -22,7 +22,9 @@ export type Port = object;
 
 /** The control plane as the app's thread calls it. */
 export type RemoteControl = {
-  readonly [Call in keyof NodeControl]: (...given: Parameters<NodeControl[Call]>) => Promise<Awaited<ReturnType<NodeControl[Call]>>>;
+  readonly [Call in keyof NodeControl]: (
+    ...given: Parameters<NodeControl[Call]>
+  ) => Promise<Awaited<ReturnType<NodeControl[Call]>>>;
 };
 
 /** The calls that a worker answers. */
@@ -75,7 +77,7 @@ interface NodeSettings {
   readonly limits: NodeLimits;
   readonly isLogging: boolean;
   readonly isStandalone: boolean;
-  }
+}
 
 /** What a node is started with. */
 export interface NodeBirth extends NodeSettings {
@@ -87,7 +89,7 @@ export interface NodeBirth extends NodeSettings {
 
 /** What a worker thread is given. */
 export interface WorkerSettings extends NodeSettings {
-readonly pauseFlags: Int32Array;
+  readonly pauseFlags: Int32Array;
   /** The thread writes its number here for `process-end.ts`. */
   readonly threadNumber: Int32Array;
   readonly reports: MessagePort;

@@ -5,12 +5,12 @@
  */
 import type { NodeInspection } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
+import { type Clock } from '../clock.ts';
 import { CodedError, type ErrorData, errorToData } from '../coded-error.ts';
 import { inTime } from '../deadline.ts';
-import { type NodeBirth, type RemoteControl, type Outcome, unwrap } from './control.ts';
+import { type NodeBirth, type Outcome, type RemoteControl, unwrap } from './control.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import { threadFailureOf } from './thread.ts';
-import { type Clock } from '../clock.ts';
 import { type NodeThread, type ThreadPlatform } from './thread-platform.ts';
 
 export interface NodeExit {
@@ -30,8 +30,8 @@ export class NodeHandle {
   /** Resolves when the thread has ended. */
   readonly exited: Promise<NodeExit>;
   readonly #thread: NodeThread;
-readonly #clock: Clock;
-readonly #waiting = new Set<() => void>();
+  readonly #clock: Clock;
+  readonly #waiting = new Set<() => void>();
   #exit: NodeExit | undefined;
   #isEnding = false;
   #intent: 'killed' | 'stopped' | undefined;
@@ -42,17 +42,22 @@ readonly #waiting = new Set<() => void>();
     this.node = birth.node;
     this.incarnation = birth.incarnation;
     this.#clock = platform.clock;
-let tellExit: (exit: NodeExit) => void;
-this.exited = new Promise((resolve) => { tellExit = resolve; });
-this.#thread = platform.startNode(birth, (exitCode, failure) => {
-const exit = { reason: this.#reasonFor(failure), exitCode };
-this.#exit = failure === undefined ? exit : { ...exit, error: { ...errorToData(failure), message: threadFailureOf(failure) } };
-this.#giveUpWaiting();
-tellExit(this.#exit);
-});
-}
+    let tellExit: (exit: NodeExit) => void;
+    this.exited = new Promise((resolve) => {
+      tellExit = resolve;
+    });
+    this.#thread = platform.startNode(birth, (exitCode, failure) => {
+      const exit = { reason: this.#reasonFor(failure), exitCode };
+      this.#exit =
+        failure === undefined
+          ? exit
+          : { ...exit, error: { ...errorToData(failure), message: threadFailureOf(failure) } };
+      this.#giveUpWaiting();
+      tellExit(this.#exit);
+    });
+  }
 
-/** Whether it can be called: its thread has not ended and was not told to. */
+  /** Whether it can be called: its thread has not ended and was not told to. */
   get isUp(): boolean {
     return this.#exit === undefined && !this.#isEnding;
   }
@@ -89,8 +94,8 @@ tellExit(this.#exit);
     const blocking = this.#thread.block(answerMsMax);
     const answered = this.call((control) => control.pause());
     const blocked = Promise.race([blocking, answered.then(() => true)]);
-const pausing = blocked.then((isBlocked) => (isBlocked ? answered : undefined));
-// It settles after the resume or with the exit, which `resume` and `kill` handle.
+    const pausing = blocked.then((isBlocked) => (isBlocked ? answered : undefined));
+    // It settles after the resume or with the exit, which `resume` and `kill` handle.
     pausing.catch(() => {});
     this.#pausing = pausing;
     if (!(await blocked)) {
@@ -131,13 +136,17 @@ const pausing = blocked.then((isBlocked) => (isBlocked ? answered : undefined));
       .then(() => this.call((control) => control.stop()))
       .catch(() => {});
     await settlesWithin(this.#clock, stopped, Math.max(0, withinMs - endingMs));
-    return settlesWithin(this.#clock, this.#terminate(), Math.max(endingMs, deadlineMs - this.#clock.nowMs()));
+    return settlesWithin(
+      this.#clock,
+      this.#terminate(),
+      Math.max(endingMs, deadlineMs - this.#clock.nowMs()),
+    );
   }
 
   /** Stops waiting for the thread, and lets the process end without it. */
   abandon(): void {
     this.#thread.abandon();
-}
+  }
 
   async #terminate(): Promise<void> {
     this.#isEnding = true;

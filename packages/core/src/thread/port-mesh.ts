@@ -2,11 +2,11 @@
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { healthy, type LinkConditions } from '../link/conditions.ts';
+import { type Port } from './control.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
+import { type ThreadPlatform } from './thread-platform.ts';
 import type { ThreadLinks, Threads } from './threads.ts';
 import { Wiring } from './wiring.ts';
-import { type ThreadPlatform } from './thread-platform.ts';
-import { type Port } from './control.ts';
 
 type MeshThreads = Pick<Threads, 'upNodes' | 'find' | 'notify'>;
 
@@ -14,12 +14,12 @@ export class PortMesh implements ThreadLinks {
   readonly #localNode: NodeId;
   readonly #localWiring: Wiring;
   readonly #platform: ThreadPlatform;
-readonly #threads: MeshThreads;
+  readonly #threads: MeshThreads;
   /** Keyed by `from>to`. Healthy links are omitted. */
   readonly #conditions = new Map<string, { from: NodeId; to: NodeId; conditions: LinkConditions }>();
 
   constructor(local: NodeRuntime, threads: MeshThreads, platform: ThreadPlatform) {
-this.#platform = platform;
+    this.#platform = platform;
     this.#localNode = local.node;
     this.#localWiring = new Wiring(local, platform);
     this.#threads = threads;
@@ -76,11 +76,13 @@ this.#platform = platform;
     const incarnation = this.#threads.find(peer)?.incarnation ?? 0;
     if (node === this.#localNode) return this.#localWiring.attach(peer, port, incarnation);
     await this.#threads.notify(node, (handle) =>
-      handle.call((control) => control.attach(peer, port, incarnation)).catch((error) => {
-        // The port may not have been transferred. Closing it tells the other end that there is no node.
-        this.#platform.closePort(port);
-        throw error;
-      }),
+      handle
+        .call((control) => control.attach(peer, port, incarnation))
+        .catch((error) => {
+          // The port may not have been transferred. Closing it tells the other end that there is no node.
+          this.#platform.closePort(port);
+          throw error;
+        }),
     );
   }
 

@@ -18,12 +18,13 @@ const shownCharactersMax = 200;
 export class Reporter {
   readonly #send: (reports: readonly NodeReport[]) => Promise<void>;
   readonly #clock: Clock;
-#waiting: NodeReport[] = [];
+  #waiting: NodeReport[] = [];
   #suppressed = 0;
   #sending: Promise<void> | undefined;
 
-  constructor(send: (reports: readonly NodeReport[]) => Promise<void>, clock = systemClock) { this.#send = send;
-this.#clock = clock;
+  constructor(send: (reports: readonly NodeReport[]) => Promise<void>, clock = systemClock) {
+    this.#send = send;
+    this.#clock = clock;
   }
 
   report(report: NodeReport): void {

@@ -4,12 +4,11 @@ import { NodeRuntime } from '../actor/node-runtime.ts';
 import { errorToData } from '../coded-error.ts';
 import { silentLog } from '../log.ts';
 import { seededRandom } from '../random.ts';
-import { type NodeControl, type NodeBirth, outcomeOf, outcomeOfAsync } from './control.ts';
+import { type NodeBirth, type NodeControl, outcomeOf, outcomeOfAsync } from './control.ts';
 import { moduleInvalid } from './module-loading.ts';
 import { Reporter, shownLetter } from './reporter.ts';
-import { Wiring } from './wiring.ts';
 import { type ThreadPlatform } from './thread-platform.ts';
-
+import { Wiring } from './wiring.ts';
 
 /** @param blockWhilePaused returns when the thread may continue */
 export function serveNode(
@@ -17,48 +16,48 @@ export function serveNode(
   platform: Pick<ThreadPlatform, 'clock' | 'loadModule' | 'linkOver'>,
   blockWhilePaused: () => void,
 ): { runtime: NodeRuntime; control: NodeControl } {
-const { node, incarnation } = settings;
-const reporter = new Reporter(async (reports) => settings.onReports(reports), platform.clock);
-const runtime = new NodeRuntime({
-  node,
-  clock: platform.clock,
-  random: seededRandom(settings.seed).fork(`${node}#${incarnation}`),
-  log: settings.isLogging ? reporter.log() : { ...silentLog, error: reporter.log().error },
-  limits: settings.limits,
-  isStandalone: settings.isStandalone,
-  onDeadLetter: (letter) => reporter.report({ type: 'dead-letter', letter: shownLetter(letter) }),
-  onActorFailed: (failure) => reporter.report({ type: 'actor-failed', failure }),
-  onFrameInvalid: (peer, error) =>
-    reporter.report({ type: 'frame-invalid', peer, error: errorToData(error) }),
-});
-const wiring = new Wiring(runtime, platform);
+  const { node, incarnation } = settings;
+  const reporter = new Reporter(async (reports) => settings.onReports(reports), platform.clock);
+  const runtime = new NodeRuntime({
+    node,
+    clock: platform.clock,
+    random: seededRandom(settings.seed).fork(`${node}#${incarnation}`),
+    log: settings.isLogging ? reporter.log() : { ...silentLog, error: reporter.log().error },
+    limits: settings.limits,
+    isStandalone: settings.isStandalone,
+    onDeadLetter: (letter) => reporter.report({ type: 'dead-letter', letter: shownLetter(letter) }),
+    onActorFailed: (failure) => reporter.report({ type: 'actor-failed', failure }),
+    onFrameInvalid: (peer, error) =>
+      reporter.report({ type: 'frame-invalid', peer, error: errorToData(error) }),
+  });
+  const wiring = new Wiring(runtime, platform);
 
-async function spawn(name: string, moduleUrl: string, options: SpawnOptions, id: number): Promise<void> {
-  const { default: definition } = await platform.loadModule(moduleUrl);
-  if (!isActorDefinition(definition)) {
-    throw moduleInvalid(moduleUrl, 'has no default export made by defineActor');
+  async function spawn(name: string, moduleUrl: string, options: SpawnOptions, id: number): Promise<void> {
+    const { default: definition } = await platform.loadModule(moduleUrl);
+    if (!isActorDefinition(definition)) {
+      throw moduleInvalid(moduleUrl, 'has no default export made by defineActor');
+    }
+    const cell = runtime.spawnUnder(undefined, name, definition, options);
+    await cell.started;
+    cell.onEnding = () => settings.onActorEnded(id);
+    if (cell.isEnding) cell.onEnding();
   }
-  const cell = runtime.spawnUnder(undefined, name, definition, options);
-  await cell.started;
-  cell.onEnding = () => settings.onActorEnded(id);
-  if (cell.isEnding) cell.onEnding();
-}
 
-async function stop(): Promise<void> {
-  await runtime.stop();
-  await reporter.drain();
-}
+  async function stop(): Promise<void> {
+    await runtime.stop();
+    await reporter.drain();
+  }
 
-const control: NodeControl = {
-  ready: () => outcomeOf(() => {}),
-  attach: (peer, port, life) => outcomeOf(() => wiring.attach(peer, port, life)),
-  peerEnded: (peer, reason) => outcomeOf(() => wiring.ended(peer, reason)),
-  setConditions: (peer, conditions) => outcomeOf(() => wiring.setConditions(peer, conditions)),
-  spawn: (...order) => outcomeOfAsync(() => spawn(...order)),
-  inspect: () => outcomeOf(() => runtime.inspect()),
-  pause: () => outcomeOf(blockWhilePaused),
-  stop: () => outcomeOfAsync(stop),
-};
+  const control: NodeControl = {
+    ready: () => outcomeOf(() => {}),
+    attach: (peer, port, life) => outcomeOf(() => wiring.attach(peer, port, life)),
+    peerEnded: (peer, reason) => outcomeOf(() => wiring.ended(peer, reason)),
+    setConditions: (peer, conditions) => outcomeOf(() => wiring.setConditions(peer, conditions)),
+    spawn: (...order) => outcomeOfAsync(() => spawn(...order)),
+    inspect: () => outcomeOf(() => runtime.inspect()),
+    pause: () => outcomeOf(blockWhilePaused),
+    stop: () => outcomeOfAsync(stop),
+  };
 
-return { runtime, control };
+  return { runtime, control };
 }

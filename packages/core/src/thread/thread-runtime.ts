@@ -16,4 +16,3 @@ export function threadRuntime(): NodeRuntime {
   invariant(runtime !== undefined, 'the caller runs in the thread of a node');
   return runtime;
 }
-

@@ -24,7 +24,7 @@ export interface ThreadsParts {
     'seed' | 'limits' | 'isLogging' | 'isStandalone' | 'onActorEnded' | 'heapMiB'
   >;
   readonly platform: ThreadPlatform;
-readonly stopTimeoutMs: number;
+  readonly stopTimeoutMs: number;
   readonly log: Log;
   readonly links: ThreadLinks;
   readonly onReports: (node: NodeId, reports: readonly NodeReport[]) => void;
@@ -84,8 +84,11 @@ export class Threads {
 
   async #start(node: NodeId, incarnation: number): Promise<void> {
     const { settings, links, onReports, onUp } = this.#parts;
-    const handle = new NodeHandle({ ...settings, node, incarnation, onReports: (reports) => onReports(node, reports) }, this.#parts.platform);
-this.#handles.set(node, handle);
+    const handle = new NodeHandle(
+      { ...settings, node, incarnation, onReports: (reports) => onReports(node, reports) },
+      this.#parts.platform,
+    );
+    this.#handles.set(node, handle);
     void handle.exited.then((exit) => this.#announceDown(handle, exit));
     await handle.call((control) => control.ready());
     await links.connectLocal(node);

@@ -6,17 +6,17 @@
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { type ConditionedLink, conditionedLink, healthy, type LinkConditions } from '../link/conditions.ts';
-import { type ThreadPlatform } from './thread-platform.ts';
 import { type Port } from './control.ts';
+import { type ThreadPlatform } from './thread-platform.ts';
 
 export class Wiring {
   readonly #runtime: NodeRuntime;
   readonly #platform: Pick<ThreadPlatform, 'linkOver'>;
-readonly #links = new Map<NodeId, ConditionedLink>();
+  readonly #links = new Map<NodeId, ConditionedLink>();
   readonly #conditions = new Map<NodeId, Partial<LinkConditions>>();
 
   constructor(runtime: NodeRuntime, platform: Pick<ThreadPlatform, 'linkOver'>) {
-this.#platform = platform;
+    this.#platform = platform;
     this.#runtime = runtime;
   }
 

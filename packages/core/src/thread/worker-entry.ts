@@ -8,13 +8,19 @@ import { parentPort, workerData } from 'node:worker_threads';
 import * as comlink from 'comlink';
 import { systemClock } from '../clock.ts';
 import { invariant } from '../invariant.ts';
-import { setThreadRuntime } from './thread-runtime.ts';
-import { type EndNotice, type WorkerSettings, pauseBlocked, pauseWanted, type ReportSink } from './control.ts';
+import { messagePortLink } from '../link/message-port.ts';
+import {
+  type EndNotice,
+  pauseBlocked,
+  pauseWanted,
+  type ReportSink,
+  type WorkerSettings,
+} from './control.ts';
 import { endpointOf } from './endpoint.ts';
 import { loadModule } from './module-loading.ts';
 import { ownThreadNumber } from './process-end.ts';
 import { serveNode } from './serve-node.ts';
-import { messagePortLink } from '../link/message-port.ts';
+import { setThreadRuntime } from './thread-runtime.ts';
 
 invariant(parentPort !== null, 'worker-entry runs in a worker');
 const settings = workerData as WorkerSettings;
@@ -22,11 +28,15 @@ const { pauseFlags, threadNumber } = settings;
 Atomics.store(threadNumber, 0, ownThreadNumber());
 
 const sink = comlink.wrap<ReportSink>(endpointOf(settings.reports));
-const { runtime, control } = serveNode({
-...settings,
-onReports: (reports) => sink.take(reports),
-onActorEnded: (id) => parentPort?.postMessage({ endedActor: id } satisfies EndNotice),
-}, { clock: systemClock, loadModule, linkOver: messagePortLink }, blockWhilePaused);
+const { runtime, control } = serveNode(
+  {
+    ...settings,
+    onReports: (reports) => sink.take(reports),
+    onActorEnded: (id) => parentPort?.postMessage({ endedActor: id } satisfies EndNotice),
+  },
+  { clock: systemClock, loadModule, linkOver: messagePortLink },
+  blockWhilePaused,
+);
 setThreadRuntime(runtime);
 comlink.expose(control, endpointOf(parentPort));
 
@@ -36,4 +46,3 @@ function blockWhilePaused(): void {
   while (Atomics.load(pauseFlags, pauseWanted) === 1) Atomics.wait(pauseFlags, pauseWanted, 1);
   Atomics.store(pauseFlags, pauseBlocked, 0);
 }
-

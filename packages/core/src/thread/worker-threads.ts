@@ -4,7 +4,14 @@ import { MessageChannel, SHARE_ENV } from 'node:worker_threads';
 import * as comlink from 'comlink';
 import { systemClock } from '../clock.ts';
 import { closePort, messagePortLink } from '../link/message-port.ts';
-import { type EndNotice, type NodeControl, pauseBlocked, pauseWanted, type ReportSink, type WorkerSettings } from './control.ts';
+import {
+  type EndNotice,
+  type NodeControl,
+  pauseBlocked,
+  pauseWanted,
+  type ReportSink,
+  type WorkerSettings,
+} from './control.ts';
 import { endpointOf } from './endpoint.ts';
 import { heapLimitsOf, nodeYoungMiB } from './heap-limits.ts';
 import { loadModule } from './module-loading.ts';

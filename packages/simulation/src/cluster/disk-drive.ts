@@ -13,11 +13,11 @@ export interface DiskLatency {
 }
 
 export interface DiskDriveOptions {
-readonly name: string;
-readonly time: VirtualTime;
-readonly trace: Trace;
-readonly random: Random;
-readonly latency: DiskLatency;
+  readonly name: string;
+  readonly time: VirtualTime;
+  readonly trace: Trace;
+  readonly random: Random;
+  readonly latency: DiskLatency;
 }
 
 const changesDisk: ReadonlySet<DiskOperation['kind']> = new Set([
@@ -31,14 +31,14 @@ const changesDisk: ReadonlySet<DiskOperation['kind']> = new Set([
 ]);
 
 export class DiskDrive {
-readonly #options: DiskDriveOptions;
+  readonly #options: DiskDriveOptions;
   #atWrite: { left: number; readonly strike: () => void } | undefined;
   #diskChanges = 0;
   #atNextSync: { readonly moment: 'during' | 'after'; readonly strike: () => void } | undefined;
 
-constructor(options: DiskDriveOptions) {
-this.#options = options;
-}
+  constructor(options: DiskDriveOptions) {
+    this.#options = options;
+  }
 
   /** Runs `strike` while the next sync of a file is under way, or just after everything that waited for it has run. */
   strikeAtNextSync(moment: 'during' | 'after', strike: () => void): void {
@@ -59,7 +59,10 @@ this.#options = options;
   }
 
   /** @param clock of the only thread that uses the disk, if there is only one */
-settle(operation: DiskOperation, clock: Pick<NodeClock, 'whenRunning'> = { whenRunning: (run) => run() }): Promise<void> {
+  settle(
+    operation: DiskOperation,
+    clock: Pick<NodeClock, 'whenRunning'> = { whenRunning: (run) => run() },
+  ): Promise<void> {
     const { name, time, trace, random } = this.#options;
     const latencyMs = this.#latencyMs(operation, random);
     if (changesDisk.has(operation.kind)) this.#strikeIfDue(latencyMs);

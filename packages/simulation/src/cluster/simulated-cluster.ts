@@ -1,12 +1,19 @@
 /** The simulated cluster: nodes, network and clients in one virtual time, and the faults that can be put on them. */
-import { type Client, type ClientOptions, type FirstEpoch, GroupClients, type OpenedReplica, type OpenNodeOptions } from '@quorate/consensus/internal';
+import {
+  type Client,
+  type ClientOptions,
+  type FirstEpoch,
+  GroupClients,
+  type OpenedReplica,
+  type OpenNodeOptions,
+} from '@quorate/consensus/internal';
 import { invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
+import { type DiskLatency } from './disk-drive.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedNetwork, type Sorter } from './simulated-network.ts';
 import { SimulatedNode, type SimulatedNodeOptions, type SpawnedService } from './simulated-node.ts';
 import type { Trace } from './trace.ts';
 import { NodeClock, type VirtualTime } from './virtual-time.ts';
-import { type DiskLatency } from './disk-drive.ts';
 
 export interface SimulatedClusterOptions {
   readonly time: VirtualTime;

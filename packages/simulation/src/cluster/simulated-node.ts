@@ -6,16 +6,39 @@
  */
 
 import type { ServiceActorDefinition, StateMachineDefinition } from '@quorate/consensus';
-import { type FirstEpoch, nodeActorName, type OpenedReplica, type OpenNodeOptions, type RunNodeOptions, type RunningNode, runNode } from '@quorate/consensus/internal';
-import { type ActorContext, CodedError, defineActor, errorFromData, invariant, type NodeId, NodeRuntime, type Random } from '@quorate/core';
-import { type CrashReport, type DiskConditions, type FaultyFileSystem, faultyFileSystem, readNodeDirectory } from '@quorate/storage';
+import {
+  type FirstEpoch,
+  nodeActorName,
+  type OpenedReplica,
+  type OpenNodeOptions,
+  type RunNodeOptions,
+  type RunningNode,
+  runNode,
+} from '@quorate/consensus/internal';
+import {
+  type ActorContext,
+  CodedError,
+  defineActor,
+  errorFromData,
+  invariant,
+  type NodeId,
+  NodeRuntime,
+  type Random,
+} from '@quorate/core';
+import {
+  type CrashReport,
+  type DiskConditions,
+  type FaultyFileSystem,
+  faultyFileSystem,
+  readNodeDirectory,
+} from '@quorate/storage';
+import { DiskDrive, type DiskDriveOptions } from './disk-drive.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { NodeClock } from './virtual-time.ts';
-import { DiskDrive, type DiskDriveOptions } from './disk-drive.ts';
 
 export interface SimulatedNodeOptions extends DiskDriveOptions {
-readonly name: NodeId;
-readonly wallSkewMs: number;
+  readonly name: NodeId;
+  readonly wallSkewMs: number;
   /** How fast the node's clocks run; default 1. */
   readonly clockRate?: number;
   readonly replica: Omit<OpenNodeOptions, 'fileSystem' | 'directory'>;
@@ -80,7 +103,7 @@ export class SimulatedNode extends DiskDrive {
 
   constructor(options: SimulatedNodeOptions) {
     super(options);
-this.name = options.name;
+    this.name = options.name;
     this.#options = options;
     this.#wallSkewMs = options.wallSkewMs;
     this.#clockRate = options.clockRate ?? 1;
@@ -309,5 +332,4 @@ this.name = options.name;
       },
     });
   }
-
-  }
+}

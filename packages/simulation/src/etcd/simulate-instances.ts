@@ -5,8 +5,8 @@ import { messageOf, type Random, seededRandom } from '@quorate/core';
 import { runPhase } from '../cluster/run-phase.ts';
 import { NodeClock, VirtualTime } from '../cluster/virtual-time.ts';
 import { SimulatedEtcd } from '../world/simulated-etcd.ts';
-import { type InstanceOptions, SimulatedInstance } from './simulated-instance.ts';
 import { type EtcdFaults, noEtcdFaults } from '../world/simulated-store.ts';
+import { type InstanceOptions, SimulatedInstance } from './simulated-instance.ts';
 
 /** The options that every instance has unless `start` overrides them, and those of the run. */
 export interface InstancesOptions<D extends AnyDefinition> extends InstanceOptions<D> {

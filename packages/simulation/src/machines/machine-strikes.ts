@@ -9,9 +9,9 @@
  *   quorum, and if every name has a blank one, these rightly found a new cluster.
  */
 import { drawWeighted, oneOf } from '../cluster/fault-plan.ts';
+import { addressOf } from '../world/simulated-routes.ts';
 import type { MachinesRun } from './machines-run.ts';
 import type { MemberMachine, SimulatedMachine } from './simulated-machine.ts';
-import { addressOf } from '../world/simulated-routes.ts';
 
 type Strike = (run: MachinesRun, target: MemberMachine, durationMs: number) => void;
 

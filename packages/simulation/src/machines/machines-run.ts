@@ -8,6 +8,7 @@ import { SimulatedDisk } from '../cluster/simulated-disk.ts';
 import { Trace } from '../cluster/trace.ts';
 import { VirtualTime } from '../cluster/virtual-time.ts';
 import { CheckedCalls } from '../processes/checked-calls.ts';
+import { SimulatedRoutes } from '../world/simulated-routes.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import type { NetworkProcess } from './network-process.ts';
 import {
@@ -16,7 +17,6 @@ import {
   MemberMachine,
   type SimulatedMachine,
 } from './simulated-machine.ts';
-import { SimulatedRoutes } from '../world/simulated-routes.ts';
 
 export interface MachinesOptions {
   readonly algorithm: string;

@@ -21,8 +21,8 @@ import { SimulatedNetwork } from '../cluster/simulated-network.ts';
 import type { SimulatedNode } from '../cluster/simulated-node.ts';
 import type { NodeClock } from '../cluster/virtual-time.ts';
 import { AppThread, deadlineMs } from '../processes/app-thread.ts';
-import type { SocketsParts } from '../world/simulated-sockets.ts';
 import { addressOf, type SimulatedRoutes } from '../world/simulated-routes.ts';
+import type { SocketsParts } from '../world/simulated-sockets.ts';
 
 /** What all machines of a run share. */
 export interface Site extends SocketsParts {

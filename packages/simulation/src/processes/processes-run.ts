@@ -9,10 +9,10 @@ import { SafetyWatch } from '../cluster/safety-watch.ts';
 import { memberNames, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import { Trace } from '../cluster/trace.ts';
 import { VirtualTime } from '../cluster/virtual-time.ts';
+import { SimulatedSockets } from '../world/simulated-sockets.ts';
 import { CheckedCalls, idList } from './checked-calls.ts';
 import { type Machine, SimulatedLock } from './simulated-claim.ts';
 import { SimulatedProcess } from './simulated-process.ts';
-import { SimulatedSockets } from '../world/simulated-sockets.ts';
 
 export interface ProcessesOptions {
   readonly algorithm: string;

@@ -1,10 +1,10 @@
 /** A simulated machine: a disk, a wall clock, the locks and Unix sockets of its kernel, and its processes. */
 import type { Random } from '@quorate/core';
-import { SimulatedDisk } from '../cluster/simulated-disk.ts';
 import { DiskDrive } from '../cluster/disk-drive.ts';
+import { SimulatedDisk } from '../cluster/simulated-disk.ts';
 import { Process, type ProcessOptions } from './process.ts';
-import type { Kernel, Surroundings } from './simulated-thread.ts';
 import { SimulatedSockets } from './simulated-sockets.ts';
+import type { Kernel, Surroundings } from './simulated-thread.ts';
 
 export class Machine implements Kernel {
   readonly name: string;

@@ -1,6 +1,11 @@
 /** The simulated worker of a node. It runs the real control plane, and lets a run look at the replicas. */
 import type { ReplicaTuning } from '@quorate/consensus';
-import { type EngineReplica, nodeActorName, type OpenedReplica, type Platform } from '@quorate/consensus/internal';
+import {
+  type EngineReplica,
+  nodeActorName,
+  type OpenedReplica,
+  type Platform,
+} from '@quorate/consensus/internal';
 import type { NodeId, NodeRuntime } from '@quorate/core';
 import { type NodeBirth, type NodeThread, type RemoteControl, serveNode } from '@quorate/core/internal';
 import { portMs } from './simulated-port.ts';
@@ -40,12 +45,21 @@ export class NodeWorker implements NodeThread {
   constructor(birth: NodeBirth, parts: NodeWorkerParts) {
     const { main, thread, platform } = parts;
     const { time } = thread.kernel.world;
-    const reach = (to: SimulatedThread) => new Promise<void>((resolve) => time.after(portMs, () => to.whenRunning(resolve)));
-    const between = (from: SimulatedThread, to: SimulatedThread) =>
+    const reach = (to: SimulatedThread) =>
+      new Promise<void>((resolve) => time.after(portMs, () => to.whenRunning(resolve)));
+    const between =
+      (from: SimulatedThread, to: SimulatedThread) =>
       <Given extends unknown[], Result>(call: (...given: Given) => Result | Promise<Result>) =>
-      (...given: Given): Promise<Result> => reach(to).then(() => call(...given)).finally(() => reach(from));
+      (...given: Given): Promise<Result> =>
+        reach(to)
+          .then(() => call(...given))
+          .finally(() => reach(from));
     const [inMain, inNode] = [between(thread, main), between(main, thread)];
-    const settings = { ...birth, onReports: inMain(birth.onReports), onActorEnded: inMain(birth.onActorEnded) };
+    const settings = {
+      ...birth,
+      onReports: inMain(birth.onReports),
+      onActorEnded: inMain(birth.onActorEnded),
+    };
     const { runtime, control } = serveNode(settings, platform, () => undefined);
     this.name = birth.node;
     this.life = time.steps;

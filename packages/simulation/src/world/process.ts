@@ -1,5 +1,11 @@
 /** A simulated process: a main thread that runs the real `Cluster`, and the threads that this starts for its nodes. */
-import { Cluster, type ClusterLogger, type ClusterOptions, type ConnectOptions, type StateMachineDefinition } from '@quorate/consensus';
+import {
+  Cluster,
+  type ClusterLogger,
+  type ClusterOptions,
+  type ConnectOptions,
+  type StateMachineDefinition,
+} from '@quorate/consensus';
 import type { AnyDefinition, Platform } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 import { platformKey } from '@quorate/core/internal';
@@ -118,7 +124,13 @@ export class Process {
       worker.isTouched = true;
     });
     const platform = this.#platformOf(thread, () => worker);
-    const worker: NodeWorker = new NodeWorker(birth, { ...this.#options, main: this.clock, thread, platform, onExit });
+    const worker: NodeWorker = new NodeWorker(birth, {
+      ...this.#options,
+      main: this.clock,
+      thread,
+      platform,
+      onExit,
+    });
     this.nodes.set(birth.node, worker);
     thread.atEnd.push(() => this.nodes.delete(birth.node));
     if (!this.isRunning) thread.end();

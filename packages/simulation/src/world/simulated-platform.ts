@@ -13,11 +13,15 @@ export interface ProcessParts extends Pick<Platform, 'pid' | 'startNode' | 'node
 }
 
 /** Creates the platform, and makes the thread carry it. */
-export function installPlatform(thread: SimulatedThread, { modules, heapBytes, ...own }: ProcessParts): Platform {
+export function installPlatform(
+  thread: SimulatedThread,
+  { modules, heapBytes, ...own }: ProcessParts,
+): Platform {
   const { kernel, random } = thread;
   const { time, routes, etcd } = kernel.world;
   const fileSystem = fileSystemOf(thread);
-  const randomBytes = (length: number): Buffer => Buffer.from(Array.from({ length }, () => random.below(256)));
+  const randomBytes = (length: number): Buffer =>
+    Buffer.from(Array.from({ length }, () => random.below(256)));
   const platform: Platform = {
     ...own,
     clock: thread,
@@ -25,7 +29,10 @@ export function installPlatform(thread: SimulatedThread, { modules, heapBytes, .
     hostname: () => kernel.name,
     randomBytes,
     randomSeed: () => random.below(2 ** 32),
-    randomUuid: () => randomBytes(16).toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+    randomUuid: () =>
+      randomBytes(16)
+        .toString('hex')
+        .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     loadModule: loaderOf(thread, modules),
 
     newChannel() {
@@ -52,7 +59,8 @@ export function installPlatform(thread: SimulatedThread, { modules, heapBytes, .
     },
 
     openPlace: async (path) => ({ path, socketPath: path, close: async () => undefined }),
-    listenAt: (path, onStream) => thread.takeTime(1).then(() => kernel.sockets.listen(path, thread, onStream)),
+    listenAt: (path, onStream) =>
+      thread.takeTime(1).then(() => kernel.sockets.listen(path, thread, onStream)),
     connectTo: (path) => kernel.sockets.connect(path, thread.name, thread),
     transport: ([secret = '']) => routes.transportOf(kernel.name, thread, accessOf(secret)),
     lookUp: async () => [],
@@ -77,13 +85,20 @@ export function installPlatform(thread: SimulatedThread, { modules, heapBytes, .
 function fileSystemOf(thread: SimulatedThread): FileSystem {
   const inThread = <Calls extends object>(calls: Calls): Calls =>
     Object.fromEntries(
-      Object.entries(calls).map(([name, call]) => [name, (...given: unknown[]) => thread.call(() => call(...given))]),
+      Object.entries(calls).map(([name, call]) => [
+        name,
+        (...given: unknown[]) => thread.call(() => call(...given)),
+      ]),
     ) as Calls;
   const disk = thread.kernel.disk.content.mount();
   return inThread<FileSystem>({ ...disk, open: (path, mode) => disk.open(path, mode).then(inThread) });
 }
 
-async function lock(thread: SimulatedThread, directory: string, ownPid: number): ReturnType<Platform['lockDirectory']> {
+async function lock(
+  thread: SimulatedThread,
+  directory: string,
+  ownPid: number,
+): ReturnType<Platform['lockDirectory']> {
   const { locks, name: host } = thread.kernel;
   await thread.takeTime(10);
   const pid = locks.get(directory);
@@ -109,7 +124,12 @@ const imported = new Map<string, Promise<{ readonly default?: unknown }>>();
 function loaderOf(thread: SimulatedThread, modules: ProcessParts['modules']): Platform['loadModule'] {
   const loaded = new Map<string, ReturnType<Platform['loadModule']>>();
   const load = async (url: string) => {
-    const importing = url in modules ? { default: modules[url] } : thread.kernel.world.time.standStillFor(() => once(imported, url, () => import(existingModuleUrl(url))));
+    const importing =
+      url in modules
+        ? { default: modules[url] }
+        : thread.kernel.world.time.standStillFor(() =>
+            once(imported, url, () => import(existingModuleUrl(url))),
+          );
     await thread.takeTime(1);
     try {
       const { default: main, ...others } = await importing;

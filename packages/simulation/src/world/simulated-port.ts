@@ -38,7 +38,10 @@ export class SimulatedPort {
     return {
       send: (frame) => this.#post(({ onFrame }) => onFrame(frame)),
       close: () => this.close(),
-      signsOfLife: { give, ageMs: () => (other.#signMs === undefined ? undefined : time.nowMs - other.#signMs) },
+      signsOfLife: {
+        give,
+        ageMs: () => (other.#signMs === undefined ? undefined : time.nowMs - other.#signMs),
+      },
     };
   }
 

@@ -2,11 +2,16 @@
  * The network between simulated machines, in place of TLS over TCP: it decides which machine an address leads to, and
  * which directions are cut. Every secret is accepted.
  */
-import { type Transport, whenAborted } from '@quorate/core/internal';
-import type { NodeClock } from '../cluster/virtual-time.ts';
-import { SimulatedSockets, type SimulatedStream, type SlowLine, type SocketsParts } from './simulated-sockets.ts';
+
 import { CodedError } from '@quorate/core';
-import { type Access } from '@quorate/core/internal';
+import { type Access, type Transport, whenAborted } from '@quorate/core/internal';
+import type { NodeClock } from '../cluster/virtual-time.ts';
+import {
+  SimulatedSockets,
+  type SimulatedStream,
+  type SlowLine,
+  type SocketsParts,
+} from './simulated-sockets.ts';
 
 /** While it lasts, `from` reaches the machine `to` when it dials `address`. */
 interface Detour {
@@ -27,7 +32,7 @@ export class SimulatedRoutes {
   readonly #parts: SocketsParts;
   readonly #machineOf = new WeakMap<NodeClock, string>();
   readonly #accessOf = new WeakMap<NodeClock, Access>();
-/** By direction. */
+  /** By direction. */
   readonly #cutUntilMs = new Map<string, number>();
   readonly #lines = new Map<string | undefined, { readonly up: SlowLine; readonly down: SlowLine }>();
   #detours: Detour[] = [];
@@ -50,7 +55,7 @@ export class SimulatedRoutes {
   transportOf(machine: string, thread: NodeClock, access: Access = 'full'): Transport {
     const { sockets } = this;
     this.#machineOf.set(thread, machine);
-this.#accessOf.set(thread, access);
+    this.#accessOf.set(thread, access);
     return {
       connect: (address, signal) =>
         new Promise((resolve, reject) => {
@@ -58,14 +63,17 @@ this.#accessOf.set(thread, access);
           this.#connect(machine, address, thread, signal).then(resolve, reject).finally(stopWatching);
         }),
       listen: async (address, { onStream }) => {
-const socket = `${machine}${portOf(address)}`;
-if (sockets.isTaken(socket)) throw new CodedError('ERR_LISTEN_FAILED', `cannot listen on ${address}: EADDRINUSE`, { address });
-return sockets.listen(socket, thread, (stream) => onStream(stream, this.#accessOf.get(stream.other.thread) ?? 'full'));
-},
-};
-}
+        const socket = `${machine}${portOf(address)}`;
+        if (sockets.isTaken(socket))
+          throw new CodedError('ERR_LISTEN_FAILED', `cannot listen on ${address}: EADDRINUSE`, { address });
+        return sockets.listen(socket, thread, (stream) =>
+          onStream(stream, this.#accessOf.get(stream.other.thread) ?? 'full'),
+        );
+      },
+    };
+  }
 
-/** The open ends on the machine `at` whose other end is on `peer`; by default on any machine. */
+  /** The open ends on the machine `at` whose other end is on `peer`; by default on any machine. */
   endsAt(at: string, peer?: string): readonly SimulatedStream[] {
     const isOn = ({ thread }: SimulatedStream, machine: string) => this.#machineOf.get(thread) === machine;
     return this.sockets.streams.filter(

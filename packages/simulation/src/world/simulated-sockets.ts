@@ -46,20 +46,20 @@ export class SimulatedSockets {
   }
 
   isTaken(socket: string): boolean {
-return this.#listeners.has(socket);
-}
+    return this.#listeners.has(socket);
+  }
 
-listen(socket: string, thread: NodeClock, onStream: Listener['onStream']): { close(): void } {
-const listener = { thread, onStream };
-this.#listeners.set(socket, listener);
-return {
-close: () => {
-if (this.#listeners.get(socket) === listener) this.stopListening(socket);
-},
-};
-}
+  listen(socket: string, thread: NodeClock, onStream: Listener['onStream']): { close(): void } {
+    const listener = { thread, onStream };
+    this.#listeners.set(socket, listener);
+    return {
+      close: () => {
+        if (this.#listeners.get(socket) === listener) this.stopListening(socket);
+      },
+    };
+  }
 
-/** The accepted streams stay open. */
+  /** The accepted streams stay open. */
   stopListening(socket: string): void {
     this.#listeners.delete(socket);
   }

@@ -60,7 +60,13 @@ export class World {
   async runUntil(isOver: () => boolean, otherwise: string, withinMs = settleMsMax): Promise<void> {
     await this.time.settle();
     const check = (): string | undefined => this.#violation ?? this.check();
-    const violation = await runPhase(this.time, { isOver, otherwise, withinMs, check, describe: this.describe });
+    const violation = await runPhase(this.time, {
+      isOver,
+      otherwise,
+      withinMs,
+      check,
+      describe: this.describe,
+    });
     if (violation !== undefined) throw new Error(violation);
   }
 

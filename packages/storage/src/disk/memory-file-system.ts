@@ -127,8 +127,8 @@ export class MemoryFileSystem implements FileSystem {
       this.#syncedNames.get(path)?.crash(random, report);
     }
     this.#names = new Map(this.#syncedNames);
-// A file whose removal was lost brings its directory back.
-for (const path of this.#names.keys()) this.#addDirectory(parentOf(path));
+    // A file whose removal was lost brings its directory back.
+    for (const path of this.#names.keys()) this.#addDirectory(parentOf(path));
     return {
       ...report,
       directoryOperationsKept,
@@ -262,17 +262,17 @@ for (const path of this.#names.keys()) this.#addDirectory(parentOf(path));
     this.#requireAlive(generation, operation);
     await this.#settled(generation, operation);
     this.#addDirectory(directory);
-}
+  }
 
-#addDirectory(directory: string): void {
-for (let at = directory; !this.#directories.has(at); at = parentOf(at)) this.#directories.add(at);
+  #addDirectory(directory: string): void {
+    for (let at = directory; !this.#directories.has(at); at = parentOf(at)) this.#directories.add(at);
   }
 
   async #rename(generation: number, from: string, to: string): Promise<void> {
     const operation: DiskOperation = { kind: 'rename', path: from, bytes: 0 };
     this.#requireAlive(generation, operation);
     if (this.#directories.has(from)) this.#renameDirectory(from, to);
-else this.#changeName({ kind: 'rename', from, path: to, file: this.#existing(from, 'rename') });
+    else this.#changeName({ kind: 'rename', from, path: to, file: this.#existing(from, 'rename') });
     await this.#settled(generation, operation);
   }
 
@@ -280,7 +280,7 @@ else this.#changeName({ kind: 'rename', from, path: to, file: this.#existing(fro
     const operation: DiskOperation = { kind: 'remove', path, bytes: 0 };
     this.#requireAlive(generation, operation);
     if (this.#names.has(path)) this.#changeName({ kind: 'remove', path });
-else if (this.#directories.has(path) && this.#isEmpty(path)) this.#directories.delete(path);
+    else if (this.#directories.has(path) && this.#isEmpty(path)) this.#directories.delete(path);
     await this.#settled(generation, operation);
   }
 
@@ -295,23 +295,25 @@ else if (this.#directories.has(path) && this.#isEmpty(path)) this.#directories.d
   }
 
   #isEmpty(directory: string): boolean {
-return ![...this.#names.keys(), ...this.#directories].some((path) => path.startsWith(`${directory}/`));
-}
+    return ![...this.#names.keys(), ...this.#directories].some((path) => path.startsWith(`${directory}/`));
+  }
 
-/** Like the creation of a directory, this is durable at once. What was not synced inside it can still be lost. */
-#renameDirectory(from: string, to: string): void {
-if (!this.#isEmpty(to)) throw diskError('ENOTEMPTY', 'rename', to);
-const moved = (path: string): string => `${path}/`.startsWith(`${from}/`) ? to + path.slice(from.length) : path;
-const allMoved = (names: Map<string, MemoryFile>) => new Map(Array.from(names, ([path, file]) => [moved(path), file]));
-this.#directories = new Set(Array.from(this.#directories, moved));
-this.#names = allMoved(this.#names);
-this.#syncedNames = allMoved(this.#syncedNames);
-// A sync that is in progress holds these same objects.
-for (const change of this.#nameChanges)
-Object.assign(change, { path: moved(change.path) }, 'from' in change && { from: moved(change.from) });
-}
+  /** Like the creation of a directory, this is durable at once. What was not synced inside it can still be lost. */
+  #renameDirectory(from: string, to: string): void {
+    if (!this.#isEmpty(to)) throw diskError('ENOTEMPTY', 'rename', to);
+    const moved = (path: string): string =>
+      `${path}/`.startsWith(`${from}/`) ? to + path.slice(from.length) : path;
+    const allMoved = (names: Map<string, MemoryFile>) =>
+      new Map(Array.from(names, ([path, file]) => [moved(path), file]));
+    this.#directories = new Set(Array.from(this.#directories, moved));
+    this.#names = allMoved(this.#names);
+    this.#syncedNames = allMoved(this.#syncedNames);
+    // A sync that is in progress holds these same objects.
+    for (const change of this.#nameChanges)
+      Object.assign(change, { path: moved(change.path) }, 'from' in change && { from: moved(change.from) });
+  }
 
-#changeName(change: NameChange): void {
+  #changeName(change: NameChange): void {
     applyNameChange(this.#names, change);
     this.#nameChanges.push(change);
   }

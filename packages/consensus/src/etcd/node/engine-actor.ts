@@ -4,9 +4,9 @@ import type { MachineMessage, SpawnMessage } from '../../format/node-message.ts'
 import { asServiceActor } from '../../groups/service-actor.ts';
 import { NodeMachines } from '../../node/node-machines.ts';
 import { hasType, requireApp } from '../../node/run-node.ts';
+import { platformOf } from '../../platform/platform.ts';
 import type { EngineArgument } from '../format/messages.ts';
 import { EngineNode } from './engine-node.ts';
-import { platformOf } from '../../platform/platform.ts';
 
 const threadTypes = ['try-machine', 'supply-machine', 'spawn-service'] as const;
 
@@ -14,8 +14,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const argument = context.argument as EngineArgument;
   const { etcd, stateMachine, loadWithinMs: withinMs } = argument;
   const platform = platformOf(context.clock);
-platform.outliveAppErrors(context.log);
-const machines = new NodeMachines(argument, platform);
+  platform.outliveAppErrors(context.log);
+  const machines = new NodeMachines(argument, platform);
   const machine = stateMachine === undefined ? undefined : await machines.loadUrl(stateMachine, { withinMs });
   const node = new EngineNode(context, {
     ...argument,

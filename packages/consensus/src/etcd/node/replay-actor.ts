@@ -1,17 +1,16 @@
 /** Rebuilds the groups for a backup from etcd, in a thread of its own, and hands their snapshots over on request. */
-import { type Behavior, defineActor, errorFromData, errorToData } from '@quorate/core';
+import { type Behavior, defineActor, errorFromData, errorToData, silentLog } from '@quorate/core';
 import { encodeNextEpoch } from '../../format/epoch.ts';
 import { loadMachine } from '../../node/node-machines.ts';
 import { partsOfSnapshot } from '../../node/part-stream.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { replayGroups } from '../move/replay-groups.ts';
 import type { ReplayAnswer, ReplayArgument } from '../move/replay-messages.ts';
-import { platformOf } from '../../platform/platform.ts';
-import { silentLog } from '@quorate/core';
 
 export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayAnswer> => {
   const platform = platformOf(context.clock);
-platform.outliveAppErrors(silentLog);
-const { etcd, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
+  platform.outliveAppErrors(silentLog);
+  const { etcd, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
   async function* answers(): AsyncGenerator<ReplayAnswer, null> {
     const groups = replayGroups({
       store: await platform.openStore(etcd),

@@ -9,13 +9,18 @@ import { DiskReserve, type FileSystem } from '@quorate/storage';
 import { swapAdvice } from '../../algorithm.ts';
 import type { App } from '../../app/app.ts';
 import { importMachine } from '../../app/app-modules.ts';
-import { type ClusterIdentity, nodesOf, openClusterDirectory, withdrawIdentity } from '../../membership/cluster-directory.ts';
+import {
+  type ClusterIdentity,
+  nodesOf,
+  openClusterDirectory,
+  withdrawIdentity,
+} from '../../membership/cluster-directory.ts';
 import type { CheckedNetwork } from '../../options/network-options.ts';
 import type { CheckedOptions } from '../../options/options.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { versionsOf } from '../../state/machine-versions.ts';
 import { noMachine } from '../../state/no-machine.ts';
 import { foundOrJoin } from '../machines/founder.ts';
-import { platformOf } from '../../platform/platform.ts';
 
 type LockingApp = Pick<App, 'runtime' | 'stopped' | 'emit'>;
 
@@ -38,14 +43,14 @@ export interface LockedStorage {
 export async function lockStorage(options: CheckedOptions, app: LockingApp): Promise<LockedStorage> {
   const { storage, network } = options;
   const platform = platformOf(app.runtime.clock);
-const wanted = newIdentity(options, platform.randomUuid());
+  const wanted = newIdentity(options, platform.randomUuid());
   const nothing = async (): Promise<void> => undefined;
   if (storage === 'memory')
     return { storage, identity: wanted, release: nothing, abandon: nothing, warnings: [] };
   requireSync(storage.directory);
   const { takeOverLock = false } = storage;
   const { fileSystem } = platform;
-const placeOf = async (path: string): Promise<string> => {
+  const placeOf = async (path: string): Promise<string> => {
     await fileSystem.makeDirectory(path);
     return platform.realPath(path);
   };
@@ -104,7 +109,7 @@ const placeOf = async (path: string): Promise<string> => {
 function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, emit, stopped }: LockingApp) {
   const warn = (message: string): void => emit('warning', { message });
   const platform = platformOf(runtime.clock);
-const files = network.tls && new CertificateFiles(network.tls, { signal: stopped, warn });
+  const files = network.tls && new CertificateFiles(network.tls, { signal: stopped, warn });
   const { members, algorithm, acceptQuorum, groups, stateMachine } = options;
   return {
     ...{ runtime, network, timeoutMs: options.startTimeoutMs },
@@ -147,7 +152,10 @@ function withSharingHint(error: CodedError): CodedError {
   return new CodedError(error.code, line, { ...error.details, option: 'storage.shared' });
 }
 
-function newIdentity({ algorithm, acceptQuorum, groups, members }: CheckedOptions, clusterId: string): ClusterIdentity {
+function newIdentity(
+  { algorithm, acceptQuorum, groups, members }: CheckedOptions,
+  clusterId: string,
+): ClusterIdentity {
   const quorum = acceptQuorum === undefined ? {} : { acceptQuorum };
   return { clusterId, epoch: 1, algorithm, ...quorum, groups, members, joining: [] };
 }
@@ -195,7 +203,7 @@ export async function releaseAfter(
   { system, ownWrites }: Writers,
   release: () => Promise<void>,
   withinMs: number,
-clock = systemClock,
+  clock = systemClock,
 ): Promise<readonly string[]> {
   const { hanging } = system;
   const released = Promise.all([system.threadsEnded(), ownWrites]).then(release);

@@ -1,5 +1,5 @@
 /** Opens the nodes at a start. It waits for a majority, and turns what happened to the others into warnings. */
-import { inTime, messageOf, type NodeId, type Clock } from '@quorate/core';
+import { type Clock, inTime, messageOf, type NodeId } from '@quorate/core';
 import type { Client } from '../../client/client.ts';
 import { isMismatch } from '../../format/mismatch.ts';
 import type { ClusterIdentity } from '../../membership/cluster-directory.ts';
@@ -10,7 +10,7 @@ import { beginsWithoutVote } from './node-argument.ts';
 import { openedInTime, requireOpened } from './start-timeout.ts';
 
 export interface OpeningParts {
-readonly clock: Clock;
+  readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly identity: ClusterIdentity;
   readonly options: Pick<CheckedOptions, 'startTimeoutMs' | 'storage'>;
@@ -24,7 +24,7 @@ const slowDiskMs = 5_000;
 
 /** @returns warnings about the nodes that do not serve, or not yet, although a majority does */
 export async function openNodes(parts: OpeningParts): Promise<string[]> {
-const { clock, nodes, identity, options, open, warn } = parts;
+  const { clock, nodes, identity, options, open, warn } = parts;
   const { startTimeoutMs: limitMs, storage } = options;
   // With addresses the other members may start later, so the start needs the own nodes, and only those.
   const { here } = identity;
@@ -62,7 +62,7 @@ export async function joinerWarning(
   node: NodeId,
   clients: { readonly numbered: readonly Client[]; readonly named: Promise<readonly Client[]> },
   withinMs: number,
-clock: Clock,
+  clock: Clock,
 ): Promise<string | undefined> {
   const deadlineMs = clock.nowMs() + withinMs;
   const named = await inTime(clock, withinMs, clients.named, () => []);

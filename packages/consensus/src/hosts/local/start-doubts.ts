@@ -33,13 +33,13 @@ export class StartDoubts {
   async awaitAcceptance(timeoutMs: number): Promise<string> {
     const { stopped, nodes, isOpen } = this.#parts;
     const { clock } = this.#parts.system.local;
-const late = new AbortController();
-const timer = clock.after(timeoutMs, () => late.abort());
-const over = AbortSignal.any([stopped, late.signal]);
+    const late = new AbortController();
+    const timer = clock.after(timeoutMs, () => late.abort());
+    const over = AbortSignal.any([stopped, late.signal]);
     for (const node of nodes().filter(isOpen))
       while (!over.aborted && (await this.#ask(node, over))?.isAnyInDoubt === true)
         await pause(clock, pollMs, over);
-timer.cancel();
+    timer.cancel();
     const when = over.aborted
       ? `not all replicas had the accepted state after ${timeoutMs} ms. Once they have, `
       : '';

@@ -37,11 +37,10 @@ export async function loopbackWarnings(
 }
 
 /** A warning if the member listens on all IPv4 interfaces, but has only IPv6 addresses. Never rejects. */
-export async function familyWarnings({
-  addresses,
-  here,
-  listen,
-}: Pick<CheckedNetwork, 'addresses' | 'here' | 'listen'>, { lookUp } = realPlatform): Promise<readonly string[]> {
+export async function familyWarnings(
+  { addresses, here, listen }: Pick<CheckedNetwork, 'addresses' | 'here' | 'listen'>,
+  { lookUp } = realPlatform,
+): Promise<readonly string[]> {
   const bound = parseTcpAddress(listen);
   const own = parseTcpAddress(addresses.find(([node]) => here.includes(node))?.[1]);
   if (bound?.host !== '0.0.0.0' || own === undefined) return [];

@@ -5,9 +5,9 @@ import type { App } from '../../app/app.ts';
 import { importVersions } from '../../app/app-modules.ts';
 import type { Host } from '../../app/host.ts';
 import type { Credentials } from '../../format/roster.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { type DiscoveryParts, discover } from './discovery.ts';
 import { NetworkHost, type NetworkHostParts } from './network-host.ts';
-import { platformOf } from '../../platform/platform.ts';
 
 interface Reaching {
   readonly app: App;
@@ -60,7 +60,7 @@ export async function reachMembers(
 function clientOf(app: App, { secrets, tls }: Credentials) {
   const warn = (message: string): void => app.emit('warning', { message });
   const platform = platformOf(app.clock);
-const files = tls && new CertificateFiles(tls, { signal: app.stopped, warn });
+  const files = tls && new CertificateFiles(tls, { signal: app.stopped, warn });
   const prefix =
     (files?.current.access ?? accessOf(secrets[0] ?? '')) === 'client' ? clientPrefix : guestPrefix;
   return {

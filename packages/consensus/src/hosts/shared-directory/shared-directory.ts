@@ -4,11 +4,11 @@ import { guestPrefix } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { importVersions } from '../../app/app-modules.ts';
 import type { CheckedOptions, ClusterStorage } from '../../options/options.ts';
+import { platformOf } from '../../platform/platform.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
 import type { Claim } from './ownership.ts';
 import { SharedHost } from './shared-host.ts';
 import { claimDirectory, connectIn } from './socket-folder.ts';
-import { platformOf } from '../../platform/platform.ts';
 
 export interface SharedDirectoryParts {
   readonly app: App;
@@ -23,7 +23,7 @@ const loadMsDefault = 60_000;
 
 export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirectoryParts): SharedHost {
   const platform = platformOf(app.clock);
-const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
+  const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
   // A symbolic link is followed once. If it were changed to a copy, a takeover would continue from older data.
   let realPath: string | undefined;
   const locate = async (): Promise<string> => {

@@ -6,11 +6,11 @@
  */
 import { CodedError, invariant, messageOf, type NodeId } from '@quorate/core';
 import { type ByteStream } from '@quorate/core/internal';
+import { type Platform, platformOf } from '../../platform/platform.ts';
 import { type LockedStorage, lockStorage, releaseReserves } from '../local/cluster-lock.ts';
 import { LocalNodes, type LocalNodesParts } from '../local/local-nodes.ts';
 import type { Claim, OwnNodes } from './ownership.ts';
 import { ownerSocket } from './roster.ts';
-import { type Platform, platformOf } from '../../platform/platform.ts';
 
 /** No member may have a name that begins with `lock.`, so this cannot collide with the folder of a node. */
 const folderName = 'lock.sockets';
@@ -43,7 +43,7 @@ class DirectoryClaim implements Claim {
   readonly directory: string;
   readonly #locked: LockedStorage;
   readonly #parts: NodesParts;
-readonly #platform: Platform;
+  readonly #platform: Platform;
   readonly #sockets = new Map<NodeId, string>();
   #place: Awaited<ReturnType<Platform['openPlace']>> | undefined;
   #listener: { close(): void } | undefined;
@@ -53,7 +53,7 @@ readonly #platform: Platform;
     this.clusterId = locked.identity.clusterId;
     this.#locked = locked;
     this.#parts = parts;
-this.#platform = platformOf(parts.app.clock);
+    this.#platform = platformOf(parts.app.clock);
     this.directory = locked.storage.directory;
   }
 
@@ -66,7 +66,7 @@ this.#platform = platformOf(parts.app.clock);
     const makeFolder = () => this.#platform.makePrivateFolder(folder);
     try {
       await this.#platform.removeTree(folder);
-await makeFolder().catch(async (error: NodeJS.ErrnoException) => {
+      await makeFolder().catch(async (error: NodeJS.ErrnoException) => {
         if (error.code !== 'ENOSPC') throw error;
         await releaseReserves(this.#platform.fileSystem, this.directory);
         await makeFolder();
