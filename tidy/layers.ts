@@ -111,7 +111,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'maintenance/move/recover.ts -> node/survivor.ts',
       // This is the URL that a thread is told to load, not an import.
       'etcd/host/etcd-host.ts -> etcd/node/engine-actor.ts',
-      // The platform provides the real etcd and the real gauge.
+      // The platform provides the imported services, the real etcd and the real gauge.
+      'platform/platform.ts -> groups/service-registry.ts',
       'platform/platform.ts -> etcd/client/etcd-store.ts',
       'platform/thread-memory.ts -> node/memory/memory-guard.ts',
     ],
@@ -142,6 +143,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       stored: ['state', 'machine.ts', 'client', 'files'],
       'listings.ts': ['client', 'shard', 'lock', 'files', 'compute'],
       'metrics.ts': ['client', 'shard', 'compute'],
+      'definitions.ts': ['machine.ts', 'metrics.ts', 'client', 'shard', 'available', 'files', 'compute'],
       lock: [...services, 'transactions'],
       names: [...services, 'lock'],
       files: [...services, 'lock'],

@@ -3,7 +3,6 @@ export { CodedError, type ErrorCode, hasCode } from '@quorate/core';
 export { algorithms } from './algorithm.ts';
 export { registerStateMachine } from './app/app-modules.ts';
 export type { ClusterEvents } from './app/cluster-events.ts';
-export { type ControlledService, registerService } from './app/controller.ts';
 export type { ClusterFaults, LinkFault } from './app/faults.ts';
 export type { QueryOptions } from './client/queries.ts';
 export { Session } from './client/session.ts';
@@ -35,6 +34,12 @@ export {
   type SpawnServiceOptions,
 } from './groups/service-actor.ts';
 export type { HandOver, HandOverStep } from './groups/service-hand-over.ts';
+export {
+  type ControlledService,
+  type NeededFile,
+  registerNeededFiles,
+  registerService,
+} from './groups/service-registry.ts';
 // Earlier releases exported these internals here, so they stay. New ones go to `internal.ts` only.
 export {
   /** @deprecated Not meant for apps. Import it from `quorate/internal`. */
@@ -101,7 +106,6 @@ export {
   traceNowMs,
 } from './internal.ts';
 export type { BackupSummary } from './maintenance/backup/manifest.ts';
-export { type NeededFile, registerNeededFiles } from './maintenance/backup/needed-files.ts';
 export type {
   BackupOptions,
   BackupProgress,

@@ -7,14 +7,11 @@ export { App } from './app/app.ts';
 export { checkSpawn } from './app/app-services.ts';
 export { Controller } from './app/controller.ts';
 export type { Host } from './app/host.ts';
-export { registerFillCheck } from './app/member-fill.ts';
-export { registerMemberService } from './app/member-services.ts';
 export { Client, type ClientOptions } from './client/client.ts';
 export { defaultSessionLimitsOfClient, type SessionLimitsOfClient } from './client/session-limits.ts';
 export { timeoutMsOf } from './client/waiting-call.ts';
 export { ClusterMonitor } from './cluster/monitoring/cluster-monitor.ts';
 export { type Observer, observerOf } from './cluster/monitoring/observer.ts';
-export { type MetricFamily, registerMetrics } from './cluster/monitoring/prometheus.ts';
 export { etcdEnums, type KeyValue } from './etcd/client/etcd-api.ts';
 export { EtcdClient } from './etcd/client/etcd-client.ts';
 export { openEtcdStore } from './etcd/client/etcd-store.ts';
@@ -47,14 +44,29 @@ export { etcdCommandBytesMax, etcdLeaseSlackMs, localNodeName, notOnEtcd } from 
 export type { WallStamp } from './format/payload.ts';
 export { decodePayload } from './format/payload.ts';
 export { etcdTuning, networkTuning } from './format/tuning.ts';
-export { checkCallerVersion, requireServed, setDefaultCallerVersion } from './groups/caller-version.ts';
+export { checkCallerVersion, requireServed } from './groups/caller-version.ts';
 export { statusOf, votersOf } from './groups/cluster-status.ts';
 export { Connection } from './groups/connection.ts';
+export {
+  type Environment,
+  environmentOf,
+  networkRoleOf,
+  type OwnProcess,
+  ownProcessOf,
+} from './groups/environment.ts';
 export { epochsOf, GroupClients } from './groups/group-clients.ts';
 export { type GroupMachines, NamedGroups } from './groups/named-groups.ts';
-export { networkRoleOf } from './groups/network-role.ts';
-export { type OwnProcess, ownProcessOf, registerStopStep } from './groups/own-process.ts';
 export { serviceActorsOf } from './groups/service-actor.ts';
+export {
+  type MetricFamily,
+  processServices,
+  registerMemberService,
+  registerMetrics,
+  registerStopStep,
+  type ServiceDefinition,
+  ServiceRegistry,
+  setDefaultCallerVersion,
+} from './groups/service-registry.ts';
 export { nodeArgument } from './hosts/local/node-argument.ts';
 export { NodeLifecycle } from './hosts/local/node-lifecycle.ts';
 export { OwnMembers } from './hosts/local/own-members.ts';

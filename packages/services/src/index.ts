@@ -5,7 +5,7 @@
  * @module
  */
 
-import './metrics.ts';
+import './definitions.ts';
 
 export { type DurableActorDefinition, defineDurableActor } from './actors/definition.ts';
 export { DurableActors } from './actors/durable-actors.ts';

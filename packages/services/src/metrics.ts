@@ -1,8 +1,8 @@
 /** The metrics of the services, for `Cluster.prometheus`. They are read from the groups, so every process reports the same. */
-import type { GroupSource } from '@quorate/consensus';
-import { type MetricFamily, registerMetrics } from '@quorate/consensus/internal';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
+import type { MetricFamily } from '@quorate/consensus/internal';
 import { Call } from './client/call.ts';
-import { type ServiceGroup, servicesGroupName } from './client/service-group.ts';
+import type { ServiceGroup } from './client/service-group.ts';
 import { queueInfoOf } from './compute/queue/queue-client.ts';
 import type { QueueInfo } from './compute/queue/queue-options.ts';
 import { commandKind } from './message.ts';
@@ -10,12 +10,12 @@ import { jobStates, type QueueView } from './queue-messages.ts';
 import { hasLayout, openRoot } from './shard/layout.ts';
 import { Shards } from './shard/shards.ts';
 
-registerMetrics(servicesGroupName, async (cluster, options) => {
+export async function measureServices(cluster: GroupSource, options: CallOptions): Promise<MetricFamily[]> {
   using call = new Call(cluster.clock, options);
   const root = await openRoot(cluster, call);
   const parts = await Promise.allSettled([ofKeys(cluster, root, call), ofQueues(root, call)]);
   return parts.flatMap((part) => (part.status === 'fulfilled' ? part.value : []));
-});
+}
 
 async function ofKeys(cluster: GroupSource, root: ServiceGroup, call: Call): Promise<MetricFamily[]> {
   if (!(await hasLayout(root, call))) return [];

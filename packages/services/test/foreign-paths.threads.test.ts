@@ -150,6 +150,7 @@ describe('with addresses', () => {
     const careless: ActorSource = {
       ...{ clock: client.clock, stopped: client.stopped, members: client.members.bind(client) },
       ...{ openGroup: client.openGroup.bind(client), spawn: client.spawn.bind(client) },
+      environment: { sharesPaths: true },
     };
     await using unchecked = await Jobs.open(careless, patient);
     await expect(unchecked.run(foreign, null, patient)).rejects.toMatchObject({

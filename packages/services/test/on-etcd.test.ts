@@ -1,6 +1,7 @@
 /** What differs for the services on etcd. `contract/on-etcd.test.ts` has what does not. */
 import { basename } from 'node:path';
-import { defineServiceActor } from '@quorate/consensus';
+import { type ActorSource, defineServiceActor } from '@quorate/consensus';
+import { environmentOf } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
@@ -37,6 +38,24 @@ test('what needs disks or peers is rejected at once, with the reason', () =>
     await expect(Files.open(instance)).rejects.toMatchObject(unavailable('Files'));
     await expect(AvailableKv.open(instance)).rejects.toMatchObject(unavailable('AvailableKv'));
     await expect(kv.rebalance()).rejects.toMatchObject(unavailable('rebalance'));
+  }));
+
+test('a wrapper that shares only `stopped` has the capabilities of its cluster, unless it states others', () =>
+  simulateInstances(options, async (run) => {
+    const instance = await run.start();
+    const wrapper: ActorSource = {
+      clock: instance.clock,
+      stopped: instance.stopped,
+      members: instance.members.bind(instance),
+      openGroup: instance.openGroup.bind(instance),
+      spawn: instance.spawn.bind(instance),
+    };
+    await expect(Files.open(wrapper)).rejects.toMatchObject(unavailable('Files'));
+    expect(environmentOf({ ...wrapper, environment: { commandBytesMax: 1_000 } })).toMatchObject({
+      leaseSlackMs: 250,
+      sharesPaths: false,
+      commandBytesMax: 1_000,
+    });
   }));
 
 test('an instance without the services does not keep another from using their newest version', () =>

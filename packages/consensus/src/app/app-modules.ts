@@ -4,14 +4,12 @@
  */
 import { type Clock, checkName, optionInvalid } from '@quorate/core';
 import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
+import { processServices, type ServiceRegistry } from '../groups/service-registry.ts';
 import { checkModule } from '../options/options.ts';
 import { platformOf } from '../platform/platform.ts';
 import { servedVersionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 import type { Host } from './host.ts';
-import { announceRegistration } from './registrations.ts';
-
-const registered = new Map<string, string>();
 
 /**
  * For libraries: makes the state machine in `module` known under `key` to every cluster of this process. The option
@@ -21,18 +19,21 @@ const registered = new Map<string, string>();
 export function registerStateMachine(key: string, module: URL): void {
   checkName('key', key);
   const { href } = checkModule('module', module);
-  requireSameModule('module', key, { known: registered.get(key), href });
-  registered.set(key, href);
-  announceRegistration();
+  requireSameModule('module', key, { known: processServices.all('stateMachine').get(key), href });
+  processServices.add({ name: key, stateMachine: href });
 }
 
 /** Adds the modules of libraries to the app's own, which take precedence. */
-export function withRegistered(modules: ReadonlyMap<string, string>): Map<string, string> {
-  return new Map([...registered, ...modules]);
+export function withRegistered(
+  own: ReadonlyMap<string, string>,
+  from = processServices,
+): Map<string, string> {
+  return new Map([...from.all('stateMachine'), ...own]);
 }
 
 export class AppModules implements GroupMachines {
   readonly #host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>;
+  readonly #registered: ReadonlyMap<string, string>;
   readonly #supplied: Map<string, string>;
   /** By the URL of the module. */
   readonly #versions = new Map<string, readonly number[]>();
@@ -41,9 +42,11 @@ export class AppModules implements GroupMachines {
   constructor(
     modules: ReadonlyMap<string, string>,
     host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>,
+    registry: ServiceRegistry,
   ) {
+    this.#registered = registry.all('stateMachine');
     this.#host = host;
-    this.#supplied = withRegistered(modules);
+    this.#supplied = withRegistered(modules, registry);
   }
 
   /** The URLs by key. A key keeps its module for as long as the `Cluster` object lives. */
@@ -52,16 +55,18 @@ export class AppModules implements GroupMachines {
   }
 
   keys(): readonly string[] {
-    return [...new Set([...this.#supplied.keys(), ...registered.keys(), ...this.#host().modules.keys()])];
+    return [
+      ...new Set([...this.#supplied.keys(), ...this.#registered.keys(), ...this.#host().modules.keys()]),
+    ];
   }
 
   /** Gives the nodes the modules that were registered after the start, without waiting for an `openGroup` in this process. */
   supplyRegistered(): void {
-    for (const [key, href] of registered) if (!this.#supplied.has(key)) this.#supply(key, href);
+    for (const [key, href] of this.#registered) if (!this.#supplied.has(key)) this.#supply(key, href);
   }
 
   resolve(key: string, module?: URL): GroupMachine | undefined {
-    const known = this.#supplied.get(key) ?? registered.get(key);
+    const known = this.#supplied.get(key) ?? this.#registered.get(key);
     const href = module?.href ?? known;
     if (href !== undefined) {
       requireSameModule('stateMachine', key, { known, href });
@@ -95,7 +100,7 @@ export class AppModules implements GroupMachines {
 
   /** Notes the versions of the app's modules, even if it never opens their groups. `openGroup` reports what does not load. */
   async loadOwn(signal: AbortSignal): Promise<void> {
-    const own = [...this.#supplied].filter(([key]) => !registered.has(key));
+    const own = [...this.#supplied].filter(([key]) => !this.#registered.has(key));
     await Promise.allSettled(own.map(([, module]) => this.load(module, signal)));
   }
 

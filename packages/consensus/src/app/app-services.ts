@@ -15,6 +15,7 @@ import { checkFileName } from '@quorate/storage/internal';
 import { type CallOptions, requireEncodable, timeoutMsOf } from '../client/waiting-call.ts';
 import { notOnEtcd } from '../format/on-etcd.ts';
 import { AdminOperations } from '../groups/admin-operation.ts';
+import { environmentOf } from '../groups/environment.ts';
 import type { GroupSource } from '../groups/group-source.ts';
 import type { SpawnServiceOptions } from '../groups/service-actor.ts';
 import { type ServiceActors, serviceActorsOf } from '../groups/service-actor.ts';
@@ -27,8 +28,7 @@ export interface AppServicesParts {
   readonly runtime: Pick<NodeRuntime, 'ref' | 'clock'>;
   readonly host: () => Pick<Host, 'spawn' | 'nodes'>;
   readonly voters: () => readonly NodeId[];
-  readonly stopped: AbortSignal;
-  readonly cluster: Pick<GroupSource, 'isOnEtcd'>;
+  readonly cluster: GroupSource;
 }
 
 export class AppServices {
@@ -62,11 +62,11 @@ export class AppServices {
     module: URL,
     options: SpawnServiceOptions,
   ): Promise<Required<ServiceActors<M, R>>> {
-    const { host, stopped, cluster } = this.#parts;
+    const { host, cluster } = this.#parts;
     const { href } = checkModule('module', module);
     const { argument, callOptions } = checkSpawn(name, options);
-    if (cluster.isOnEtcd === true) requireStateless(options);
-    stopped.throwIfAborted();
+    if (!environmentOf(cluster).hasPeers) requireStateless(options);
+    cluster.stopped.throwIfAborted();
     const message = { type: 'spawn-service', name, module: href, argument } as const;
     const known = this.#spawned.get(name);
     if (!isDeepStrictEqual(known?.message ?? message, message))

@@ -8,16 +8,17 @@ import { Traffic } from '../client/traffic.ts';
 import type { CallOptions } from '../client/waiting-call.ts';
 import { votersOf } from '../groups/cluster-status.ts';
 import { Connection } from '../groups/connection.ts';
+import { type OwnProcess, provideEnvironment } from '../groups/environment.ts';
 import { GroupClients } from '../groups/group-clients.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
+import { processServices, type ServiceRegistry } from '../groups/service-registry.ts';
 import { AppModules } from './app-modules.ts';
 import { AppServices } from './app-services.ts';
 import { type Emit, statusEvents } from './cluster-events.ts';
 import { Controller } from './controller.ts';
 import type { Host } from './host.ts';
 import { NetworkServices } from './network-services.ts';
-import { watchRegistrations } from './registrations.ts';
 import { type GroupsView, strandedNote, withStrandedGroups } from './stranded-groups.ts';
 
 export interface AppParts {
@@ -32,6 +33,8 @@ export interface AppParts {
   /** A fresh random string on each call. */
   readonly nonce: () => string;
   readonly emit: Emit;
+  readonly registry?: ServiceRegistry | undefined;
+  readonly isInMemory?: boolean;
 }
 
 export class App {
@@ -45,28 +48,32 @@ export class App {
   readonly modules: AppModules;
   readonly services: AppServices;
   readonly controller: Controller;
+  readonly registry: ServiceRegistry;
+  readonly #process: OwnProcess;
   readonly #cluster: ActorSource;
   readonly #host: () => Host;
   #network: NetworkServices | undefined;
   #atStart: Host['identity'] | undefined;
 
-  constructor({ cluster, runtime, host, modules, protocols, nonce, emit }: AppParts) {
+  constructor({ cluster, runtime, host, modules, protocols, nonce, emit, registry, isInMemory }: AppParts) {
     const { clock, stopped } = cluster;
     this.clock = clock;
     this.stopped = stopped;
     this.runtime = runtime;
     this.emit = emit;
+    this.registry = registry ?? processServices;
     this.#cluster = cluster;
     this.#host = host;
     this.traffic = new Traffic(clock);
     this.clients = this.#newClients(nonce);
-    this.modules = new AppModules(modules, host);
+    this.modules = new AppModules(modules, host, this.registry);
     const voters = () => votersOf(this.clients.of(0), host().identity.members);
-    this.services = new AppServices({ runtime, host, voters, stopped, cluster });
+    this.services = new AppServices({ runtime, host, voters, cluster });
     this.connection = new Connection({
       clock,
       client: (group) => this.clients.of(group),
       machines: this.modules,
+      callerVersions: this.registry.all('callerVersions'),
       memberModules: () => this.#network?.reports,
       isSelfContained: () => host().isSelfContained === true,
       algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
@@ -81,11 +88,21 @@ export class App {
       onChange: () => this.controller.update(),
       explain: (error) => withStrandedGroups(error, this.#groupsView),
     });
-    this.controller = new Controller(
-      cluster,
-      this.connection.named,
-      () => this.#network?.isController ?? true,
-    );
+    const isController = (): boolean => this.#network?.isController ?? true;
+    this.controller = new Controller(cluster, this.connection.named, isController, this.registry);
+    this.#process = {
+      clock,
+      stopped,
+      isInMemory: isInMemory === true,
+      nodes: () => host().here,
+      hasSharedNodes: () => host().sharedActors !== undefined,
+      actorsOf: (name) =>
+        this.services.spawned.has(name) || host().sharedActors?.includes(name) === true
+          ? this.services.actorsOf(name)
+          : undefined,
+      warn: (message) => emit('warning', { message }),
+    };
+    provideEnvironment(cluster, { nonce, warn: this.#process.warn, process: this.#process });
   }
 
   /** Undefined for a cluster without addresses, and during the start. */
@@ -109,8 +126,12 @@ export class App {
       role && new NetworkServices({ app: this, cluster: this.#cluster, host: this.#host, role });
     this.#network = network;
     void network?.reports.ask();
-    watchRegistrations(() => this.controller.update(), this.stopped);
     void this.namedClients();
+    network?.supply();
+    this.registry.watch(() => {
+      network?.supply();
+      this.controller.update();
+    }, this.stopped);
   }
 
   /** Starts the clients of the named groups that run, so that their events are emitted before the app opens them. */
@@ -129,6 +150,10 @@ export class App {
     await this.connection.named.refresh(until);
     if (this.#network === undefined) return this.controller.handOvers();
     return new Map([...(await this.#network.handOvers()), ...this.controller.standaloneHandOvers()]);
+  }
+
+  beginStopSteps(): Promise<unknown>[] {
+    return [...this.registry.all('stop').values()].flatMap((stop) => stop(this.#process));
   }
 
   async stop(error: CodedError): Promise<void> {

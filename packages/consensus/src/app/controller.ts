@@ -8,46 +8,7 @@ import type { ServiceFindings } from '../format/node-message.ts';
 import type { NamedGroups } from '../groups/named-groups.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
-import { announceRegistration } from './registrations.ts';
-
-/** A service as its controller sees it. */
-export interface ControlledService {
-  /** It has to stop waiting for a silent node on its own, because even a forced change lets it finish. */
-  readonly handOver?: HandOverStep;
-  /** What is wrong, in sentences for `health()`. It resolves within `timeoutMs`. */
-  problems?(timeoutMs: number): Promise<readonly string[]>;
-  /**
-   * The count behind the latest `problems`, or null if there is none yet. `missing` is the number of copies that still
-   * have to be made. `fewest` is the lowest number of copies of any item that the service keeps outside its groups.
-   */
-  copies?(): { readonly missing: number; readonly fewest?: number } | null;
-}
-
-/**
- * Starts the background work of a service, which continues until `signal` aborts. With `isForHandOver`, a process that
- * changes the members of a cluster with addresses needs only the `handOver`, and the background work can be left out.
- */
-type StartService = (
-  cluster: ActorSource,
-  signal: AbortSignal,
-  purpose: { readonly isForHandOver: boolean },
-) => Promise<ControlledService>;
-
-const registered = new Map<string, StartService>();
-
-/**
- * For libraries: every cluster of this process calls `start` as soon as it has a named group called `group`. A cluster
- * with addresses does so only while a member of this process leads group 0.
- */
-export function registerService(group: string, start: StartService): void {
-  registered.set(group, start);
-  announceRegistration();
-}
-
-/** The names of the groups for which this process has registered a service. */
-export function controlledGroups(): readonly string[] {
-  return [...registered.keys()];
-}
+import { type ControlledService, processServices, type StartService } from '../groups/service-registry.ts';
 
 interface Running {
   /** The number of the group. A group that is removed and created again has a new one. */
@@ -61,11 +22,18 @@ export class Controller {
   readonly #cluster: ActorSource;
   readonly #named: Pick<NamedGroups, 'numberOf'>;
   readonly #isActive: () => boolean;
+  readonly #starts: ReadonlyMap<string, StartService>;
   readonly #running = new Map<string, Running>();
   #isRetired = false;
 
   /** @param isActive whether this process is the controller at the moment; call `update` when that changes */
-  constructor(cluster: ActorSource, named: Pick<NamedGroups, 'numberOf'>, isActive = (): boolean => true) {
+  constructor(
+    cluster: ActorSource,
+    named: Pick<NamedGroups, 'numberOf'>,
+    isActive = (): boolean => true,
+    registry = processServices,
+  ) {
+    this.#starts = registry.all('start');
     this.#isActive = isActive;
     this.#cluster = cluster;
     this.#named = named;
@@ -76,7 +44,7 @@ export class Controller {
   update(): void {
     const { stopped } = this.#cluster;
     const isActive = !stopped.aborted && !this.#isRetired && this.#isActive();
-    for (const [name, start] of registered) {
+    for (const [name, start] of this.#starts) {
       const group = isActive ? this.#named.numberOf(name) : undefined;
       const running = this.#running.get(name);
       if (running?.group === group) continue;
@@ -108,13 +76,18 @@ export class Controller {
   /** The same steps for any process. Each starts its service for one phase, because the controller may move meanwhile. */
   standaloneHandOvers(): ReadonlyMap<string, HandOverStep> {
     const steps = new Map<string, HandOverStep>();
-    for (const [name, start] of registered) {
+    for (const [name, start] of this.#starts) {
       if (this.#named.numberOf(name) === undefined) continue;
       const step: HandOverStep = async (handOver) =>
         (await start(this.#cluster, handOver.signal, { isForHandOver: true })).handOver?.(handOver);
       steps.set(name, Object.assign(step, { hasOwnTimeouts: true }));
     }
     return steps;
+  }
+
+  /** The names of the groups for which it has a service. */
+  get groups(): readonly string[] {
+    return [...this.#starts.keys()];
   }
 
   get hasServices(): boolean {

@@ -5,26 +5,20 @@
 import { inTime, messageOf, type NodeId } from '@quorate/core';
 import type { NamedGroups } from '../groups/named-groups.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
+import type { ServiceDefinition, ServiceRegistry } from '../groups/service-registry.ts';
 
-/** Yields what the node lacks, such as `has not received 3 file blocks yet`, and ends when it lacks nothing. */
-type FillCheck = (cluster: ActorSource, node: string) => AsyncIterable<string>;
-
-const checks = new Map<string, FillCheck>();
 const catalogTimeoutMs = 10_000;
-
-/** The check runs only in a cluster that has a named group called `group`. */
-export function registerFillCheck(group: string, check: FillCheck): void {
-  checks.set(group, check);
-}
 
 export class MemberFill {
   readonly #cluster: ActorSource;
   readonly #named: Pick<NamedGroups, 'refresh'>;
+  readonly #checks: ReadonlyMap<string, ServiceDefinition['checkFill']>;
   /** A run that has failed is removed, so that the next question starts another. */
   readonly #runs = new Map<NodeId, Promise<void>>();
   readonly #reasons = new Map<NodeId, string>();
 
-  constructor(cluster: ActorSource, named: Pick<NamedGroups, 'refresh'>) {
+  constructor(cluster: ActorSource, named: Pick<NamedGroups, 'refresh'>, registry: ServiceRegistry) {
+    this.#checks = registry.all('checkFill');
     this.#cluster = cluster;
     this.#named = named;
   }
@@ -34,7 +28,7 @@ export class MemberFill {
    * @returns a sentence for each of them that is not filled
    */
   async reasonsNotReady(voters: readonly NodeId[], timeoutMs: number): Promise<Record<string, string>> {
-    if (checks.size === 0) return {};
+    if (this.#checks.size === 0) return {};
     for (const node of voters) if (!this.#runs.has(node)) this.#runs.set(node, this.#run(node));
     await inTime(this.#cluster.clock, timeoutMs, Promise.all(this.#runs.values()), () => []);
     return Object.fromEntries(
@@ -46,7 +40,7 @@ export class MemberFill {
     if (!this.#reasons.has(node)) this.#reasons.set(node, 'is checking whether it has its share of the data');
     try {
       for (const { name } of await this.#named.refresh({ timeoutMs: catalogTimeoutMs }))
-        for await (const reason of checks.get(name)?.(this.#cluster, node) ?? [])
+        for await (const reason of this.#checks.get(name)?.(this.#cluster, node) ?? [])
           this.#reasons.set(node, reason);
       this.#reasons.delete(node);
     } catch (error) {

@@ -7,10 +7,11 @@ import { type CallOptions, callTimeoutMsMax } from '../client/waiting-call.ts';
 import type { ReplicaStatus } from '../format/message.ts';
 import type { ServiceStep } from '../format/node-message.ts';
 import type { Connection } from '../groups/connection.ts';
+import { provideEnvironment } from '../groups/environment.ts';
 import type { GroupClients } from '../groups/group-clients.ts';
-import { setNetworkRole } from '../groups/network-role.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
+import type { ServiceRegistry } from '../groups/service-registry.ts';
 import type { AppModules } from './app-modules.ts';
 import type { AppServices } from './app-services.ts';
 import type { Emit } from './cluster-events.ts';
@@ -18,14 +19,13 @@ import type { Controller } from './controller.ts';
 import type { HostView, ProcessRole } from './host.ts';
 import { MemberFill } from './member-fill.ts';
 import { MemberReports, missingModules } from './member-reports.ts';
-import { memberServices } from './member-services.ts';
-import { watchRegistrations } from './registrations.ts';
 import type { MemorySources } from './service-memories.ts';
 
 /** The parts of the `App` that this uses. */
 interface AppSide extends Pick<ActorSource, 'clock' | 'stopped'> {
   readonly runtime: NodeRuntime;
   readonly emit: Emit;
+  readonly registry: ServiceRegistry;
   readonly clients: GroupClients;
   readonly connection: Connection;
   readonly modules: AppModules;
@@ -57,11 +57,10 @@ export class NetworkServices {
     const { app, cluster, host, role } = parts;
     this.#parts = parts;
     this.reports = new MemberReports(app.runtime, host);
-    this.fill = new MemberFill(cluster, app.connection.named);
-    setNetworkRole(cluster, {
+    this.fill = new MemberFill(cluster, app.connection.named, app.registry);
+    provideEnvironment(cluster, {
       ...role,
       electionTimeoutMs: host().tuning.electionTimeoutMs[1],
-      warn: (message) => app.emit('warning', { message }),
       membersRunning: (actor) => this.#membersRunning(actor),
     });
     onAbort(app.stopped, () => this.#catalogPause?.cancel());
@@ -78,22 +77,14 @@ export class NetworkServices {
     return leader !== undefined && host().here.includes(leader);
   }
 
-  /**
-   * Gives the own members the state machines and actors that libraries register, now or later. A simulated process does
-   * not call this, because its run must not depend on what the real one has imported.
-   */
-  followImports(): void {
-    this.#supply();
-    watchRegistrations(() => this.#supply(), this.#parts.app.stopped);
-  }
-
-  #supply(): void {
+  /** Gives the own members the registered state machines and actors that they do not have yet. */
+  supply(): void {
     const { app, cluster } = this.#parts;
     app.modules.supplyRegistered();
-    for (const [name, service] of memberServices()) {
+    for (const { name, spawn } of app.registry.all('actor').values()) {
       if (this.#spawned.has(name)) continue;
       this.#spawned.add(name);
-      service.spawn(cluster, { timeoutMs: callTimeoutMsMax }).catch((error: unknown) => {
+      spawn(cluster, { timeoutMs: callTimeoutMsMax }).catch((error: unknown) => {
         if (!app.stopped.aborted) app.emit('warning', { message: `${name} cannot run: ${messageOf(error)}` });
       });
     }
@@ -109,14 +100,11 @@ export class NetworkServices {
 
   /** @returns a sentence for each own member whose service actors have not caught up */
   async reasonsNotReady(timeoutMs: number): Promise<Record<string, string>> {
+    const { registry, services } = this.#parts.app;
     const reasons: Record<string, string> = {};
     const ask = async (node: NodeId): Promise<void> => {
-      for (const [name, service] of memberServices()) {
-        const reason = await service.reasonNotReady?.(
-          this.#parts.app.services.actorsOf(name),
-          node,
-          timeoutMs,
-        );
+      for (const { name, reasonNotReady } of registry.all('actor').values()) {
+        const reason = await reasonNotReady?.(services.actorsOf(name), node, timeoutMs);
         if (reason !== undefined) reasons[node] ??= `node ${node} ${reason}`;
       }
     };

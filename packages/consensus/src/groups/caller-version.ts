@@ -17,23 +17,9 @@ export function requireServed(version: number, served: readonly number[]): void 
   throw optionInvalid('version', version, `${served.join(' or ')}, which the state machine serves${hint}`);
 }
 
-const defaultVersions = new Map<string, number>();
-const versionsAtLevel3 = new Map<string, number>();
-
-/**
- * Sets the version for an `openGroup` with this key of a state machine and no `version`. The services need that, because an
- * app may open their groups too, and all handles of a group have to use the same version.
- * @param atLevel3 a version that every release with level 3 has
- */
-export function setDefaultCallerVersion(key: string, version: number, atLevel3 = version): void {
-  defaultVersions.set(key, version);
-  versionsAtLevel3.set(key, atLevel3);
-}
-
-export function versionAtLevel3Of(key: string): number | undefined {
-  return versionsAtLevel3.get(key);
-}
-
-export function defaultCallerVersionOf(stateMachine: unknown): number | undefined {
-  return typeof stateMachine === 'string' ? defaultVersions.get(stateMachine) : undefined;
+export interface CallerVersions {
+  /** For an `openGroup` without `version`. An app may open a service's group too, and all handles need the same version. */
+  readonly initial: number;
+  /** A version that every release with level 3 has. */
+  readonly atLevel3: number;
 }

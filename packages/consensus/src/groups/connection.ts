@@ -10,6 +10,7 @@ import { type ClusterStatus, type NodeThreads, statusOf } from './cluster-status
 import type { EpochOrder } from './epoch-order.ts';
 import { Group } from './group.ts';
 import { NamedGroups, type NamedGroupsParts, type OpenGroupOptions } from './named-groups.ts';
+import { processServices } from './service-registry.ts';
 
 export interface ConnectionParts extends NamedGroupsParts {
   readonly nodes: () => NodeThreads;
@@ -28,7 +29,7 @@ export class Connection {
 
   constructor(parts: ConnectionParts) {
     this.#parts = parts;
-    this.named = new NamedGroups(parts);
+    this.named = new NamedGroups({ callerVersions: processServices.all('callerVersions'), ...parts });
   }
 
   /** One of the numbered groups, for a caller with this version of their state machine. */

@@ -19,12 +19,7 @@ import type { NextEpoch } from '../format/epoch.ts';
 import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { MemberStatus } from '../format/message.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
-import {
-  checkCallerVersion,
-  defaultCallerVersionOf,
-  requireServed,
-  versionAtLevel3Of,
-} from './caller-version.ts';
+import { type CallerVersions, checkCallerVersion, requireServed } from './caller-version.ts';
 import { checkMembers } from './epoch-order.ts';
 import { PlacedGroups } from './placed-groups.ts';
 
@@ -91,6 +86,8 @@ export interface MemberModules {
 export interface NamedGroupsParts {
   readonly client: (group: number) => Client;
   readonly machines: GroupMachines;
+  /** By the key of the state machine. */
+  readonly callerVersions?: ReadonlyMap<string, CallerVersions>;
   /** Returns undefined if this process supplies all nodes, which is the default. */
   readonly memberModules?: () => MemberModules | undefined;
   /** Whether all nodes and callers are in this process, and so of one release. Default false. */
@@ -205,7 +202,7 @@ export class NamedGroups {
       stateMachine,
       members: given,
       waitForLeader = true,
-      version = defaultCallerVersionOf(stateMachine),
+      version = this.#parts.callerVersions?.get(stateMachine as string)?.initial,
       ...callOptions
     } = options;
     checkCallerVersion(version);
@@ -375,7 +372,7 @@ export class NamedGroups {
     const timeoutMs = Math.max(1, (operation.deadlineMs - this.#parts.clock.nowMs()) / 2);
     // The level of group 0 shows what every member has, including those that are down.
     const versionOfAll = async (): Promise<number> => {
-      const version = versionAtLevel3Of(wanted.key) ?? wanted.version;
+      const version = this.#parts.callerVersions?.get(wanted.key)?.atLevel3 ?? wanted.version;
       const isKnown =
         version > wanted.version &&
         (await this.#parts

@@ -5,7 +5,7 @@
  * skip all numbers up to it from then on. So a relay may crash between any two steps, and any number of relays may run.
  */
 import type { Group, GroupSource } from '@quorate/consensus';
-import { ownProcessOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 import { hasCode, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { QueueClient } from '../compute/queue/queue-client.ts';
@@ -36,7 +36,7 @@ export async function keepRelaying(parts: RelayParts, signal: AbortSignal): Prom
     } catch (error) {
       if (signal.aborted || hasCode(error, 'ERR_NOT_FOUND')) return;
       if (++failures === failuresBeforeWarning)
-        ownProcessOf(cluster)?.warn(
+        environmentOf(cluster).warn(
           `the jobs of the durable actors "${name}" are waiting, because this process cannot move them to their queues: ${messageOf(error)}`,
         );
       await pause(cluster.clock, retryAfterMs, signal);

@@ -1,7 +1,7 @@
 /** The public API of the store that works without a quorum. */
 
 import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
-import { networkRoleOf, notOnEtcd, registerMemberService } from '@quorate/consensus/internal';
+import { environmentOf, notOnEtcd } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -15,7 +15,6 @@ import { latestWritesOf } from './latest-writes.ts';
 import { answers, type Request } from './message.ts';
 import { NodeCalls } from './node-calls.ts';
 import { nextPutId } from './put-id.ts';
-import { reasonNotCaughtUp } from './readiness.ts';
 import { untilAllHavePulled } from './sync.ts';
 import { parseVersion, versionOf } from './version.ts';
 
@@ -57,7 +56,10 @@ const begun = new WeakSet<AbortSignal>();
 /** What identifies each `Cluster` object as an opener. The actors keep the one of the first `spawn`. */
 const openers = new WeakMap<AbortSignal, string>();
 
-async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<ServiceActors<Request>> {
+export async function spawnStore(
+  cluster: ActorSource,
+  options: CallOptions,
+): Promise<ServiceActors<Request>> {
   const opener = openers.get(cluster.stopped) ?? nextPutId(cluster.clock);
   openers.set(cluster.stopped, opener);
   const step = async (phase: HandOver): Promise<void> => handOver(cluster, await spawning, phase);
@@ -69,17 +71,11 @@ async function spawnStore(cluster: ActorSource, options: CallOptions): Promise<S
   });
   const actors = await spawning;
   // With addresses, the start of a process is not the start of the store: other members may have keys.
-  if (networkRoleOf(cluster) !== undefined) return actors;
+  if (environmentOf(cluster).hasRemoteMembers) return actors;
   if (!begun.has(cluster.stopped)) for (const node of actors.nodes) actors.at(node).tell(['begin', opener]);
   begun.add(cluster.stopped);
   return actors;
 }
-
-registerMemberService(availableActorName, {
-  spawn: spawnStore,
-  reasonNotReady: (actors, node, timeoutMs) =>
-    reasonNotCaughtUp(actors as Required<ServiceActors<Request>>, node, timeoutMs),
-});
 
 /**
  * An eventually consistent key-value store that keeps working as long as one node is reachable. It does not
@@ -122,7 +118,7 @@ export class AvailableKv implements AsyncDisposable {
     using call = openingCall(cluster, options, allowed.plain);
     if (typeof cluster.spawn !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
-    if (cluster.isOnEtcd === true)
+    if (!environmentOf(cluster).hasPeers)
       throw notOnEtcd('AvailableKv', 'its keys would be in the memory of only this instance');
     call.lateError = () =>
       new CodedError(
@@ -131,7 +127,7 @@ export class AvailableKv implements AsyncDisposable {
         {},
       );
     const actors = await call.step((step) => spawnStore(cluster, step));
-    const calls = new NodeCalls(actors, cluster.clock, networkRoleOf(cluster)?.ownMembers);
+    const calls = new NodeCalls(actors, cluster.clock, environmentOf(cluster).ownMembers);
     return new AvailableKv(new Lifetime(cluster, 'AvailableKv'), calls);
   }
 

@@ -3,7 +3,7 @@
  * each other, or whom each of them takes for a member.
  */
 import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
-import { networkRoleOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { rootOf } from './hash-tree.ts';
@@ -99,7 +99,7 @@ class Relay {
     const silent: string[] = [];
     const call = async (node: string): Promise<void> => {
       // A member on another machine that cannot be reached fails an ask in the same way, and may still have keys.
-      if (networkRoleOf(this.#cluster) === undefined && (await nodes.isDown(node))) return;
+      if (!environmentOf(this.#cluster).hasRemoteMembers && (await nodes.isDown(node))) return;
       const status = await nodes.statusOf(node, isPatient ? patienceMs : leaverMs, rollCall);
       if (status === undefined) silent.push(node);
       else sources.push([node, status]);
@@ -112,11 +112,11 @@ class Relay {
     if (silent.length > 0 && !statuses.some(({ isFilled }) => isFilled)) {
       const names = silent.sort().join(', ');
       // Members with addresses run the store even if the app never uses it, so an empty one must not block a removal.
-      const role = networkRoleOf(this.#cluster);
-      if (role === undefined || statuses.length === 0 || !statuses.every(({ isEmpty }) => isEmpty))
+      const { hasRemoteMembers, warn } = environmentOf(this.#cluster);
+      if (!hasRemoteMembers || statuses.length === 0 || !statuses.every(({ isEmpty }) => isEmpty))
         return `no answer from ${names}, and no other node has received the older keys since it started`;
       if (this.#step.phase === 'copy')
-        role.warn(
+        warn(
           `AvailableKv is empty on the members that respond; if you use it, any keys on ${names} are lost`,
         );
     }
@@ -170,7 +170,7 @@ class Relay {
     const nodes = this.#nodes;
     let isRead = false;
     const isWritten = await nodes.withStore(...to, async (target) => {
-      if (from[1].isFilled && networkRoleOf(this.#cluster) !== undefined) await this.#awaitOwnPull(to[0]);
+      if (from[1].isFilled && environmentOf(this.#cluster).hasRemoteMembers) await this.#awaitOwnPull(to[0]);
       const counting: Ask = async (request, answer) => {
         const answered = await target(request, answer);
         if (request[0] === 'merge' || request[0] === 'wanted') this.#advance();

@@ -1,6 +1,6 @@
 /** The time from the opening of a service until it is closed, or its cluster stops. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { needsFullSecret, networkRoleOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { environmentOf, needsFullSecret, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, disposalNote } from '@quorate/core';
 import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';
@@ -45,7 +45,7 @@ export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = Se
    * @throws CodedError ERR_NOT_ALLOWED
    */
   requireFullSecret(what: string): void {
-    if (networkRoleOf(this.group)?.hasClientSecret === true) throw needsFullSecret(what);
+    if (environmentOf(this.group).hasClientSecret === true) throw needsFullSecret(what);
   }
 
   /** A call that ends with this lifetime at the latest. */

@@ -1,6 +1,6 @@
 /** Background work of the controller, with the options that the app has given in this process or else the defaults. */
 import type { GroupSource } from '@quorate/consensus';
-import { networkRoleOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';
@@ -57,7 +57,7 @@ export class TunedWork<Settings extends Record<string, number>> {
     work: (settings: Settings, call: Call) => Promise<void>,
   ): Promise<void> {
     const { clock } = cluster;
-    if (this.#calls.size > 0 || networkRoleOf(cluster) !== undefined) return;
+    if (this.#calls.size > 0 || environmentOf(cluster).hasRemoteMembers) return;
     await pause(clock, controllerStartsMs, signal);
     if (this.#calls.size === 0) await this.run(clock, signal, work);
   }

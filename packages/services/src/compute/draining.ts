@@ -1,6 +1,5 @@
 /** The orderly end of the workers of this process, for `jobs.close` and `cluster.stop`. */
-import type { GroupSource } from '@quorate/consensus';
-import { type OwnProcess, ownProcessOf, registerStopStep } from '@quorate/consensus/internal';
+import type { OwnProcess } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { type WorkerMessage, type WorkerStatus, workersName } from './worker-actor.ts';
 
@@ -10,11 +9,10 @@ const askEveryMs = 10;
 
 const uses = new WeakMap<OwnProcess, OwnWorkers>();
 
-registerStopStep((process) =>
-  process.actorsOf(workersName) === undefined || process.nodes().length === 0
-    ? undefined
-    : OwnWorkers.of(process)?.stop(),
-);
+export function stopOwnWorkers(process: OwnProcess): Promise<void>[] {
+  const hasWorkers = process.actorsOf(workersName) !== undefined && process.nodes().length > 0;
+  return hasWorkers ? [OwnWorkers.of(process).stop()] : [];
+}
 
 /** The workers on the nodes of this process, which all its `Jobs` objects share. */
 export class OwnWorkers {
@@ -23,9 +21,7 @@ export class OwnWorkers {
   #isDrained = false;
   #isStopping = false;
 
-  static of(cluster: Pick<GroupSource, 'stopped'>): OwnWorkers | undefined {
-    const process = ownProcessOf(cluster);
-    if (process === undefined) return undefined;
+  static of(process: OwnProcess): OwnWorkers {
     const workers = uses.get(process) ?? new OwnWorkers(process);
     uses.set(process, workers);
     return workers;

@@ -4,7 +4,6 @@
  * Short tasks are taken ahead, so that a thread does not wait for the log between two. Those that then wait for long are
  * given back, since other nodes may be idle.
  */
-import { etcdCommandBytesMax } from '@quorate/consensus/internal';
 import type { Clock, Timer } from '@quorate/core';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { type Assignment, failureOf, type News, type Outcome, type Report } from '../job-messages.ts';
@@ -62,14 +61,14 @@ export class HeldTasks {
   readonly #drainTimers: Timer[] = [];
 
   constructor(
-    { clock, isOnEtcd }: Pick<ServiceGroup, 'clock' | 'isOnEtcd'>,
+    { clock, environment }: Pick<ServiceGroup, 'clock' | 'environment'>,
     runner: TaskRunner,
     concurrency: number,
     onChange: () => void,
     onFailedLoad?: (module: string, error: string) => void,
   ) {
     this.#clock = clock;
-    this.#outcomeBytesMax = isOnEtcd ? etcdCommandBytesMax - itemBytes : Number.POSITIVE_INFINITY;
+    this.#outcomeBytesMax = environment.commandBytesMax - itemBytes;
     this.#runner = runner;
     this.#concurrency = concurrency;
     this.#onChange = onChange;

@@ -1,6 +1,6 @@
 /** The public API of jobs. */
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
-import { networkRoleOf, ownProcessOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
 import { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -14,7 +14,6 @@ import { fromStored, type StoredValue, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
 import { type Finished, JobClient, type JobOrder } from './job-client.ts';
 import { Mapping } from './mapping.ts';
-import { modulePathOf } from './module-path.ts';
 import { ProcessWorker } from './process-worker.ts';
 import { hashOfJob, QueueClient } from './queue/queue-client.ts';
 import {
@@ -129,7 +128,6 @@ export class Jobs implements AsyncDisposable {
   readonly #queues: QueueClient;
   readonly #workers: ServiceActors<WorkerMessage> | ProcessWorker;
   readonly #concurrency: number;
-  readonly #isNetworked: boolean;
   readonly #ownWorkers: OwnWorkers | undefined;
   readonly #callsEnded = new Wakeup();
   #calls = 0;
@@ -174,10 +172,11 @@ export class Jobs implements AsyncDisposable {
     this.#lifetime = lifetime;
     this.#workers = workers;
     this.#concurrency = concurrency;
-    this.#isNetworked = cluster.isNetworked === true;
-    this.#queues = new QueueClient(lifetime, this.#isNetworked, ownProcessOf(cluster));
+    const environment = environmentOf(cluster);
+    this.#queues = new QueueClient(lifetime, environment);
     queueClients.set(this, this.#queues);
-    this.#ownWorkers = workers instanceof ProcessWorker ? undefined : OwnWorkers.of(lifetime.group);
+    const { process } = environment;
+    this.#ownWorkers = workers instanceof ProcessWorker ? undefined : process && OwnWorkers.of(process);
     this.#ownWorkers?.use();
   }
 
@@ -474,7 +473,7 @@ export class Jobs implements AsyncDisposable {
     checkWhole('retries', retries, 0, 100);
     checkAttemptTimeout(attemptTimeoutMs);
     if (onProgress !== undefined) checkFunction('onProgress', onProgress);
-    return { module: modulePathOf(task, this.#isNetworked), retries, attemptTimeoutMs };
+    return { module: this.#queues.moduleOf(task), retries, attemptTimeoutMs };
   }
 
   async *#map<Out>(
@@ -525,7 +524,7 @@ export function queueClientOf(jobs: Jobs): QueueClient {
 
 /** Whether this process runs no member of a cluster with addresses, and therefore no worker. */
 function isClient(cluster: Pick<ActorSource, 'stopped'>): boolean {
-  return networkRoleOf(cluster)?.ownMembers.length === 0;
+  return environmentOf(cluster).ownMembers?.length === 0;
 }
 
 function isEnqueued(error: unknown): boolean {

@@ -1,6 +1,6 @@
 /** Reads files of the store for the tasks of one node. */
 import type { ActorSource, ServiceContext } from '@quorate/consensus';
-import { notOnEtcd, serviceActorsOf } from '@quorate/consensus/internal';
+import { environmentOf, notOnEtcd, serviceActorsOf } from '@quorate/consensus/internal';
 import { Call } from '../client/call.ts';
 import { Lifetime } from '../client/lifetime.ts';
 import { ServiceGroup } from '../client/service-group.ts';
@@ -30,7 +30,7 @@ export class NodeFiles {
   /** One version of the file, a block at a time. */
   async *read(path: string, range: ByteRange, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { cluster, clock } = this.#context;
-    if (cluster.isOnEtcd === true)
+    if (!environmentOf(cluster).hasDisks)
       throw notOnEtcd('reading a file', 'instances have no disks for the blocks');
     using call = new Call(clock, { signal }).endsWith(cluster.stopped);
     this.#parts ??= await this.#open(call);

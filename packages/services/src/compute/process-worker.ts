@@ -1,6 +1,6 @@
 /** The worker of a `Jobs` that was opened with `work`. It runs in the caller's thread, so its process need not be a member. */
 import type { ActorSource } from '@quorate/consensus';
-import { ownProcessOf, registerStopStep } from '@quorate/consensus/internal';
+import { environmentOf, type OwnProcess } from '@quorate/consensus/internal';
 import { inTime, silentLog } from '@quorate/core';
 import { handBackMsMax } from './draining.ts';
 import { WorkerLoop } from './worker-loop.ts';
@@ -9,10 +9,9 @@ import type { WorkerSettings } from './worker-settings.ts';
 /** By the signal `stopped` of their cluster. */
 const running = new WeakMap<AbortSignal, Set<ProcessWorker>>();
 
-registerStopStep(({ stopped }) => {
-  const workers = [...(running.get(stopped) ?? [])];
-  return workers.length === 0 ? undefined : Promise.all(workers.map((worker) => worker.close(0)));
-});
+export function stopProcessWorkers({ stopped }: OwnProcess): Promise<void>[] {
+  return [...(running.get(stopped) ?? [])].map((worker) => worker.close(0));
+}
 
 export class ProcessWorker {
   readonly #cluster: ActorSource;
@@ -25,12 +24,12 @@ export class ProcessWorker {
   ): Promise<ProcessWorker> {
     // Loaded on demand, because most processes never start a thread of their own.
     const { ThreadPool } = await import('./thread-pool.ts');
-    const warn = (line: string, error: string): void => ownProcessOf(cluster)?.warn(`${line}: ${error}`);
+    const warn = (line: string, error: string): void => environmentOf(cluster).warn(`${line}: ${error}`);
     const log = {
       ...silentLog,
       warn: (line: string, fields?: { error?: unknown }) => warn(line, String(fields?.error)),
     };
-    const context = { cluster, clock: cluster.clock, log, isNetworked: cluster.isNetworked === true };
+    const context = { cluster, clock: cluster.clock, log, isNetworked: !environmentOf(cluster).sharesPaths };
     const newRunner = () => new ThreadPool(context, settings);
     return new ProcessWorker(cluster, new WorkerLoop({ cluster, settings, queues, newRunner, warn }));
   }

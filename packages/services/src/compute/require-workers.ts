@@ -1,6 +1,6 @@
 /** With addresses, only the members whose processes have opened `Jobs` take tasks. Without one a job would wait forever. */
 import type { GroupSource } from '@quorate/consensus';
-import { networkRoleOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
@@ -19,11 +19,11 @@ export async function requireWorkers(
   call: Call,
 ): Promise<void> {
   const { clock } = cluster;
-  const role = networkRoleOf(cluster);
-  if (role === undefined) return;
+  const { membersRunning } = environmentOf(cluster);
+  if (membersRunning === undefined) return;
   const { lateError } = call;
   for (const untilMs = clock.nowMs() + startingMs; ; ) {
-    const members = await call.unlessAborted(() => role.membersRunning(workersName));
+    const members = await call.unlessAborted(() => membersRunning(workersName));
     if ([...members.values()].includes(true)) break;
     if (members.size > 0) {
       call.lateError = () => noWorkers([...members.keys()].sort());

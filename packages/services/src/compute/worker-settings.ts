@@ -1,7 +1,7 @@
 /** The settings of a cluster's workers. The first `Jobs.open` after the cluster starts decides them. */
 
 import type { GroupSource } from '@quorate/consensus';
-import { networkRoleOf, ownProcessOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 import { heapLimitWarning } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
@@ -68,7 +68,7 @@ export async function settingsOf(
     return { ...given, concurrency: concurrency ?? Math.ceil(usableCores()) };
   }
   const { length } =
-    networkRoleOf(cluster)?.ownMembers ?? (await call.step((options) => cluster.members(options)));
+    environmentOf(cluster).ownMembers ?? (await call.step((options) => cluster.members(options)));
   const settings = decided.get(cluster) ?? {
     ...given,
     concurrency: concurrency ?? Math.ceil(usableCores() / Math.max(1, length)),
@@ -89,7 +89,7 @@ export async function settingsOf(
 
 function warnIfOverridden(cluster: GroupSource, { heapMiB }: WorkerOptions): void {
   const warning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
-  if (warning !== undefined) ownProcessOf(cluster)?.warn(warning);
+  if (warning !== undefined) environmentOf(cluster).warn(warning);
 }
 
 function folderOf(root: unknown): string {

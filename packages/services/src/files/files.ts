@@ -1,12 +1,7 @@
 /** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
-import { type ActorSource, type CallOptions, registerService } from '@quorate/consensus';
-import {
-  notOnEtcd,
-  registerFillCheck,
-  registerMemberService,
-  timeoutMsOf,
-} from '@quorate/consensus/internal';
+import type { ActorSource, CallOptions } from '@quorate/consensus';
+import { environmentOf, notOnEtcd, timeoutMsOf } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { Turns, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
@@ -16,14 +11,12 @@ import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFlag, checkFunction, invalid } from '../limits.ts';
 import { checkPath, rootPath } from '../state/path.ts';
 import { BlockClient } from './block-client.ts';
-import { blockActorName } from './block-message.ts';
 import type { CheckReport } from './check-report.ts';
 import { Download, type DownloadParts } from './download.ts';
 import type { FileInfo } from './file-info.ts';
 import { FileTree, notFound } from './file-tree.ts';
 import type { IdleLimits } from './idle-timer.ts';
 import { checkBlockCount } from './manifest.ts';
-import { filesGroupName } from './needed-blocks.ts';
 import {
   type CheckOptions,
   checkRange,
@@ -39,20 +32,14 @@ import {
   settingsOf,
   type WriteFileOptions,
 } from './options.ts';
-import { checkBlocks } from './repair/fill-check.ts';
 import type { Repairer } from './repair/repairer.ts';
-import { type FileStore, openFileStore, spawnBlockActors, startUpkeep } from './repair/upkeep.ts';
+import { type FileStore, openFileStore } from './repair/upkeep.ts';
 import { SmallFiles } from './small-files.ts';
 import { noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Upload, type UploadParts } from './upload.ts';
 import { UploadLeases } from './upload-leases.ts';
 import { WriteFence } from './write-fence.ts';
-
-// At the import, so that repairs also work in a process that has not opened the store.
-registerService(filesGroupName, startUpkeep);
-registerFillCheck(filesGroupName, checkBlocks);
-registerMemberService(blockActorName, { spawn: spawnBlockActors });
 
 const readFileBytesMax = 2 ** 31 - 1;
 const slowRemovalMs = 500;
@@ -123,7 +110,7 @@ export class Files implements AsyncDisposable {
    */
   static async open(cluster: ActorSource, options: FilesOptions = {}): Promise<Files> {
     using call = openingCall(cluster, options, allowed.open);
-    if (cluster.isOnEtcd === true) throw notOnEtcd('Files', 'instances have no disks for the blocks');
+    if (!environmentOf(cluster).hasDisks) throw notOnEtcd('Files', 'instances have no disks for the blocks');
     const settings = settingsOf(options);
     const store = await openFileStore(cluster, call);
     store.background.tune(options);

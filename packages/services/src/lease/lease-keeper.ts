@@ -107,7 +107,8 @@ export class LeaseKeeper {
 
   /** For how long from now the lease, and `afterMs` of lease time beyond its end, certainly last. */
   certainForMs(afterMs = 0): number {
-    const lastsMs = (this.#terms.ttlMs + afterMs - roundingMs - this.#group.leaseSlackMs) / clockRateRatioMax;
+    const { leaseSlackMs } = this.#group.environment;
+    const lastsMs = (this.#terms.ttlMs + afterMs - roundingMs - leaseSlackMs) / clockRateRatioMax;
     return this.#confirmedAtMs + lastsMs - this.#group.clock.nowMs();
   }
 

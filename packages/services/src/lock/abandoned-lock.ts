@@ -11,7 +11,7 @@ import type { HolderRow } from '../message.ts';
 const firstTokens = new WeakMap<ServiceGroup, number>();
 
 export function noteGranted(group: ServiceGroup, token: number): void {
-  if (group.isOnEtcd) firstTokens.set(group, Math.min(token, firstTokens.get(group) ?? token));
+  firstTokens.set(group, Math.min(token, firstTokens.get(group) ?? token));
 }
 
 /** Whether the lock is held only by other processes, although no other instance is listed. Safety does not depend on it. */

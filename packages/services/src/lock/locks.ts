@@ -1,6 +1,6 @@
 /** The public API of locks, semaphores and barriers. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
 import type { Call, CallLimits } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -199,11 +199,11 @@ export class Locks implements AsyncDisposable {
   async tryAcquire(name: string, options: AcquireOptions = {}): Promise<Lock | undefined> {
     const timeoutMs = this.#lifetime.admit(options, allowed.acquire);
     const wish = wishOf('lock', name, options);
-    const { clock, isOnEtcd } = this.#cluster;
+    const { clock } = this.#cluster;
     const untilMs = Math.min(clock.nowMs() + timeoutMs, this.#openedAtMs + 2 * this.#ttlMs);
     const lock = await this.#request({ ...wish, waits: false }, { ...options, timeoutMs });
     const leftMs = Math.floor(untilMs - clock.nowMs());
-    if (lock !== undefined || isOnEtcd !== true || leftMs <= 0) return lock;
+    if (lock !== undefined || leftMs <= 0 || !environmentOf(this.#cluster).pausesLeases) return lock;
     return this.#requestIfAbandoned(wish, { ...options, timeoutMs: leftMs });
   }
 

@@ -1,6 +1,6 @@
 /** A lock outlasts 0.4 of its `ttlMs` without a leader, and between machines an election can take two timeouts. */
 import type { GroupSource } from '@quorate/consensus';
-import { networkRoleOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 
 const electionTimeoutsMin = 5;
 
@@ -8,11 +8,11 @@ const electionTimeoutsMin = 5;
 const warned = new WeakSet<AbortSignal>();
 
 export function warnOfShortTtl(cluster: GroupSource, ttlMs: number): void {
-  const role = networkRoleOf(cluster);
-  const leastMs = electionTimeoutsMin * (role?.electionTimeoutMs ?? 0);
+  const { electionTimeoutMs = 0, warn } = environmentOf(cluster);
+  const leastMs = electionTimeoutsMin * electionTimeoutMs;
   if (ttlMs >= leastMs || warned.has(cluster.stopped)) return;
   warned.add(cluster.stopped);
-  role?.warn(
+  warn(
     `locks with a ttlMs of ${ttlMs} may be lost during an election; use at least ${leastMs}, which is five election timeouts`,
   );
 }

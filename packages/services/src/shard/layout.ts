@@ -3,6 +3,7 @@
  * request fixes it permanently.
  */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
+import { environmentOf } from '@quorate/consensus/internal';
 import { hasCode } from '@quorate/core';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
@@ -78,8 +79,8 @@ async function newLayout(
   call: Call,
 ): Promise<Layout> {
   if (replicas === undefined) return shards === 1 ? unsharded : { shards, replicas: defaultReplicas };
-  // On etcd the number takes effect only if the data is moved to members.
-  if (cluster.isOnEtcd === true) return { shards, replicas };
+  // Without peers the number takes effect only if the data is moved to members.
+  if (!environmentOf(cluster).hasPeers) return { shards, replicas };
   const { length } = await call.step((options) => cluster.members(options));
   if (replicas > length) throw invalid('replicas', replicas, `1 to ${length}, the number of members`);
   return { shards, replicas };
@@ -89,7 +90,7 @@ async function layOut(root: ServiceGroup, wanted: Layout | null, call: Call): Pr
   const layout = await call
     .step((options) => root.proposeUntilKnown<Layout | null>([commandKind.layOut, wanted], options))
     .catch(async (error: unknown) => {
-      if (!root.isOnEtcd || !hasCode(error, 'ERR_DISK_FULL')) throw error;
+      if (root.environment.hasDisks || !hasCode(error, 'ERR_DISK_FULL')) throw error;
       // Existing data has to stay readable while etcd's quota is exceeded.
       const found = await call.step((options) => root.query<[Layout | null] | null>(['layout'], options));
       if (found === null || (found[0] === null && wanted !== null)) throw error;

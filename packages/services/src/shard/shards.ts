@@ -37,7 +37,7 @@ export class Shards {
     if (!opened.has(root)) {
       const groups = replicas === null ? [root] : await openGroups(cluster, shards, replicas, call);
       const rebalancer =
-        replicas === null || root.isOnEtcd ? undefined : new Rebalancer(cluster, groups, replicas);
+        replicas && root.environment.hasPeers ? new Rebalancer(cluster, groups, replicas) : undefined;
       opened.set(root, opened.get(root) ?? new Shards(root, groups, rebalancer));
     }
     return opened.get(root) as Shards;

@@ -1,6 +1,5 @@
 /** Replaces the copies of shards on lost nodes. The controller of a cluster runs it, whether or not a `Kv` is open. */
-import { type ControlledService, type GroupSource, type HandOver, registerService } from '@quorate/consensus';
-import { registerFillCheck } from '@quorate/consensus/internal';
+import type { ControlledService, GroupSource, HandOver } from '@quorate/consensus';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
@@ -14,17 +13,13 @@ const checkEveryMs = 250;
 /** By root group. */
 const works = new WeakMap<ServiceGroup, TunedWork<{ lostAfterMs: number }>>();
 
-// The first shard exists only after the layout was fixed, so the controller never fixes one.
-registerService(`${servicesGroupName}-0`, start);
-registerFillCheck(`${servicesGroupName}-0`, checkShards);
-
 export function shardUpkeepOf(root: ServiceGroup): TunedWork<{ lostAfterMs: number }> {
   const work = works.get(root) ?? new TunedWork({ lostAfterMs: lostAfterMsDefault });
   works.set(root, work);
   return work;
 }
 
-async function start(
+export async function startShardUpkeep(
   cluster: GroupSource,
   signal: AbortSignal,
   { isForHandOver }: { readonly isForHandOver: boolean },
@@ -62,7 +57,7 @@ async function fill(cluster: GroupSource, { phase, signal, onProgress }: HandOve
   await (await rebalancerOf(cluster, call))?.fill(call, onProgress);
 }
 
-async function* checkShards(cluster: GroupSource, node: string): AsyncGenerator<string> {
+export async function* checkShards(cluster: GroupSource, node: string): AsyncGenerator<string> {
   using call = new Call(cluster.clock, { signal: cluster.stopped });
   const rebalancer = await rebalancerOf(cluster, call);
   for (; ; await pause(cluster.clock, checkEveryMs, call.signal)) {

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { environmentOf } from '@quorate/consensus/internal';
 import { systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { HeldTasks } from '../../src/compute/held-tasks.ts';
@@ -18,7 +19,8 @@ test('a thread is not idle while a series has tasks that may move to it', async 
         else end();
       }),
   );
-  const tasks = new HeldTasks({ clock, isOnEtcd: false }, runner, 2, () => undefined);
+  const environment = environmentOf({ stopped: new AbortController().signal });
+  const tasks = new HeldTasks({ clock, environment }, runner, 2, () => undefined);
   let lastJob = 0;
   const add = async (inputs: readonly string[]): Promise<void> => {
     tasks.add(inputs.map((input): Assignment => [++lastJob, 0, 1, 'module', input, 0]));

@@ -1,6 +1,6 @@
 /** The main thread of a simulated process, in place of `Cluster`. Its `App` is the production class. */
 import { setMaxListeners } from 'node:events';
-import { App, type Host } from '@quorate/consensus/internal';
+import { App, type Host, ServiceRegistry } from '@quorate/consensus/internal';
 import { CodedError, type NodeId, NodeRuntime, type Random } from '@quorate/core';
 import { appName } from '../cluster/simulated-app.ts';
 import { NodeClock } from '../cluster/virtual-time.ts';
@@ -40,6 +40,7 @@ export abstract class AppThread {
       runtime: new NodeRuntime({ node: appName as NodeId, clock, random: random.fork('runtime') }),
       host: () => this.host,
       modules: new Map(),
+      registry: new ServiceRegistry(),
       nonce: () => `${name} ${random.next()}`,
       emit: (event, ...details) => {
         if (this.#isForgotten) return;
@@ -52,7 +53,7 @@ export abstract class AppThread {
 
   protected emitted?(event: string, details: string): void;
 
-  /** To be called when the process has ended: its controller is registered in a module of this real process until then. */
+  /** To be called when the process has ended. */
   protected forget(): void {
     this.#isForgotten = true;
     this.stopped.abort(new CodedError('ERR_STOPPED', 'the process was killed', {}));

@@ -1,52 +1,28 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
+import type { App } from '../../app/app.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
-import type { GroupSource } from '../../groups/group-source.ts';
+import type { ActorSource } from '../../groups/service-actor.ts';
+import type { MetricFamily } from '../../groups/service-registry.ts';
 import type { ClusterMetrics } from './cluster-monitor.ts';
 
 type Labels = Readonly<Record<string, string>>;
-type Sample = readonly [labels: Labels, value: number, suffix?: string];
+type Sample = MetricFamily['samples'][number];
 
-/** A metric of a library. Its name gets the prefix `quorate_`. */
-export interface MetricFamily {
-  readonly name: string;
-  readonly type: 'counter' | 'gauge';
-  readonly help: string;
-  readonly samples: readonly Sample[];
-}
-
-type Measure = (cluster: GroupSource, options: CallOptions) => Promise<readonly MetricFamily[]>;
-
-const registered = new Map<string, Measure>();
-
-/** Adds a library's metrics to `Cluster.prometheus`, in every cluster that has a named group called `group`. */
-export function registerMetrics(group: string, measure: Measure): void {
-  registered.set(group, measure);
-}
-
-/**
- * The metrics of the libraries. These need a quorum, and are left out without one.
- * @param groups reads the names of the groups that exist
- */
+/** The metrics of the libraries. These need a quorum, and are left out without one. */
 export async function librariesText(
-  cluster: GroupSource,
-  groups: (options: CallOptions) => Promise<readonly { readonly name: string }[]>,
+  cluster: ActorSource,
+  { registry, connection }: App,
   options: CallOptions & { readonly timeoutMs: number },
 ): Promise<string> {
-  if (registered.size === 0) return '';
+  const measures = registry.all('metrics');
+  if (measures.size === 0) return '';
   const deadlineMs = cluster.clock.nowMs() + options.timeoutMs;
-  const existing = await groups(options).catch(() => []);
+  const existing = await connection.named.refresh(options).catch(() => []);
   const rest = { ...options, timeoutMs: Math.max(1, deadlineMs - cluster.clock.nowMs()) };
-  const measured = await Promise.all(
-    existing.map(
-      ({ name }) =>
-        registered
-          .get(name)?.(cluster, rest)
-          .catch(() => []) ?? [],
-    ),
-  );
+  const measured = await Promise.allSettled(existing.map(({ name }) => measures.get(name)?.(cluster, rest)));
   return measured
-    .flat()
+    .flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []))
     .map(({ name, type, help, samples }) => family(name, type, help, samples))
     .join('');
 }

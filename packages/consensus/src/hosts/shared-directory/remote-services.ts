@@ -5,7 +5,6 @@
 import { CodedError, type NodeId } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
-import { controlledGroups } from '../../app/controller.ts';
 import { callTimeoutMsMax } from '../../client/waiting-call.ts';
 import type { MemorySaving, ServiceMemory } from '../../groups/service-actor.ts';
 import type { HandOver, HandOverStep } from '../../groups/service-hand-over.ts';
@@ -160,7 +159,7 @@ export class BorrowedServices {
   /** Those of all processes, this one included. */
   get needed(): readonly NeededStep[] {
     const needed = new Map(this.#needed);
-    for (const name of controlledGroups())
+    for (const name of this.#app.controller.groups)
       needed.set(name, { name, isControlled: true, hasOwnTimeouts: true });
     for (const [name, { handOver }] of this.#app.services.spawned)
       if (handOver !== undefined)

@@ -10,7 +10,6 @@ import type { ByteStream } from '@quorate/core/internal';
 import { abortedBy, backoffMs } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { Changes } from '../../app/changes.ts';
-import { controlledGroups } from '../../app/controller.ts';
 import type { HostCalls } from '../../app/host.ts';
 import type { GuestVersions, Versions } from '../../format/guest-versions.ts';
 import { joinError, refusalOf } from './join-errors.ts';
@@ -273,7 +272,7 @@ export class Succession {
     this.ownerLink ??= new OwnerLink({
       ...this.#parts,
       links: this.links,
-      offer: () => [claim !== undefined, this.#startedAtMs, [...app.modules.supplied], controlledGroups()],
+      offer: () => [claim !== undefined, this.#startedAtMs, [...app.modules.supplied], app.controller.groups],
       versions: () => this.#versions(),
       onRoster: (roster) => this.#follow(roster),
       onLost: () => {

@@ -7,6 +7,7 @@ import type { MemorySources } from '../../app/service-memories.ts';
 import { callTimeoutMsMax, timeoutMsOf } from '../../client/waiting-call.ts';
 import { holdMsMax } from '../../format/backup-message.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
+import type { ServiceRegistry } from '../../groups/service-registry.ts';
 import { Attempt } from './attempt.ts';
 import { BackupFolder } from './backup-folder.ts';
 import { copyFiles, copyGroups, copyMemories } from './copy.ts';
@@ -23,6 +24,7 @@ export interface BackupParts extends CutParts {
   readonly stopped: AbortSignal;
   /** What service actors keep in memory. Default: nothing. */
   readonly memories?: () => Promise<MemorySources>;
+  readonly registry?: ServiceRegistry;
 }
 
 const optionNames = ['timeoutMs', 'signal', 'onProgress', 'close'];
@@ -142,7 +144,7 @@ class Backup {
     const manifest = { clusterId, timeMs, members: cut.members, groups, ...(await copyFiles(copy, cut)) };
     // Once it is abandoned, all nodes count as missing.
     operation.check();
-    await requireNeededFiles(manifest, folder).catch((error: unknown) => {
+    await requireNeededFiles(manifest, folder, this.#parts.registry).catch((error: unknown) => {
       if (hasCode(error, 'ERR_DATA_LOST') && manifest.missingNodes.length > 0)
         this.#lack = { error, nodes: manifest.missingNodes };
       throw error;

@@ -1,32 +1,11 @@
 /** The files of service actors that the state of a group names. A backup that lacks one of them is rejected. */
 import { CodedError } from '@quorate/core';
+import { type NeededFile, processServices } from '../../groups/service-registry.ts';
 import { SnapshotChunks } from '../../state/state-bytes.ts';
 import type { BackupFolder } from './backup-folder.ts';
 import type { Manifest } from './manifest.ts';
 
-/** A file that some node has to have. */
-export interface NeededFile {
-  /** The name of the service actor, a slash, and the path in its folder. */
-  readonly path: string;
-  /** Of its bytes, in hexadecimal. */
-  readonly sha256: string;
-  /** What the app knows it by, for the error. */
-  readonly neededBy: string;
-}
-
-/** @param saved the bytes that `snapshot` of the group's state machine gave */
-type NeededFiles = (saved: AsyncIterable<Uint8Array>) => AsyncIterable<NeededFile>;
-
-const registered = new Map<string, NeededFiles>();
 const namedMax = 5;
-
-/**
- * For libraries that keep data in the folders of service actors: tells the backups of this process which files a state
- * of the named group needs. The state machine has to save itself as bytes.
- */
-export function registerNeededFiles(group: string, neededBy: NeededFiles): void {
-  registered.set(group, neededBy);
-}
 
 /** The bytes of the state machine in a snapshot. */
 export async function withoutHeader(chunks: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
@@ -39,9 +18,10 @@ export async function withoutHeader(chunks: AsyncIterable<Uint8Array>): Promise<
 export async function* neededFiles(
   groups: Manifest['groups'],
   folder: BackupFolder,
+  registry = processServices,
 ): AsyncGenerator<NeededFile> {
   for (const group of groups) {
-    const neededIn = registered.get(group.name ?? '');
+    const neededIn = registry.all('neededFiles').get(group.name ?? '');
     if (neededIn === undefined) continue;
     const chunks = folder.read(group);
     try {
@@ -56,10 +36,11 @@ export async function* neededFiles(
 export async function requireNeededFiles(
   manifest: Omit<Manifest, 'memories'>,
   folder: BackupFolder,
+  registry = processServices,
 ): Promise<void> {
   const held = new Set(manifest.files.map(({ path, sha256 }) => `${sha256} ${path}`));
   const lost = new Set<string>();
-  for await (const { path, sha256, neededBy } of neededFiles(manifest.groups, folder))
+  for await (const { path, sha256, neededBy } of neededFiles(manifest.groups, folder, registry))
     if (!held.has(`${sha256} ${path}`)) lost.add(neededBy);
   const paths = [...lost];
   if (paths.length === 0) return;

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { NodeId } from '@quorate/core';
 import type { Part } from '../../format/backup-message.ts';
+import type { NeededFile } from '../../groups/service-registry.ts';
 import type { BackupFile } from '../backup/manifest.ts';
-import type { NeededFile } from '../backup/needed-files.ts';
 import { requireWanted } from '../backup/restore.ts';
 
 export interface SurvivingFile extends BackupFile {

@@ -1,8 +1,8 @@
 /** The caller's side of job queues. `Jobs` documents these calls. */
 
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { CallOptions } from '@quorate/consensus';
-import { defaultSessionLimitsOfClient, type OwnProcess } from '@quorate/consensus/internal';
+import { defaultSessionLimitsOfClient, type Environment } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
 import { abortedBy } from '@quorate/core/internal';
 import { Batcher } from '../../client/batcher.ts';
@@ -63,23 +63,22 @@ const changeableStates: Readonly<Record<JobChange, readonly JobState[]>> = {
 export class QueueClient {
   readonly #lifetime: Lifetime;
   readonly #root: ServiceGroup;
-  readonly #isNetworked: boolean;
   readonly #orders: Batcher<JobOrder, JobOrder>;
   readonly #waits: JobWaits;
-  readonly #process: OwnProcess | undefined;
+  readonly #environment: Environment;
   /** The caller makes the ids, because a job in a transaction has one before it exists. */
-  readonly #idPrefix = randomBytes(10).toString('hex');
+  readonly #idPrefix: string;
   #lastId = 0;
   /** Finding the path of a module costs more than the rest of an `enqueue`. */
   #lastTask: readonly [href: string, module: string] | undefined;
 
-  constructor(lifetime: Lifetime, isNetworked: boolean, process: OwnProcess | undefined) {
+  constructor(lifetime: Lifetime, environment: Environment) {
     const root = lifetime.group;
     let lastTerms: QueueTerms | undefined;
     this.#lifetime = lifetime;
     this.#root = root;
-    this.#process = process;
-    this.#isNetworked = isNetworked;
+    this.#environment = environment;
+    this.#idPrefix = createHash('sha256').update(environment.nonce()).digest('hex').slice(0, 20);
     this.#waits = new JobWaits(root);
     this.#orders = new Batcher<JobOrder, JobOrder>({
       clock: root.clock,
@@ -232,8 +231,10 @@ export class QueueClient {
       const known = (await this.schedules(call.remaining())).find((one) => one.name === name);
       const isNew = known?.cron !== options.cron || known?.timezone !== (options.timezone ?? 'UTC');
       // In memory, even a schedule that the app has always had is new.
-      if (isNew && this.#process?.isInMemory !== true) throw ambiguity;
-      this.#process?.warn(`the schedule ${JSON.stringify(name)} keeps its ticks, but ${ambiguity.message}`);
+      if (isNew && this.#environment.process?.isInMemory !== true) throw ambiguity;
+      this.#environment.warn(
+        `the schedule ${JSON.stringify(name)} keeps its ticks, but ${ambiguity.message}`,
+      );
     }
     const order = { name, hash: hashOf(fields), ...fields };
     const unplanned = await this.#propose<Unplanned | null>([commandKind.schedule, order], call.remaining());
@@ -270,7 +271,7 @@ export class QueueClient {
 
   moduleOf(task: URL): string {
     if (!(task instanceof URL) || task.href !== this.#lastTask?.[0]) {
-      const module = modulePathOf(task, this.#isNetworked);
+      const module = modulePathOf(task, !this.#environment.sharesPaths);
       this.#lastTask = [task.href, module];
     }
     return this.#lastTask[1];

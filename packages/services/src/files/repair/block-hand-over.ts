@@ -1,6 +1,5 @@
 /** Moves the blocks off the nodes that leave the cluster or are wiped, and fills the nodes that have joined. */
 import type { HandOver } from '@quorate/consensus';
-import { networkRoleOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
@@ -84,7 +83,8 @@ export class BlockHandOver {
         // The leader may not have heard a new member yet. One that is really down is not waited for.
         const unheard = members.filter((node) => !poll.reachable.includes(node));
         if (pass >= passesMax || (await this.#answering(unheard, turn.call)).length === 0) {
-          if (problem !== null) networkRoleOf(group)?.warn(problem);
+          const { hasRemoteMembers, warn } = group.environment;
+          if (problem !== null && hasRemoteMembers) warn(problem);
           return;
         }
       } else if (pass - best.pass >= passesMax && clock.nowMs() - best.atMs >= fillStuckAfterMs) {

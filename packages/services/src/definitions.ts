@@ -1,0 +1,41 @@
+/** The built-in services. They are registered at the import, so that a process maintains data that it has not opened. */
+import { processServices, type ServiceDefinition } from '@quorate/consensus/internal';
+import { availableActorName } from './available/actor.ts';
+import { spawnStore } from './available/available-kv.ts';
+import { reasonNotCaughtUp } from './available/readiness.ts';
+import { servicesGroupName } from './client/service-group.ts';
+import { stopOwnWorkers } from './compute/draining.ts';
+import { stopProcessWorkers } from './compute/process-worker.ts';
+import { workersName } from './compute/worker-actor.ts';
+import { blockActorName } from './files/block-message.ts';
+import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
+import { checkBlocks } from './files/repair/fill-check.ts';
+import { spawnBlockActors, startUpkeep } from './files/repair/upkeep.ts';
+import { measureServices } from './metrics.ts';
+import { checkShards, startShardUpkeep } from './shard/upkeep.ts';
+import { firstVersion, versionAtLevel3 } from './versions.ts';
+
+export const builtInServices: readonly ServiceDefinition[] = [
+  {
+    name: servicesGroupName,
+    stateMachine: new URL('./machine.js', import.meta.url).href,
+    callerVersions: { initial: firstVersion, atLevel3: versionAtLevel3 },
+    metrics: measureServices,
+  },
+  {
+    name: availableActorName,
+    actor: { name: availableActorName, spawn: spawnStore, reasonNotReady: reasonNotCaughtUp },
+  },
+  {
+    name: filesGroupName,
+    actor: { name: blockActorName, spawn: spawnBlockActors },
+    start: startUpkeep,
+    checkFill: checkBlocks,
+    neededFiles: neededBlocks,
+  },
+  // The first shard exists only after the layout was fixed, so the controller never fixes one.
+  { name: `${servicesGroupName}-0`, start: startShardUpkeep, checkFill: checkShards },
+  { name: workersName, stop: (process) => [...stopOwnWorkers(process), ...stopProcessWorkers(process)] },
+];
+
+for (const service of builtInServices) processServices.add(service);
