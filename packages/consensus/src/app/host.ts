@@ -11,7 +11,7 @@ import type { NodeThreads } from '../groups/cluster-status.ts';
 import type { ServiceMemory } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
 import type { ClusterIdentity } from '../membership/cluster-directory.ts';
-import type { Change } from '../membership/epoch-control.ts';
+import type { Change } from '../membership/member-change.ts';
 import type { Nodes } from '../membership/nodes.ts';
 import type { CheckedNetwork } from '../options/network-options.ts';
 import type { FaultsParts } from './faults.ts';

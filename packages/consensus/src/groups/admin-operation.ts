@@ -313,6 +313,11 @@ export class AdminOperations {
     this.#clock = clock;
   }
 
+  /** Whether an operation of {@link inTurn} runs or waits. */
+  get isChanging(): boolean {
+    return this.#inTurn.size > 0;
+  }
+
   /**
    * Runs `task` when all earlier operations have ended. @throws CodedError see {@link givenUpError}; what `task` throws
    */

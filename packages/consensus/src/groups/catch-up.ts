@@ -1,20 +1,36 @@
 /** Asks the leader of a group for its next epoch, and reports the progress of the nodes that have to catch up first. */
-import { type Clock, hasCode, type NodeId, type Timer } from '@quorate/core';
-import type { Client } from '../client/client.ts';
+import { type Clock, CodedError, hasCode, messageOf, type NodeId, type Timer } from '@quorate/core';
 import type { EpochChange } from '../format/message.ts';
-import type { AdminOperation } from './admin-operation.ts';
-
-export interface CatchUpParts {
-  readonly client: Pick<Client, 'epoch' | 'statuses' | 'reconfigure'>;
-  /** Of the group, for `onProgress`. */
-  readonly name: string;
-  readonly operation: AdminOperation;
-}
+import { type ChangedGroup, isForOtherEpoch } from './confirmed-epoch.ts';
 
 const lookEveryMs = 250;
 
-/** @returns the number of the new epoch */
-export async function requestEpoch(change: EpochChange, parts: CatchUpParts): Promise<number> {
+/** @returns the number of the new epoch once it serves; undefined if the group has changed since `change` was planned */
+export async function changeEpoch(change: EpochChange, parts: ChangedGroup): Promise<number | undefined> {
+  const { client, operation } = parts;
+  const epoch = await requestEpoch(change, parts);
+  if (epoch === undefined) return undefined;
+  // The nodes that leave are needed until a majority of the new members has entered the epoch.
+  await afterDecision(epoch, async () => {
+    await operation.wait(() => client.establishedIn(epoch, operation.deadlineMs, operation.signal));
+    await operation.wait(() => client.barrier(operation.untilGivenUp()));
+  });
+  operation.advanced();
+  return epoch;
+}
+
+/** Runs what follows a committed change. @throws CodedError ERR_OUTCOME_UNKNOWN if that fails */
+export async function afterDecision(epoch: number, task: () => Promise<void>): Promise<void> {
+  try {
+    await task();
+  } catch (error) {
+    if (hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
+    const line = `epoch ${epoch} was decided, but a later step failed: ${messageOf(error)}`;
+    throw new CodedError('ERR_OUTCOME_UNKNOWN', line, { epoch }, { cause: error });
+  }
+}
+
+async function requestEpoch(change: EpochChange, parts: ChangedGroup): Promise<number | undefined> {
   const { client, operation } = parts;
   const joiners = change.members.filter(
     (node) => change.renewed.includes(node) || !client.epoch?.members.includes(node),
@@ -28,6 +44,7 @@ export async function requestEpoch(change: EpochChange, parts: CatchUpParts): Pr
       watch.finish();
       return epoch;
     } catch (error) {
+      if (isForOtherEpoch(error)) return undefined;
       // The leader waits only until the deadline that it was told, and progress may have extended that since.
       const hasMoreTime = operation.deadlineMs > deadlineMs && !operation.signal.aborted;
       if (!hasCode(error, 'ERR_NO_QUORUM') || !hasMoreTime) throw error;
@@ -42,12 +59,12 @@ interface Best {
 }
 
 class JoinerWatch implements Disposable {
-  readonly #parts: CatchUpParts;
+  readonly #parts: ChangedGroup;
   readonly #clock: Clock;
   readonly #best: ReadonlyMap<NodeId, Best>;
   #timer: Timer | undefined;
 
-  constructor(joiners: readonly NodeId[], parts: CatchUpParts, clock: Clock) {
+  constructor(joiners: readonly NodeId[], parts: ChangedGroup, clock: Clock) {
     this.#parts = parts;
     this.#clock = clock;
     this.#best = new Map(joiners.map((node) => [node, { lag: this.#lagOf(node), snapshotBytes: 0 }]));

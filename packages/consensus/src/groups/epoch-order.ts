@@ -89,17 +89,23 @@ export function mayVote(member: NodeId, { epoch, statuses }: GroupView): boolean
 }
 
 /** How many voters an epoch needs, both to commit and to elect a leader. */
-export function votersNeeded({
+function votersNeeded({
   members,
   acceptQuorum = majoritySize(members.length),
 }: Pick<PresentEpoch, 'members' | 'acceptQuorum'>): number {
   return Math.max(acceptQuorum, members.length + 1 - acceptQuorum);
 }
 
-export function votersMissingError(absent: readonly NodeId[]): CodedError {
+/**
+ * Checks that the next epoch has enough voters without the `absent` members. The leader checks only the nodes that join.
+ * @returns how many more it could do without. @throws CodedError ERR_NO_QUORUM
+ */
+export function requireVoters(next: EpochForm, absent: readonly NodeId[]): number {
+  const spare = next.members.length - absent.length - votersNeeded(next);
+  if (spare >= 0) return spare;
   const names = absent.join(', ');
   const line =
     `the change would leave no quorum: ${names} cannot vote now, and must be up for that; ` +
     'a member whose disk is lost is readmitted by replace()';
-  return new CodedError('ERR_NO_QUORUM', line, { nodes: names });
+  throw new CodedError('ERR_NO_QUORUM', line, { nodes: names });
 }

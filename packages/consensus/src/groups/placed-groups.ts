@@ -18,9 +18,9 @@ import { unanswered } from '../client/waiting-call.ts';
 import { leastCounted } from '../format/epoch.ts';
 import type { EpochChange, MemberStatus } from '../format/message.ts';
 import type { AdminOperation, AdminOperations } from './admin-operation.ts';
-import { requestEpoch } from './catch-up.ts';
+import { changeEpoch } from './catch-up.ts';
 import type { ChangeOptions } from './change-options.ts';
-import { confirmedEpoch, isForOtherEpoch, lookAgainMs } from './confirmed-epoch.ts';
+import { confirmedEpoch, lookAgainMs } from './confirmed-epoch.ts';
 import {
   changeTo,
   checkOrder,
@@ -30,8 +30,7 @@ import {
   mayVote,
   orderNames,
   type PresentForm,
-  votersMissingError,
-  votersNeeded,
+  requireVoters,
 } from './epoch-order.ts';
 
 export interface PlacedGroupsParts {
@@ -101,10 +100,9 @@ export class PlacedGroups {
     const move = async (operation: AdminOperation): Promise<number> => {
       requireAmong((await named.membersFor(operation)).map(({ name }) => name));
       await this.#awaitLeaders([group], operation);
-      // With addresses, another process may be removing one of these members right now.
-      const confirm = named.algorithms?.isNetworked
-        ? async () => requireAmong((await confirmedEpoch(client(0), '0', operation)).members)
-        : undefined;
+      // Another process may be removing one of these members right now.
+      const first = { group: 0, name: '0', client: client(0), operation };
+      const confirm = async () => requireAmong((await confirmedEpoch(first)).members);
       return this.#move({ group, nextAfter: (present) => formOf(checked, present), confirm }, operation);
     };
     return named.operations.change(options, (operation) => {
@@ -209,40 +207,21 @@ export class PlacedGroups {
 
   /** @returns the number of the epoch, when that is established */
   async #move(move: Move, operation: AdminOperation): Promise<number> {
-    const client = this.#parts.client(move.group);
+    const { group } = move;
+    const client = this.#parts.client(group);
+    const name = this.#parts.named.nameOf(group) ?? `${group}`;
     try {
-      const epoch = await this.#decide(move, operation);
-      try {
-        await operation.wait(() => client.establishedIn(epoch, operation.deadlineMs, operation.signal));
-        await operation.wait(() => client.barrier(operation.untilGivenUp()));
-      } catch (cause) {
-        throw new CodedError(
-          'ERR_OUTCOME_UNKNOWN',
-          `epoch ${epoch} was decided, but was not seen to serve`,
-          { epoch },
-          { cause },
-        );
-      }
-      return epoch;
-    } finally {
-      this.#asked.delete(move.group);
-    }
-  }
-
-  async #decide(move: Move, operation: AdminOperation): Promise<number> {
-    const client = this.#parts.client(move.group);
-    const name = this.#parts.named.nameOf(move.group) ?? `${move.group}`;
-    for (let atLeast = 1; ; ) {
-      await operation.wait(() => client.leaderIn(atLeast, operation.deadlineMs, operation.signal));
-      const change = await this.#plan(move, operation);
-      if (move.confirm !== undefined) await move.confirm();
-      try {
-        return await requestEpoch(change, { client, name, operation });
-      } catch (error) {
+      for (let atLeast = 1; ; ) {
+        await operation.wait(() => client.leaderIn(atLeast, operation.deadlineMs, operation.signal));
+        const change = await this.#plan(move, operation);
+        await move.confirm?.();
+        const epoch = await changeEpoch(change, { group, name, client, operation });
+        if (epoch !== undefined) return epoch;
         // Another client has moved the group, perhaps long ago, so this move begins where that one has ended.
-        if (!isForOtherEpoch(error)) throw error;
         atLeast = change.fromEpoch + 1;
       }
+    } finally {
+      this.#asked.delete(group);
     }
   }
 
@@ -267,7 +246,7 @@ export class PlacedGroups {
     }
   }
 
-  /** @throws CodedError ERR_NO_QUORUM if the next epoch would lack voters. The leader checks only those that join. */
+  /** @throws CodedError ERR_NO_QUORUM if the next epoch would lack voters */
   #changeFor({ group, nextAfter }: Move, present: PresentForm, isSilent: IsSilent): EpochChange {
     const { client } = this.#parts;
     const next = nextAfter(present, isSilent);
@@ -275,7 +254,7 @@ export class PlacedGroups {
       (node) => present.members.includes(node) && (isSilent(node) || !mayVote(node, client(group))),
     );
     const voters = next.members.filter((node) => !lacking.includes(node));
-    if (voters.length < votersNeeded(next)) throw votersMissingError(lacking);
+    requireVoters(next, lacking);
     const leaders = this.#living()
       .filter((other) => other !== group)
       .map((other) => (this.#asked.get(other) ?? client(other)).leader);

@@ -1,21 +1,14 @@
-/** The entry point for changes of algorithm or members. It checks the arguments and runs one operation at a time. */
+/** The entry point for changes of algorithm or members in the process that runs all nodes. */
 import { CodedError, type NodeId } from '@quorate/core';
 import { type AdminOperation, AdminOperations } from '../groups/admin-operation.ts';
 import type { ChangeOptions } from '../groups/change-options.ts';
-import {
-  checkOrder,
-  type EpochOrder,
-  formOf,
-  groupOrderNames,
-  orderNames,
-  type PresentForm,
-} from '../groups/epoch-order.ts';
+import type { EpochOrder } from '../groups/epoch-order.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
-import { type ClusterIdentity, nodesOf } from './cluster-directory.ts';
-import { afterDecision, EpochChanger, type MembershipParts } from './epoch-change.ts';
+import { ChangeFinisher, type FinisherView } from './change-finisher.ts';
+import { type ClusterIdentity, disksOf, nodesOf } from './cluster-directory.ts';
 import { HandOvers } from './hand-over.ts';
-import { reconfigureCluster } from './reconfigure.ts';
-import { Replacement } from './replace.ts';
+import { LocalMembers, type MembershipParts } from './local-members.ts';
+import { type Change, MemberChange, type MemberChangeParts, runChange } from './member-change.ts';
 
 export interface EpochControlParts extends Omit<MembershipParts, 'handOvers'> {
   /** The hand-over steps of the services, by name. Default: none. */
@@ -24,21 +17,24 @@ export interface EpochControlParts extends Omit<MembershipParts, 'handOvers'> {
     | undefined;
 }
 
-/** A change of epoch, as a value that can be sent to the process with the nodes. */
-export type Change =
-  | { readonly type: 'reconfigure'; readonly order: EpochOrder }
-  | { readonly type: 'reconfigure-group'; readonly group: number; readonly order: EpochOrder }
-  | { readonly type: 'replace'; readonly node: string };
-
 /** Runs the admin operations of a cluster. Exported for simulators; apps use a `Cluster`. */
 export class EpochControl {
-  readonly #parts: MembershipParts;
-  readonly #operations: AdminOperations;
+  readonly #parts: MembershipParts & MemberChangeParts;
 
   constructor(parts: EpochControlParts) {
-    const handOvers = new HandOvers({ ...parts, steps: parts.handOvers ?? (async () => new Map()) });
-    this.#parts = { ...parts, handOvers };
-    this.#operations = parts.named?.operations ?? new AdminOperations(parts.clock);
+    const { lifecycle, record } = parts;
+    this.#parts = {
+      ...parts,
+      handOvers: new HandOvers({ ...parts, steps: parts.handOvers ?? (async () => new Map()) }),
+      operations: parts.named?.operations ?? new AdminOperations(parts.clock),
+      numberedGroups: record.identity.groups,
+      // Until a node has opened its new disk, its latest reports may be about the old one.
+      isOpen: (node) =>
+        record.identity.joining.includes(node) ? lifecycle.isOpen(node) : lifecycle.isServing(node),
+      disksOf: (members) => disksOf(members, record.identity),
+      ownNodes: () => this.nodes,
+      steps: (operation, groups) => new LocalMembers(this.#parts, operation, groups),
+    };
   }
 
   get identity(): ClusterIdentity {
@@ -51,47 +47,41 @@ export class EpochControl {
   }
 
   /** @returns the number of the new epoch */
-  async change(change: Change, options: ChangeOptions): Promise<number> {
-    if (change.type === 'replace') return this.replace(change.node, options);
-    if (change.type === 'reconfigure') return this.reconfigure(change.order, options);
-    return this.reconfigureGroup(change.group, change.order, options);
+  change(change: Change, options: ChangeOptions): Promise<number> {
+    return runChange(change, options, this.#parts);
   }
 
   /** See `Cluster.reconfigure`. */
-  async reconfigure(order: EpochOrder, options: ChangeOptions): Promise<number> {
-    const checked = checkOrder(order, orderNames, this.#parts.named?.algorithms);
-    return this.#operations.inTurn(options, (operation) =>
-      reconfigureCluster(checked, this.#parts, operation),
-    );
+  reconfigure(order: EpochOrder, options: ChangeOptions): Promise<number> {
+    return this.change({ type: 'reconfigure', order }, options);
   }
 
   /** See `Group.reconfigure`. */
-  async reconfigureGroup(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
-    const { named } = this.#parts;
-    if (named?.placementOf(group) !== undefined) return named.placed.reconfigure(group, order, options);
-    const checked = checkOrder(order, groupOrderNames, named?.algorithms);
-    return this.#operations.inTurn(options, async (operation) => {
-      const changer = new EpochChanger(this.#parts, operation);
-      const changeFor = (_: number, present: PresentForm) =>
-        changer.changeTo(formOf(checked, present), { group, present });
-      const epoch = await changer.changeAll({ groups: [group], changeFor });
-      // Only the whole cluster can change its members, so there are no nodes to start or stop.
-      if (group === 0) await afterDecision(epoch, () => changer.recordFirstGroup());
-      return epoch;
-    });
+  reconfigureGroup(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
+    return this.change({ type: 'reconfigure-group', group, order }, options);
   }
 
   /** See `Cluster.replace`. */
   replace(node: string, options: ChangeOptions): Promise<number> {
-    return this.#operations.inTurn(options, (operation) => new Replacement(this.#parts, operation).run(node));
+    return this.change({ type: 'replace', node }, options);
+  }
+
+  /** Makes the finisher for the changes that are interrupted. */
+  finisher(view: Omit<FinisherView, 'clock' | 'members'>): ChangeFinisher {
+    const { clock, client } = this.#parts;
+    return new ChangeFinisher(this.#parts, {
+      ...view,
+      clock,
+      members: () => client(0).epoch?.members ?? this.nodes,
+    });
   }
 
   /** Like {@link replace}, unless an operation that came first has readmitted the node. */
   replaceDead(node: NodeId, options: ChangeOptions): Promise<void> {
-    return this.#operations.inTurn(options, async (operation) => {
+    return this.#parts.operations.inTurn(options, async (operation) => {
       const isBack = this.#parts.lifecycle.isOpen(node) && !this.identity.joining.includes(node);
       if (isBack) return;
-      await new Replacement(this.#parts, operation).run(node).catch((error: unknown) => {
+      await new MemberChange(this.#parts, operation).replace(node).catch((error: unknown) => {
         // The node is back, and the controller makes the copies that are still missing.
         if (!(error instanceof CodedError) || error.details['phase'] !== 'fill') throw error;
         this.#parts.handOvers.unfilled.delete(node);
@@ -105,13 +95,13 @@ export class EpochControl {
    * takes until the clients and the threads have ended.
    */
   async stop(error?: CodedError): Promise<void> {
-    await this.#operations.stop(error);
+    await this.#parts.operations.stop(error);
     await this.release(error);
   }
 
   /** Like {@link stop}, but the app's other operations, such as `openGroup`, continue: the nodes move to another process. */
   async release(error?: CodedError): Promise<void> {
-    await this.#operations.cancelTurns(error);
+    await this.#parts.operations.cancelTurns(error);
     this.#parts.lifecycle.close();
     await this.#parts.record.close();
   }

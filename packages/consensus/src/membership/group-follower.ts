@@ -1,5 +1,5 @@
 /**
- * Changes the groups of a cluster with addresses, where any process may begin a change and may die at any step.
+ * Changes the groups of a cluster. The caller may pause or die at any step, and may have a rival in another process.
  *
  * Group 0 decides who the members are, and the other groups follow it. A request to one of those names the epoch that was
  * read before the members of group 0 were confirmed. So once a group has ended an epoch after a change of group 0, no
@@ -7,11 +7,16 @@
  */
 import { CodedError, type NodeId } from '@quorate/core';
 import { eachOf, failureIn } from '@quorate/core/internal';
-import type { Client } from '../client/client.ts';
 import type { EpochChange } from '../format/message.ts';
 import type { AdminOperation } from '../groups/admin-operation.ts';
-import { requestEpoch } from '../groups/catch-up.ts';
-import { confirmedEpoch, isForOtherEpoch, lookAgainMs, reportedEpoch } from '../groups/confirmed-epoch.ts';
+import { changeEpoch } from '../groups/catch-up.ts';
+import {
+  type ChangedGroup,
+  confirmedEpoch,
+  type GroupClient,
+  lookAgainMs,
+  reportedEpoch,
+} from '../groups/confirmed-epoch.ts';
 import {
   type CheckedOrder,
   changeTo,
@@ -19,27 +24,40 @@ import {
   formOf,
   mayVote,
   type PresentForm,
-  votersMissingError,
-  votersNeeded,
+  requireVoters,
 } from '../groups/epoch-order.ts';
 import type { NamedGroups } from '../groups/named-groups.ts';
-import { changesAtOnce } from './epoch-change.ts';
+import type { ClusterChange } from '../groups/placed-groups.ts';
 import { isKnownToVote } from './replace-check.ts';
 
 export interface GroupFollowerParts {
-  readonly client: (group: number) => Client;
-  readonly named: NamedGroups;
-  /** Whether this process reaches the node. */
+  readonly client: (group: number) => GroupClient;
+  /** Required if the cluster may have named groups. */
+  readonly named?:
+    | Pick<NamedGroups, 'operations' | 'requireAll' | 'nameOf' | 'placementOf' | 'placed' | 'algorithms'>
+    | undefined;
+  readonly numberedGroups: number;
+  /** Whether the node takes part, as far as this process can tell. */
   readonly isOpen: (node: NodeId) => boolean;
+  /** The disks that may get a vote, if the host knows them. */
+  readonly disksOf?: (members: readonly NodeId[]) => ReadonlyMap<NodeId, string>;
+}
+
+/** A member on a new disk, which each of its groups gives a vote. */
+export interface Replaced {
+  readonly node: NodeId;
+  /** By group, the epoch in which it was wiped. In any other epoch, its report has to tell whether it has a vote. */
+  readonly wipedIn?: ReadonlyMap<number, number | undefined>;
 }
 
 /** What the groups are to become. */
-export interface Target extends CheckedOrder {
+export interface Target extends CheckedOrder, Pick<ClusterChange, 'onAsking'> {
   readonly members: readonly NodeId[];
-  /** A member on a blank disk. Each of its groups waits for its first report, and gives it a vote. */
-  readonly replaced?: NodeId | undefined;
+  readonly replaced?: Replaced;
 }
 
+/** How many groups change at the same time. */
+export const changesAtOnce = 16;
 /** A leader ends the epoch whenever `renewed` is not empty. No member has this name, so nothing else changes. */
 const noMember = 'no~member' as NodeId;
 const learnersMsMax = 2_000;
@@ -50,7 +68,7 @@ export function areSame(one: readonly NodeId[], other: readonly NodeId[]): boole
 }
 
 /** The members that run, but have no vote in the group because their disk is new. */
-export function blankMembersOf(client: Client, isOpen: (node: NodeId) => boolean): readonly NodeId[] {
+export function blankMembersOf(client: GroupClient, isOpen: (node: NodeId) => boolean): readonly NodeId[] {
   const isLearner = (node: NodeId): boolean => client.statuses.get(node)?.role === 'learner';
   return (client.epoch?.members ?? []).filter(
     (node) => isOpen(node) && isLearner(node) && !mayVote(node, client),
@@ -71,12 +89,19 @@ export class GroupFollower {
     this.#operation = operation;
   }
 
+  /** All groups but group 0. @throws CodedError ERR_MODULE_INVALID if one of them cannot run */
+  async others(): Promise<readonly number[]> {
+    const { numberedGroups, named } = this.#parts;
+    const numbered = Array.from({ length: numberedGroups - 1 }, (_, at) => at + 1);
+    return [...numbered, ...((await named?.requireAll(this.#operation)) ?? [])];
+  }
+
   reported(group: number): Promise<PresentForm> {
-    return reportedEpoch(this.#parts.client(group), this.#nameOf(group), this.#operation);
+    return reportedEpoch(this.#changed(group));
   }
 
   confirmed(group: number): Promise<PresentForm> {
-    return confirmedEpoch(this.#parts.client(group), this.#nameOf(group), this.#operation);
+    return confirmedEpoch(this.#changed(group));
   }
 
   /** @throws CodedError ERR_EPOCH_CHANGED unless group 0 has these members */
@@ -93,39 +118,47 @@ export class GroupFollower {
   async change(
     group: number,
     nextAfter: (present: PresentForm) => EpochForm | Promise<EpochForm>,
-    replaced?: NodeId,
+    replaced?: Replaced,
   ): Promise<number> {
-    for (; ; await this.#operation.pause(lookAgainMs)) {
+    for (;;) {
       const present = await this.reported(group);
-      const change = this.#plan(group, { present, next: await nextAfter(present), replaced });
-      const epoch = change && (await this.#request(group, change));
+      const next = await nextAfter(present);
+      if (this.#parts.client(group).epoch?.epoch !== present.epoch) continue;
+      const {
+        change,
+        awaited: [node],
+      } = this.#plan(group, { present, next, replaced });
+      const epoch = node === undefined ? await this.#request(group, change) : undefined;
       if (epoch !== undefined) return epoch;
+      const late =
+        node && (() => new CodedError('ERR_NO_QUORUM', `${node} did not catch up in time`, { node }));
+      await this.#operation.wait(() => this.#operation.pause(lookAgainMs), late);
     }
   }
 
   /** Moves the placed groups off the nodes that `target` lacks, for as long as group 0 has `members`. */
-  movePlaced(groups: readonly number[], target: Target, members: readonly NodeId[]): Promise<void> {
+  async movePlaced(groups: readonly number[], target: Target, members: readonly NodeId[]): Promise<void> {
     const { named, isOpen } = this.#parts;
     const change = {
       ...target,
       isDown: (node: NodeId) => !isOpen(node),
       confirm: () => this.requireMembers(members),
     };
-    return named.placed.follow(
-      groups.filter((group) => this.#isPlaced(group)),
+    await named?.placed.follow(
+      groups.filter((group) => this.isPlaced(group)),
       change,
       this.#operation,
     );
   }
 
-  /** Gives the groups the members and disks that group 0 has. */
+  /** Gives the groups the members and disks that group 0 has. Placed groups keep their members. */
   async follow(groups: readonly number[], target: Target): Promise<void> {
     const { client, isOpen } = this.#parts;
     const followOne = (group: number): Promise<number> =>
       this.change(
         group,
         async (present) => {
-          if (this.#isPlaced(group)) return present;
+          if (this.isPlaced(group)) return present;
           await this.requireMembers(target.members);
           // The controller cannot ask anyone for another quorum when the members have become too few for it.
           const fits = (present.acceptQuorum ?? 0) <= target.members.length;
@@ -134,11 +167,10 @@ export class GroupFollower {
         target.replaced,
       );
     const hasWork = (group: number): boolean =>
-      !this.#isPlaced(group) ||
+      !this.isPlaced(group) ||
       target.replaced !== undefined ||
       blankMembersOf(client(group), isOpen).length > 0;
-    await this.#each(groups.filter(hasWork), followOne);
-    await this.movePlaced(groups, target, target.members);
+    await this.each(groups.filter(hasWork), followOne);
   }
 
   /**
@@ -147,10 +179,10 @@ export class GroupFollower {
    */
   async fence(groups: readonly number[], members: readonly NodeId[]): Promise<boolean> {
     let haveAllFollowed = true;
-    await this.#each(groups, async (group) => {
+    await this.each(groups, async (group) => {
       const present = await this.confirmed(group);
       await this.#awaitLearners(group);
-      const follows = this.#isPlaced(group)
+      const follows = this.isPlaced(group)
         ? present.members.every((node) => members.includes(node))
         : areSame(present.members, members);
       if (!follows || (await this.#request(group, changeTo(present, present, [noMember]))) === undefined)
@@ -175,51 +207,42 @@ export class GroupFollower {
       await this.#operation.pause(learnersPollMs);
   }
 
-  /** @returns undefined if more reports are needed. @throws CodedError ERR_NO_QUORUM if the next epoch would lack voters */
+  /**
+   * @returns the request, and the members that have to report before it may be sent
+   * @throws CodedError ERR_NO_QUORUM if the next epoch would lack voters
+   */
   #plan(
     group: number,
-    { present, next, replaced }: { present: PresentForm; next: EpochForm; replaced: NodeId | undefined },
-  ): EpochChange | undefined {
+    { present, next, replaced }: { present: PresentForm; next: EpochForm; replaced: Replaced | undefined },
+  ): { change: EpochChange; awaited: readonly NodeId[] } {
     const { isOpen } = this.#parts;
     const client = this.#parts.client(group);
     const staying = next.members.filter((node) => present.members.includes(node));
-    const hasStopped = (node: NodeId): boolean =>
-      !isOpen(node) || client.statuses.get(node)?.role === 'failed';
-    const isAwaited = (node: NodeId): boolean =>
-      node === replaced && client.statuses.get(node)?.epoch !== present.epoch;
-    if (client.epoch?.epoch !== present.epoch || staying.some(isAwaited)) return undefined;
-    const renewed = blankMembersOf(client, isOpen).filter(
-      (node) => staying.includes(node) && (group === 0 || mayVote(node, this.#parts.client(0))),
+    const wiped = replaced?.wipedIn?.get(group) === present.epoch ? replaced.node : undefined;
+    const blank = blankMembersOf(client, isOpen).filter(
+      (node) => group === 0 || mayVote(node, this.#parts.client(0)),
     );
+    const renewed = staying.filter((node) => node === wiped || blank.includes(node));
     const change = changeTo(next, present, renewed);
-    if (areSame(next.members, present.members) && next.acceptQuorum === present.acceptQuorum) return change;
-    // The leader checks only the nodes that join. A member that has not reported yet may be on a blank disk.
-    const doubtful = staying.filter(
-      (node) => hasStopped(node) || !(renewed.includes(node) || isKnownToVote(node, client)),
+    const kept = staying.filter((node) => !renewed.includes(node));
+    const awaited = kept.filter(
+      (node) => node === replaced?.node && client.statuses.get(node)?.epoch !== present.epoch,
     );
-    const spare = next.members.length - votersNeeded(next);
-    const stopped = doubtful.filter(hasStopped);
-    if (stopped.length > spare) throw votersMissingError(stopped);
-    return doubtful.length > spare ? undefined : change;
+    const hasSameRules = next.algorithm === present.algorithm && next.acceptQuorum === present.acceptQuorum;
+    if (hasSameRules && areSame(next.members, present.members)) return { change, awaited };
+    const absent = kept.filter((node) => !isOpen(node) || !mayVote(node, client));
+    // A member that has not reported yet may be on a blank disk.
+    const doubtful = kept.filter((node) => !absent.includes(node) && !isKnownToVote(node, client));
+    return { change, awaited: doubtful.length > requireVoters(next, absent) ? doubtful : awaited };
   }
 
-  /** @returns undefined if the group has changed since the request was planned */
-  async #request(group: number, change: EpochChange): Promise<number | undefined> {
-    const operation = this.#operation;
-    const client = this.#parts.client(group);
-    const epoch = await requestEpoch(change, { client, name: this.#nameOf(group), operation }).catch(
-      (error: unknown) => (isForOtherEpoch(error) ? undefined : Promise.reject(error)),
-    );
-    if (epoch === undefined) return undefined;
-    // The nodes that leave are needed until a majority of the new members has entered the epoch.
-    await operation.wait(() => client.establishedIn(epoch, operation.deadlineMs, operation.signal));
-    await operation.wait(() => client.barrier(operation.untilGivenUp()));
-    operation.advanced();
-    return epoch;
+  #request(group: number, change: EpochChange): Promise<number | undefined> {
+    const disks = this.#parts.disksOf?.(change.members);
+    return changeEpoch({ ...change, ...(disks && { disks }) }, this.#changed(group));
   }
 
   /** A group that fails does not hold up the others, and one that has been removed does not count. */
-  async #each(groups: readonly number[], step: (group: number) => Promise<unknown>): Promise<void> {
+  async each(groups: readonly number[], step: (group: number) => Promise<unknown>): Promise<void> {
     const outcomes = await eachOf(groups, changesAtOnce, (group) =>
       step(group).catch((error: unknown) => this.#parts.client(group).isRemoved || Promise.reject(error)),
     );
@@ -227,11 +250,17 @@ export class GroupFollower {
     if (failure !== undefined) throw failure.reason;
   }
 
-  #isPlaced(group: number): boolean {
-    return this.#parts.named.placementOf(group) !== undefined;
+  isPlaced(group: number): boolean {
+    return this.#parts.named?.placementOf(group) !== undefined;
   }
 
-  #nameOf(group: number): string {
-    return this.#parts.named.nameOf(group) ?? `${group}`;
+  #changed(group: number): ChangedGroup {
+    const { client, named } = this.#parts;
+    return {
+      group,
+      name: named?.nameOf(group) ?? `${group}`,
+      client: client(group),
+      operation: this.#operation,
+    };
   }
 }

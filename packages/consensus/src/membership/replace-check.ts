@@ -6,7 +6,7 @@
  * outage. When it is down, by whether the others really serve, because a node that is up may be cut off or wait for its
  * disk.
  */
-import { type Clock, CodedError, hasCode, type NodeId } from '@quorate/core';
+import { type Clock, CodedError, type NodeId } from '@quorate/core';
 import { eachOf, failureIn } from '@quorate/core/internal';
 import type { Client } from '../client/client.ts';
 import type { PresentEpoch } from '../client/leader-view.ts';
@@ -53,32 +53,6 @@ export function isKnownToVote(member: NodeId, { epoch, statuses }: GroupView): b
   const status = statuses.get(member);
   if (status === undefined || status.epoch !== epoch?.epoch) return false;
   return status.role !== 'learner' && status.role !== 'failed' && status.role !== 'absent';
-}
-
-/**
- * Resolves when no earlier reconfiguration can take effect any more. To find out, it asks the leader for the epoch as
- * it is: the leader answers once nothing else is in progress. @throws CodedError why the leader did not answer that
- */
-export async function nothingUnderWay({
-  client,
-  present,
-  operation,
-}: {
-  readonly client: Pick<Client, 'reconfigure'>;
-  readonly present: () => Promise<PresentEpoch>;
-  readonly operation: Pick<AdminOperation, 'callOptions'>;
-}): Promise<void> {
-  while (true) {
-    const { epoch, algorithm, acceptQuorum, members } = await present();
-    const asItIs = { fromEpoch: epoch, algorithm, acceptQuorum, members, renewed: [] };
-    try {
-      await client.reconfigure(asItIs, operation.callOptions());
-      return;
-    } catch (error) {
-      // An earlier change has just taken effect, so the question has to name the new epoch.
-      if (!hasCode(error, 'ERR_EPOCH_CHANGED')) throw error;
-    }
-  }
 }
 
 export function neededError(node: NodeId, others: readonly NodeId[], cause?: unknown): CodedError {

@@ -131,7 +131,7 @@ test('who joins after a restart finds each group where it is, however far apart 
   const second = await startLedger({ groups: 2, storage: { directory } });
   await second.reconfigure({ members: ['b', 'c', 'd'] }, patient);
   const groups = groupsOf(second, 2);
-  expect(groups.map((group) => group.status().epoch)).toEqual([5, 3]);
+  expect(groups.map((group) => group.status().epoch)).toEqual([5, 4]);
   await second.faults.kill('b');
   await write(groups, 'two');
   expect(await ledgersOf(groups)).toEqual(holding(groups, 'one', 'two'));

@@ -68,7 +68,7 @@ test.each(algorithms)('%s: groups have their own state, through restarts and cha
   await second.replace('c', patient);
   const moved = await second.openGroup('visits', byKey);
   await allVote(moved);
-  expect(moved.status()).toMatchObject({ algorithm, epoch: 3, members });
+  expect(moved.status()).toMatchObject({ algorithm, epoch: 4, members });
   expect(await moved.query(null, { node: 'c', ...patient })).toBe(5);
   await allVote(await second.openGroup('later', byKey));
 });

@@ -7,10 +7,10 @@ import { CodedError, type ErrorCode, type NodeId, seededRandom, systemClock } fr
 import { MemoryFileSystem, openNodeDirectory, readNodeDirectory } from '@quorate/storage';
 import type { CallOptions } from '../../src/client/waiting-call.ts';
 import type { EpochChange, ReplicaStatus } from '../../src/format/message.ts';
+import type { GroupClient } from '../../src/groups/confirmed-epoch.ts';
 import { NodeLifecycle } from '../../src/hosts/local/node-lifecycle.ts';
 import { type ClusterIdentity, openClusterDirectory } from '../../src/membership/cluster-directory.ts';
 import { ClusterRecord } from '../../src/membership/cluster-record.ts';
-import type { GroupClient } from '../../src/membership/epoch-change.ts';
 import { EpochControl } from '../../src/membership/epoch-control.ts';
 import type { LogIndex, Reign } from '../../src/protocol.ts';
 
@@ -59,10 +59,6 @@ class ScriptedGroup implements GroupClient {
     return this.#news(`leader ${this.#number}`, signal);
   }
 
-  heardIn(node: NodeId, _deadlineMs: number, signal?: AbortSignal): Promise<void> {
-    return this.#news(`heard ${this.#number} ${node}`, signal);
-  }
-
   establishedIn(_epoch: number, _deadlineMs: number, signal?: AbortSignal): Promise<void> {
     return this.#news(`established ${this.#number}`, signal);
   }
@@ -79,7 +75,8 @@ class ScriptedGroup implements GroupClient {
 
   async reconfigure(change: EpochChange): Promise<number> {
     const { epoch, algorithm, acceptQuorum, members } = this.epoch;
-    const isNeedless = isDeepStrictEqual(change, {
+    const { disks: _, ...wanted } = change;
+    const isNeedless = isDeepStrictEqual(wanted, {
       fromEpoch: epoch,
       algorithm,
       acceptQuorum,
@@ -88,7 +85,7 @@ class ScriptedGroup implements GroupClient {
     });
     if (isNeedless) {
       await this.#steps.take(`nothing under way ${this.#number}`);
-      return epoch;
+      return this.epoch.epoch;
     }
     this.change = change;
     const renewed = change.renewed.map((node) => ` ${node} anew`).join('');

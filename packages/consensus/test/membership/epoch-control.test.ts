@@ -152,13 +152,8 @@ test('the leader hears on which disk a member is that was replaced', async () =>
 test.each([
   ['leader 0', (nodes: Scripted, signal: AbortSignal) => nodes.epochs.reconfigure(withD, { signal })],
   ['established 0', (nodes: Scripted, signal: AbortSignal) => nodes.epochs.reconfigure(withD, { signal })],
-  ['heard 0 b', (nodes: Scripted, signal: AbortSignal) => nodes.epochs.replace('b', { signal })],
 ])('an order that is given up waits for no news: "%s"', async (step, order) => {
   const nodes = await scriptedNodes();
-  if (step === 'heard 0 b') {
-    nodes.steps.fails('change 0 b anew', 'ERR_OUTCOME_UNKNOWN');
-    await outcome(nodes.epochs.replace('b', patient));
-  }
   nodes.steps.lasts(step);
   const controller = new AbortController();
   const ordered = outcome(order(nodes, controller.signal));
@@ -177,13 +172,16 @@ describe('the directory says', () => {
     const members = [a, b, d];
     expect(await outcome(nodes.epochs.reconfigure({ members }, patient))).toBe('ERR_OUTCOME_UNKNOWN');
     nodes.steps.succeeds('change 0');
-    // It takes effect after the next operation has read the epoch of the group, and before that one asks for its
-    // change.
-    let readings = 0;
-    nodes.steps.meets('leader 0', () => {
-      readings += 1;
-      const change = { fromEpoch: 1, algorithm: 'raft', acceptQuorum: undefined, members, renewed: [] };
-      if (readings === 2) nodes.clients[0]?.enter(change);
+    // It takes effect after the next operation has read the epoch of the group, and before the leader confirms that.
+    nodes.steps.meets('nothing under way 0', () => {
+      nodes.steps.succeeds('nothing under way 0');
+      nodes.clients[0]?.enter({
+        fromEpoch: 1,
+        algorithm: 'raft',
+        acceptQuorum: undefined,
+        members,
+        renewed: [],
+      });
     });
     expect(await nodes.epochs.reconfigure({ algorithm: 'multi-paxos' }, patient)).toBe(3);
     const record = await nodes.record();
@@ -213,7 +211,7 @@ describe('the directory says', () => {
     const nodes = await scriptedNodes(2);
     nodes.steps.fails('change 1', 'ERR_NO_QUORUM');
     const order = nodes.epochs.reconfigure({ members: ['b', 'c', 'd'] }, patient);
-    expect(await outcome(order)).toBe('ERR_NO_QUORUM');
+    expect(await outcome(order)).toBe('ERR_OUTCOME_UNKNOWN');
     expect(await nodes.record()).toMatchObject({ epoch: 2, members: [b, c, d], joining: [a, d] });
     expect(nodes.up).toEqual(new Set([a, b, c, d]));
     // The second attempt changes the remaining groups and stops the node that has left.
@@ -260,13 +258,12 @@ describe('an operation fails', () => {
     expect(await nodes.epochs.reconfigure(order, patient)).toBe(3);
   });
 
-  test('in several groups: if the outcome is unknown in one, it is unknown', async () => {
+  test('in group 0: no other group is changed', async () => {
     const nodes = await scriptedNodes(3);
     nodes.steps.fails('change 0', 'ERR_NO_QUORUM');
-    nodes.steps.fails('change 2', 'ERR_OUTCOME_UNKNOWN');
-    expect(await outcome(nodes.epochs.reconfigure({ algorithm: 'multi-paxos' }, patient))).toBe(
-      'ERR_OUTCOME_UNKNOWN',
-    );
+    expect(await outcome(nodes.epochs.reconfigure(withD, patient))).toBe('ERR_NO_QUORUM');
+    expect(nodes.clients.map(({ epoch }) => epoch.epoch)).toEqual([1, 1, 1]);
+    expect(nodes.up).toEqual(new Set([a, b, c]));
   });
 
   test.each<[string, ErrorCode]>([
@@ -372,8 +369,11 @@ describe('replace', () => {
     first?.enter({ ...isIn, members: [a, b] as NodeId[] });
     second?.enter({ ...isIn, members: [a, c] as NodeId[] });
     expect(await nodes.epochs.replace('b', patient)).toBe(2);
-    expect(nodes.steps.fresh().filter((step) => /kill|restart|change/.test(step))).toEqual(['change 1']);
-    expect(second?.epoch).toMatchObject({ epoch: 3, members: [a, b] });
+    expect(nodes.steps.fresh().filter((step) => /kill|restart|change/.test(step))).toEqual([
+      'change 1',
+      'change 1 no~member anew',
+    ]);
+    expect(second?.epoch).toMatchObject({ epoch: 4, members: [a, b] });
     expect(await nodes.record()).toMatchObject({ members: [a, b], joining: [] });
     expect(nodes.up).toEqual(new Set([a, b]));
   });
@@ -568,7 +568,8 @@ describe('replace', () => {
       expect(await first).toBe(code);
     } else {
       nodes.steps.fails(step, code);
-      expect(await outcome(nodes.epochs.replace('b', patient))).toBe(code);
+      const told = step.startsWith('change 0') ? code : 'ERR_OUTCOME_UNKNOWN';
+      expect(await outcome(nodes.epochs.replace('b', patient))).toBe(told);
     }
     nodes.steps.succeeds(step);
     const { disks } = await nodes.record();

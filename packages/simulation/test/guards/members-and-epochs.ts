@@ -342,7 +342,13 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '67-replacement-given-up',
     protocols: both,
     guard: 'members are changed when so many of the next can vote that they are a quorum; at once',
-    removals: [rule('consensus/src/groups/epoch-order.ts#votersNeeded', () => () => 0)],
+    removals: [
+      rule(
+        'consensus/src/groups/epoch-order.ts#changeTo',
+        (changeTo) => (next, present, renewed) =>
+          changeTo(next, present, next.members.length < present.members.length ? [] : renewed),
+      ),
+    ],
     red: /order of members a c -> ERR_OUTCOME_UNKNOWN|not within 1000 ms: a c vote/,
   },
   {
@@ -350,7 +356,10 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'a disk is taken away when no order from before can take effect any more; at once',
     removals: [
-      rule('consensus/src/membership/replace-check.ts#nothingUnderWay', () => async () => undefined),
+      method(
+        'consensus/src/membership/group-follower.ts#GroupFollower#confirmed',
+        () => (groups, group) => groups.reported(group),
+      ),
     ],
     red: /not within 1000 ms: a b c d vote/,
   },

@@ -15,11 +15,11 @@ import type { RosterMessage } from '../../format/node-message.ts';
 import { type Addresses, type ClusterRoster, rosterSchema } from '../../format/roster.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { ChangeOptions } from '../../groups/change-options.ts';
-import { checkOrder, groupOrderNames, orderNames } from '../../groups/epoch-order.ts';
-import { ChangeFinisher } from './change-finisher.ts';
+import { ChangeFinisher } from '../../membership/change-finisher.ts';
+import { type MemberChangeParts, runChange } from '../../membership/member-change.ts';
 import { MemberLinks } from './member-links.ts';
 import { MemberView } from './member-view.ts';
-import { RemoteChange, type RemoteChangeParts } from './remote-change.ts';
+import { remoteMembers } from './remote-members.ts';
 
 export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> {
   readonly app: App;
@@ -48,7 +48,7 @@ export class NetworkHost implements Host {
   readonly #own: Host | undefined;
   readonly #links: MemberLinks;
   readonly #changes: Changes;
-  readonly #changing: RemoteChangeParts;
+  readonly #changing: MemberChangeParts;
   readonly #finisher: ChangeFinisher;
   /** The nodes that have been asked for the address of a node that has joined one of their groups. */
   readonly #asked = new Set<NodeId>();
@@ -80,8 +80,14 @@ export class NetworkHost implements Host {
       onFailed: () => this.#searchForMoved(),
     });
     this.nodes = new MemberView({ links: this.#links, nearby, members: () => this.#identity.members });
-    this.#changing = { app, host: this, findNodes: () => this.#findNodes() };
-    this.#finisher = new ChangeFinisher(this.#changing);
+    this.#changing = remoteMembers({ app, host: this, findNodes: () => this.#findNodes() });
+    this.#finisher = new ChangeFinisher(this.#changing, {
+      clock: app.clock,
+      stopped: app.stopped,
+      isController: () => app.network?.isController === true,
+      members: () => this.#identity.members,
+      groups: () => [...Array(identity.groups).keys(), ...app.connection.named.known],
+    });
   }
 
   get identity(): HostView['identity'] {
@@ -167,20 +173,9 @@ export class NetworkHost implements Host {
   }
 
   async change(change: Change, options: ChangeOptions): Promise<number> {
-    const { named } = this.#parts.app.connection;
     // The members reject it too. This only saves the preparations.
     if (this.role.hasClientSecret) throw needsFullSecret('a change of the cluster');
-    const inTurn = (run: (remote: RemoteChange) => Promise<number>): Promise<number> =>
-      named.operations.inTurn(options, (operation) => run(new RemoteChange(this.#changing, operation)));
-    if (change.type === 'replace') return inTurn((remote) => remote.replace(change.node));
-    if (change.type === 'reconfigure') {
-      const order = checkOrder(change.order, orderNames, named.algorithms);
-      return inTurn((remote) => remote.reconfigure(order));
-    }
-    const { group } = change;
-    if (named.placementOf(group) !== undefined) return named.placed.reconfigure(group, change.order, options);
-    const order = checkOrder(change.order, groupOrderNames, named.algorithms);
-    return inTurn((remote) => remote.reconfigureGroup(group, order));
+    return runChange(change, options, this.#changing);
   }
 
   problems(): readonly string[] {

@@ -145,6 +145,14 @@ export class SharedHost implements Host {
     this.#own?.firstGroupReported?.(status);
   }
 
+  groupReported(status: ReplicaStatus): void {
+    this.#own?.groupReported?.(status);
+  }
+
+  problems(): readonly string[] {
+    return this.#own?.problems?.() ?? [];
+  }
+
   addressesLearned(addresses: Addresses): void {
     this.#own?.addressesLearned?.(addresses);
   }

@@ -1,0 +1,68 @@
+// @module-tag slow
+/** Changes of members that were left unfinished in one directory. `stored-data/write-mid-change.mjs` describes the fixture. */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Cluster } from '@quorate/consensus';
+import { expect, test } from 'vitest';
+import { eventually, type Ledger, startLedger, temporaryDirectory } from './running-cluster.ts';
+
+const patient = { timeoutMs: 30_000 };
+
+function startInMidChange(shared = false): Promise<Cluster<Ledger>> {
+  const directory = join(temporaryDirectory(), 'data');
+  cpSync(join(import.meta.dirname, 'stored-data', 'mid-change'), directory, { recursive: true });
+  return startLedger({ groups: 2, storage: { directory, shared } });
+}
+
+async function expectSettledOn(cluster: Cluster<Ledger>, members: readonly string[]): Promise<void> {
+  expect(Object.keys(cluster.status().nodes).sort()).toEqual(members);
+  for (const group of [cluster.group(0), cluster.group(1)]) {
+    expect(group.status().members).toEqual(members);
+    for (const node of members) expect(await group.query('all', { node, ...patient })).toEqual([['old', 1]]);
+  }
+  await eventually('the health is ok', async () => (await cluster.health()).status === 'ok');
+}
+
+async function expectFinishedOn(cluster: Cluster<Ledger>, members: readonly string[]): Promise<void> {
+  const warnings: string[] = [];
+  cluster.on('warning', ({ message }) => warnings.push(message));
+  await eventually('the change is finished', () => warnings.join().includes('has been finished'), 60_000);
+  expect(cluster.group(1).status().members).toEqual(members);
+  expect(warnings.join()).toMatch(/Call reconfigure\(\{\}\) to stop [cd]/);
+  await cluster.reconfigure({}, patient);
+  await expectSettledOn(cluster, members);
+}
+
+test('a change that left group 1 ahead of group 0 can be repeated', async () => {
+  const cluster = await startInMidChange();
+  await cluster.reconfigure({ members: ['a', 'd'] }, patient);
+  await expectSettledOn(cluster, ['a', 'd']);
+});
+
+async function groupAheadInSharedDirectory(): Promise<void> {
+  const cluster = await startInMidChange(true);
+  const isReported = async () =>
+    (await cluster.health()).problems.join().includes('d is not a member, but has a vote in group 1');
+  await Promise.all([
+    expectFinishedOn(cluster, ['a', 'b', 'c']),
+    eventually('the health names d', isReported),
+  ]);
+}
+
+async function abortedAfterGroup0(): Promise<void> {
+  const cluster = await startLedger({ groups: 2 });
+  for (const group of [0, 1]) await cluster.group(group).propose('old', patient);
+  const members = ['a', 'b', 'd'];
+  const caller = new AbortController();
+  cluster.on('leader', () => cluster.status().epoch > 1 && caller.abort());
+  await expect(cluster.reconfigure({ members }, { signal: caller.signal })).rejects.toMatchObject({
+    code: 'ERR_OUTCOME_UNKNOWN',
+  });
+  expect(cluster.group(1).status().members).toEqual(['a', 'b', 'c']);
+  await expectFinishedOn(cluster, members);
+}
+
+// The cases run side by side, because each waits 10 s until its change counts as abandoned.
+test('without a caller, all groups follow group 0', { timeout: 120_000 }, async () => {
+  await Promise.all([groupAheadInSharedDirectory(), abortedAfterGroup0()]);
+});
