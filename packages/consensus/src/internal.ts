@@ -76,12 +76,14 @@ export type { Claim, OwnNodes } from './hosts/shared-directory/ownership.ts';
 export { ownerSocket } from './hosts/shared-directory/roster.ts';
 export { SharedHost } from './hosts/shared-directory/shared-host.ts';
 export { backUp } from './maintenance/backup/back-up.ts';
+export { inspectDirectoryOn } from './maintenance/inspection/inspect-directory.ts';
 export {
   isDirectoryInUse,
   readStoredCluster,
   type StoredCluster,
 } from './maintenance/inspection/stored-cluster.ts';
 export { type RecoveryPlan, recover } from './maintenance/move/recover.ts';
+export { split } from './maintenance/move/split.ts';
 export { type ClusterIdentity, openClusterDirectory } from './membership/cluster-directory.ts';
 export { ClusterRecord } from './membership/cluster-record.ts';
 export { EpochControl } from './membership/epoch-control.ts';

@@ -14,6 +14,7 @@ import {
 } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { split } from '../../dist/maintenance/move/split.js';
+import { realPlatform } from '../../dist/platform/platform.js';
 import { ledgerUrl, startLedger, temporaryDirectory } from '../cluster/running-cluster.ts';
 import { patient, Site } from './site.ts';
 
@@ -52,7 +53,7 @@ test('a split that dies at any step is finished by the next, and never leaves bo
     for (const path of [directory, out]) rmSync(path, { recursive: true, force: true });
     cpSync(original, directory, { recursive: true });
     const dying = dyingAfter(steps, ['rename', 'makeDirectory', 'remove']);
-    isDone = await split(directory, out, dying).then(Boolean, () => false);
+    isDone = await split(directory, out, { ...realPlatform, fileSystem: dying }).then(Boolean, () => false);
     if (await canStart(directory)) expect(existsSync(join(out, 'a'))).toBe(false);
     const { directories } = await Cluster.split(directory, out);
     expect(await Promise.all([directory, ...Object.values(directories)].map(canStart))).toEqual([
@@ -86,9 +87,9 @@ test('a split changes nothing if it could not be finished', async () => {
   });
   await expect(Cluster.split(directory, root)).rejects.toMatchObject(foreign(/needs a folder that is empty/));
   const otherDevice = new CodedError('ERR_DISK_FAILED', 'rename', { errno: 'EXDEV' });
-  await expect(split(directory, out, dyingAfter(0, ['rename'], otherDevice))).rejects.toThrow(
-    /on another file system/,
-  );
+  await expect(
+    split(directory, out, { ...realPlatform, fileSystem: dyingAfter(0, ['rename'], otherDevice) }),
+  ).rejects.toThrow(/on another file system/);
   renameSync(join(directory, 'b'), join(root, 'b'));
   await expect(Cluster.split(directory, out)).rejects.toMatchObject({ code: 'ERR_LOG_CORRUPT' });
   renameSync(join(root, 'b'), join(directory, 'b'));

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { diskError, type FileSystem, nodeFileSystem } from '@quorate/storage';
 import { expect, onTestFinished, test } from 'vitest';
 import { inspectNode } from '../../src/maintenance/inspection/inspect-node.ts';
+import { realPlatform } from '../../src/platform/platform.ts';
 
 /** The problems of a stored node with an old snapshot, to which something happens between the listing and the reading. */
 async function problemsIf(beforeOpening: (path: string) => void): Promise<readonly string[]> {
@@ -22,7 +23,7 @@ async function problemsIf(beforeOpening: (path: string) => void): Promise<readon
       return disk.open(path, mode);
     },
   };
-  return (await inspectNode(fileSystem, directory, undefined)).problems;
+  return (await inspectNode({ ...realPlatform, fileSystem }, directory, undefined)).problems;
 }
 
 test('a snapshot that is removed meanwhile is no problem', async () => {

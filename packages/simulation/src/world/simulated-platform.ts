@@ -53,6 +53,12 @@ export function installPlatform(
       if ((await fileSystem.list(posix.dirname(path))).includes(posix.basename(path))) return path;
       throw Object.assign(new Error(`ENOENT: ${path}`), { code: 'ENOENT' });
     },
+    isDirectory: (path) => platform.realPath(path).then(() => !kernel.disk.content.paths().includes(path)),
+    async sizeOf(folder) {
+      const { content } = kernel.disk;
+      const paths = content.paths().filter((path) => path.startsWith(`${folder}/`));
+      return { files: paths.length, bytes: paths.reduce((sum, path) => sum + content.image(path).length, 0) };
+    },
     async removeTree(path) {
       for (const name of await fileSystem.list(path)) await platform.removeTree(`${path}/${name}`);
       await fileSystem.remove(path);

@@ -1,15 +1,7 @@
 /** A backup from etcd from its beginning to its end: its deadline, its connection, and the thread for the replay. */
-import {
-  ActorSystem,
-  abortReasonOf,
-  atDeadline,
-  CodedError,
-  invariant,
-  silentLog,
-  systemClock,
-} from '@quorate/core';
-import { whenAborted } from '@quorate/core/internal';
-import { nodeFileSystem } from '@quorate/storage';
+
+import { ActorSystem, abortReasonOf, atDeadline, CodedError, invariant, silentLog } from '@quorate/core';
+import { platformKey, whenAborted } from '@quorate/core/internal';
 import { withRegistered } from '../../app/app-modules.ts';
 import { callTimeoutMsMax, timeoutMsOf } from '../../client/waiting-call.ts';
 import { decodeNextEpoch } from '../../format/epoch.ts';
@@ -22,12 +14,13 @@ import {
 } from '../../maintenance/backup/options.ts';
 import { checkEtcdOptions } from '../../options/etcd-options.ts';
 import { checkFlag, checkModule, checkModules } from '../../options/options.ts';
-import { openEtcdStore } from '../client/etcd-store.ts';
+import { type Platform, platformOf } from '../../platform/platform.ts';
 import type { ReplayedGroup } from '../move/replay-groups.ts';
 import type { ReplayAnswer, ReplayArgument } from '../move/replay-messages.ts';
 import { EtcdCopy } from './etcd-copy.ts';
 
 export interface EtcdSource extends Omit<ReplayArgument, 'revision'> {
+  readonly platform: Platform;
   /** Given if a running instance makes the backup. */
   readonly instance?: { readonly clusterId: string; readonly stopped: AbortSignal };
 }
@@ -39,6 +32,7 @@ export async function backUpPrefix(folder: string, options: EtcdBackupOptions): 
   timeoutMsOf(options, ['etcd', 'stateMachine', 'stateMachines', ...optionNames]);
   const { etcd, stateMachine, stateMachines = {}, ...others } = options;
   const source = {
+    platform: platformOf(options),
     etcd: checkEtcdOptions(etcd),
     stateMachine: stateMachine === undefined ? undefined : checkModule('stateMachine', stateMachine).href,
     stateMachines: checkModules(stateMachines),
@@ -52,23 +46,24 @@ export async function backUpEtcd(
   folder: string,
   options: BackupOptions,
 ): Promise<BackupSummary> {
-  const { instance, ...argument } = source;
+  const { platform, instance, ...argument } = source;
   const path = checkPath('folder', folder);
   timeoutMsOf(options, optionNames);
   const { timeoutMs = callTimeoutMsMax, signal } = options;
   const closes = checkFlag('close', options.close, false);
   const tell = checkProgressListener(options.onProgress);
-  const store = await openEtcdStore(source.etcd);
+  const store = await platform.openStore(source.etcd);
   const ending = new AbortController();
   const copy = new EtcdCopy({
     store,
     prefix: source.etcd.prefix,
     clusterId: instance?.clusterId,
-    clock: systemClock,
-    fileSystem: nodeFileSystem(),
+    clock: platform.clock,
+    fileSystem: platform.fileSystem,
     replay: (revision) =>
       replayInThread(
-        { ...argument, stateMachines: withRegistered(source.stateMachines), revision },
+        platform,
+        { ...argument, stateMachines: withRegistered(source.stateMachines, platform.services), revision },
         ending.signal,
       ),
     tell,
@@ -77,7 +72,7 @@ export async function backUpEtcd(
     ending.abort(new CodedError(code, why, { endpoint: store.endpoint }, { cause }));
     void store.close();
   };
-  const deadline = atDeadline(systemClock, timeoutMs, () =>
+  const deadline = atDeadline(platform.clock, timeoutMs, () =>
     giveUp('ERR_ASK_TIMEOUT', `reading from etcd at ${store.endpoint} took longer than timeoutMs`),
   );
   const unwatch = [
@@ -109,9 +104,14 @@ function noBackup(error: unknown, mayHaveClosed: boolean): unknown {
 }
 
 /** A replay would block the app's thread. A new thread also starts a state machine's module without any state. */
-async function* replayInThread(argument: ReplayArgument, signal: AbortSignal): AsyncGenerator<ReplayedGroup> {
+async function* replayInThread(
+  platform: Platform,
+  argument: ReplayArgument,
+  signal: AbortSignal,
+): AsyncGenerator<ReplayedGroup> {
   // A failure of the replay reaches the caller as an error, and needs no warning.
-  const system = await ActorSystem.start({ nodes: ['replay'], log: silentLog });
+  const options = { nodes: ['replay'], log: silentLog, [platformKey]: platform };
+  const system = await ActorSystem.start(options);
   try {
     const module = new URL('../node/replay-actor.js', import.meta.url);
     const actor = await system.spawn<null, ReplayAnswer>('replay/groups', module, { argument });

@@ -1,4 +1,5 @@
 /** The `Host` of an instance on etcd: one node in a thread of this process, which follows the log of every group. */
+
 import { setMaxListeners } from 'node:events';
 import { ActorSystem, type CodedError, type NodeInspection } from '@quorate/core';
 import type { App } from '../../app/app.ts';
@@ -17,6 +18,7 @@ import type { BackupSummary } from '../../maintenance/backup/manifest.ts';
 import type { BackupOptions } from '../../maintenance/backup/options.ts';
 import type { EtcdOptions } from '../../options/etcd-options.ts';
 import type { CheckedOptions } from '../../options/options.ts';
+import { platformOf } from '../../platform/platform.ts';
 import type { EngineArgument, EngineMessage, InstanceStatus } from '../format/messages.ts';
 import { backUpEtcd } from './etcd-backup.ts';
 import { InstanceNode } from './instance-node.ts';
@@ -153,7 +155,13 @@ export class EtcdHost implements Host {
     const { etcd, modules: stateMachines } = this;
     const instance = { clusterId: this.identity.clusterId, stopped: this.#stopped.signal };
     return backUpEtcd(
-      { etcd, stateMachine: this.#options.stateMachine?.href, stateMachines, instance },
+      {
+        etcd,
+        stateMachine: this.#options.stateMachine?.href,
+        stateMachines,
+        instance,
+        platform: platformOf(this.#app.clock),
+      },
       folder,
       options,
     );

@@ -1,7 +1,7 @@
 /** Makes the data of a new cluster in etcd from a backup. */
-import { randomUUID } from 'node:crypto';
-import { type Clock, systemClock } from '@quorate/core';
-import { type FileSystem, nodeFileSystem } from '@quorate/storage';
+
+import type { Clock } from '@quorate/core';
+import type { FileSystem } from '@quorate/storage';
 import { type Content, checkedChunks, pathOf, verifyContent } from '../../app/content.ts';
 import { timeoutMsOf } from '../../client/waiting-call.ts';
 import { requireKnownLevel } from '../../format/level.ts';
@@ -15,7 +15,7 @@ import {
 } from '../../maintenance/backup/options.ts';
 import { type RestoreSummary, requireWanted } from '../../maintenance/backup/restore.ts';
 import { checkEtcdOptions } from '../../options/etcd-options.ts';
-import { openEtcdStore } from '../client/etcd-store.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { fillPrefix } from '../move/fill-prefix.ts';
 import type { Store } from '../store.ts';
 
@@ -33,18 +33,14 @@ export async function restoreToEtcd(folder: string, options: EtcdRestoreOptions)
   const source = checkPath('folder', folder);
   timeoutMsOf(options, ['etcd', 'countFrom', 'signal', 'onProgress']);
   const etcd = checkEtcdOptions(options.etcd);
-  const store = await openEtcdStore(etcd);
+  const { clock, fileSystem, openStore, randomUuid } = platformOf(options);
+  const store = await openStore(etcd);
   const transact: Store['transact'] = (guards, operations) => {
     requireWanted(options.signal);
     return store.transact(guards, operations);
   };
-  const parts = {
-    store: { transact },
-    prefix: etcd.prefix,
-    clock: systemClock,
-    fileSystem: nodeFileSystem(),
-  };
-  return restoreToStore({ ...parts, clusterId: randomUUID() }, source, options).finally(() => store.close());
+  const parts = { store: { transact }, prefix: etcd.prefix, clock, fileSystem };
+  return restoreToStore({ ...parts, clusterId: randomUuid() }, source, options).finally(() => store.close());
 }
 
 export async function restoreToStore(

@@ -5,16 +5,12 @@
  * no cluster starts there, and the next restore knows which folders are its to remove.
  */
 
-import { randomBytes, randomUUID } from 'node:crypto';
-import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type CodedError, invariant, type NodeId, optionInvalid, systemClock } from '@quorate/core';
+import { type CodedError, invariant, type NodeId, optionInvalid } from '@quorate/core';
 import { abortedBy, eachOf, failureIn } from '@quorate/core/internal';
 import {
   asDiskError,
   type FileSystem,
-  lockDirectory,
-  nodeFileSystem,
   openNodeDirectory,
   SnapshotStore,
   WriteAheadLog,
@@ -40,6 +36,7 @@ import {
   restoringName,
   writeIdentity,
 } from '../../membership/cluster-directory.ts';
+import { type Platform, platformOf } from '../../platform/platform.ts';
 import { saveSnapshot } from '../../replica/snapshots/state-file.ts';
 import { countFromOf } from './count-from.ts';
 import { type BackupFile, type BackupSummary, type Manifest, readManifest, summaryOf } from './manifest.ts';
@@ -71,11 +68,12 @@ export async function restore(folder: string, options: RestoreOptions): Promise<
   if (typeof takeOverLock !== 'boolean') throw optionInvalid('takeOverLock', takeOverLock, 'true or false');
   requireWanted(signal);
 
-  const fileSystem = nodeFileSystem();
+  const platform = platformOf(options);
+  const { fileSystem } = platform;
   const manifest = await readManifest(fileSystem, source);
-  const countFrom = countFromOf(manifest, systemClock.wallMs(), options.countFrom);
-  const { identity, write } = await planRestore(fileSystem, manifest, { countFrom, protocols });
-  const lock = await lockDirectory(directory, { takeOverLock });
+  const countFrom = countFromOf(manifest, platform.clock.wallMs(), options.countFrom);
+  const { identity, write } = await planRestore(platform, manifest, { countFrom, protocols });
+  const lock = await platform.lockDirectory(directory, { takeOverLock });
   try {
     await write(directory, identity, { pathOf: (content) => pathOf(source, content), signal, tell });
     await finishRestore(fileSystem, directory);
@@ -101,16 +99,17 @@ export interface PlannedRestore {
 
 /** Draws the ids of the new cluster and its disks. @throws CodedError as `restoredGroups` */
 export async function planRestore(
-  fileSystem: FileSystem,
+  platform: Platform,
   manifest: Manifest,
   { countFrom, protocols }: { readonly countFrom: number; readonly protocols: ReadonlyMap<string, string> },
 ): Promise<PlannedRestore> {
+  const { fileSystem } = platform;
   // The backup may come from another platform. On Windows, a backslash in a name could lead out of the directory.
   for (const node of manifest.members) checkFileName('backup (a member)', node);
   for (const { path } of manifest.files)
     for (const name of path.split('/')) checkFileName('backup (a file)', name);
-  const disks = new Map(manifest.members.map((node) => [node, randomBytes(16).toString('hex')]));
-  const groups = await restoredGroups(manifest, disks, protocols);
+  const disks = new Map(manifest.members.map((node) => [node, platform.randomBytes(16).toString('hex')]));
+  const groups = await restoredGroups(manifest, disks, protocols, platform);
   const memories = manifest.memories.map((saved) => ({ ...saved, path: memoryFileName(saved.name, saved) }));
   const write: PlannedRestore['write'] = async (directory, identity, source) => {
     const nodes = [...disks].map(([node, diskId]) => ({
@@ -126,23 +125,21 @@ export async function planRestore(
       ...node.files,
     ]);
     const read = readerOf(fileSystem, [...contents, ...memories], source);
-    await removeUnfinished(fileSystem, directory);
+    await removeUnfinished(platform, directory);
     await writeIdentity(fileSystem, directory, identity, restoringName);
     try {
-      const failure = failureIn(
-        await eachOf(nodes, nodes.length, (node) => writeNode(fileSystem, node, read)),
-      );
+      const failure = failureIn(await eachOf(nodes, nodes.length, (node) => writeNode(platform, node, read)));
       if (failure !== undefined) throw failure.reason;
       await writeFiles(fileSystem, directory, memories, read);
       await syncParents(fileSystem, directory);
       requireWanted(source.signal);
     } catch (error) {
       // The caller has to see why the restore failed. What could not be removed is visibly unfinished.
-      await removeUnfinished(fileSystem, directory).catch(() => undefined);
+      await removeUnfinished(platform, directory).catch(() => undefined);
       throw error;
     }
   };
-  return { identity: identityOf(groups, countFrom), write };
+  return { identity: identityOf(platform.randomUuid(), groups, countFrom), write };
 }
 
 export async function finishRestore(fileSystem: FileSystem, directory: string): Promise<void> {
@@ -168,11 +165,11 @@ export function requireWanted(signal: AbortSignal | undefined): void {
   throw abortedBy(signal, 'nothing was restored: aborted');
 }
 
-function identityOf(groups: readonly RestoredGroup[], countFrom: number): ClusterIdentity {
+function identityOf(clusterId: string, groups: readonly RestoredGroup[], countFrom: number): ClusterIdentity {
   invariant(groups[0] !== undefined, 'a backup has group 0');
   const { number, algorithm, acceptQuorum, members, disks } = groups[0].epoch;
   return {
-    clusterId: randomUUID(),
+    clusterId,
     epoch: number,
     algorithm,
     ...(acceptQuorum === undefined ? {} : { acceptQuorum }),
@@ -185,7 +182,10 @@ function identityOf(groups: readonly RestoredGroup[], countFrom: number): Cluste
 }
 
 /** Removes what an unfinished restore has left. @throws CodedError ERR_FOREIGN_DATA if there is anything else */
-export async function removeUnfinished(fileSystem: FileSystem, directory: string): Promise<void> {
+export async function removeUnfinished(
+  { fileSystem, removeTree }: Platform,
+  directory: string,
+): Promise<void> {
   const names = await namesIn(fileSystem, directory);
   const marker = `${directory}/${restoringName}`;
   const written: readonly string[] = names.includes(restoringName)
@@ -195,7 +195,7 @@ export async function removeUnfinished(fileSystem: FileSystem, directory: string
   const found = others.includes(identityName) ? identityName : others.find((name) => !written.includes(name));
   if (found !== undefined) throw notEmpty(directory, found, 'a restore');
   for (const name of others) {
-    await rm(`${directory}/${name}`, { recursive: true }).catch((error: unknown) => {
+    await removeTree(`${directory}/${name}`).catch((error: unknown) => {
       throw asDiskError(error, 'remove', `${directory}/${name}`);
     });
   }
@@ -212,24 +212,28 @@ interface RestoredNode {
   readonly files: readonly BackupFile[];
 }
 
-async function writeNode(fileSystem: FileSystem, restored: RestoredNode, read: Read): Promise<void> {
+async function writeNode(platform: Platform, restored: RestoredNode, read: Read): Promise<void> {
+  const { fileSystem } = platform;
   const { clusterId, node, diskId, directory, groups, files } = restored;
   const disk = await openNodeDirectory({ fileSystem, directory, clusterId, node, diskId });
   const snapshots = await SnapshotStore.open({ fileSystem, directory: `${directory}/snapshots` });
   for (const { saved, snapshot } of groups)
     if (snapshot !== undefined) await saveSnapshot(snapshots, snapshot, read(saved));
-  await writeLog(fileSystem, restored);
+  await writeLog(platform, restored);
   await writeFiles(fileSystem, `${directory}/services`, files, read);
   await disk.establish();
 }
 
-async function writeLog(fileSystem: FileSystem, { directory, diskId, groups }: RestoredNode): Promise<void> {
+async function writeLog(
+  { fileSystem, clock }: Platform,
+  { directory, diskId, groups }: RestoredNode,
+): Promise<void> {
   let settle: (failure?: CodedError) => void = () => undefined;
   const written = new Promise<CodedError | undefined>((resolve) => {
     settle = resolve;
   });
   const place = { fileSystem, directory: `${directory}/log`, diskId };
-  const log = await WriteAheadLog.open({ ...place, clock: systemClock, segmentBytes, onFailure: settle });
+  const log = await WriteAheadLog.open({ ...place, clock, segmentBytes, onFailure: settle });
   for (const { records } of groups) log.append(records, () => undefined);
   log.append([], () => settle());
   const failure = await written;

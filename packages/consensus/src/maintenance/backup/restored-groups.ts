@@ -4,6 +4,7 @@
  * The snapshot stays as it was taken. Behind it stands a STOP, as if the group had ended its epoch there, and names the
  * new disks. So a node starts on it as after any change of the members, and the version in force stays what it was.
  */
+
 import type { NodeId } from '@quorate/core';
 import type { LogRecord, SnapshotPosition } from '@quorate/storage';
 import { loadProtocol, protocolSource } from '../../algorithm.ts';
@@ -16,6 +17,7 @@ import {
 } from '../../format/epoch.ts';
 import { requireKnownLevel } from '../../format/level.ts';
 import { encodePlaceGroup, encodeStop } from '../../format/payload.ts';
+import type { Platform } from '../../platform/platform.ts';
 import type { LogIndex, Protocol } from '../../protocol.ts';
 import type { BackupGroup, Manifest } from './manifest.ts';
 
@@ -36,6 +38,7 @@ export async function restoredGroups(
   { groups, members }: Manifest,
   disks: ReadonlyMap<NodeId, string>,
   protocols?: ReadonlyMap<string, string>,
+  platform?: Platform,
 ): Promise<readonly RestoredGroup[]> {
   for (const { epoch } of groups) requireKnownLevel(epoch.level);
   const planned = groups.map((saved) => ({ saved, next: nextEpochOf(saved, members, disks) }));
@@ -45,7 +48,11 @@ export async function restoredGroups(
   );
   const restored: RestoredGroup[] = [];
   for (const { saved, next } of planned) {
-    const protocol = await loadProtocol(protocolSource(next.algorithm, { protocols, isNetworked: false }));
+    const protocol = await loadProtocol(
+      protocolSource(next.algorithm, { protocols, isNetworked: false }),
+      {},
+      platform,
+    );
     restored.push(endedBy(saved, next, saved.number === 0 ? placements : [], protocol));
   }
   return restored;

@@ -1,7 +1,7 @@
 /** Finds out what a directory holds, without starting, locking or changing anything. */
-import { stat } from 'node:fs/promises';
+
 import { CodedError, messageOf } from '@quorate/core';
-import { asDiskError, errnoOf, type FileSystem, inspectLock, nodeFileSystem } from '@quorate/storage';
+import { asDiskError, errnoOf, type FileSystem, inspectLock } from '@quorate/storage';
 import { namesIn, verifyContent } from '../../app/content.ts';
 import {
   contentsName,
@@ -10,6 +10,7 @@ import {
   readIdentity,
   restoringName,
 } from '../../membership/cluster-directory.ts';
+import { type Platform, realPlatform } from '../../platform/platform.ts';
 import { contentsOf, manifestName, readManifest, summaryOf } from '../backup/manifest.ts';
 import { checkPath } from '../backup/options.ts';
 import { inspectNode, type NodeFindings } from './inspect-node.ts';
@@ -24,22 +25,26 @@ const readingsInUse = 3;
  * verified; damage is part of the report.
  * @throws CodedError `ERR_OPTION_INVALID` if it is not a directory; `ERR_DISK_FAILED` if it cannot be listed
  */
-export async function inspectDirectory(directory: string): Promise<DirectoryReport> {
+export function inspectDirectory(directory: string): Promise<DirectoryReport> {
+  return inspectDirectoryOn(realPlatform, directory);
+}
+
+export async function inspectDirectoryOn(platform: Platform, directory: string): Promise<DirectoryReport> {
   const path = checkPath('directory', directory);
-  const fileSystem = nodeFileSystem();
+  const { fileSystem } = platform;
   const plain = { path, problems: [], notes: [] };
-  if (!(await exists(path))) return { kind: 'missing', ...plain };
+  if (!(await exists(platform, path))) return { kind: 'missing', ...plain };
   const names = await namesIn(fileSystem, path);
   if (names.length === 0) return { kind: 'empty', ...plain };
   if (!names.includes(identityName) && (names.includes(manifestName) || names.includes(contentsName)))
     return inspectBackup(fileSystem, path);
-  if (names.includes(superblockName)) return inspectCluster(fileSystem, path, undefined);
-  return inspectCluster(fileSystem, path, names);
+  if (names.includes(superblockName)) return inspectCluster(platform, path, undefined);
+  return inspectCluster(platform, path, names);
 }
 
-async function exists(path: string): Promise<boolean> {
+async function exists(platform: Platform, path: string): Promise<boolean> {
   try {
-    if ((await stat(path)).isDirectory()) return true;
+    if (await platform.isDirectory(path)) return true;
   } catch (cause) {
     const error = asDiskError(cause, 'open', path);
     if (errnoOf(error) === 'ENOENT') return false;
@@ -50,10 +55,11 @@ async function exists(path: string): Promise<boolean> {
 
 /** @param names in the directory; undefined if it is the folder of one node */
 async function inspectCluster(
-  fileSystem: FileSystem,
+  platform: Platform,
   path: string,
   names: readonly string[] | undefined,
 ): Promise<DirectoryReport> {
+  const { fileSystem } = platform;
   const problems: string[] = [];
   const notes: string[] = [];
   const identity = names?.includes(identityName)
@@ -80,9 +86,9 @@ async function inspectCluster(
   for (const directory of names === undefined
     ? [path]
     : [...folders].sort().map((name) => `${path}/${name}`)) {
-    let found: NodeFindings = await inspectNode(fileSystem, directory, identity);
+    let found: NodeFindings = await inspectNode(platform, directory, identity);
     for (let reading = 1; isInUse && found.problems.length > 0 && reading < readingsInUse; reading++)
-      found = await inspectNode(fileSystem, directory, identity);
+      found = await inspectNode(platform, directory, identity);
     nodes.push(found.report);
     problems.push(...found.problems);
     notes.push(...found.notes);

@@ -1,5 +1,5 @@
 /** Reads and checks the folder of one node. What is damaged is reported, and the rest is read nevertheless. */
-import { lstat, readdir } from 'node:fs/promises';
+
 import { basename, dirname } from 'node:path';
 import { messageOf } from '@quorate/core';
 import {
@@ -15,6 +15,7 @@ import { recoverEpochRecord } from '../../format/epoch.ts';
 import { newestLevel } from '../../format/level.ts';
 import { groupsMax } from '../../format/tuning.ts';
 import { type ClusterIdentity, nodesOf } from '../../membership/cluster-directory.ts';
+import type { Platform } from '../../platform/platform.ts';
 import { groupNames } from './group-names.ts';
 import type { NodeReport, ReplicaReport } from './report.ts';
 
@@ -25,7 +26,7 @@ export interface NodeFindings {
 }
 
 export async function inspectNode(
-  fileSystem: FileSystem,
+  { fileSystem, sizeOf }: Platform,
   directory: string,
   identity: ClusterIdentity | undefined,
 ): Promise<NodeFindings> {
@@ -147,16 +148,4 @@ async function replicasIn(
     });
   }
   return replicas;
-}
-
-/** What cannot be read, or is removed meanwhile, counts as nothing. */
-async function sizeOf(folder: string): Promise<{ files: number; bytes: number }> {
-  const size = { files: 0, bytes: 0 };
-  for (const name of await readdir(folder, { recursive: true }).catch(() => [])) {
-    const found = await lstat(`${folder}/${name}`).catch(() => undefined);
-    if (found?.isFile() !== true) continue;
-    size.files += 1;
-    size.bytes += found.size;
-  }
-  return size;
 }

@@ -4,9 +4,9 @@
  * It takes a backup of the survivors and restores it. The originals are retired when the new directory is complete, and
  * before that directory can start. So at no moment can both run, and a repeated call finishes an interrupted one.
  */
-import { rm } from 'node:fs/promises';
-import { CodedError, invariant, type NodeId, optionInvalid, systemClock } from '@quorate/core';
-import { lockDirectory, nodeFileSystem, readNodeDirectory } from '@quorate/storage';
+
+import { CodedError, invariant, type NodeId, optionInvalid } from '@quorate/core';
+import { readNodeDirectory } from '@quorate/storage';
 import { checkProtocols } from '../../algorithm.ts';
 import { withRegistered } from '../../app/app-modules.ts';
 import { type Content, pathOf } from '../../app/content.ts';
@@ -27,6 +27,7 @@ import {
   survivingGroups,
 } from '../../node/survivor.ts';
 import { checkModule, checkModules } from '../../options/options.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { BackupFolder } from '../backup/backup-folder.ts';
 import { countFromOf } from '../backup/count-from.ts';
 import type { BackupGroup, Manifest } from '../backup/manifest.ts';
@@ -94,15 +95,16 @@ export async function recover(
   directory: string,
   out: string,
   options: RecoverOptions,
-  fileSystem = nodeFileSystem(),
+  fileSystem = platformOf(options).fileSystem,
 ): Promise<RecoverySummary> {
+  const platform = { ...platformOf(options), fileSystem };
   const given = [directory, ...(options.others ?? [])].map((path) => checkPath('directory', path));
-  const directories = [...new Set(await Promise.all(given.map(realPathOf)))];
+  const directories = [...new Set(await Promise.all(given.map((path) => realPathOf(platform, path))))];
   const lockRest = (moves: readonly Move[]): Promise<RecoverySummary> =>
     moves.length === directories.length
       ? recoverLocked(moves, options)
       : withSource(
-          fileSystem,
+          platform,
           { by: 'recover', directory: directories[moves.length] as string, out, again: options.again },
           (move) => lockRest([...moves, move]),
         );
@@ -119,7 +121,7 @@ interface Sources {
 async function recoverLocked(moves: readonly Move[], options: RecoverOptions): Promise<RecoverySummary> {
   const [first] = moves;
   invariant(first !== undefined, 'a recovery has a directory');
-  const { fileSystem, out } = first;
+  const { platform, fileSystem, out } = first;
   const survivors: SurvivorParts[] = [];
   for (const move of moves) {
     requireSameRecovery(first, move);
@@ -128,10 +130,10 @@ async function recoverLocked(moves: readonly Move[], options: RecoverOptions): P
   }
   for (const survivor of survivors) await requireNotReplaced(survivor);
   const scratch = `${out}/${scratchName}`;
-  const removeScratch = () => rm(scratch, { recursive: true, force: true });
-  const lock = await lockDirectory(out);
+  const removeScratch = () => platform.removeTree(scratch);
+  const lock = await platform.lockDirectory(out);
   try {
-    if (first.retirement === undefined) await removeUnfinished(fileSystem, out);
+    if (first.retirement === undefined) await removeUnfinished(platform, out);
     await removeScratch();
     const plan = await write({ first, moves, survivors }, scratch, options).finally(removeScratch);
     const { clusterId, countFrom } = await readIdentity(fileSystem, `${out}/${restoringName}`);
@@ -168,7 +170,7 @@ async function survivorsIn(
   from: string | undefined,
   options: RecoverOptions,
 ): Promise<SurvivorParts[]> {
-  const { fileSystem, directory, identity } = move;
+  const { platform, fileSystem, directory, identity } = move;
   const present: NodeId[] = [];
   for (const node of ownNodesOf(identity)) {
     const found = await readNodeDirectory({ fileSystem, directory: `${directory}/${node}` }).catch(
@@ -183,21 +185,21 @@ async function survivorsIn(
     throw optionInvalid('from', from, `the member to recover from: ${present.join(', ')}`);
   const { stateMachine, stateMachines = {} } = options;
   const own = stateMachine === undefined ? undefined : checkModule('stateMachine', stateMachine).href;
-  const named = withRegistered(checkModules(stateMachines));
+  const named = withRegistered(checkModules(stateMachines), platform.services);
   return chosen.map((node) => ({
-    ...{ fileSystem, directory: `${directory}/${node}`, node, clock: systemClock },
+    ...{ fileSystem, directory: `${directory}/${node}`, node, clock: platform.clock },
     ...{ clusterId: identity.clusterId, groups: identity.groups, countFrom: identity.countFrom },
     diskId: identity.disks?.[node],
     async loadMachine(key) {
       const module = key === undefined ? own : named.get(key);
-      return module === undefined ? undefined : loadMachine(module);
+      return module === undefined ? undefined : loadMachine(module, {}, platform);
     },
   }));
 }
 
 /** Writes the new directory, except for the last step of a restore. */
 async function write(sources: Sources, scratch: string, options: RecoverOptions): Promise<RecoveryPlan> {
-  const { fileSystem, identity, retirement, out } = sources.first;
+  const { platform, identity, retirement, out } = sources.first;
   const { signal } = options;
   const protocols = checkProtocols(options.protocols);
   const requireStopped = async (): Promise<void> => {
@@ -209,8 +211,8 @@ async function write(sources: Sources, scratch: string, options: RecoverOptions)
   const { manifest, plan, files } = await survey(sources, scratch, signal);
   // The earlier attempt was confirmed, and has written everything.
   if (retirement !== undefined) return plan;
-  const countFrom = countFromOf(manifest, systemClock.wallMs(), options.countFrom);
-  const restore = await planRestore(fileSystem, manifest, { countFrom, protocols });
+  const countFrom = countFromOf(manifest, platform.clock.wallMs(), options.countFrom);
+  const restore = await planRestore(platform, manifest, { countFrom, protocols });
   await options.confirm(plan);
   await requireStopped();
   const recovered = { ...restore.identity, recoveredFrom: identity.clusterId };
@@ -225,7 +227,7 @@ async function write(sources: Sources, scratch: string, options: RecoverOptions)
 
 /** Saves the state of each group in `scratch`, and describes them and the files as a backup of one member. */
 async function survey(
-  { moves, survivors }: Sources,
+  { first, moves, survivors }: Sources,
   scratch: string,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly manifest: Manifest; readonly plan: RecoveryPlan; readonly files: SurvivingFile[] }> {
@@ -241,7 +243,7 @@ async function survey(
       requireWanted(signal);
       groups.push({ ...group, ...(await folder.add(snapshot)) });
     }
-    const needed = neededFiles(groups, folder);
+    const needed = neededFiles(groups, folder, first.platform.services);
     const read = (root: string, path?: string) => serviceFiles(fileSystem, root, path);
     const { files, lostFiles } = await survivingFiles(
       { ...survivor, read },

@@ -1,8 +1,8 @@
 /** Opens the directory whose data a split or a recovery moves on. */
-import { realpath } from 'node:fs/promises';
+
 import { basename, dirname, join, sep } from 'node:path';
 import { CodedError, optionInvalid } from '@quorate/core';
-import { type FileSystem, lockDirectory } from '@quorate/storage';
+import type { FileSystem } from '@quorate/storage';
 import {
   type ClusterIdentity,
   identityName,
@@ -11,9 +11,11 @@ import {
   readRetirable,
   retiredError,
 } from '../../membership/cluster-directory.ts';
+import type { Platform } from '../../platform/platform.ts';
 import { checkPath } from '../backup/options.ts';
 
 export interface Move {
+  readonly platform: Platform;
   readonly fileSystem: FileSystem;
   readonly directory: string;
   readonly out: string;
@@ -28,20 +30,21 @@ export interface Move {
  * @throws CodedError ERR_OPTION_INVALID, ERR_NOT_FOUND, ERR_DIRECTORY_IN_USE, ERR_FOREIGN_DATA, ERR_LOG_CORRUPT
  */
 export async function withSource<Result>(
-  fileSystem: FileSystem,
+  platform: Platform,
   given: Pick<Retirement, 'by' | 'out'> & {
     readonly directory: string;
     readonly again?: boolean | undefined;
   },
   work: (move: Move) => Promise<Result>,
 ): Promise<Result> {
-  const directory = await realPathOf(checkPath('directory', given.directory));
-  const out = await realPathOf(checkPath('out', given.out));
+  const { fileSystem } = platform;
+  const directory = await realPathOf(platform, checkPath('directory', given.directory));
+  const out = await realPathOf(platform, checkPath('out', given.out));
   if (!(await fileSystem.list(directory)).includes(identityName)) {
     const line = `${directory} is not the directory of a cluster: it has no ${identityName}`;
     throw new CodedError('ERR_NOT_FOUND', line, { directory });
   }
-  const lock = await lockDirectory(directory);
+  const lock = await platform.lockDirectory(directory);
   try {
     const { identity, retirement: earlier } = await readRetirable(fileSystem, `${directory}/${identityName}`);
     const isRedone = given.again === true && earlier?.by === 'recover';
@@ -63,17 +66,17 @@ export async function withSource<Result>(
       );
     // An attempt that was killed may have retired the directory without syncing it.
     await fileSystem.syncDirectory(directory);
-    return await work({ fileSystem, directory, out, identity, retirement });
+    return await work({ platform, fileSystem, directory, out, identity, retirement });
   } finally {
     await lock.release();
   }
 }
 
 /** The same for every spelling of a path, whether or not it exists yet. */
-export async function realPathOf(path: string): Promise<string> {
+export async function realPathOf(platform: Platform, path: string): Promise<string> {
   try {
-    return await realpath(path);
+    return await platform.realPath(path);
   } catch {
-    return path === dirname(path) ? path : join(await realPathOf(dirname(path)), basename(path));
+    return path === dirname(path) ? path : join(await realPathOf(platform, dirname(path)), basename(path));
   }
 }

@@ -4,8 +4,9 @@
  * The original is retired before the first folder moves, and each step afterwards can be repeated. The cluster and its
  * disks keep their ids, so every promise that a member has made still holds.
  */
+
 import { CodedError, type NodeId } from '@quorate/core';
-import { errnoOf, moveDirectory, nodeFileSystem, readNodeDirectory } from '@quorate/storage';
+import { errnoOf, moveDirectory, readNodeDirectory } from '@quorate/storage';
 import { isKey } from '../../algorithm.ts';
 import { namesIn, notEmpty, syncParents } from '../../app/content.ts';
 import { isMemoryFile } from '../../app/service-memories.ts';
@@ -17,6 +18,7 @@ import {
   retire,
   writeIdentity,
 } from '../../membership/cluster-directory.ts';
+import { realPlatform } from '../../platform/platform.ts';
 import { inspectNode } from '../inspection/inspect-node.ts';
 import { type Move, withSource } from './source-directory.ts';
 
@@ -30,8 +32,8 @@ export interface SplitSummary {
 const probeName = `${identityName}.probe`;
 
 /** See `Cluster.split`. */
-export function split(directory: string, out: string, fileSystem = nodeFileSystem()): Promise<SplitSummary> {
-  return withSource(fileSystem, { by: 'split', directory, out }, async (move) => {
+export function split(directory: string, out: string, platform = realPlatform): Promise<SplitSummary> {
+  return withSource(platform, { by: 'split', directory, out }, async (move) => {
     const identity = move.retirement === undefined ? await begin(move) : move.identity;
     const nodes = nodesOf(identity);
     for (const node of nodes) await moveMember({ ...move, identity }, node);
@@ -57,7 +59,7 @@ async function begin(move: Move): Promise<ClusterIdentity> {
   return complete;
 }
 
-async function checkedDiskOf({ fileSystem, directory, identity }: Move, node: NodeId): Promise<string> {
+async function checkedDiskOf({ platform, directory, identity }: Move, node: NodeId): Promise<string> {
   const rejected = (code: CodedError['code'], why: string): CodedError =>
     new CodedError(code, `${directory} was not split: ${why}`, { directory, node });
   if (!isMemberName(node as string))
@@ -65,7 +67,7 @@ async function checkedDiskOf({ fileSystem, directory, identity }: Move, node: No
       'ERR_OPTION_INVALID',
       `with addresses a name has no ~, so first replace ${node} by reconfigure`,
     );
-  const { report, problems } = await inspectNode(fileSystem, `${directory}/${node}`, identity);
+  const { report, problems } = await inspectNode(platform, `${directory}/${node}`, identity);
   if (report.diskId === undefined || problems.length > 0) {
     const why = problems[0] ?? `${node} has no data yet`;
     throw rejected('ERR_LOG_CORRUPT', `${why}. Start the cluster, and replace ${node} if it is damaged`);
