@@ -164,10 +164,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
     ],
     mayImport: {
       sharing: ['groups'],
-      commands: ['sim'],
       'cli.ts': [
         'actors',
-        'commands',
         'failover',
         'groups',
         'keys',

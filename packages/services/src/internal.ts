@@ -1,5 +1,6 @@
 /** For the other packages of Quorate only. Anything here may change in any version. */
 
+export { simulatedWorkerModules } from './compute/process/simulated-runner.ts';
 export { builtInServices } from './definitions.ts';
 export { checkEntry } from './kv/check-entry.ts';
 export { type LeasedKeys, listUnleased } from './kv/prefix-calls.ts';

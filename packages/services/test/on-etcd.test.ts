@@ -7,6 +7,7 @@ import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@q
 import { expect, test } from 'vitest';
 import { runAttempt } from '../src/compute/attempt.ts';
 import { NodeFiles } from '../src/compute/node-files.ts';
+import { simulatedRunner } from '../src/compute/process/simulated-runner.ts';
 import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
 import {
   AvailableKv,
@@ -19,7 +20,6 @@ import {
   type TaskContext,
 } from '../src/index.ts';
 import { take } from './calm-cluster.ts';
-import { simulatedRunner } from './compute/simulated-runner.ts';
 import { begun, range } from './contract/steps.ts';
 import { patient } from './contract/test-cluster.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The work of a thread in the pool: to simulate one seed, or, called by name, to simulate one on several
- * machines or to reduce a failure to a smaller case.
+ * The work of a thread in the pool: to simulate one seed, or, called by name, to simulate one on the real
+ * hosts or to reduce a failure to a smaller case.
  */
 import {
   type Shrunk,
@@ -10,6 +10,8 @@ import {
   simulate,
 } from '@quorate/simulation';
 import { type MachinesResult, simulateMachines } from '@quorate/simulation/internal';
+
+export { simulateLifecycle } from './lifecycle/simulate-lifecycle.ts';
 
 export default function runSeed(options: SimulationOptions): Promise<SimulationResult> {
   return simulate(options);

@@ -4,7 +4,7 @@ import type { Verdict } from '../verification/verify.ts';
 export interface Grant {
   readonly token: number;
   /** Aborted when the holder was told that it may have lost the lock. From then on it does not count as a holder. */
-  readonly signal: AbortSignal;
+  readonly signal: Pick<AbortSignal, 'aborted'>;
 }
 
 export class ExclusionMonitor {

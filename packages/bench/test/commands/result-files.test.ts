@@ -1,9 +1,9 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { simCommand } from '../../src/commands/sim.ts';
 import { compareCommand } from '../../src/compare/command.ts';
 import { runCommand } from '../../src/run/command.ts';
+import { simCommand } from '../../src/sim/command.ts';
 import { checkCommand } from '../../src/verification/command.ts';
 import { sampleResult } from '../sample-result.ts';
 import { temporaryDirectory } from '../start-bench.ts';

@@ -3,8 +3,8 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { HeldTasks } from '../../src/compute/held-tasks.ts';
+import { simulatedRunner } from '../../src/compute/process/simulated-runner.ts';
 import type { Assignment, Outcome } from '../../src/job-messages.ts';
-import { simulatedRunner } from './simulated-runner.ts';
 
 /** A job of a queue with a limit is taken for an idle thread. If it had to wait, it would start outside its rate. */
 test('a thread is not idle while a series has tasks that may move to it', async () => {

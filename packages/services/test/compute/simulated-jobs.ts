@@ -4,6 +4,7 @@ import { pause } from '@quorate/core/internal';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { runAttempt } from '../../src/compute/attempt.ts';
 import { NodeFiles } from '../../src/compute/node-files.ts';
+import { simulatedRunner } from '../../src/compute/process/simulated-runner.ts';
 import { defineWorkerActor, workersName } from '../../src/compute/worker-actor.ts';
 import {
   blockActor,
@@ -14,7 +15,6 @@ import {
   serviceStateMachines,
   type TaskContext,
 } from '../../src/index.ts';
-import { simulatedRunner } from './simulated-runner.ts';
 
 export interface SimulatedTaskContext extends TaskContext {
   readonly node: string;

@@ -17,12 +17,20 @@ export class SimulatedDisk {
   /** A disk with the present files, all of them synced, as a snapshot of a volume has them. It takes no virtual time. */
   async copy(): Promise<SimulatedDisk> {
     const copy = new SimulatedDisk();
-    for (const [path, bytes] of this.content.paths().map((one) => [one, this.content.image(one)] as const)) {
-      const directory = path.slice(0, path.lastIndexOf('/'));
-      await copy.content.makeDirectory(directory);
-      await writeDurably(await copy.content.open(path, 'create'), [bytes], 0);
-      await copy.content.syncDirectory(directory);
-    }
+    await this.copyFolder('', copy, '');
     return copy;
+  }
+
+  /** Copies the files as they are at the call, and syncs them. */
+  async copyFolder(from: string, { content }: SimulatedDisk, to: string): Promise<void> {
+    const paths = this.content.paths().filter((path) => from === '' || path.startsWith(`${from}/`));
+    for (const [path, bytes] of paths.map(
+      (one) => [to + one.slice(from.length), this.content.image(one)] as const,
+    )) {
+      const directory = path.slice(0, path.lastIndexOf('/'));
+      await content.makeDirectory(directory);
+      await writeDurably(await content.open(path, 'create'), [bytes], 0);
+      await content.syncDirectory(directory);
+    }
   }
 }

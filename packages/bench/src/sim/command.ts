@@ -16,11 +16,11 @@ import { algorithmsOption, choice, count, listOf, option, seedMax } from '../opt
 import { withProgress } from '../progress.ts';
 import type { ResultContext } from '../result.ts';
 import { requireWritable, writeJsonFile, writeTextFile } from '../result-file.ts';
-import { simulateMachinesSeeds } from '../sim/machines-seeds.ts';
-import { listScenarios, playScenarios } from '../sim/play-scenarios.ts';
-import { describeFailure, describeSeeds } from '../sim/seeds-report.ts';
-import { type SeedsOptions, type SeedsResult, simulateSeeds } from '../sim/simulate-seeds.ts';
 import { print } from '../terminal/lines.ts';
+import { simulateLifecycleSeeds, simulateMachinesSeeds } from './host-seeds.ts';
+import { listScenarios, playScenarios } from './play-scenarios.ts';
+import { describeFailure, describeSeeds } from './seeds-report.ts';
+import { type SeedsOptions, type SeedsResult, simulateSeeds } from './simulate-seeds.ts';
 
 const notes = `
 Each seed simulates a whole cluster in one thread, with crashes that lose
@@ -31,6 +31,10 @@ must respond, the replicas must agree, and the history must be linearizable.
 
 When a seed fails, the failure is shrunk and a command to reproduce it is shown.
 
+With --lifecycle, each seed runs an app that uses all services, in one of the
+four ways to run. An operator deploys, resizes, replaces, restores and recovers
+it under faults. A seed that fails prints what happened, step by step.
+
 Exit code:
   0  every seed or scenario passed
   1  a seed or scenario failed
@@ -40,6 +44,7 @@ Examples:
   quorate-bench sim --algorithm raft --seeds 20
   quorate-bench sim --algorithm raft --seed 7 --seeds 1 --trace trace.txt
   quorate-bench sim --machines --seeds 20
+  quorate-bench sim --lifecycle --seeds 20
   quorate-bench sim --scenario list`;
 
 interface SimFlags {
@@ -60,7 +65,10 @@ interface SimFlags {
   readonly scenario?: string;
   readonly rewrite: boolean;
   readonly machines: boolean;
+  readonly lifecycle: boolean;
 }
+
+const protocolFlags = ['operations', 'nodes', 'strikes', 'calm', 'leaderChanges', 'plant', 'scenario'];
 
 export function simCommand(): Command {
   return new Command('sim')
@@ -110,7 +118,15 @@ export function simCommand(): Command {
     .addOption(
       new Option('--machines', 'simulate members on several machines: their founding and their links')
         .default(false)
-        .conflicts(['operations', 'nodes', 'strikes', 'calm', 'leaderChanges', 'plant', 'scenario']),
+        .conflicts(protocolFlags),
+    )
+    .addOption(
+      new Option(
+        '--lifecycle',
+        'simulate an app and its operator; the seed chooses the way to run and the algorithm',
+      )
+        .default(false)
+        .conflicts([...protocolFlags, 'machines', 'algorithm']),
     )
     .option('--keep-going', 'continue after a seed fails', false)
     .option('--no-shrink', 'do not shrink the first failure')
@@ -140,7 +156,7 @@ async function runSim(flags: SimFlags): Promise<void> {
   if (flags.trace !== undefined) requireWritable('--trace', flags.trace, [flags.json]);
   await loadAlgorithmNames(flags.algorithm);
   if (flags.scenario !== undefined) return runScenarios(flags.scenario, flags, context);
-  if (flags.machines) return runMachines(flags, context);
+  if (flags.machines || flags.lifecycle) return runOnHosts(flags, context);
   const simulation: SeedsOptions['simulation'] = {
     operations: flags.operations,
     keepTrace: flags.trace !== undefined,
@@ -183,9 +199,9 @@ async function runSim(flags: SimFlags): Promise<void> {
   if (results.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
 }
 
-async function runMachines(flags: SimFlags, context: ResultContext): Promise<void> {
+async function runOnHosts(flags: SimFlags, context: ResultContext): Promise<void> {
   const { algorithm: algorithms, seed: firstSeed, seeds, trace, json } = flags;
-  const results = await simulateMachinesSeeds({
+  const results = await (flags.lifecycle ? simulateLifecycleSeeds : simulateMachinesSeeds)({
     ...{ algorithms, firstSeed, seeds },
     threads: Math.min(flags.threads, seeds),
     stopsAtFailure: !flags.keepGoing,
@@ -193,7 +209,10 @@ async function runMachines(flags: SimFlags, context: ResultContext): Promise<voi
   });
   if (trace !== undefined) writeTextFile(trace, printableLines(results.at(-1)?.trace ?? ''));
   if (json !== undefined)
-    writeJsonFile(json, { ...context, machines: results.map((one) => ({ ...one, trace: '' })) });
+    writeJsonFile(json, {
+      ...context,
+      [flags.lifecycle ? 'lifecycle' : 'machines']: results.map((one) => ({ ...one, trace: '' })),
+    });
   if (results.some(({ violation }) => violation !== undefined)) process.exitCode = 1;
 }
 

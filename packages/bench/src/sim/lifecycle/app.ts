@@ -1,0 +1,104 @@
+/** The app in one process: it uses every service through the public API, and checks what it reads against the ledger. */
+import { CodedError } from '@quorate/core';
+import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
+import { oneOf } from '@quorate/simulation/internal';
+import type { Write } from './ledger.ts';
+import { ordersOf } from './releases.ts';
+import { NotYet } from './run.ts';
+import { type Services, type WriteKind, writeKinds } from './writes.ts';
+
+type Kind = keyof typeof writeKinds;
+
+/** Short enough that some faults outlast it, so that shards and blocks move. */
+const lostAfterMs = 6_000;
+const pauseMsMax = 2_500;
+
+export class App {
+  readonly services: Services;
+  readonly #release: number;
+  readonly #kinds: readonly Kind[];
+
+  static async open(
+    base: Pick<Services, 'run' | 'process' | 'cluster'>,
+    { release, shards }: { readonly release: number; readonly shards: number },
+  ): Promise<App> {
+    const { cluster } = base;
+    const kv = await Kv.open(cluster, { shards, lostAfterMs });
+    const locks = await Locks.open(cluster, { ttlMs: 4_000 });
+    const jobs = await Jobs.open(cluster, { concurrency: 1 });
+    const orders = await DurableActors.open(cluster, 'orders', ordersOf(release), { jobs, version: 1 });
+    const files = cluster.isOnEtcd
+      ? undefined
+      : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs });
+    return new App({ ...base, kv, locks, jobs, orders, files }, release);
+  }
+
+  private constructor(services: Services, release: number) {
+    this.services = services;
+    this.#release = release;
+    this.#kinds = (Object.keys(writeKinds) as Kind[]).filter(
+      (kind) => (kind !== 'file' || services.files !== undefined) && (kind !== 'command' || release > 0),
+    );
+  }
+
+  /** Writes, and reads back the recent writes of all processes, until the process or its cluster ends. */
+  serve(): void {
+    const { run, process, cluster } = this.services;
+    if (cluster.stopped.aborted) return;
+    const recent = run.ledger.writes.slice(-20).filter((write) => this.#knows(write));
+    const calls = [this.#write(oneOf(run.random, this.#kinds))];
+    if (recent.length > 0) calls.push(this.#verify(oneOf(run.random, recent)));
+    for (const call of calls)
+      run.background(
+        call.catch((error: unknown) => {
+          if (!(error instanceof CodedError) && process.isRunning) throw error;
+        }),
+      );
+    process.clock.after(run.random.below(pauseMsMax), () => this.serve());
+  }
+
+  async writeEachKind(): Promise<void> {
+    await all(this.#kinds.map((kind) => this.#write(kind)));
+  }
+
+  /** Reads back every write so far. */
+  async audit(): Promise<void> {
+    const { writes } = this.services.run.ledger;
+    const unreadable = writes.find((write) => !this.#knows(write) && write.acknowledgedMs !== undefined);
+    if (unreadable !== undefined) throw new Error(`${unreadable.id} was acknowledged, and then rolled back`);
+    await all(writes.filter((write) => this.#knows(write)).map((write) => this.#verify(write)));
+  }
+
+  /** The jobs of a release that was rolled back rightly wait for a worker that has their task. */
+  async requireFinished(write: Write): Promise<void> {
+    const kind: WriteKind = writeKinds[write.kind as Kind];
+    if (write.acknowledgedMs === undefined || write.release > this.#release) return;
+    if ((await kind.isFinished?.(this.services, write)) === false) throw new NotYet(`${write.id} is pending`);
+  }
+
+  #knows({ kind }: Write): boolean {
+    return this.#kinds.includes(kind as Kind);
+  }
+
+  async #write(kind: Kind): Promise<void> {
+    const { run, process } = this.services;
+    const write = run.ledger.begin(kind, this.#release, run.nowMs);
+    run.trace(`${process.name} begins ${write.id}`);
+    await writeKinds[kind].make(this.services, write);
+    run.ledger.acknowledge(write, run.nowMs);
+    run.trace(`${write.id} is acknowledged`);
+  }
+
+  async #verify(write: Write): Promise<void> {
+    const { id, kind, acknowledgedMs } = write;
+    if ((await writeKinds[kind as Kind].find(this.services, write)) || acknowledgedMs === undefined) return;
+    const when = `acknowledged at ${(acknowledgedMs / 1_000).toFixed(2)} s`;
+    throw new Error(`${id}, ${when}, ${kind === 'expiring' ? 'has expired early or ' : ''}is lost`);
+  }
+}
+
+/** Like `Promise.all`, but an error of the product does not hide a failed check. */
+async function all(calls: readonly Promise<void>[]): Promise<void> {
+  const errors = (await Promise.allSettled(calls)).flatMap((one) => ('reason' in one ? [one.reason] : []));
+  if (errors.length > 0) throw errors.find((error) => !(error instanceof CodedError)) ?? errors[0];
+}

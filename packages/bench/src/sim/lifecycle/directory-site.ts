@@ -1,0 +1,61 @@
+/** All members in one directory, which one process uses or three share. */
+import { Cluster } from '@quorate/consensus';
+import type { RecoveryPlan } from '@quorate/consensus/internal';
+import { oneOf, type Process } from '@quorate/simulation/internal';
+import { NotYet } from './run.ts';
+import type { Configuration } from './server.ts';
+import { type ClusterWork, MemberSite } from './site.ts';
+
+export class DirectorySite extends MemberSite {
+  /** The option `nodes` is never updated, because the directory takes precedence. */
+  readonly #founders = this.members;
+  #generation = 0;
+
+  get #directory(): string {
+    return `/data-${this.#generation}`;
+  }
+
+  install(): void {
+    const shared = this.way === 'shared-directory';
+    const storage = { directory: this.#directory, shared };
+    for (const name of shared ? ['app1', 'app2', 'app3'] : ['app'])
+      this.addServer(name, this.terminal, (process, configuration) =>
+        process.start({ ...this.optionsOf(configuration), nodes: this.#founders, storage }),
+      ).start();
+  }
+
+  join(process: Process, { release }: Configuration): Promise<Cluster> {
+    return process.connect({ directory: this.#directory, ...(release > 0 && { version: 1 }) });
+  }
+
+  override administer(work: ClusterWork): Promise<unknown> {
+    const { random } = this.run;
+    if (this.way === 'shared-directory' && random.chance(0.5)) return super.administer(work);
+    return oneOf(random, this.servers).withCluster(work);
+  }
+
+  destroy(member: string): Promise<void> {
+    return this.run.persist(`the loss of ${member}`, async () => {
+      const owner = this.servers.find(({ cluster }) => cluster?.here.includes(member));
+      if (owner === undefined) throw new NotYet('no process runs it');
+      await owner.withCluster((cluster) => cluster.faults.kill(member));
+      // The folder is gone from the moment of the call, even if the power fails before that returns.
+      await Promise.allSettled([
+        this.terminal.disk.content.rename(`${this.#directory}/${member}`, `/lost-${this.run.nowMs}`),
+      ]);
+    });
+  }
+
+  async restore(folder: string): Promise<void> {
+    this.#generation += 1;
+    const options = { directory: this.#directory };
+    await this.offline('restore', (process) => Cluster.restore(folder, process.on(options)), /cluster\.json/);
+  }
+
+  async recover(_survivors: readonly string[], confirm: (plan: RecoveryPlan) => void): Promise<void> {
+    const damaged = this.#directory;
+    this.#generation += 1;
+    await this.recoverInto(this.#directory, [damaged], confirm);
+    this.install();
+  }
+}

@@ -1,0 +1,187 @@
+/** What goes wrong while the operator works. Every fault ends by itself, and none destroys data. */
+import { noEtcdFaults, oneOf, usualEtcdFaults } from '@quorate/simulation/internal';
+import type { Run } from './run.ts';
+import type { Server } from './server.ts';
+import { MemberSite, type Site, type Way } from './site.ts';
+
+interface Strike {
+  readonly run: Run;
+  readonly site: Site;
+  readonly target: Server;
+  readonly durationMs: number;
+}
+
+interface Fault {
+  readonly what: string;
+  readonly end?: () => void;
+  /** Whether it keeps the cluster from losing a member, so that the health must not be `ok`. */
+  readonly weakens?: () => boolean;
+}
+
+const strikes = {
+  kill({ target }) {
+    target.process?.kill();
+    return { what: `${target.name} is killed` };
+  },
+  power({ target: { machine } }) {
+    machine.losePower();
+    return { what: `the machine ${machine.name} loses power` };
+  },
+  pause({ target: { name, process } }) {
+    if (process?.clock.isPaused !== false) return undefined;
+    process.pause();
+    return { what: `${name} is paused`, end: () => process.resume() };
+  },
+  thread({ run, target: { process } }) {
+    if (process === undefined || process.nodes.size === 0) return undefined;
+    const [name, thread] = oneOf(run.random, [...process.nodes]);
+    thread.crash();
+    return { what: `the thread of node ${name} crashes in ${process.name}` };
+  },
+  memory({ site, target }) {
+    const { process } = target;
+    if (process === undefined || process.heapBytes > 2 ** 29) return undefined;
+    const { heapBytes } = process;
+    process.heapBytes = 0.8 * 2 ** 30;
+    return {
+      what: `the heap of ${target.name} is nearly full`,
+      end: () => Object.assign(process, { heapBytes }),
+      weakens: () => process.isRunning && isMember(site, target),
+    };
+  },
+  oneWay({ run, site, target, durationMs }) {
+    const other = oneOf(
+      run.random,
+      site.servers.filter((server) => server !== target),
+    );
+    run.world.routes.cut(target.machine.name, other.machine.name, durationMs);
+    return {
+      what: `nothing gets from ${target.name} to ${other.name}`,
+      end: () => undefined,
+      weakens: () => isMember(site, target) && isMember(site, other),
+    };
+  },
+  isolation({ run: { world }, site, target, durationMs }) {
+    for (const { machine } of site.servers.filter((server) => server !== target)) {
+      world.routes.cut(target.machine.name, machine.name, durationMs);
+      world.routes.cut(machine.name, target.machine.name, durationMs);
+    }
+    return { what: `${target.name} is cut off`, end: () => undefined, weakens: () => isMember(site, target) };
+  },
+  lossyEtcd({ run: { world } }) {
+    world.etcd.faults = usualEtcdFaults;
+    return {
+      what: 'etcd loses and delays messages',
+      end: () => Object.assign(world.etcd, { faults: noEtcdFaults }),
+    };
+  },
+  etcdOutage({ run: { world } }) {
+    world.etcd.isDown = true;
+    return { what: 'etcd is down', end: () => Object.assign(world.etcd, { isDown: false }) };
+  },
+} satisfies Record<string, (strike: Strike) => Fault | undefined>;
+
+const everywhere = ['kill', 'power', 'pause', 'thread', 'memory'] as const;
+const kindsByWay: Record<Way, readonly (keyof typeof strikes)[]> = {
+  'one-process': everywhere,
+  'shared-directory': [...everywhere, 'kill'],
+  machines: [...everywhere, 'oneWay', 'oneWay', 'oneWay', 'isolation'],
+  etcd: [...everywhere, 'lossyEtcd', 'lossyEtcd', 'etcdOutage'],
+};
+
+/** A link is given up after two election timeouts of silence, and the members then tell each other. */
+const noticeMs = 3_500;
+
+function isMember(site: Site, server: Server): boolean {
+  return site instanceof MemberSite && site.members.includes(server.name) && site.servers.includes(server);
+}
+
+export class Faults {
+  readonly #site: Site;
+  /** With the times at which they began. */
+  readonly #active = new Map<Fault, number>();
+  readonly #slowMachines = new Set<string>();
+  #pending = 0;
+  #wrongClock: { readonly server: Server; readonly offsetMs: number } | undefined;
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  get isCalm(): boolean {
+    return this.#pending === 0;
+  }
+
+  /** Lets up to two faults begin within the next seconds. */
+  strike(): void {
+    const { run, way } = this.#site;
+    for (let left = run.random.below(3); left > 0; left--) run.background(this.#strikeOnce());
+    if (way === 'machines' && run.random.chance(0.3)) this.#slowDown();
+    if (run.random.chance(0.3)) this.#setClock();
+  }
+
+  async calm(): Promise<void> {
+    this.correctClock();
+    while (!this.isCalm) await this.#site.run.world.sleep(100);
+  }
+
+  /** The fault that a health check which began at `askedMs` must have reported. */
+  evident(askedMs: number): string | undefined {
+    return [...this.#active].find(
+      ([fault, sinceMs]) => askedMs - sinceMs > noticeMs && fault.weakens?.(),
+    )?.[0].what;
+  }
+
+  /** It has to be called before a step after which the wrong clock could be more than a minority. */
+  correctClock(): void {
+    if (this.#wrongClock === undefined) return;
+    const { server, offsetMs } = this.#wrongClock;
+    this.#wrongClock = undefined;
+    server.machine.jumpWall(-offsetMs);
+    this.#site.run.tell(`the clock of ${server.name} is corrected`);
+  }
+
+  #setClock(): void {
+    const site = this.#site;
+    const { run } = site;
+    const clocks = site.servers.filter((server) => site.way === 'etcd' || isMember(site, server));
+    if (clocks.length < 3 || this.#wrongClock !== undefined) return;
+    const hours = oneOf(run.random, [-1, 1, 24]);
+    const wrong = { server: oneOf(run.random, site.servers), offsetMs: hours * 3_600_000 };
+    this.#wrongClock = wrong;
+    wrong.server.machine.jumpWall(wrong.offsetMs);
+    run.tell(`fault: the clock of ${wrong.server.name} is off by ${hours} h`);
+    run.world.time.after(12_000, () => this.#wrongClock === wrong && this.correctClock());
+  }
+
+  /** A slow line is not a failure, so it stays slow. */
+  #slowDown(): void {
+    const { run, servers } = this.#site;
+    const { name } = oneOf(run.random, servers).machine;
+    if (this.#slowMachines.has(name)) return;
+    const mbits = oneOf(run.random, [1, 5]);
+    this.#slowMachines.add(name);
+    run.world.routes.limit(name, mbits);
+    run.tell(`fault: the line of the machine ${name} carries ${mbits} Mbit/s from now on`);
+  }
+
+  async #strikeOnce(): Promise<void> {
+    const site = this.#site;
+    const { run } = site;
+    const { random, world } = run;
+    this.#pending += 1;
+    await world.sleep(random.next() * oneOf(random, [100, 500, 2_000]));
+    const durationMs = oneOf(random, [300, 2_000, 5_000]);
+    const strike = { run, site, target: oneOf(random, site.servers), durationMs };
+    const fault: Fault | undefined =
+      site.servers.length === 0 ? undefined : strikes[oneOf(random, kindsByWay[site.way])](strike);
+    if (fault !== undefined) run.tell(`fault: ${fault.what}${fault.end ? ` for ${durationMs} ms` : ''}`);
+    if (fault?.end !== undefined) {
+      this.#active.set(fault, run.nowMs);
+      await world.sleep(durationMs);
+      this.#active.delete(fault);
+      fault.end();
+    }
+    this.#pending -= 1;
+  }
+}

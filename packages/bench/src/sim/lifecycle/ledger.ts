@@ -1,0 +1,40 @@
+/** The record of all writes of a seed. Each has an id of its own, so it can be checked at any later time. */
+
+export interface Write<Kind extends string = string> {
+  readonly kind: Kind;
+  readonly id: string;
+  /** Counts all writes, and determines the size and lifetime of this one. */
+  readonly number: number;
+  readonly release: number;
+  readonly startedMs: number;
+  /** Undefined while the write may or may not have taken effect. */
+  acknowledgedMs: number | undefined;
+}
+
+export class Ledger {
+  /** Includes those that were given up later. */
+  acknowledged = 0;
+  #writes: Write[] = [];
+  #count = 0;
+
+  get writes(): readonly Write[] {
+    return this.#writes;
+  }
+
+  begin<Kind extends string>(kind: Kind, release: number, startedMs: number): Write<Kind> {
+    const number = ++this.#count;
+    const write = { kind, id: `${kind}-${number}`, number, release, startedMs, acknowledgedMs: undefined };
+    this.#writes.push(write);
+    return write;
+  }
+
+  acknowledge(write: Write, nowMs: number): void {
+    write.acknowledgedMs = nowMs;
+    this.acknowledged += 1;
+  }
+
+  /** Accepts a loss that a command has announced: that of the writes which were not acknowledged before `sinceMs`. */
+  giveUp(sinceMs: number): void {
+    this.#writes = this.#writes.filter(({ acknowledgedMs = sinceMs }) => acknowledgedMs < sinceMs);
+  }
+}

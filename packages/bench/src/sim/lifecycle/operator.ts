@@ -1,0 +1,80 @@
+/**
+ * The operator believes what the product says. It repeats a command until that succeeds, and takes its next step as soon
+ * as it has, or as soon as the health is `ok`.
+ */
+import { oneOf } from '@quorate/simulation/internal';
+import { Faults } from './faults.ts';
+import { NotYet, type Run } from './run.ts';
+import type { Server } from './server.ts';
+import type { ClusterWork, Site } from './site.ts';
+
+export class Operator<AnySite extends Site = Site> {
+  readonly run: Run;
+  readonly site: AnySite;
+  readonly faults: Faults;
+
+  constructor(site: AnySite) {
+    this.run = site.run;
+    this.site = site;
+    this.faults = new Faults(site);
+  }
+
+  get anyServer(): Server {
+    return oneOf(this.run.random, this.site.servers);
+  }
+
+  async command(what: string, work: ClusterWork): Promise<void> {
+    const { run, site } = this;
+    run.tell(`quorate ${what}`);
+    await run.persist(what, () =>
+      site.administer((cluster, process) => site.interruptible(process, work(cluster, process))),
+    );
+    run.tell(`  ${what}: done`);
+  }
+
+  async awaitHealth(server = this.anyServer): Promise<void> {
+    const { run, faults } = this;
+    await run.persist(`the health at ${server.name}`, async () => {
+      const askedMs = run.nowMs;
+      const { status, problems } = await server.withCluster((cluster) => cluster.health());
+      if (status !== 'ok') throw new NotYet(`${status}: ${problems.join('; ')}`);
+      const fault = faults.evident(askedMs);
+      if (fault !== undefined) throw new Error(`the health is ok although ${fault}`);
+    });
+    run.tell(`the health at ${server.name} is ok`);
+  }
+
+  async restart(server: Server, release: number): Promise<void> {
+    this.run.tell(`${server.name} restarts with release ${release}`);
+    await server.stop();
+    server.configuration = { ...server.configuration, release };
+    server.start();
+    await this.run.persist(`the readiness of ${server.name}`, () =>
+      server.withCluster((cluster) => cluster.ready({ timeoutMs: 10_000 })),
+    );
+  }
+
+  audit(): Promise<void> {
+    return this.run.persist('reading all data', () => this.anyServer.withApp((app) => app.audit()));
+  }
+
+  requireWrites(server = this.anyServer): Promise<void> {
+    return this.run.persist(`writing at ${server.name}`, () => server.withApp((app) => app.writeEachKind()));
+  }
+
+  /** Once the faults have ended, every process is healthy and serves, and the work in the background gets done. */
+  async finish(): Promise<void> {
+    const { run, site } = this;
+    await this.faults.calm();
+    run.tell('the faults have ended');
+    await Promise.all(site.servers.map((one) => this.awaitHealth(one).then(() => this.requireWrites(one))));
+    await this.audit();
+    for (const write of [...run.ledger.writes])
+      await run.persist('the background work', () =>
+        this.anyServer.withApp((app) => app.requireFinished(write)),
+      );
+    const metrics = await this.anyServer.withCluster((cluster) => cluster.prometheus());
+    const invalid = /^.* (NaN|undefined)$/m.exec(metrics);
+    if (invalid !== null) throw new Error(`a metric has no value: ${invalid[0]}`);
+  }
+}

@@ -1,0 +1,162 @@
+/** The procedures of the manual. Each begins when the health is `ok`. */
+import type { Random } from '@quorate/core';
+import { Kv } from '@quorate/services';
+import { oneOf } from '@quorate/simulation/internal';
+import { App } from './app.ts';
+import type { Operator } from './operator.ts';
+import type { MemberSite } from './site.ts';
+
+export async function deploy(operator: Operator): Promise<void> {
+  const { run, site, faults } = operator;
+  const release = site.configuration.release + 1;
+  faults.strike();
+  site.configuration = { ...site.configuration, release };
+  for (const server of shuffled(run.random, site.servers)) {
+    await operator.restart(server, release);
+    await run.world.sleep(run.random.below(1_000));
+  }
+}
+
+/** While an old process runs, a new release changes nothing that the old one could not start on. */
+export async function rollBack(operator: Operator): Promise<void> {
+  const { run, site, faults } = operator;
+  const { release } = site.configuration;
+  const [old, canary] = shuffled(run.random, site.servers).filter(({ name }) => name !== 'client');
+  if (old === undefined || canary === undefined) return deploy(operator);
+  // Only a member counts while it is down. Elsewhere, a canary that outlives the old processes rightly upgrades.
+  if (site.way === 'machines') faults.strike();
+  else await faults.calm().then(() => Promise.all(site.servers.map((one) => operator.awaitHealth(one))));
+  await operator.restart(canary, release + 1);
+  // This can make the canary the leader, or the owner of the directory.
+  await operator.restart(old, release);
+  await run.world.sleep(run.random.below(4_000));
+  await operator.restart(canary, release);
+}
+
+export async function restoreBackup(operator: Operator): Promise<void> {
+  const { run, site, faults } = operator;
+  faults.strike();
+  run.tell('quorate backup');
+  const { folder, beganMs } = await run.persist('backup', async () => {
+    const attempt = { folder: `/backup-${Math.floor(run.nowMs)}`, beganMs: run.nowMs };
+    await site.backUp(attempt.folder);
+    return attempt;
+  });
+  await site.inspect(folder);
+  await faults.calm();
+  await site.stopAll();
+  run.tell(`quorate restore ${folder}`);
+  run.ledger.giveUp(beganMs);
+  await site.restore(folder);
+  site.install();
+}
+
+/** Processes that live for one round of calls, as those of cron do. On etcd, they are sometimes the only ones. */
+export async function runScripts({ run, site, faults }: Operator): Promise<void> {
+  const isAlone = site.way === 'etcd' && run.random.chance(0.6);
+  if (isAlone) {
+    await faults.calm();
+    run.tell('all instances stop');
+    await site.stopAll();
+    if (run.random.chance(0.5))
+      site.configuration = { ...site.configuration, release: site.configuration.release + 1 };
+  } else faults.strike();
+  for (let count = 0; count < 2; count++) {
+    run.tell(`a script runs release ${site.configuration.release}`);
+    await run.persist('the script', () =>
+      site.inProcess(async (process) => {
+        const cluster = await site.interruptible(process, site.join(process, site.configuration));
+        const work = App.open({ run, process, cluster }, site.configuration).then((app) =>
+          app.writeEachKind(),
+        );
+        await site.interruptible(process, work).finally(() => cluster.stop());
+      }),
+    );
+  }
+  if (isAlone) site.install();
+}
+
+export async function resize(operator: Operator<MemberSite>): Promise<void> {
+  const { run, site, faults } = operator;
+  const size = oneOf(run.random, site.members.length < 3 ? [3, 3, 4] : [1, 2, 3, 3, 4, 5]);
+  const kept = shuffled(run.random, site.members).slice(0, size === site.members.length ? size - 1 : size);
+  faults.strike();
+  if (size < 3) faults.correctClock();
+  await changeMembers(operator, Array.from({ length: size }, (_, at) => kept[at] ?? site.newName()).sort());
+  if (run.random.chance(0.3))
+    await operator.command('rebalance', async (cluster) => (await Kv.open(cluster)).rebalance());
+}
+
+/** Any member may be lost while the health is `ok`, and the next one as soon as `replace` has succeeded. */
+export async function loseMembers(operator: Operator<MemberSite>): Promise<void> {
+  const { run, site, faults } = operator;
+  if (site.members.length < 3) return resize(operator);
+  const wasCalm = faults.isCalm;
+  faults.strike();
+  const isCalm = wasCalm && faults.isCalm;
+  for (const member of shuffled(run.random, site.members).slice(0, oneOf(run.random, [1, 1, 3]))) {
+    run.tell(`${member} is destroyed`);
+    await site.destroy(member);
+    if (run.random.chance(0.3)) await operator.audit();
+    if (run.random.chance(0.15)) {
+      faults.correctClock();
+      return changeMembers(
+        operator,
+        site.members.filter((other) => other !== member),
+      );
+    }
+    site.provide([member], isCalm);
+    await operator.command(`replace ${member}`, (cluster) => cluster.replace(member));
+  }
+}
+
+/** Two lost disks are the majority of a cluster of three, or of a shard. */
+export async function loseMajority(operator: Operator<MemberSite>): Promise<void> {
+  const { run, site, faults } = operator;
+  const { members } = site;
+  if (members.length < 3) return resize(operator);
+  await faults.calm();
+  // These writes have reached all their replicas by the time of the loss, so no recovery may drop them.
+  const safeMs = run.nowMs;
+  await operator.awaitHealth();
+  await run.world.sleep(2_000);
+  const survivors = shuffled(run.random, members);
+  for (const member of survivors.splice(0, 2)) {
+    run.tell(`${member} is destroyed`);
+    await site.destroy(member);
+  }
+  await run.world.sleep(run.random.below(1_000));
+  await site.stopAll();
+  run.tell(`quorate recover, from ${survivors}`);
+  await site.recover(survivors, ({ groups, lostGroups, lostFiles }) => {
+    if (lostGroups.length > 0) throw new Error(`recover finds no replica of ${lostGroups}`);
+    if (lostFiles.length > 0 || groups.some(({ isComplete }) => !isComplete)) run.ledger.giveUp(safeMs);
+  });
+  faults.strike();
+  await changeMembers(operator, members);
+}
+
+export async function swapAlgorithm(operator: Operator<MemberSite>): Promise<void> {
+  const { site, faults } = operator;
+  const algorithm = site.algorithm === 'raft' ? 'multi-paxos' : 'raft';
+  faults.strike();
+  await operator.command(`swap ${algorithm}`, (cluster) => cluster.reconfigure({ algorithm }));
+  site.algorithm = algorithm;
+}
+
+async function changeMembers(operator: Operator<MemberSite>, members: readonly string[]): Promise<void> {
+  const { site } = operator;
+  const former = site.members;
+  site.provide(
+    members.filter((one) => !former.includes(one)),
+    false,
+  );
+  await operator.command(`members ${members}`, (cluster) => cluster.reconfigure({ members }));
+  site.members = members;
+  site.discard(former.filter((one) => !members.includes(one)));
+}
+
+function shuffled<Item>(random: Random, items: readonly Item[]): Item[] {
+  const left = [...items];
+  return items.flatMap(() => left.splice(random.below(left.length), 1));
+}

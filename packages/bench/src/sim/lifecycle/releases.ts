@@ -1,0 +1,79 @@
+/**
+ * The releases of the simulated app. Release 0 has no state machine of its own. Each later one has a new version of the
+ * state machine and of the durable actor, and a task that the earlier ones lack.
+ */
+import { type ClusterOptions, defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
+import { type DurableActorDefinition, defineDurableActor, defineTask } from '@quorate/services';
+import { simulatedWorkerModules } from '@quorate/services/internal';
+
+const urlOf = (name: string): URL => new URL(`simulated:${name}`);
+
+/** No such file exists, but the URL of a task has to be inside the app root. */
+export const taskOf = (release: number): URL => new URL(`../../../task-${release}.js`, import.meta.url);
+
+const task = defineTask((id: string, { put }) => put(`done/${id}`, true));
+
+/** Counts how often each id was proposed, and answers a command with the date of its entry. */
+function journalOf(version: number): StateMachineDefinition {
+  const upgrade = version > 1 && { previous: journalOf(version - 1), servesPrevious: 'all' as const };
+  return defineStateMachine({ version, ...upgrade }, () => {
+    let counts = new Map<unknown, number>();
+    return {
+      apply(id, { timeMs }) {
+        counts.set(id, (counts.get(id) ?? 0) + 1);
+        return new Date(timeMs);
+      },
+      query: (id) => counts.get(id) ?? 0,
+      snapshot: () => [...counts],
+      restore(saved) {
+        counts = new Map(saved as [string, number][]);
+      },
+    };
+  });
+}
+
+export interface Order {
+  placed: number;
+  shipped: number;
+}
+
+export type OrderMethods = { place(actor: never): void };
+
+/** An order is shipped by a timer, which enqueues a job. */
+export function ordersOf(release: number): DurableActorDefinition<Order, OrderMethods> {
+  return defineDurableActor({
+    version: release + 1,
+    ...(release > 0 && { previous: ordersOf(release - 1), servesPrevious: 'all' as const }),
+    state: { placed: 0, shipped: 0 },
+    tasks: { confirm: taskOf(0) },
+    timers: {
+      ship({ id, state, enqueue }) {
+        state.shipped += 1;
+        enqueue('confirm', id);
+      },
+    },
+    methods: {
+      place({ state, nowMs, setTimer }) {
+        state.placed += 1;
+        setTimer('ship', nowMs + 500);
+      },
+    },
+  });
+}
+
+/** The default exports of the release's files, by URL. */
+export function modulesOf(release: number): Record<string, unknown> {
+  const tasks = Array.from({ length: release + 1 }, (_, at) => [taskOf(at), task] as const);
+  return {
+    ...simulatedWorkerModules(tasks),
+    [urlOf('orders').href]: ordersOf(release),
+    [urlOf('journal').href]: journalOf(Math.max(1, release)),
+  };
+}
+
+export function machinesOf(release: number): Pick<ClusterOptions, 'stateMachine' | 'stateMachines'> {
+  return {
+    stateMachines: { orders: urlOf('orders') },
+    ...(release > 0 && { stateMachine: urlOf('journal') }),
+  };
+}

@@ -1,0 +1,85 @@
+/** What the parts of one seed share: the simulated world, the record of writes, and the story for a failure report. */
+import { type Clock, CodedError, messageOf, type Random } from '@quorate/core';
+import { type Process, World } from '@quorate/simulation/internal';
+import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
+import { Ledger } from './ledger.ts';
+
+/** Far longer than any fault lasts, so whatever takes this long is stuck. */
+const patienceMs = 150_000;
+const pollMs = 250;
+
+export class Run {
+  readonly world: World;
+  readonly random: Random;
+  /** A clock that is never wrong. */
+  readonly clock: Clock;
+  readonly ledger = new Ledger();
+  readonly holders = new ExclusionMonitor();
+  readonly story: string[] = [];
+
+  constructor(seed: number, keepTrace: boolean) {
+    this.world = new World({ seed, keepTrace });
+    this.random = this.world.random.fork('lifecycle');
+    this.clock = this.world.machine('reference').spawn().clock;
+  }
+
+  get nowMs(): number {
+    return this.world.time.nowMs;
+  }
+
+  tell(line: string): void {
+    this.story.push(`${(this.nowMs / 1_000).toFixed(2).padStart(7)} s  ${line}`);
+    this.trace(line);
+  }
+
+  trace(line: string): void {
+    this.world.trace.add(this.nowMs, line);
+  }
+
+  /** Runs `work` beside the operator. The seed fails if it throws. */
+  background(work: Promise<unknown>): void {
+    work.catch((error: unknown) => this.world.violated(messageOf(error)));
+  }
+
+  /** Repeats `attempt` while it fails with one of the product's errors. Any other error is a failed check. */
+  async persist<Result>(what: string, attempt: () => Promise<Result>): Promise<Result> {
+    let last = 'it has not answered';
+    const deadline = this.world.time.after(patienceMs, () =>
+      this.world.violated(`${what} is stuck: ${last}`),
+    );
+    try {
+      for (;;) {
+        try {
+          return await attempt();
+        } catch (error) {
+          if (!(error instanceof CodedError || error instanceof NotYet)) throw error;
+          const line = describeError(error);
+          if (withoutNumbers(line) !== withoutNumbers(last)) this.tell(`  ${what}: ${line}`);
+          last = line;
+        }
+        await this.world.sleep(pollMs);
+      }
+    } finally {
+      deadline.cancel();
+    }
+  }
+
+  /** The promises of a killed process never settle, so this rejects in their place. */
+  async within<Result>(process: Process, work: Promise<Result>): Promise<Result> {
+    const settled = Promise.allSettled([work]);
+    while (process.isRunning)
+      if ((await Promise.race([settled, this.world.sleep(pollMs)])) && process.isRunning) return work;
+    throw new NotYet('its process has ended');
+  }
+}
+
+/** A reason to try again that does not come from the product. */
+export class NotYet extends Error {}
+
+export function describeError(error: unknown): string {
+  return error instanceof CodedError ? `${error.code}: ${error.message}` : messageOf(error);
+}
+
+function withoutNumbers(line: string): string {
+  return line.replace(/\d+/g, '');
+}

@@ -1,0 +1,84 @@
+/** One seed of `quorate-bench sim --lifecycle`: an app is installed, operated under faults, and checked. */
+import { drawWeighted, type MachinesResult, oneOf } from '@quorate/simulation/internal';
+import { DirectorySite } from './directory-site.ts';
+import { EtcdSite } from './etcd-site.ts';
+import { MachinesSite } from './machines-site.ts';
+import { Operator } from './operator.ts';
+import {
+  deploy,
+  loseMajority,
+  loseMembers,
+  resize,
+  restoreBackup,
+  rollBack,
+  runScripts,
+  swapAlgorithm,
+} from './procedures.ts';
+import { describeError, Run } from './run.ts';
+import type { Site, Way } from './site.ts';
+
+export interface LifecycleResult extends MachinesResult {
+  readonly way: Way;
+  /** What the operator did and saw, and the faults. */
+  readonly story: readonly string[];
+}
+
+/** Most can go wrong on several machines, so they get half of the seeds. */
+const wayCycle = ['machines', 'one-process', 'machines', 'shared-directory', 'machines', 'etcd'] as const;
+const proceduresPerSeed = 4;
+const virtualMsMax = 1_500_000;
+
+const forAll = [
+  [deploy, 3],
+  [rollBack, 2],
+  [restoreBackup, 1],
+] as const;
+const forMembers = [
+  [resize, 3],
+  [loseMembers, 5],
+  [loseMajority, 1],
+  [swapAlgorithm, 1],
+] as const;
+
+export async function simulateLifecycle(options: {
+  readonly seed: number;
+  readonly keepTrace?: boolean;
+}): Promise<LifecycleResult> {
+  const { seed, keepTrace = false } = options;
+  const run = new Run(seed, keepTrace);
+  const { world, story, ledger } = run;
+  const way = wayCycle[seed % wayCycle.length] as Way;
+  const algorithm = way === 'etcd' ? 'etcd' : oneOf(run.random, ['raft', 'multi-paxos']);
+  const violation = await world
+    .complete('the operator', play(run, way, algorithm), virtualMsMax)
+    .then(() => undefined, describeError);
+  const { checksum } = world.trace;
+  const outcome = { violation, acknowledged: ledger.acknowledged, virtualMs: run.nowMs, story: [...story] };
+  const result = { seed, way, algorithm, ...outcome, checksum, trace: world.trace.text() };
+  world.end();
+  return result;
+}
+
+function play(run: Run, way: Way, algorithm: string): Promise<void> {
+  if (way === 'etcd') return operate(new EtcdSite(run, way), [...forAll, [runScripts, 3]]);
+  const site = new (way === 'machines' ? MachinesSite : DirectorySite)(run, way, algorithm);
+  run.tell(`the founders are ${site.members}`);
+  return operate(site, [...forAll, ...forMembers, [runScripts, way === 'one-process' ? 0 : 1]]);
+}
+
+async function operate<AnySite extends Site>(
+  site: AnySite,
+  procedures: readonly (readonly [(operator: Operator<AnySite>) => Promise<void>, weight: number])[],
+): Promise<void> {
+  const { run, configuration } = site;
+  const operator = new Operator(site);
+  run.tell(`release ${configuration.release} is installed, with shards: ${configuration.shards}`);
+  site.install();
+  if (run.random.chance(0.3)) operator.faults.strike();
+  await operator.requireWrites();
+  for (let count = 0; count < proceduresPerSeed; count++) {
+    await operator.awaitHealth();
+    await drawWeighted(run.random, procedures)(operator);
+  }
+  await operator.finish();
+}

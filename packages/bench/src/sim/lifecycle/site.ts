@@ -1,0 +1,156 @@
+/** An installation of the app. Its subclasses have the steps of the manual that depend on the way to run. */
+import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import { inspectDirectoryOn, type RecoveryPlan, recover } from '@quorate/consensus/internal';
+import { messageOf } from '@quorate/core';
+import { type Machine, oneOf, type Process } from '@quorate/simulation/internal';
+import { machinesOf } from './releases.ts';
+import type { Run } from './run.ts';
+import { type Configuration, Server, type ServerParts, spawnRelease } from './server.ts';
+
+export const ways = ['one-process', 'shared-directory', 'machines', 'etcd'] as const;
+export type Way = (typeof ways)[number];
+
+export type ClusterWork = (cluster: Cluster, process: Process) => Promise<unknown>;
+
+export abstract class Site {
+  readonly run: Run;
+  readonly way: Way;
+  /** Where the operator runs commands and keeps backups. */
+  readonly terminal: Machine;
+  /** The processes that should be running. */
+  servers: Server[] = [];
+  configuration: Configuration;
+
+  constructor(run: Run, way: Way) {
+    this.run = run;
+    this.way = way;
+    this.terminal = run.world.machine('host');
+    this.configuration = { release: run.random.below(2), shards: oneOf(run.random, [1, 2, 3]), nodes: {} };
+  }
+
+  /** Starts all servers with the current configuration. */
+  abstract install(): void;
+  /** Makes the data for the next {@link install} from a backup. */
+  abstract restore(folder: string): Promise<void>;
+  /** Reaches the cluster from a further process. */
+  abstract join(process: Process, configuration: Configuration): Promise<Cluster>;
+
+  backUp(folder: string): Promise<unknown> {
+    return this.administer((cluster) => cluster.backup(folder));
+  }
+
+  /** Runs `work` in a process that has connected for it, as `quorate` does. */
+  administer(work: ClusterWork): Promise<unknown> {
+    return this.inProcess(async (process) => {
+      const cluster = await this.join(process, this.configuration);
+      await work(cluster, process);
+      await cluster.stop();
+    });
+  }
+
+  async inProcess<Result>(
+    work: (process: Process) => Promise<Result>,
+    machine = this.terminal,
+  ): Promise<Result> {
+    const process = spawnRelease(machine, this.configuration.release);
+    return this.run.within(process, work(process)).finally(() => process.kill());
+  }
+
+  /** Sometimes kills the process of a command while that runs. */
+  async interruptible<Result>(process: Process, command: Promise<Result>): Promise<Result> {
+    const { random, world } = this.run;
+    if (random.chance(0.7)) return command;
+    const timer = world.time.after(random.next() * oneOf(random, [30, 200, 1_000]), () => process.kill());
+    return command.finally(() => timer.cancel());
+  }
+
+  async stopAll(): Promise<void> {
+    const stopping = this.servers.splice(0);
+    await Promise.all(
+      stopping.map((server) => (this.run.random.chance(0.7) ? server.stop() : server.kill())),
+    );
+  }
+
+  async inspect(directory: string, machine = this.terminal): Promise<void> {
+    const { problems } = await this.run.persist('inspect', () =>
+      this.inProcess(({ platform }) => inspectDirectoryOn(platform, directory), machine),
+    );
+    if (problems.length > 0) throw new Error(`inspect finds damage in ${directory}: ${problems.join('; ')}`);
+  }
+
+  protected addServer(name: string, machine: Machine, open: ServerParts['open']): Server {
+    const server = new Server({ run: this.run, name, machine, open, current: () => this.configuration });
+    this.servers.push(server);
+    return server;
+  }
+
+  /** The options that all ways share. Small snapshots make a short run compact its log. */
+  protected optionsOf({ release }: Configuration): Omit<ClusterOptions, 'storage'> {
+    const sizes = { snapshotEveryBytes: 4_096, startTimeoutMs: 10_000 };
+    return { ...machinesOf(release), ...(release > 0 && { version: 1 }), ...sizes };
+  }
+
+  /**
+   * Repeats a command that works on stopped data until it has succeeded.
+   * @param done the error of a repetition whose predecessor was killed only after it had finished
+   */
+  protected async offline(
+    what: string,
+    command: (process: Process) => Promise<unknown>,
+    done?: RegExp,
+  ): Promise<void> {
+    let attempts = 0;
+    await this.run.persist(what, async () => {
+      attempts += 1;
+      await this.inProcess((process) => this.interruptible(process, command(process))).catch((error) => {
+        if (attempts === 1 || done?.test(messageOf(error)) !== true) throw error;
+      });
+    });
+  }
+}
+
+/** A site whose members the operator manages, which is any but one on etcd. */
+export abstract class MemberSite extends Site {
+  members: readonly string[];
+  algorithm: string;
+  #names = 0;
+
+  constructor(run: Run, way: Way, algorithm: string) {
+    super(run, way);
+    this.algorithm = algorithm;
+    this.members = Array.from({ length: oneOf(run.random, [1, 3, 3, 3, 3, 3, 5]) }, () => this.newName());
+  }
+
+  newName(): string {
+    return String.fromCharCode(97 + this.#names++);
+  }
+
+  /** Ends a member, and erases its data. */
+  abstract destroy(member: string): Promise<void>;
+  /** Runs `recover` on the stopped survivors, and starts the member that it makes. */
+  abstract recover(survivors: readonly string[], confirm: (plan: RecoveryPlan) => void): Promise<void>;
+  /** Starts blank members, where a change does not do that itself. */
+  provide(_members: readonly string[], _isCalm: boolean): void {}
+  /** Disposes of removed members, where a change does not do that itself. */
+  discard(_members: readonly string[]): void {}
+
+  protected override optionsOf(configuration: Configuration): Omit<ClusterOptions, 'storage'> {
+    // Heartbeats take most of a seed's CPU time, so they are rarer than by default.
+    const timing = { heartbeatMs: 250, electionTimeoutMs: [600, 1_000] } as const;
+    return { ...super.optionsOf(configuration), ...timing, algorithm: this.algorithm, segmentBytes: 32_768 };
+  }
+
+  protected async recoverInto(
+    out: string,
+    [directory = '', ...others]: readonly string[],
+    accept: (plan: RecoveryPlan) => void,
+  ): Promise<void> {
+    const confirm = async (plan: RecoveryPlan): Promise<void> => {
+      accept(plan);
+      this.members = [plan.member];
+    };
+    const options = { ...machinesOf(this.configuration.release), others, confirm };
+    await this.offline('recover', (process) => recover(directory, out, process.on(options)), /already been/);
+    await this.inspect(out);
+  }
+}
