@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { writeBundles } from './bundles.js';
 import { writeRelativeImports } from './relative-imports.js';
+import { copySqliteBinary } from './sqlite-binary.js';
 import { removeStaleOutputs } from './stale-outputs.js';
 import { root } from './workspace.js';
 
@@ -18,6 +19,7 @@ if (status === 0) {
   removeStaleOutputs();
   await writeBundles();
   writeRelativeImports();
+  copySqliteBinary();
 } else {
   process.stderr.write(stdout + stderr);
   process.exitCode = 1;

@@ -12,7 +12,7 @@ type Machine = StateMachine<unknown, unknown, unknown, unknown>;
  * Creates the state machine, and refuses one that could not work, before the first command or snapshot shows it.
  * @throws CodedError ERR_MODULE_INVALID, with the method in `details`
  */
-export function createMachine(definition: StateMachineDefinition): Machine {
+export function createMachine(definition: Pick<StateMachineDefinition, 'create'>): Machine {
   const machine = created(definition);
   if (machine instanceof Promise) {
     machine.catch(() => undefined);
@@ -44,7 +44,7 @@ export function createMachine(definition: StateMachineDefinition): Machine {
   return machine;
 }
 
-function created(definition: StateMachineDefinition): Machine {
+function created(definition: Pick<StateMachineDefinition, 'create'>): Machine {
   try {
     return definition.create();
   } catch (error) {

@@ -16,12 +16,14 @@ import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-mac
 import { type BuiltIn, builtInKey } from './built-in.ts';
 import { canRun, chainOf, definitionOf } from './machine-versions.ts';
 import { type Migration, migrated } from './migration.ts';
+import { type Paged, type PagedHome, pagedKey } from './paged.ts';
 import { readBy, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
 import { type WallTimeUser, wallTimeKey } from './wall-time.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown> & {
   readonly [wallTimeKey]?: WallTimeUser;
   readonly [builtInKey]?: BuiltIn;
+  readonly [pagedKey]?: Paged;
 };
 
 /** The definition to create first. If the module lacks `version`, the newest stands in until a snapshot is restored. */
@@ -42,6 +44,7 @@ export class RunningMachine {
   #hasGivenPromise = false;
   /** See `ReplicatedState.markLost`. */
   isLost = false;
+  readonly #home: PagedHome = {};
 
   /** @param definition what the module exports */
   constructor(definition: StateMachineDefinition, version: number) {
@@ -75,8 +78,20 @@ export class RunningMachine {
     return this.#machine[wallTimeKey];
   }
 
+  /** Undefined unless the state consists of pages. */
+  get paged(): Paged | undefined {
+    return this.#machine[pagedKey];
+  }
+
+  /** Also holds for the machines that replace this one. */
+  settle(home: PagedHome = {}): void {
+    Object.assign(this.#home, home);
+    if (this.paged !== undefined) this.paged.home = this.#home;
+  }
+
+  /** No code of the app saves or restores pages, so they need no trial either. */
   get skipsTrials(): boolean {
-    return this.#machine[builtInKey]?.skipsTrials === true;
+    return this.paged !== undefined || this.#machine[builtInKey]?.skipsTrials === true;
   }
 
   get untoldVersion(): number | undefined {
@@ -198,6 +213,7 @@ export class RunningMachine {
   /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
   recreate(version: number): void {
     this.#machine = createMachine(definitionOf(this.#definition, version));
+    this.settle();
     this.#version = version;
   }
 
@@ -237,6 +253,11 @@ export class RunningMachine {
     });
   }
 
+  /** The versions after the present one, up to `to`. @throws CodedError ERR_FOREIGN_DATA */
+  stepsTo(to: number): StateMachineDefinition[] {
+    return chainOf(definitionOf(this.#definition, to)).filter(({ version }) => version > this.#version);
+  }
+
   /** Whether any version on the way to `to` has a `migrate`. */
   convertsUpTo(to: number): boolean {
     return chainOf(this.#definition).some(
@@ -257,6 +278,7 @@ export class RunningMachine {
   /** Continues with the result of a migration to `version`. */
   adopt(machine: Machine, version: number): void {
     this.#machine = machine;
+    this.settle();
     this.#version = version;
     this.#migratesTo = undefined;
     this.#hasMigrated = true;

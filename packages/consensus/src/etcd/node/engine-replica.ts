@@ -387,6 +387,7 @@ export class EngineReplica {
 
   #listenToState(): void {
     const { clock, state, warn } = this.#parts;
+    state.settle({ wallMs: () => clock.wallMs() });
     const tellOfThrow = tellingOfThrows(clock, warn);
     state.listenToTopics(this.#waitingReads);
     state.listenToThrows((method, error) => {

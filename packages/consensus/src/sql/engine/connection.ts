@@ -1,0 +1,301 @@
+/** One SQLite connection to a `PageStore`: prepares statements, binds their values and reads their rows. */
+import { allowedKeywordOf, dataKeywords, modules, pragmaOf, withoutLeadingComments } from './allowed.ts';
+import type { Engine } from './engine.ts';
+import { costs, limitExceeded, resultBytesMax, schemaBytesMax, valueBytesMax } from './limits.ts';
+import { type PageStore, reservedBytes } from './page-store.ts';
+import { codeNameOf, SqlError } from './sql-error.ts';
+import { bytesOfRow, narrowed, type SqlResult, type SqlValue } from './values.ts';
+
+const [ok, hasRow, isDone] = [0, 100, 101];
+const [integer, real, text, blob] = [1, 2, 3, 4];
+const [readWriteCreate, lengthLimit, reserveControl] = [6, 0, 38];
+const switches = { foreignKeys: 1002, stablePlans: 1007, defensive: 1010 } as const;
+/** Without spilling, changed pages stay in SQLite's memory until the commit. */
+const settings =
+  'locking_mode=exclusive journal_mode=memory synchronous=off temp_store=memory cache_spill=off cache_size=-8192';
+const cachedMax = 128;
+
+interface Prepared {
+  readonly pointer: number;
+  readonly keyword: string | undefined;
+  readonly writes: boolean;
+  readonly parameters: number;
+  readonly columns: readonly string[];
+  /** What it took to prepare. Each call pays that once, so that the cache cannot hide an expensive statement. */
+  readonly work: number;
+  paidInCall: number;
+}
+
+export class Connection {
+  readonly engine: Engine;
+  readonly #store: PageStore;
+  readonly #db: number;
+  readonly #cached = new Map<string, Prepared>();
+  readonly #own = new Map<string, Prepared>();
+  readonly #hasVirtualTables: boolean;
+  #calls = 0;
+  #checksForeignKeys = true;
+  #isSpent = false;
+
+  constructor(engine: Engine, store: PageStore) {
+    const { c, out, pointers } = engine;
+    this.engine = engine;
+    this.#store = store;
+    engine.store = store;
+    c.sqlite3_open_v2(pointers.name, out, readWriteCreate, pointers.name);
+    this.#db = engine.heap.readInt32LE(out);
+    if (store.count === 0) {
+      this.#control(`pragma page_size=${store.pageBytes}`);
+      engine.heap.writeInt32LE(reservedBytes, out);
+      c.sqlite3_file_control(this.#db, 0, reserveControl, out);
+    }
+    for (const setting of settings.split(' ')) this.#control(`pragma ${setting}`);
+    if (store.count === 0) this.#control('pragma user_version=0');
+    this.#restrict();
+    this.#hasVirtualTables =
+      this.#control("select 1 from sqlite_schema where type = 'table' and rootpage = 0") === 1;
+    this.#forget(this.#own);
+  }
+
+  /** Whether it may behave differently from a new connection, so that it has to be closed after this call. */
+  get isSpent(): boolean {
+    return this.#isSpent;
+  }
+
+  get isInTransaction(): boolean {
+    return this.engine.c.sqlite3_get_autocommit(this.#db) === 0;
+  }
+
+  beginCall(mayWrite: boolean): void {
+    this.#calls += 1;
+    this.engine.store = this.#store;
+    this.engine.c.sqlite3_set_last_insert_rowid(this.#db, 0n);
+    if (mayWrite) this.#control('begin');
+  }
+
+  /** @throws SqlError */
+  commit(): void {
+    if (!this.#checksForeignKeys) {
+      const line =
+        'foreign keys can be off only within one command or batch: end it with PRAGMA foreign_keys = ON';
+      throw new SqlError('SQLITE_MISUSE', line);
+    }
+    const schemaBytes =
+      this.#isSpent && this.#control('select total(octet_length(sql) + 100) from sqlite_schema');
+    if (Number(schemaBytes) > schemaBytesMax) throw limitExceeded('schema');
+    this.#control('commit');
+  }
+
+  rollBack(): void {
+    // A virtual table may remember settings that were rolled back.
+    this.#isSpent ||= this.#hasVirtualTables;
+    if (this.isInTransaction) this.#control('rollback');
+  }
+
+  /** @throws SqlError */
+  run(source: string, values: readonly SqlValue[], mayWrite: boolean): SqlResult {
+    const { engine } = this;
+    const { c } = engine;
+    engine.workLeft -= costs.statement + costs.byte * (source.length + bytesOfRow(values));
+    // This makes SQLite ask for the seed again.
+    c.sqlite3_randomness(0, 0);
+    const { pointer, keyword = '', writes, parameters, columns } = this.#statementFor(source);
+    const isData = dataKeywords.has(keyword);
+    const changesBefore = writes ? c.sqlite3_total_changes(this.#db) : 0;
+    const rows: SqlValue[][] = [];
+    try {
+      if (writes && !mayWrite)
+        throw new SqlError(
+          'SQLITE_READONLY',
+          'a query cannot change the database: send the statement as a command',
+        );
+      if (values.length !== parameters)
+        throw new SqlError(
+          'SQLITE_RANGE',
+          `the statement takes ${parameters} values, but got ${values.length}`,
+        );
+      for (let at = 0; at < parameters; at++) this.#check(this.#bind(pointer, at + 1, values[at] ?? null));
+      for (let total = 0; this.#check(c.sqlite3_step(pointer)) === hasRow; ) {
+        const row = columns.map((_, at) => this.#column(pointer, at));
+        const bytes = bytesOfRow(row);
+        engine.workLeft -= costs.value * row.length + costs.byte * bytes;
+        total += bytes;
+        if (total > resultBytesMax) throw limitExceeded('result');
+        rows.push(row);
+      }
+    } catch (error) {
+      // After any other error, the engine must not be called again.
+      if (error instanceof SqlError) this.#release(pointer, isData);
+      this.#isSpent ||= this.#hasVirtualTables;
+      throw error;
+    }
+    this.#release(pointer, isData);
+    if (keyword === 'pragma') this.#switchForeignKeys(source);
+    const hasChanged = writes && isData && c.sqlite3_total_changes(this.#db) !== changesBefore;
+    return {
+      columns: [...columns],
+      rows,
+      changes: hasChanged ? c.sqlite3_changes(this.#db) : 0,
+      lastId: writes ? narrowed(c.sqlite3_last_insert_rowid(this.#db)) : 0,
+    };
+  }
+
+  /** Reads without restrictions, for a connection that has its engine to itself. @throws SqlError */
+  *scan(source: string): Generator<SqlValue[]> {
+    const { pointer, columns } = this.#prepare(source, undefined);
+    while (this.#check(this.engine.c.sqlite3_step(pointer)) === hasRow)
+      yield columns.map((_, at) => this.#column(pointer, at));
+    this.engine.c.sqlite3_finalize(pointer);
+  }
+
+  close(): void {
+    this.#forget(this.#cached);
+    this.#forget(this.#own);
+    this.engine.c.sqlite3_close_v2(this.#db);
+  }
+
+  #restrict(): void {
+    const { engine } = this;
+    const { c, pointers } = engine;
+    c.sqlite3_set_authorizer(this.#db, pointers.authorize, 0);
+    c.sqlite3_limit(this.#db, lengthLimit, valueBytesMax);
+    for (const one of Object.values(switches)) c.sqlite3__wasm_db_config_ip(this.#db, one, 1, 0);
+    const kept = [...modules].map((name) => engine.textIn(name));
+    const list = engine.wordsIn([...kept, 0]);
+    c.sqlite3_drop_modules(this.#db, list);
+    for (const at of [...kept, list]) c.sqlite3_free(at);
+  }
+
+  /** SQLite ignores this pragma in a transaction, so a migration that rebuilds a table would delete its children. */
+  #switchForeignKeys(source: string): void {
+    const { name, value } = pragmaOf(source);
+    if (name !== 'foreign_keys' || value === undefined) return;
+    this.#checksForeignKeys = ['on', 'yes', 'true', '1'].includes(value);
+    this.engine.c.sqlite3__wasm_db_config_ip(
+      this.#db,
+      switches.foreignKeys,
+      Number(this.#checksForeignKeys),
+      0,
+    );
+  }
+
+  /** Runs a statement of our own, and returns its first value. */
+  #control(source: string): SqlValue {
+    const { c } = this.engine;
+    if (!this.#own.has(source)) this.#own.set(source, this.#prepare(source, undefined));
+    const { pointer } = this.#own.get(source) as Prepared;
+    this.#authorizeAs(undefined);
+    const value = c.sqlite3_step(pointer) === hasRow ? this.#column(pointer, 0) : null;
+    this.#check(c.sqlite3_reset(pointer));
+    return value;
+  }
+
+  #statementFor(source: string): Prepared {
+    let statement = this.#cached.get(source);
+    if (statement === undefined) {
+      const keyword = allowedKeywordOf(source);
+      this.#isSpent ||= !dataKeywords.has(keyword);
+      if (this.#cached.size >= cachedMax) this.#evict();
+      statement = this.#prepare(source, keyword);
+      this.#cached.set(source, statement);
+    }
+    if (statement.paidInCall !== this.#calls) this.engine.workLeft -= statement.work;
+    statement.paidInCall = this.#calls;
+    this.#authorizeAs(statement.keyword);
+    return statement;
+  }
+
+  /** Statements of earlier calls go first, so that they do not decide what this call has to prepare twice. */
+  #evict(): void {
+    const [source, { pointer, paidInCall }] = [...this.#cached].reduce((oldest, one) =>
+      one[1].paidInCall < oldest[1].paidInCall ? one : oldest,
+    );
+    this.engine.c.sqlite3_finalize(pointer);
+    this.#cached.delete(source);
+    if (paidInCall === this.#calls) this.#forget(this.#cached);
+  }
+
+  #forget(statements: Map<string, Prepared>): void {
+    for (const { pointer } of statements.values()) this.engine.c.sqlite3_finalize(pointer);
+    statements.clear();
+  }
+
+  #release(pointer: number, isData: boolean): void {
+    this.engine.c.sqlite3_reset(pointer);
+    this.engine.c.sqlite3_clear_bindings(pointer);
+    if (!isData) this.#forget(this.#cached);
+  }
+
+  #authorizeAs(keyword: string | undefined): void {
+    this.engine.keyword = keyword;
+    this.engine.refusal = undefined;
+  }
+
+  #prepare(source: string, keyword: string | undefined): Prepared {
+    const { engine } = this;
+    const { c, out, workLeft } = engine;
+    if (source.includes('\0')) throw new SqlError('SQLITE_MISUSE', 'the statement contains a NUL character');
+    this.#authorizeAs(keyword);
+    const at = engine.textIn(source);
+    const code = c.sqlite3_prepare_v2(this.#db, at, -1, out, out + 4);
+    const pointer = engine.heap.readInt32LE(out);
+    const rest = code === ok ? engine.textAt(engine.heap.readInt32LE(out + 4)) : '';
+    c.sqlite3_free(at);
+    this.#check(code);
+    if (withoutLeadingComments(rest) !== '') {
+      c.sqlite3_finalize(pointer);
+      throw new SqlError('SQLITE_MISUSE', 'the text holds more than one statement: pass each one separately');
+    }
+    const length = c.sqlite3_column_count(pointer);
+    return {
+      pointer,
+      keyword,
+      writes: keyword !== 'explain' && c.sqlite3_stmt_readonly(pointer) === 0,
+      parameters: c.sqlite3_bind_parameter_count(pointer),
+      columns: Array.from({ length }, (_, place) => engine.textAt(c.sqlite3_column_name(pointer, place))),
+      work: workLeft - engine.workLeft,
+      paidInCall: this.#calls,
+    };
+  }
+
+  #bind(statement: number, place: number, value: SqlValue): number {
+    const { engine } = this;
+    const { c } = engine;
+    if (value === null) return c.sqlite3_bind_null(statement, place);
+    if (typeof value === 'bigint') return c.sqlite3_bind_int64(statement, place, value);
+    if (typeof value === 'number') {
+      if (Number.isSafeInteger(value)) return c.sqlite3_bind_int64(statement, place, BigInt(value));
+      return c.sqlite3_bind_double(statement, place, value);
+    }
+    const bytes = Buffer.byteLength(value);
+    const at = c.sqlite3_malloc(bytes + 1);
+    if (typeof value === 'string') engine.heap.write(value, at, bytes);
+    else engine.heap.set(value, at);
+    const bind = typeof value === 'string' ? c.sqlite3_bind_text : c.sqlite3_bind_blob;
+    return bind(statement, place, at, bytes, engine.pointers.free);
+  }
+
+  #column(statement: number, place: number): SqlValue {
+    const { engine } = this;
+    const { c } = engine;
+    const type = c.sqlite3_column_type(statement, place);
+    if (type === integer) return narrowed(c.sqlite3_column_int64(statement, place));
+    if (type === real) return c.sqlite3_column_double(statement, place);
+    if (type !== text && type !== blob) return null;
+    const at = c.sqlite3_column_blob(statement, place);
+    const end = at + c.sqlite3_column_bytes(statement, place);
+    return type === text
+      ? engine.heap.toString('utf8', at, end)
+      : new Uint8Array(engine.heap.subarray(at, end));
+  }
+
+  #check(code: number): number {
+    if (code === ok || code === hasRow || code === isDone) return code;
+    const { c, refusal } = this.engine;
+    if (refusal !== undefined) throw new SqlError('SQLITE_AUTH', refusal);
+    const name = codeNameOf(c.sqlite3_extended_errcode(this.#db));
+    const limit =
+      name === 'SQLITE_TOOBIG' ? `: a value or row has a limit of ${valueBytesMax / 2 ** 20} MiB` : '';
+    throw new SqlError(name, this.engine.textAt(c.sqlite3_errmsg(this.#db)) + limit);
+  }
+}

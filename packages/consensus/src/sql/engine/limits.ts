@@ -1,0 +1,48 @@
+/**
+ * What one command or query may use. These numbers decide which commands fail, so they are part of the stored format: with
+ * others, an old log would replay to another state.
+ */
+import { SqlError } from './sql-error.ts';
+
+const mebibyte = 2 ** 20;
+
+export interface Budget {
+  /** Roughly in WebAssembly instructions. */
+  readonly work: number;
+  /** For sorts, changed pages and their journal together. */
+  readonly memoryBytes: number;
+  readonly stackBytes: number;
+}
+
+const stackBytes = 400_000;
+
+export const budgets = {
+  /** For the first attempt. It is so far below `call` that whatever fits would also fit there, with empty caches. */
+  cached: { work: 125e6, memoryBytes: 48 * mebibyte, stackBytes: stackBytes / 8 },
+  call: { work: 1e9, memoryBytes: 128 * mebibyte, stackBytes },
+  upgradeTrial: { work: 200e9, memoryBytes: 1_024 * mebibyte, stackBytes },
+  /** For what must not fail, such as a rollback, or an upgrade that has passed its trial. */
+  ample: { work: 2 ** 52, memoryBytes: 2_047 * mebibyte, stackBytes: 1.2 * stackBytes },
+} as const satisfies Record<string, Budget>;
+
+/** The work that is charged for what happens outside WebAssembly. */
+export const costs = { statement: 5_000, pageRead: 15_000, callback: 500, value: 500, byte: 8 } as const;
+
+export const textBytesMax = mebibyte;
+export const valueBytesMax = 16 * mebibyte;
+export const resultBytesMax = 16 * mebibyte;
+/** A connection parses the whole schema when it opens, which no budget covers. */
+export const schemaBytesMax = mebibyte;
+
+export type Limit = 'work' | 'memory' | 'nesting' | 'result' | 'schema';
+
+export function limitExceeded(limit: Limit, { work, memoryBytes }: Budget = budgets.call): SqlError {
+  const lines: Record<Limit, string> = {
+    work: `of ${work / 1e6} million instructions: use an index, or handle fewer rows in each call`,
+    memory: `of ${memoryBytes / mebibyte} MiB: sort or change fewer rows in each call`,
+    nesting: 'for expressions, views and triggers: simplify the statement',
+    result: `of ${resultBytesMax / mebibyte} MiB: return fewer rows in each call`,
+    schema: `of ${schemaBytesMax / mebibyte} MiB of definitions: drop tables, indexes, views or triggers`,
+  };
+  return new SqlError('SQLITE_LIMIT', `the call exceeds SQL's ${limit} limit ${lines[limit]}`, { limit });
+}

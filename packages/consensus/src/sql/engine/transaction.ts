@@ -1,0 +1,146 @@
+/**
+ * The statements of one command or query, within limits that are exact.
+ *
+ * What a statement costs depends on the caches, which differ between replicas. So the engine that the thread shares never
+ * decides that a call fails. A call that outgrows a small budget there is repeated on a new engine, where every replica
+ * executes the same instructions. The app does not notice: only its statements are repeated, not its code.
+ */
+import { Connection } from './connection.ts';
+import { Engine } from './engine.ts';
+import { type Budget, budgets, limitExceeded } from './limits.ts';
+import type { PageStore } from './page-store.ts';
+import { SqlError } from './sql-error.ts';
+import type { SqlResult, SqlValue } from './values.ts';
+
+/**
+ * The engine of all databases in this thread. It is replaced when its memory is full, which bounds their caches together
+ * and frees the connections of discarded databases.
+ */
+let shared: { readonly engine: Engine; readonly connections: WeakMap<PageStore, Connection> } | undefined;
+
+export interface Terms {
+  readonly mayWrite: boolean;
+  readonly budget: Budget;
+  readonly timeMs: number;
+  /** With the time, they seed `random()`. */
+  readonly position: number;
+  readonly digest: number;
+}
+
+export class Transaction {
+  readonly terms: Terms;
+  /** Why the transaction has ended early. Anything but a `SqlError` is a fault of this node. */
+  failure: unknown;
+  readonly #store: PageStore;
+  #connection: Connection | undefined;
+  /** What has to be repeated on a new engine; undefined once it runs there. */
+  #steps: ((connection: Connection) => unknown)[] | undefined = [];
+  #statements = 0;
+  #isCommitted = false;
+
+  constructor(store: PageStore, terms: Terms) {
+    this.#store = store;
+    this.terms = terms;
+  }
+
+  run(text: string, values: readonly SqlValue[]): SqlResult {
+    const ordinal = this.#statements++;
+    const { mayWrite } = this.terms;
+    return this.#attempt((connection) => {
+      connection.engine.seed[3] = ordinal;
+      try {
+        return connection.run(text, values, mayWrite);
+      } catch (error) {
+        if (!(error instanceof SqlError)) throw error;
+        // After OR ROLLBACK, each further statement would commit by itself.
+        if (error.code === 'SQLITE_LIMIT' || (mayWrite && !connection.isInTransaction)) this.failure = error;
+        throw error;
+      }
+    });
+  }
+
+  /** Throws the `failure`, even if the app has caught it. */
+  commit(): void {
+    if (this.failure !== undefined) throw this.failure;
+    if (this.terms.mayWrite) this.#attempt((connection) => connection.commit());
+    this.#isCommitted = true;
+  }
+
+  /** Undoes what was not committed. */
+  end(): void {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+    try {
+      connection.engine.allow(budgets.ample);
+      if (this.terms.mayWrite && !this.#isCommitted) connection.rollBack();
+      if (connection.isSpent || this.#steps === undefined) {
+        shared?.connections.delete(this.#store);
+        connection.close();
+      }
+      if (connection.engine.heap.length > budgets.cached.memoryBytes) shared = undefined;
+    } catch (error) {
+      shared = undefined;
+      this.failure = error;
+    }
+  }
+
+  #attempt<T>(
+    step: (connection: Connection) => T,
+    earlier?: readonly ((connection: Connection) => unknown)[],
+  ): T {
+    if (this.failure !== undefined) throw this.failure;
+    this.#steps?.push(step);
+    try {
+      this.#connection ??= this.#begin();
+      if (earlier !== undefined) for (const one of earlier) repeat(one, this.#connection);
+      return step(this.#connection);
+    } catch (error) {
+      if (error instanceof SqlError) throw error;
+      const [engine, steps] = [shared?.engine, this.#steps];
+      shared = undefined;
+      this.#connection = undefined;
+      this.#steps = undefined;
+      const verdict = engine === undefined ? undefined : verdictOn(error, engine, this.terms.budget);
+      if (verdict !== undefined && steps !== undefined) return this.#attempt(step, steps.slice(0, -1));
+      this.failure = verdict ?? error;
+      throw this.failure;
+    }
+  }
+
+  #begin(): Connection {
+    shared ??= { engine: new Engine(), connections: new WeakMap() };
+    const { engine, connections } = shared;
+    const { mayWrite, budget, timeMs, position, digest } = this.terms;
+    let connection = connections.get(this.#store);
+    if (connection === undefined) {
+      engine.allow(budgets.ample);
+      connection = new Connection(engine, this.#store);
+      connections.set(this.#store, connection);
+    }
+    engine.allow(this.#steps === undefined ? budget : budgets.cached);
+    engine.timeMs = timeMs;
+    engine.seed[0] = timeMs;
+    engine.seed[1] = position;
+    engine.seed[2] = digest;
+    connection.beginCall(mayWrite);
+    return connection;
+  }
+}
+
+function repeat(step: (connection: Connection) => unknown, connection: Connection): void {
+  try {
+    step(connection);
+  } catch (error) {
+    // The app has already got this error, and has continued.
+    if (!(error instanceof SqlError)) throw error;
+  }
+}
+
+/** The error of the statement for an exception that has passed through SQLite; undefined if this node is at fault. */
+function verdictOn(error: unknown, { hasWritten, exceeded }: Engine, budget: Budget): SqlError | undefined {
+  // V8 gives this name to traps, and not to an overflow of its own stack.
+  const isTrap = (error as Error | undefined)?.name === 'RuntimeError';
+  if (hasWritten || !(isTrap || exceeded === 'memory')) return undefined;
+  if (exceeded !== undefined) return limitExceeded(exceeded, budget);
+  return new SqlError('SQLITE_INTERNAL', 'the statement has crashed SQLite, and nothing was changed');
+}

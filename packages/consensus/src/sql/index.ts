@@ -1,0 +1,5 @@
+/** Replicated SQLite, and state machines that keep their state in it. */
+export { SqlError } from './engine/sql-error.ts';
+export type { SqlParameter, SqlResult, SqlRow, SqlValue } from './engine/values.ts';
+export { defineSqlMachine, type SqlMachine, type SqlMachineOptions } from './sql-machine.ts';
+export type { Sql } from './sql-state.ts';

@@ -1,0 +1,130 @@
+/** State machines whose state is an SQLite database. */
+import { CodedError, optionInvalid } from '@quorate/core';
+import { createMachine, thrownBy } from '../state/app-machine.ts';
+import { chainOf } from '../state/machine-versions.ts';
+import { type Paged, type PagedUpgrade, pagedKey } from '../state/paged.ts';
+import { fixed } from '../state/state-bytes.ts';
+import {
+  type CommandContext,
+  defineStateMachine,
+  type NotYet,
+  type StateMachine,
+  type StateMachineDefinition,
+  type StateMachineOptions,
+} from '../state-machine.ts';
+import { type Budget, budgets } from './engine/limits.ts';
+import { requireSynchronous, type Sql, SqlState } from './sql-state.ts';
+
+/** The options of {@link defineSqlMachine}. */
+export interface SqlMachineOptions extends Omit<StateMachineOptions, 'migrate'> {
+  /** Brings the database from `previous`, or from nothing, to this version. It must be deterministic, like `apply`. */
+  schema?(sql: Sql): unknown;
+}
+
+/** The methods of an SQL state machine. `apply`, `wake` and `countFrom` each run in a transaction. */
+export type SqlMachine<Command, Query, Result, Answer> = Pick<
+  StateMachine<Command, Query, Result, Answer, CommandContext>,
+  'apply' | 'query' | 'wakeAtMs' | 'wake' | 'countFrom'
+>;
+
+type Machine = StateMachine<unknown, unknown, unknown, unknown>;
+type Version = SqlMachineOptions & { create(sql: Sql): SqlMachine<unknown, unknown, unknown, unknown> };
+
+/** By the `create` of a definition, which its copies share. */
+const versions = new WeakMap<object, Version>();
+
+/**
+ * Defines a state machine that keeps all of its state in SQLite. A command that throws is rolled back.
+ *
+ * @param create called again for every command and query, so that no state can survive in its variables
+ * @throws CodedError `ERR_OPTION_INVALID`
+ */
+export function defineSqlMachine<Command, Query = never, Result = void, Answer = Result>(
+  options: SqlMachineOptions,
+  create: (sql: Sql) => SqlMachine<Command, Query, Result, Answer | NotYet>,
+): StateMachineDefinition<Command, Query, Result, Answer> {
+  const { previous, schema } = options;
+  if (previous !== undefined && !versions.has(previous?.create))
+    throw optionInvalid('previous', previous, 'what defineSqlMachine returned for the version before');
+  if (schema !== undefined && typeof schema !== 'function')
+    throw optionInvalid('schema', schema, 'a function');
+  if ('migrate' in options) throw optionInvalid('migrate', options.migrate, 'none; use the option schema');
+  const definition: StateMachineDefinition = defineStateMachine(options, () =>
+    new VersionedState().upgrade(
+      { steps: chainOf(definition), countFrom: 0, remedy: 'Nothing was changed' },
+      budgets.upgradeTrial,
+    ),
+  );
+  versions.set(definition.create, { ...options, create });
+  return definition as StateMachineDefinition<Command, Query, Result, Answer>;
+}
+
+class VersionedState extends SqlState implements Paged {
+  upgrade(upgrade: PagedUpgrade, budget: Budget = budgets.ample): Machine {
+    return this.#upgrade(upgrade, (change) => this.write(change, { budget }));
+  }
+
+  tryUpgrade(upgrade: PagedUpgrade): void {
+    this.#upgrade(upgrade, (change) => this.tryWrite(change, budgets.upgradeTrial));
+  }
+
+  #upgrade({ steps, countFrom, remedy }: PagedUpgrade, transact: (change: () => void) => void): Machine {
+    const chain = steps.map(versionOf);
+    let running = chain.at(-1) as Version;
+    const machine = this.#machineOf(running);
+    try {
+      transact(() => {
+        for (running of chain) {
+          requireSynchronous(running.schema?.(this.sql));
+          if (countFrom > 0) running.create(this.sql).countFrom?.(countFrom);
+        }
+      });
+      return machine;
+    } catch (error) {
+      const { version } = running;
+      const line = `${thrownBy('schema', error, `version ${version}`).message}. ${remedy}`;
+      throw (
+        this.fault ??
+        new CodedError('ERR_MODULE_INVALID', line, { method: 'schema', version }, { cause: error })
+      );
+    }
+  }
+
+  #machineOf({ create }: Version): Machine {
+    const { sql } = this;
+    const saving = {
+      digest: () => this.pages.marks.digest,
+      snapshot: () => fixed(this.pages.image()),
+      restore: (saved: unknown) => this.restore(saved as AsyncIterable<Uint8Array>),
+    };
+    // This checks the app's own methods, which the wrappers below would hide.
+    const sample = createMachine({ create: () => withSaving(create(sql), saving) });
+    const machine: Machine = {
+      ...saving,
+      apply: (command, context: CommandContext) =>
+        this.write(() => create(sql).apply(command, context), context),
+      query: (query) => this.query(() => create(sql).query(query)),
+    };
+    if (sample.countFrom) machine.countFrom = (floor) => this.write(() => create(sql).countFrom?.(floor));
+    if (sample.wakeAtMs) {
+      machine.wakeAtMs = () => this.read(() => create(sql).wakeAtMs?.());
+      machine.wake = (context) => this.write(() => create(sql).wake?.(context));
+    }
+    return Object.assign(machine, { [pagedKey]: this });
+  }
+}
+
+function withSaving(methods: object, saving: Pick<Machine, 'digest' | 'snapshot' | 'restore'>): Machine {
+  const own = Object.keys(saving).find((name) => name in Object(methods));
+  if (own === undefined) return Object.assign(Object.create(methods ?? null), saving);
+  throw new Error(
+    `an SQL state machine cannot have ${own}(), because its whole state must be in the database`,
+  );
+}
+
+function versionOf(definition: StateMachineDefinition): Version {
+  const version = versions.get(definition.create);
+  if (version !== undefined) return version;
+  const line = `version ${definition.version} follows an SQL state machine, so it must be made with defineSqlMachine too`;
+  throw new CodedError('ERR_MODULE_INVALID', line, {});
+}

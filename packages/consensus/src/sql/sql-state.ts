@@ -1,0 +1,152 @@
+/** The database of one replica: runs the app's code in transactions, and keeps the digest and the fault flag. */
+import { CodedError, messageOf } from '@quorate/core';
+import type { PagedHome } from '../state/paged.ts';
+import { type Budget, budgets, textBytesMax } from './engine/limits.ts';
+import type { PageStore } from './engine/page-store.ts';
+import { SqlError } from './engine/sql-error.ts';
+import { type Terms, Transaction } from './engine/transaction.ts';
+import {
+  checkedValue,
+  digestWith,
+  objectsOf,
+  type SqlParameter,
+  type SqlResult,
+  type SqlRow,
+} from './engine/values.ts';
+import { Pages } from './pages.ts';
+
+/** The database of a state machine. Each method runs one statement synchronously, and throws a {@link SqlError}. */
+export interface Sql {
+  run(text: string, ...values: SqlParameter[]): SqlResult;
+  /** Returns the rows as objects. */
+  all<Row = SqlRow>(text: string, ...values: SqlParameter[]): Row[];
+  /** Returns the first row as an object. */
+  get<Row = SqlRow>(text: string, ...values: SqlParameter[]): Row | undefined;
+}
+
+interface WriteOptions {
+  readonly position?: number;
+  readonly timeMs?: number;
+  readonly budget?: Budget;
+}
+
+export class SqlState {
+  pages = new Pages();
+  home: PagedHome = {};
+  /** See `Paged.fault`. */
+  fault: CodedError | undefined;
+  readonly sql: Sql = {
+    run: (text, ...values) => this.#run(text, values),
+    all: (text, ...values) => objectsOf(this.#run(text, values)),
+    get: <Row>(text: string, ...values: SqlParameter[]) => objectsOf<Row>(this.#run(text, values))[0],
+  };
+  #transaction: Transaction | undefined;
+  /** Including the statements that are not committed yet. */
+  #digest = 0;
+  #queries = 0;
+
+  /** Whatever `run` has written is undone if it throws. */
+  write<T>(run: () => T, options: WriteOptions = {}): T {
+    const { marks } = this.pages;
+    const { position = 0, timeMs = marks.timeMs, budget = budgets.call } = options;
+    const result = this.#within({ mayWrite: true, budget, timeMs, position, digest: marks.digest }, run);
+    this.pages.marks = { digest: this.#digest, timeMs };
+    return result;
+  }
+
+  /** Fails as `write` would, also in the commit, but drops the changed pages. */
+  tryWrite(run: () => void, budget: Budget): void {
+    const { pages } = this;
+    const { pageBytes, count, marks } = pages;
+    const unchanging = {
+      pageBytes,
+      count,
+      read: (number: number) => pages.read(number),
+      write: () => undefined,
+    };
+    this.#within({ mayWrite: true, budget, position: 0, ...marks }, run, unchanging);
+  }
+
+  /** For a read that gives the same result on every replica. */
+  read<T>(run: () => T): T {
+    return this.#within({ mayWrite: false, budget: budgets.call, position: 0, ...this.pages.marks }, run);
+  }
+
+  /** For a read on this replica alone, which sees the present time and new random numbers. */
+  query<T>(run: () => T): T {
+    const { digest, timeMs: lastMs } = this.pages.marks;
+    const timeMs = Math.max(lastMs, this.home.wallMs?.() ?? 0);
+    return this.#within(
+      { mayWrite: false, budget: budgets.call, timeMs, position: --this.#queries, digest },
+      run,
+    );
+  }
+
+  async restore(image: AsyncIterable<Uint8Array>): Promise<void> {
+    this.pages = await Pages.restore(image);
+  }
+
+  #within<T>(terms: Terms, run: () => T, store: PageStore = this.pages): T {
+    if (this.fault !== undefined) throw this.fault;
+    const transaction = new Transaction(store, terms);
+    this.#transaction = transaction;
+    this.#digest = terms.digest;
+    try {
+      const result = run();
+      requireSynchronous(result);
+      transaction.commit();
+      return result;
+    } finally {
+      this.#transaction = undefined;
+      transaction.end();
+      this.#requireNoFault(transaction);
+    }
+  }
+
+  #requireNoFault({ failure, terms }: Transaction): void {
+    if (failure === undefined || failure instanceof SqlError) return;
+    // V8 has refused memory or stack. No other replica runs this query, so it can fail alone.
+    if (failure instanceof RangeError && terms.position < 0) throw failure;
+    this.fault =
+      failure instanceof CodedError
+        ? failure
+        : new CodedError(
+            'ERR_DISK_FAILED',
+            `SQLite has failed on this node: ${messageOf(failure)}`,
+            {},
+            { cause: failure },
+          );
+    throw this.fault;
+  }
+
+  #run(text: string, given: readonly unknown[]): SqlResult {
+    const transaction = this.#transaction;
+    if (transaction === undefined)
+      throw new SqlError(
+        'SQLITE_MISUSE',
+        'sql can be used only while schema() or a method of the state machine runs',
+      );
+    if (typeof text !== 'string') throw new SqlError('SQLITE_MISUSE', 'a statement must be a string');
+    if (text.length > textBytesMax)
+      throw new SqlError(
+        'SQLITE_TOOBIG',
+        'the statement exceeds the limit of 1 MiB: pass large values as parameters',
+      );
+    const values = given.map(checkedValue);
+    if (!transaction.terms.mayWrite || /^\s*select/i.test(text)) return transaction.run(text, values);
+    // A statement that fails is hashed too, because OR FAIL keeps what it has written.
+    this.#digest = values.reduce(digestWith, digestWith(this.#digest, text));
+    const result = transaction.run(text, values);
+    this.#digest = digestWith(this.#digest, result.changes);
+    return result;
+  }
+}
+
+export function requireSynchronous(result: unknown): void {
+  if (!(result instanceof Promise)) return;
+  result.catch(() => undefined);
+  throw new SqlError(
+    'SQLITE_MISUSE',
+    'a method of an SQL state machine returned a promise: it must be synchronous',
+  );
+}

@@ -1,0 +1,75 @@
+// @module-tag slow
+import { expect, test } from 'vitest';
+import type { Sql } from '../../src/sql/index.ts';
+import { replicaWith, withRows } from './replica.ts';
+
+const doubling = Array.from(
+  { length: 40 },
+  (_, at) => `, c${at + 1} as not materialized (select x + x as x from c${at})`,
+);
+
+test.each([
+  ['an endless query', 'work', `${withRows(-1)} select count(*) from n`],
+  [
+    'one endless step',
+    'work',
+    "select instr(printf('%.*c', 8000000, 'a'), printf('%.*c', 4000000, 'a') || 'b')",
+  ],
+  ['a sort of 2 GB', 'memory', `${withRows(2e5)} select zeroblob(10000) from n order by -x`],
+  ['a write of 2 GB', 'memory', `${withRows(2e5)} insert into t select zeroblob(10000) from n`],
+  [
+    'a statement that cannot be prepared',
+    'work',
+    `with c0 as (select v as x from t) ${doubling.join('')} select * from c40`,
+  ],
+  ['a deep expression', 'nesting', `select ${Array(990).fill('random() % 2').join(' + ')}`],
+  ['a large result', 'result', `${withRows(-1)} select zeroblob(10000) from n`],
+  ['a large schema', 'schema', `create view v as select '${'x'.repeat(2 ** 20 - 50)}'`],
+])('%s fails alone at the %s limit, even if the app catches that', (_, limit, text) => {
+  const { apply, run, rows, state } = replicaWith('create table t (v)');
+  const command = (sql: Sql): unknown => {
+    sql.run("insert into t values ('undone')");
+    try {
+      return sql.run(text);
+    } catch {
+      return 'caught';
+    }
+  };
+  const message = expect.stringContaining(`${limit} limit`);
+  expect(() => apply(command)).toThrow(
+    expect.objectContaining({ code: 'SQLITE_LIMIT', details: { limit }, message }),
+  );
+  run("insert into t values ('kept')");
+  expect([rows('select * from t'), state.fault]).toEqual([[['kept']], undefined]);
+});
+
+test('the same command is the first to fail, whatever a replica has cached', async () => {
+  const fill = `${withRows(5_000)} insert into t select randomblob(1000) from n`;
+  const { apply, rows, machine } = replicaWith('create table t (v)', fill);
+  const scan = 'select max(v) from t';
+  const statementsThatFit = (): number => {
+    let count = 0;
+    const command = (sql: Sql): never => {
+      for (sql.run(scan); ; count++) sql.run('select 1');
+    };
+    expect(() => apply(command)).toThrow(/work limit/);
+    return count;
+  };
+  rows(scan);
+  const whenCached = statementsThatFit();
+  await machine.restore(machine.snapshot());
+  expect(statementsThatFit()).toBe(whenCached);
+});
+
+test('a command that moves to a new engine keeps what the app has seen', () => {
+  const { apply, rows } = replicaWith('create table t (k unique, v)');
+  const seen = apply((sql) => {
+    const bytes = Uint8Array.of(1);
+    const inserted = sql.run('insert into t values (random(), ?) returning *', bytes).rows;
+    bytes[0] = 2;
+    expect(() => sql.run('insert into t select * from t')).toThrow(/UNIQUE/);
+    expect(sql.get(`${withRows(200_000)} select count(*) c from n`)).toEqual({ c: 200_000 });
+    return inserted;
+  });
+  expect(rows('select * from t')).toEqual(seen);
+});
