@@ -92,6 +92,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       app,
       hosts: [...app, 'network'],
       maintenance: app,
+      'sql/engine': [],
+      sql: ['sql/engine', 'state', 'client', 'groups', 'app', 'maintenance'],
       etcd: ['format', 'state', 'options'],
       'etcd/node': ['etcd', 'format', 'state', 'replica', 'client', 'groups', 'node'],
       'etcd/host': [...app, 'hosts', 'maintenance', 'etcd'],
@@ -237,6 +239,7 @@ export const mayImportInProtocols = [
 /** Replicated code that also streams snapshots, and so may await. It still has no clock and no randomness. */
 export const replicatedCode = [
   'packages/consensus/src/state/',
+  'packages/consensus/src/sql/sql-',
   'packages/services/src/actors/replicated/',
   'packages/services/src/collections/',
   ...['machine', 'value', 'message', 'job-messages', 'queue-messages', 'command-batch'].map(

@@ -180,8 +180,8 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. */
-const besideProduction = ['conformance/', 'synod/'];
+/** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. SQL has its own seeds. */
+const besideProduction = ['conformance/', 'synod/', 'sql/'];
 
 /** The real clock calls these while its module is loaded. */
 const calledByLoading = ['firstReal', 'isFake'];

@@ -86,6 +86,8 @@ export async function readImage(
   const { count, digest, timeMs } = await readHead(reader);
   for (let first = 0; first < count; first += chunkPages)
     await take(await reader.take(Math.min(chunkPages, count - first) * pageBytes));
+  // A source verifies its checksum only when it is read to its end.
+  await reader.all();
   return { digest, timeMs };
 }
 

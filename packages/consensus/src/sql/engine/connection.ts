@@ -4,7 +4,7 @@ import type { Engine } from './engine.ts';
 import { costs, limitExceeded, resultBytesMax, schemaBytesMax, valueBytesMax } from './limits.ts';
 import { type PageStore, reservedBytes } from './page-store.ts';
 import { codeNameOf, SqlError } from './sql-error.ts';
-import { bytesOfRow, narrowed, type SqlResult, type SqlValue } from './values.ts';
+import { bytesOfRow, Cast, narrowed, type SqlResult, type SqlValue, type StoredValue } from './values.ts';
 
 const [ok, hasRow, isDone] = [0, 100, 101];
 const [integer, real, text, blob] = [1, 2, 3, 4];
@@ -141,10 +141,11 @@ export class Connection {
   }
 
   /** Reads without restrictions, for a connection that has its engine to itself. @throws SqlError */
-  *scan(source: string): Generator<SqlValue[]> {
+  *scan(source: string, values: readonly SqlValue[]): Generator<StoredValue[]> {
     const { pointer, columns } = this.#prepare(source, undefined);
+    for (const [at, value] of values.entries()) this.#check(this.#bind(pointer, at + 1, value));
     while (this.#check(this.engine.c.sqlite3_step(pointer)) === hasRow)
-      yield columns.map((_, at) => this.#column(pointer, at));
+      yield columns.map((_, at) => this.#storedColumn(pointer, at));
     this.engine.c.sqlite3_finalize(pointer);
   }
 
@@ -275,10 +276,21 @@ export class Connection {
     return bind(statement, place, at, bytes, engine.pointers.free);
   }
 
-  #column(statement: number, place: number): SqlValue {
+  #storedColumn(statement: number, place: number): StoredValue {
+    const type = this.engine.c.sqlite3_column_type(statement, place);
+    const value = this.#column(statement, place, type);
+    if (typeof value === 'string' && value.includes('\ufffd'))
+      return new Cast(this.#column(statement, place, blob), 'text');
+    return type === real && Number.isInteger(value) ? new Cast(value, 'real') : value;
+  }
+
+  #column(
+    statement: number,
+    place: number,
+    type = this.engine.c.sqlite3_column_type(statement, place),
+  ): SqlValue {
     const { engine } = this;
     const { c } = engine;
-    const type = c.sqlite3_column_type(statement, place);
     if (type === integer) return narrowed(c.sqlite3_column_int64(statement, place));
     if (type === real) return c.sqlite3_column_double(statement, place);
     if (type !== text && type !== blob) return null;

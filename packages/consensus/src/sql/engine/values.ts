@@ -44,6 +44,24 @@ export function checkedValue(value: unknown, at: number): SqlValue {
   throw new SqlError('SQLITE_MISMATCH', `value ${at + 1} is ${found}; allowed: ${allowed}`);
 }
 
+/** The name of a table or column, which cannot be bound. */
+export function quotedName(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
+
+/** A value that would change in JavaScript unless it is cast back: a real such as 1.0, or text that is not UTF-8. */
+export class Cast {
+  readonly value: SqlValue;
+  readonly type: 'real' | 'text';
+
+  constructor(value: SqlValue, type: Cast['type']) {
+    this.value = value;
+    this.type = type;
+  }
+}
+
+export type StoredValue = SqlValue | Cast;
+
 export function narrowed(value: bigint): number | bigint {
   return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }

@@ -1,0 +1,122 @@
+// @module-tag slow
+/** `quorate sql` against files that the program sqlite3 writes and reads. It is skipped where that is not installed. */
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { promisify } from 'node:util';
+import { Cluster } from '@quorate/consensus';
+import { Database } from '@quorate/consensus/sql';
+import { exportFile, importFile } from '@quorate/consensus/sql/internal';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+
+const content = `
+  pragma page_size = 1024; pragma journal_mode = wal; pragma user_version = 7;
+  create table child (parent references parent, "odd "" name", twice as (parent * 2));
+  create table parent (id integer primary key autoincrement, name text unique);
+  create table pairs (a, b, primary key (a, b)) without rowid;
+  create virtual table words using fts5(name, content = parent, content_rowid = id);
+  create virtual table notes using fts5(body);
+  create virtual table boxes using rtree(id, low, high);
+  create index by_parent on child (parent);
+  create view names as select name from parent;
+  create trigger indexed after insert on parent begin insert into words (rowid, name) values (new.id, new.name); end;
+  insert into parent (name) select 'name ' || value from generate_series(1, 6000);
+  update sqlite_sequence set seq = 9000;
+  insert into child (rowid, parent, "odd "" name") values
+    (5, 1, 1.0), (7, 2, 9223372036854775807), (8, 3, cast(x'ff0041' as text)), (9, 4, randomblob(300000)), (11, 5, 1e300);
+  insert into pairs values (1, ''), (2, x'');
+  insert into notes (rowid, body) values (4, 'hello world');
+  insert into notes (notes, rank) values ('rank', 'bm25(5)');
+  insert into boxes values (3, 0.1, 2);
+  analyze;`;
+
+const audit = `
+  pragma integrity_check; pragma user_version; select sql from sqlite_schema where name not glob '*_*' order by name;
+  select * from parent; select * from sqlite_sequence; select a, quote(b) from pairs; select * from boxes;
+  select rowid, twice, typeof("odd "" name"), hex("odd "" name") from child indexed by by_parent;
+  select rowid, rank from words('77'); select rowid, body, rank from notes('hello');`;
+
+describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate sql', () => {
+  let cwd: string;
+  let cluster: Cluster;
+  const sqlite3 = (file: string, text: string) =>
+    execFileSync('sqlite3', [file, text], { cwd, encoding: 'utf8' });
+  const quorate = async (...words: string[]) => {
+    const line = [
+      `${import.meta.dirname}/quorate-sql.mjs`,
+      'sql',
+      ...words,
+      '--directory=data',
+      '--timeout=100000',
+    ];
+    return (await promisify(execFile)(process.execPath, line, { cwd })).stdout;
+  };
+  const callOptions = () => ({ timeoutMs: 60_000 });
+  const importInto = (name: string, file: string, onProgress = (): unknown => 0) =>
+    importFile(`${cwd}/${file}`, {
+      open: () => Database.open(cluster, name, callOptions()),
+      callOptions,
+      onProgress,
+    });
+
+  beforeAll(async () => {
+    cwd = mkdtempSync(`${tmpdir()}/quorate-sql-`);
+    cluster = await Cluster.start({ nodes: ['a'], storage: { directory: `${cwd}/data`, shared: true } });
+  });
+
+  afterAll(async () => {
+    await cluster.stop();
+    rmSync(cwd, { recursive: true });
+  });
+
+  test('a file that is imported and exported again has the same content', async () => {
+    sqlite3('in.db', content);
+    expect(await quorate('import', 'shop', 'in.db')).toMatch(/12,?009 rows in 6 tables/);
+    expect(await quorate('shop', 'select id, ? note from parent where id = ?', "';\u001b", '7')).toMatch(
+      /^id {2}note\n7 {3}';\\/,
+    );
+    await expect(quorate('import', 'shop', 'in.db', '--restart')).rejects.toThrow(/not empty/);
+    await quorate('export', 'shop', 'out.db');
+    expect(sqlite3('out.db', audit)).toBe(sqlite3('in.db', audit));
+    expect(sqlite3('out.db', 'pragma integrity_check')).toBe('ok\n');
+  });
+
+  test('an import fails if its file changes, and can be restarted', async () => {
+    sqlite3('busy.db', 'create table t (v); insert into t values (1)');
+    const change = () => sqlite3('busy.db', 'insert into t values (2)');
+    await expect(importInto('again', 'busy.db', change)).rejects.toThrow(/in use.*--restart/);
+    await expect(importInto('again', 'busy.db')).rejects.toThrow(/has not finished/);
+    expect(JSON.parse(await quorate('import', 'again', 'busy.db', '--restart', '--json'))).toEqual({
+      tables: 1,
+      rows: 2,
+    });
+  });
+
+  test.each([
+    ['fts4', 'create virtual table t using fts4(v)', /table t: the module fts4 is not allowed/],
+    ['contentless', "create virtual table t using fts5(v, content='')", /contentless FTS5/],
+    ['utf16', "pragma encoding = 'utf-16'; create table t (v)", /UTF-16/],
+    ['text', "select writefile('text', 'hello')", /not an SQLite database/],
+  ])('a file with %s is rejected before a database is created', async (name, text, message) => {
+    sqlite3(name, text);
+    await expect(importInto(name, name)).rejects.toThrow(message);
+    expect(await cluster.removeGroup(name, callOptions())).toBe(false);
+  });
+
+  test('an export overwrites no file, and writes none from a damaged backup', async () => {
+    await (await Database.open(cluster, 'saved', callOptions())).run(
+      'create table needle (v)',
+      [],
+      callOptions(),
+    );
+    const backup = `${cwd}/backup`;
+    await cluster.backup(backup, callOptions());
+    const options = { group: 'saved', backup, signal: cluster.stopped, onProgress() {} };
+    await exportFile(`${cwd}/saved.db`, options);
+    await expect(exportFile(`${cwd}/saved.db`, options)).rejects.toThrow(/exists already/);
+    for (const file of readdirSync(`${backup}/data`).map((name) => `${backup}/data/${name}`))
+      writeFileSync(file, readFileSync(file, 'latin1').replace('needle', 'noodle'), 'latin1');
+    await expect(exportFile(`${cwd}/damaged.db`, options)).rejects.toThrow(/checksum|damaged:/);
+    expect(readdirSync(cwd).filter((name) => name.startsWith('damaged'))).toEqual([]);
+  });
+});

@@ -1,0 +1,62 @@
+/** Drizzle on a `Database`, through the callbacks of its driver `drizzle-orm/sqlite-proxy`. */
+import type { CallOptions } from '../../client/waiting-call.ts';
+import type { Database } from '../database.ts';
+import type { SqlStatement } from '../database-machine.ts';
+import { withoutLeadingComments } from '../engine/allowed.ts';
+import { quotedName, type SqlParameter, type SqlResult } from '../engine/values.ts';
+
+/**
+ * Returns the first two arguments of `drizzle`. `batch()` is atomic, and `transaction()` is rejected.
+ *
+ * @param options apply to each statement or batch
+ */
+export function drizzleCallbacks(database: Database, options?: CallOptions) {
+  return [
+    async (text: string, values: SqlParameter[], method: string) =>
+      shaped(await database.execute(text, values, options), method),
+    async (queries: { sql: string; params: SqlParameter[]; method: string }[]) => {
+      const results = await database.batch(
+        queries.map(({ sql, params }) => [sql, ...params]),
+        options,
+      );
+      return results.map((result, at) => shaped(result, queries[at]?.method));
+    },
+  ] as const;
+}
+
+/** For `get`, Drizzle expects the row itself, or undefined. */
+function shaped(result: SqlResult, method: string | undefined): { rows: unknown[] } {
+  return method === 'get' ? { rows: result.rows[0] as unknown[] } : result;
+}
+
+/** Drizzle ends each migration with this statement. */
+const recordOfMigration = /^INSERT INTO `(.+)` \("hash", "created_at"\) VALUES\('(\w+)', '(\d+)'\)$/;
+
+/**
+ * Returns the second argument of Drizzle's `migrate`. Each migration is atomic, and runs once even if several processes
+ * start at the same time.
+ */
+export function drizzleMigrator(
+  database: Database,
+  options?: CallOptions,
+): (texts: string[]) => Promise<void> {
+  return async (texts) => {
+    const pending: SqlStatement[] = [];
+    for (const text of texts.filter((one) => withoutLeadingComments(one) !== '')) {
+      pending.push([text]);
+      const [, name, ...record] = recordOfMigration.exec(text) ?? [];
+      if (name === undefined) continue;
+      const table = quotedName(name);
+      const once = `create unique index if not exists ${quotedName(`${name}_once`)} on ${table} (hash, created_at)`;
+      await database.batch([...pending.splice(0), [once]], options).catch(async (error: unknown) => {
+        const recorded = await database.query(
+          `select 1 from ${table} where hash = ? and created_at = ?`,
+          record,
+          options,
+        );
+        if (recorded.length === 0) throw error;
+      });
+    }
+    if (pending.length > 0) await database.batch(pending, options);
+  };
+}

@@ -1,0 +1,66 @@
+/** Kysely on a `Database`. The app passes the library in, so that Quorate does not depend on it. */
+import { CodedError } from '@quorate/core';
+import type { CallOptions } from '../../client/waiting-call.ts';
+import type { Database } from '../database.ts';
+import { noTransactions } from '../engine/allowed.ts';
+import { objectsOf, type SqlParameter } from '../engine/values.ts';
+import { type LockRow, lockMigrations } from './migration-lock.ts';
+
+/** The part of the module `kysely` that the dialect needs. */
+export interface KyselyModule<Adapter, Compiler, Introspector, Kysely> {
+  readonly SqliteAdapter: new () => Adapter;
+  readonly SqliteQueryCompiler: new () => Compiler;
+  readonly SqliteIntrospector: new (kysely: Kysely) => Introspector;
+}
+
+/**
+ * Returns a dialect for Kysely. Its migrations take turns between processes. `transaction()` and `stream()` are rejected.
+ *
+ * @param kysely what `import * as kysely from 'kysely'` gives
+ * @param options apply to each statement
+ */
+export function kyselyDialect<Adapter extends object, Compiler, Introspector, Kysely>(
+  database: Database,
+  kysely: KyselyModule<Adapter, Compiler, Introspector, Kysely>,
+  options?: CallOptions,
+) {
+  const connection = {
+    async executeQuery<Row>(query: { readonly sql: string; readonly parameters: readonly unknown[] }) {
+      const result = await database.execute(query.sql, query.parameters as SqlParameter[], options);
+      return {
+        rows: objectsOf<Row>(result),
+        numAffectedRows: BigInt(result.changes),
+        insertId: BigInt(result.lastId),
+      };
+    },
+    streamQuery: (): never =>
+      unsupported('streams are not supported: read the rows in pages, with WHERE and LIMIT'),
+  };
+  const nothing = async (): Promise<void> => undefined;
+  // Kysely passes one object to both calls of a run, and also releases a lock that it could not acquire.
+  const releases = new WeakMap<LockRow, () => Promise<void>>();
+  return {
+    createDriver: () => ({
+      init: nothing,
+      acquireConnection: async () => ({ ...connection }),
+      beginTransaction: async (): Promise<void> => unsupported(noTransactions),
+      commitTransaction: nothing,
+      rollbackTransaction: nothing,
+      releaseConnection: nothing,
+      destroy: nothing,
+    }),
+    createAdapter: (): Adapter =>
+      Object.assign(new kysely.SqliteAdapter(), {
+        async acquireMigrationLock(_: unknown, row: LockRow) {
+          releases.set(row, await lockMigrations(database, row, options));
+        },
+        releaseMigrationLock: async (_: unknown, row: LockRow) => releases.get(row)?.(),
+      }),
+    createQueryCompiler: () => new kysely.SqliteQueryCompiler(),
+    createIntrospector: (instance: Kysely) => new kysely.SqliteIntrospector(instance),
+  };
+}
+
+function unsupported(why: string): never {
+  throw new CodedError('ERR_OPTION_INVALID', why, {});
+}

@@ -1,0 +1,97 @@
+/** Replicated SQLite, in a named group. */
+import { CodedError, optionInvalid } from '@quorate/core';
+import { registerStateMachine } from '../app/app-modules.ts';
+import type { QueryOptions } from '../client/queries.ts';
+import type { CallOptions } from '../client/waiting-call.ts';
+import type { Group } from '../groups/group.ts';
+import type { GroupSource } from '../groups/group-source.ts';
+import type { OpenGroupOptions } from '../groups/named-groups.ts';
+import type machine from './database-machine.ts';
+import type { SqlStatement } from './database-machine.ts';
+import { firstKeywordOf } from './engine/allowed.ts';
+import { objectsOf, type SqlParameter, type SqlResult, type SqlRow } from './engine/values.ts';
+
+const machineKey = 'quorate-sql';
+
+// A member has to run its replicas even if its own process never opens the database.
+registerStateMachine(machineKey, new URL('./database-machine.js', import.meta.url));
+
+/** The options of {@link Database.open}. */
+export type DatabaseOptions = Omit<OpenGroupOptions, 'stateMachine' | 'version'>;
+
+type Calls = Pick<Group<typeof machine>, 'propose' | 'query'>;
+
+/**
+ * A replicated SQLite database. A statement that fails rejects with `ERR_COMMAND_FAILED`, has SQLite's code in
+ * `details.code`, and changes nothing. The other errors are those of `propose` and `query` of a group.
+ */
+export class Database {
+  readonly #group: Calls;
+
+  /** Opens the database in the group of this name, and creates it if there is none. */
+  static async open(cluster: GroupSource, name: string, options: DatabaseOptions = {}): Promise<Database> {
+    return new Database(
+      await cluster.openGroup<typeof machine>(name, { ...options, stateMachine: machineKey }),
+    );
+  }
+
+  private constructor(group: Calls) {
+    this.#group = group;
+  }
+
+  /** Runs a statement that only reads, on one replica. It is linearizable by default. */
+  async query<Row = SqlRow>(
+    text: string,
+    values: readonly SqlParameter[] = [],
+    options?: Omit<QueryOptions, 'wait'>,
+  ): Promise<Row[]> {
+    return objectsOf(await this.#group.query(statementOf(text, values), options));
+  }
+
+  /** Runs a statement on all replicas, and resolves once it is durable. */
+  async run(text: string, values: readonly SqlParameter[] = [], options?: CallOptions): Promise<SqlResult> {
+    const [result] = await this.#group.propose([statementOf(text, values)], options);
+    return result as SqlResult;
+  }
+
+  /** Runs the statements in one transaction: if one of them fails, none takes effect. */
+  async batch(statements: readonly SqlStatement[], options?: CallOptions): Promise<SqlResult[]> {
+    if (!Array.isArray(statements) || !statements.every(Array.isArray))
+      throw optionInvalid('statements', statements, 'an array of arrays, each with a text and its values');
+    return this.#group.propose(
+      statements.map(([text, ...values]) => statementOf(text, values)),
+      options,
+    );
+  }
+
+  /** For a statement of unknown kind: like `run`, but one that only reads does not go through the log. */
+  async execute(
+    text: string,
+    values: readonly SqlParameter[] = [],
+    options?: CallOptions,
+  ): Promise<SqlResult> {
+    const statement = statementOf(text, values);
+    if (['select', 'values', 'with', 'explain'].includes(firstKeywordOf(text))) {
+      try {
+        return await this.#group.query(statement, options);
+      } catch (error) {
+        // Only SQLite can tell whether a statement that begins with WITH writes.
+        if (sqlCodeOf(error) !== 'SQLITE_READONLY') throw error;
+      }
+    }
+    return this.run(text, values, options);
+  }
+}
+
+/** SQLite's code, if this is the error of a statement. */
+export function sqlCodeOf(error: unknown): unknown {
+  return error instanceof CodedError && error.code === 'ERR_COMMAND_FAILED'
+    ? error.details['code']
+    : undefined;
+}
+
+function statementOf(text: string, values: readonly SqlParameter[]): SqlStatement {
+  if (typeof text !== 'string') throw optionInvalid('text', text, 'a string with one SQL statement');
+  if (!Array.isArray(values)) throw optionInvalid('values', values, 'an array with a value for each ?');
+  return [text, ...values];
+}

@@ -1,0 +1,151 @@
+// @module-tag slow
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { Cluster } from '@quorate/consensus';
+import { Database, drizzleCallbacks, drizzleMigrator, kyselyDialect } from '@quorate/consensus/sql';
+import { eq } from 'drizzle-orm';
+import { blob, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { drizzle } from 'drizzle-orm/sqlite-proxy';
+import { migrate } from 'drizzle-orm/sqlite-proxy/migrator';
+import * as kysely from 'kysely';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+
+const patient = { timeoutMs: 60_000 };
+const folder = mkdtempSync(`${tmpdir()}/quorate-sql-`);
+const start = () => Cluster.start({ storage: { directory: `${folder}/data` }, startTimeoutMs: 60_000 });
+let cluster: Cluster;
+
+beforeAll(async () => {
+  cluster = await start();
+});
+
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(folder, { recursive: true });
+});
+
+test('a batch is atomic, an endless statement fails alone, and the data survives a restart', async () => {
+  let db = await Database.open(cluster, 'shop', patient);
+  await db.run('create table t (v unique, r default (random()))', [], patient);
+  const insert = 'insert into t (v) values (?)';
+  await expect(
+    db.batch(
+      [
+        [insert, 1],
+        [insert, 1],
+      ],
+      patient,
+    ),
+  ).rejects.toMatchObject({
+    code: 'ERR_COMMAND_FAILED',
+    message: 'statement 2 of the batch: UNIQUE constraint failed: t.v',
+    details: { code: 'SQLITE_CONSTRAINT_UNIQUE' },
+  });
+  const endless = 'with recursive n(x) as (select 1 union all select x from n) select count(*) from n';
+  await expect(db.run(endless, [], patient)).rejects.toThrow(/work limit/);
+  const large = ['select zeroblob(9000000)'] as const;
+  await expect(db.batch([[insert, 2], large, large], patient)).rejects.toThrow(/result limit/);
+  const { rows } = await db.execute(
+    'with one as (select ?) insert into t (v) select * from one returning r',
+    [2n ** 62n],
+    patient,
+  );
+  await cluster.stop();
+  cluster = await start();
+  db = await Database.open(cluster, 'shop', patient);
+  for (const node of 'abc')
+    expect(await db.query('select * from t', [], { ...patient, node })).toEqual([
+      { v: 2n ** 62n, r: rows[0]?.[0] },
+    ]);
+});
+
+test('Kysely migrates once from two instances, reads, writes, and rejects a transaction', async () => {
+  const db = await Database.open(cluster, 'kysely', patient);
+  type Tables = { users: { id: kysely.Generated<number>; name: string } };
+  const open = () => new kysely.Kysely<Tables>({ dialect: kyselyDialect(db, kysely, patient) });
+  const migrations: Record<string, kysely.Migration> = {
+    first: {
+      up: ({ schema }) =>
+        schema
+          .createTable('users')
+          .addColumn('id', 'integer', (id) => id.primaryKey())
+          .addColumn('name', 'text')
+          .execute(),
+      down: ({ schema }) => schema.dropTable('users').execute(),
+    },
+  };
+  const migrator = () =>
+    new kysely.Migrator({ db: open(), provider: { getMigrations: async () => migrations } });
+  const runs = await Promise.all([migrator().migrateToLatest(), migrator().migrateToLatest()]);
+  expect(runs.flatMap(({ error, results }) => error ?? results)).toMatchObject([{ status: 'Success' }]);
+
+  const orm = open();
+  expect(await orm.insertInto('users').values({ name: 'Ann' }).execute()).toMatchObject([{ insertId: 1n }]);
+  expect(await orm.updateTable('users').set({ name: 'Bea' }).execute()).toMatchObject([
+    { numUpdatedRows: 1n },
+  ]);
+  await expect(orm.transaction().execute((within) => within.deleteFrom('users').execute())).rejects.toThrow(
+    /batch\(\).*defineSqlMachine/,
+  );
+  expect(await orm.selectFrom('users').selectAll().execute()).toEqual([{ id: 1, name: 'Bea' }]);
+  expect(await orm.introspection.getTables()).toMatchObject([{ name: 'users' }]);
+
+  await db.run("update kysely_migration_lock set is_locked = (unixepoch() - 1) || ' DEAD'", [], patient);
+  expect(await migrator().migrateDown()).toMatchObject({ results: [{ status: 'Success' }] });
+  expect(await orm.introspection.getTables()).toEqual([]);
+});
+
+/** In the layout of `drizzle-kit generate`. */
+function writeMigrations(migrations: readonly string[][]): { migrationsFolder: string } {
+  mkdirSync(`${folder}/meta`, { recursive: true });
+  const entries = migrations.map((statements, idx) => {
+    writeFileSync(`${folder}/${idx}.sql`, statements.join(';--> statement-breakpoint\n'));
+    return { idx, when: 1e12 + idx, tag: `${idx}`, breakpoints: true };
+  });
+  writeFileSync(`${folder}/meta/_journal.json`, JSON.stringify({ entries }));
+  return { migrationsFolder: folder };
+}
+
+test('Drizzle migrates once from two instances, reads, writes, and rejects a transaction', async () => {
+  const db = await Database.open(cluster, 'drizzle', patient);
+  const users = sqliteTable('users', {
+    id: integer().primaryKey(),
+    name: text(),
+    photo: blob({ mode: 'buffer' }),
+  });
+  const orm = drizzle(...drizzleCallbacks(db, patient), { schema: { users } });
+  const migrations = [
+    [
+      'CREATE TABLE users (id integer PRIMARY KEY, name text)',
+      'CREATE TABLE posts (user REFERENCES users ON DELETE cascade)',
+    ],
+    ["INSERT INTO users (name) VALUES ('Ann')", 'INSERT INTO posts VALUES (1)', ''],
+    [
+      'PRAGMA foreign_keys=OFF',
+      'CREATE TABLE `__new_users` (id integer PRIMARY KEY, name text NOT NULL, photo blob)',
+      'INSERT INTO `__new_users` ("id", "name") SELECT "id", "name" FROM users',
+      'DROP TABLE users',
+      'ALTER TABLE `__new_users` RENAME TO users',
+      'PRAGMA foreign_keys=ON',
+    ],
+  ];
+  const run = (all: string[][]) => migrate(orm, drizzleMigrator(db, patient), writeMigrations(all));
+  await Promise.all([run(migrations), run(migrations)]);
+  await expect(run([...migrations, ['DELETE FROM posts', 'DROP TABLE absent']])).rejects.toThrow(
+    /no such table/,
+  );
+  expect(await db.query('select * from posts', [], patient)).toEqual([{ user: 1 }]);
+
+  const bob = { id: 2, name: 'Bob', photo: Buffer.of(1, 2) };
+  const findBob = () => orm.query.users.findFirst({ where: eq(users.id, 2) });
+  expect(await findBob()).toBeUndefined();
+  expect(await orm.batch([findBob(), orm.insert(users).values(bob).returning(), findBob()])).toEqual([
+    undefined,
+    [bob],
+    bob,
+  ]);
+  await expect(orm.transaction((within) => within.delete(users))).rejects.toMatchObject({
+    cause: { message: expect.stringMatching(/batch\(\).*defineSqlMachine/) },
+  });
+  expect(await orm.select({ name: users.name }).from(users)).toEqual([{ name: 'Ann' }, { name: 'Bob' }]);
+});
