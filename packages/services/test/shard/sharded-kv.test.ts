@@ -1,7 +1,8 @@
 // @module-tag slow
 /** What each call does on a store of several shards. */
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ServiceGroup } from '../../src/client/service-group.ts';
 import { type Change, Kv, Locks, Names, serviceStateMachines } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
 import { codeOf, take } from '../calm-cluster.ts';
@@ -258,6 +259,18 @@ test(
     expect(shards.filter(({ members }) => members.includes('e'))).toHaveLength(4);
     for (const { members, leader, movingTo } of shards)
       expect([members.includes(leader ?? ''), movingTo]).toEqual([true, undefined]);
+  }),
+);
+
+test(
+  'a rebalance moves one shard at a time',
+  onShards(async (kv, cluster) => {
+    await cluster.reconfigure({ members: [...'abcde'] });
+    const move = vi.spyOn(ServiceGroup.prototype, 'move');
+    onTestFinished(() => move.mockRestore());
+    const begun: number[] = [];
+    await kv.rebalance({ onProgress: () => begun.push(move.mock.calls.length) });
+    expect(begun).toEqual([0, 1, 2, 3, 4]);
   }),
 );
 
