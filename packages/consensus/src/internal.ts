@@ -53,6 +53,7 @@ export {
   networkRoleOf,
   type OwnProcess,
   ownProcessOf,
+  provideEnvironment,
 } from './groups/environment.ts';
 export { epochsOf, GroupClients } from './groups/group-clients.ts';
 export { type GroupMachines, NamedGroups } from './groups/named-groups.ts';

@@ -31,19 +31,17 @@ export function withRegistered(
   return new Map([...from.all('stateMachine'), ...own]);
 }
 
+type ModuleHost = Pick<Host, 'modules' | 'versionsOf' | 'supply'>;
+
 export class AppModules implements GroupMachines {
-  readonly #host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>;
+  readonly #host: () => ModuleHost;
   readonly #registered: ReadonlyMap<string, string>;
   readonly #supplied: Map<string, string>;
   /** By the URL of the module. */
   readonly #versions = new Map<string, readonly number[]>();
 
   /** @param modules the option `stateMachines` */
-  constructor(
-    modules: ReadonlyMap<string, string>,
-    host: () => Pick<Host, 'modules' | 'versionsOf' | 'supply'>,
-    registry: ServiceRegistry,
-  ) {
+  constructor(modules: ReadonlyMap<string, string>, host: () => ModuleHost, registry: ServiceRegistry) {
     this.#registered = registry.all('stateMachine');
     this.#host = host;
     this.#supplied = withRegistered(modules, registry);
@@ -55,9 +53,7 @@ export class AppModules implements GroupMachines {
   }
 
   keys(): readonly string[] {
-    return [
-      ...new Set([...this.#supplied.keys(), ...this.#registered.keys(), ...this.#host().modules.keys()]),
-    ];
+    return [...new Map([...this.#supplied, ...this.#registered, ...this.#host().modules]).keys()];
   }
 
   /** Gives the nodes the modules that were registered after the start, without waiting for an `openGroup` in this process. */

@@ -65,22 +65,15 @@ export class Controller {
     // The owner of a shared directory may borrow a step from any guest, and data would be lost without it.
     if (this.#isRetired) return this.standaloneHandOvers();
     this.update();
-    const steps = new Map<string, HandOverStep>();
-    for (const [name, { service }] of this.#running) {
-      const step: HandOverStep = async (handOver) => (await service).handOver?.(handOver);
-      steps.set(name, Object.assign(step, { hasOwnTimeouts: true }));
-    }
-    return steps;
+    return new Map(Array.from(this.#running, ([name, { service }]) => [name, stepOf(() => service)]));
   }
 
   /** The same steps for any process. Each starts its service for one phase, because the controller may move meanwhile. */
   standaloneHandOvers(): ReadonlyMap<string, HandOverStep> {
     const steps = new Map<string, HandOverStep>();
     for (const [name, start] of this.#starts) {
-      if (this.#named.numberOf(name) === undefined) continue;
-      const step: HandOverStep = async (handOver) =>
-        (await start(this.#cluster, handOver.signal, { isForHandOver: true })).handOver?.(handOver);
-      steps.set(name, Object.assign(step, { hasOwnTimeouts: true }));
+      const step = stepOf((signal) => start(this.#cluster, signal, { isForHandOver: true }));
+      if (this.#named.numberOf(name) !== undefined) steps.set(name, step);
     }
     return steps;
   }
@@ -143,6 +136,11 @@ export class Controller {
       if (this.#running.get(name) === running) this.#running.delete(name);
     });
   }
+}
+
+function stepOf(service: (signal: AbortSignal) => Promise<ControlledService>): HandOverStep {
+  const step: HandOverStep = async (handOver) => (await service(handOver.signal)).handOver?.(handOver);
+  return Object.assign(step, { hasOwnTimeouts: true });
 }
 
 function endOfWork(isActive: boolean): CodedError {

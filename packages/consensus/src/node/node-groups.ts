@@ -7,7 +7,7 @@ import { etcdLeaseSlackMs } from '../format/on-etcd.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import { Connection } from '../groups/connection.ts';
 import { GroupClients } from '../groups/group-clients.ts';
-import type { GroupSource } from '../groups/group-source.ts';
+import type { Capabilities, GroupSource } from '../groups/group-source.ts';
 import type { OpenGroupOptions } from '../groups/named-groups.ts';
 import { servedVersionsOf } from '../state/machine-versions.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
@@ -24,6 +24,7 @@ type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 export class NodeGroups implements GroupSource {
   readonly clock: Clock;
   readonly isOnEtcd: boolean;
+  readonly environment: Partial<Capabilities>;
   readonly leaseSlackMs: number;
   readonly #node: NodeId;
   readonly #connection: Connection;
@@ -34,6 +35,8 @@ export class NodeGroups implements GroupSource {
     this.clock = clock;
     this.isOnEtcd = tuning.isOnEtcd === true;
     this.leaseSlackMs = this.isOnEtcd ? etcdLeaseSlackMs : 0;
+    const nonce = (): string => `${random.next()} ${random.next()}`;
+    this.environment = { nonce, sharesPaths: tuning.isNetworked !== true };
     this.#node = node;
     setMaxListeners(0, this.stopped);
     const clients = new GroupClients({
@@ -42,7 +45,7 @@ export class NodeGroups implements GroupSource {
       // Of the numbered groups, a service actor uses only the one that holds the catalog.
       groups: 1,
       tuning,
-      nonce: () => `${random.next()} ${random.next()}`,
+      nonce,
     });
     this.#connection = new Connection({
       clock,

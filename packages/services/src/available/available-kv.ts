@@ -9,12 +9,10 @@ import { checkName, invalid } from '../limits.ts';
 import { fromStored, sizeOf, toStored } from '../value.ts';
 import { availableActorName } from './actor.ts';
 import { memoryOf } from './backup.ts';
-import { handOver } from './hand-over.ts';
+import { handOver, latestWritesOf } from './hand-over.ts';
 import { deleteOf, type KeyState, putOf } from './key-state.ts';
-import { latestWritesOf } from './latest-writes.ts';
 import { answers, type Request } from './message.ts';
 import { NodeCalls } from './node-calls.ts';
-import { nextPutId } from './put-id.ts';
 import { untilAllHavePulled } from './sync.ts';
 import { parseVersion, versionOf } from './version.ts';
 
@@ -60,7 +58,7 @@ export async function spawnStore(
   cluster: ActorSource,
   options: CallOptions,
 ): Promise<ServiceActors<Request>> {
-  const opener = openers.get(cluster.stopped) ?? nextPutId(cluster.clock);
+  const opener = openers.get(cluster.stopped) ?? environmentOf(cluster).nonce();
   openers.set(cluster.stopped, opener);
   const step = async (phase: HandOver): Promise<void> => handOver(cluster, await spawning, phase);
   const spawning: Promise<ServiceActors<Request>> = cluster.spawn<Request>(availableActorName, actorModule, {
@@ -176,7 +174,7 @@ export class AvailableKv implements AsyncDisposable {
     const reserve: Request = [
       'reserve',
       key,
-      nextPutId(this.#lifetime.group.clock),
+      environmentOf(this.#lifetime.group).nonce(),
       replaced,
       sizeOf(stored),
     ];
@@ -224,7 +222,7 @@ export class AvailableKv implements AsyncDisposable {
     const cluster = this.#lifetime.group;
     const beganMs = cluster.clock.nowMs();
     await untilAllHavePulled(this.#calls, call, cluster.clock);
-    const latest = latestWritesOf(cluster);
+    const latest = latestWritesOf(cluster.stopped);
     for (const [node, writtenMs] of latest) if (writtenMs <= beganMs) latest.delete(node);
   }
 
@@ -261,7 +259,7 @@ export class AvailableKv implements AsyncDisposable {
         node,
         (asked) => ['write', key, state, this.#calls.isVoter(asked)],
         answers.write,
-        (asked) => latestWritesOf(cluster).set(asked, cluster.clock.nowMs()),
+        (asked) => latestWritesOf(cluster.stopped).set(asked, cluster.clock.nowMs()),
       );
     };
     try {

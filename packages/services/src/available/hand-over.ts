@@ -6,12 +6,14 @@ import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
+import { onePer } from '../collections/one-per.ts';
 import { rootOf } from './hash-tree.ts';
-import { latestWritesOf } from './latest-writes.ts';
 import { answers, type Request } from './message.ts';
 import { type NodeStatus, Nodes, patienceMs } from './nodes.ts';
-import { nextPutId } from './put-id.ts';
 import { type Ask, transfer } from './transfer.ts';
+
+/** When each node last acknowledged a write of this process. A node that falls silent may be the only one that has it. */
+export const latestWritesOf = onePer<AbortSignal, Map<string, number>>(() => new Map());
 
 type Source = Pick<ActorSource, 'clock' | 'stopped'>;
 
@@ -37,7 +39,7 @@ export async function handOver(
   const leaving = step.leaving.filter((node) => !step.lost.includes(node));
   let rollCall: Request = ['status'];
   if (step.phase === 'leave') {
-    const id = nextPutId(cluster.clock);
+    const id = environmentOf(cluster).nonce();
     rollCall = ['seal', id];
     // It rejects only when the cluster stops.
     for (const node of step.leaving)
@@ -132,7 +134,7 @@ class Relay {
 
   /** Whether one of the peers has pulled from the node since that last acknowledged a write. */
   async #isPulledBy(peers: readonly string[], node: string): Promise<boolean> {
-    const writtenMs = latestWritesOf(this.#cluster).get(node);
+    const writtenMs = latestWritesOf(this.#cluster.stopped).get(node);
     if (writtenMs === undefined) return true;
     for (const peer of peers) {
       const askedMs = this.#cluster.clock.nowMs();

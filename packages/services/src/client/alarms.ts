@@ -7,13 +7,12 @@
  */
 import type { Clock, Timer } from '@quorate/core';
 import { LinkedList } from '../collections/linked-list.ts';
+import { onePer } from '../collections/one-per.ts';
 
 interface Alarm {
   readonly overdueAtMs: number;
   readonly ring: () => void;
 }
-
-const byClock = new WeakMap<Clock, Alarms>();
 
 export class Alarms {
   readonly #clock: Clock;
@@ -22,11 +21,7 @@ export class Alarms {
   #earliestMs = Number.POSITIVE_INFINITY;
 
   /** All services of a thread share a clock, and so their alarms. */
-  static of(clock: Clock): Alarms {
-    const alarms = byClock.get(clock) ?? new Alarms(clock);
-    byClock.set(clock, alarms);
-    return alarms;
-  }
+  static readonly of = onePer((clock: Clock) => new Alarms(clock));
 
   private constructor(clock: Clock) {
     this.#clock = clock;

@@ -1,13 +1,12 @@
 /** The orderly end of the workers of this process, for `jobs.close` and `cluster.stop`. */
 import type { OwnProcess } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
+import { onePer } from '../collections/one-per.ts';
 import { type WorkerMessage, type WorkerStatus, workersName } from './worker-actor.ts';
 
 /** For the cleanup of aborted tasks and the command that hands them back. Without a quorum their lease expires later. */
 export const handBackMsMax = 3_000;
 const askEveryMs = 10;
-
-const uses = new WeakMap<OwnProcess, OwnWorkers>();
 
 export function stopOwnWorkers(process: OwnProcess): Promise<void>[] {
   const hasWorkers = process.actorsOf(workersName) !== undefined && process.nodes().length > 0;
@@ -21,11 +20,7 @@ export class OwnWorkers {
   #isDrained = false;
   #isStopping = false;
 
-  static of(process: OwnProcess): OwnWorkers {
-    const workers = uses.get(process) ?? new OwnWorkers(process);
-    uses.set(process, workers);
-    return workers;
-  }
+  static readonly of = onePer((process: OwnProcess) => new OwnWorkers(process));
 
   private constructor(process: OwnProcess) {
     this.#process = process;

@@ -15,9 +15,7 @@ import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 
 /** Where tasks run: on a node, or in a process that was opened with `work`. */
-export type TaskHost =
-  | ServiceContext
-  | (Pick<ServiceContext, 'clock' | 'log' | 'isNetworked'> & { readonly cluster: ActorSource });
+export type TaskHost = ServiceContext | (Pick<ServiceContext, 'clock' | 'log'> & { cluster: ActorSource });
 
 export class NodeFiles {
   readonly #context: TaskHost;

@@ -29,8 +29,7 @@ export class ProcessWorker {
       ...silentLog,
       warn: (line: string, fields?: { error?: unknown }) => warn(line, String(fields?.error)),
     };
-    const context = { cluster, clock: cluster.clock, log, isNetworked: !environmentOf(cluster).sharesPaths };
-    const newRunner = () => new ThreadPool(context, settings);
+    const newRunner = () => new ThreadPool({ cluster, clock: cluster.clock, log }, settings);
     return new ProcessWorker(cluster, new WorkerLoop({ cluster, settings, queues, newRunner, warn }));
   }
 

@@ -1,6 +1,7 @@
 /** Runs attempts in a piscina pool beside a node, one at a time in each thread. `task-thread.ts` is the thread's side. */
 import { EventEmitter } from 'node:events';
 import { MessagePort, type Worker } from 'node:worker_threads';
+import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf, type Timer } from '@quorate/core';
 import { heapLimitsOf } from '@quorate/core/internal';
 import { Piscina } from 'piscina';
@@ -63,7 +64,7 @@ export class ThreadPool implements TaskRunner {
   ): RunningAttempt {
     try {
       // The caller has checked this too, but any client can write a path into the log.
-      if (this.#context.isNetworked) requireInsideRoot(module);
+      if (!environmentOf(this.#context.cluster).sharesPaths) requireInsideRoot(module);
     } catch (error) {
       const outcome = Promise.resolve<Outcome>(['invalid', failureOfThrown(error)]);
       return { outcome, cut: () => [], abort: () => undefined };

@@ -4,6 +4,7 @@ import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { TunedWork } from '../client/tuned-work.ts';
+import { onePer } from '../collections/one-per.ts';
 import { checksPerLoss, type Rebalancer } from './rebalancer.ts';
 import { Shards } from './shards.ts';
 
@@ -11,13 +12,7 @@ export const lostAfterMsDefault = 30_000;
 const checkEveryMs = 250;
 
 /** By root group. */
-const works = new WeakMap<ServiceGroup, TunedWork<{ lostAfterMs: number }>>();
-
-export function shardUpkeepOf(root: ServiceGroup): TunedWork<{ lostAfterMs: number }> {
-  const work = works.get(root) ?? new TunedWork({ lostAfterMs: lostAfterMsDefault });
-  works.set(root, work);
-  return work;
-}
+export const shardUpkeepOf = onePer((_: ServiceGroup) => new TunedWork({ lostAfterMs: lostAfterMsDefault }));
 
 export async function startShardUpkeep(
   cluster: GroupSource,

@@ -23,6 +23,7 @@ import {
   Connection,
   Controller,
   checkSpawn,
+  provideEnvironment,
   serviceActorsOf,
   votersOf,
 } from '@quorate/consensus/internal';
@@ -58,6 +59,7 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     this.name = name;
     this.clock = node.clock;
     this.stopped = stopped;
+    provideEnvironment(this, { nonce: () => `${run.nonces.next()} ${run.nonces.next()}` });
     this.#run = run;
     this.#node = node;
     const { version, machines } = run.releases.of(name);

@@ -52,6 +52,7 @@ export class WorkloadRun {
   readonly time = new VirtualTime();
   readonly algorithm: string;
   readonly random: Random;
+  readonly nonces: Random;
   readonly trace: Trace;
   readonly releases: Releases;
   readonly actors: ReadonlyMap<string, ServiceActorDefinition>;
@@ -85,6 +86,7 @@ export class WorkloadRun {
     const algorithm = algorithmSource('algorithm', options.algorithm ?? 'raft');
     this.algorithm = algorithm;
     this.random = seededRandom(seed);
+    this.nonces = this.random.fork('nonces');
     this.trace = new Trace(options.keepTrace ?? false);
     this.releases = new Releases(options);
     this.actors = new Map(Object.entries(options.actors ?? {}));
