@@ -26,7 +26,8 @@ const paths = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
   (path) => !/(^|\/)(node_modules|dist|\.git|\.turbo)(\/|$)/.test(path),
 );
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-const documents = paths.filter((path) => path.endsWith('.md') && !path.includes('/test/'));
+/** The API reference is generated, and `.ci/run` checks that it is current. */
+const documents = paths.filter((path) => path.endsWith('.md') && !/\/test\/|^docs\/api\//.test(path));
 
 /** The paths that end in `name`, as a reader would look for it; one that stands in the root is meant exactly. */
 function found(name: string): string[] {
