@@ -1,8 +1,10 @@
 /** The root is the package `quorate`. Its manifest repeats what the packages of the workspace say, and has to agree. */
+
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { expect, test } from 'vitest';
 import { root, workspacePackages } from '../build/workspace.js';
+import { release } from '../packages/consensus/src/format/release.ts';
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const packages = workspacePackages();
@@ -16,6 +18,10 @@ test('each package is named as its folder, which the relative imports rely on, a
   expect(packages.map((one) => `${one.manifest.name} ${one.manifest.version}`)).toEqual(
     packages.map(({ name }) => `@quorate/${name} ${manifest.version}`),
   );
+});
+
+test('members tell each other the version of the root', () => {
+  expect(release).toBe(manifest.version);
 });
 
 test('the root has the commands of all packages', () => {

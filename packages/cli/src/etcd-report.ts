@@ -28,7 +28,11 @@ export function etcdReportLines({
   groups,
   problems,
 }: PrefixReport): string[] {
-  const instanceRows = instances.map(({ name, versions }) => [name, versions.join(', ') || '-']);
+  const instanceRows = instances.map(({ name, release = '0.1.0', versions }) => [
+    name,
+    versions.join(', ') || '-',
+    release,
+  ]);
   const groupRows = groups.map(({ number, records, snapshots: [newest] }) => [
     number,
     records,
@@ -40,7 +44,7 @@ export function etcdReportLines({
     ...field('Cluster', clusterId),
     ...field('State', state),
     ...field('Instances', String(instances.length)),
-    ...(instances.length === 0 ? [] : ['', ...table([['instance', 'versions'], ...instanceRows])]),
+    ...(instances.length === 0 ? [] : ['', ...table([['instance', 'versions', 'quorate'], ...instanceRows])]),
     '',
     ...table([['group', 'records', 'in snapshot', 'snapshot size'], ...groupRows]),
     ...(problems.length === 0 ? [] : ['']),

@@ -17,6 +17,7 @@ test('the status fits into 80 columns, and has no control characters', () => {
       failuresTolerated: 1,
       warnings: [`node a ${escapes}`],
     },
+    releases: { a: '0.2.0' },
     nodes: {
       a: { ...numbers, role: 'leader', address: `${'long.'.repeat(20)}example:7400` },
       b: { ...numbers, role: 'unreachable', address: escapes },
@@ -25,7 +26,7 @@ test('the status fits into 80 columns, and has no control characters', () => {
   expect(lines.filter((line) => line.length > 80 || unprintable.test(line))).toEqual([]);
   expect(lines.join('\n')).toMatch(/\nTolerates +1 failure\n.*\nWarning +node a/s);
   expect(lines.join('\n')).toMatch(
-    /leader +2 +9 +8\n[\s\S]*unreachable +- +- +-\n\nProblem +node b has failed/,
+    /leader +2 +9 +8 +0\.2\.0\n[\s\S]*unreachable +- +- +- +-\n\nProblem +node b has failed/,
   );
 });
 

@@ -45,6 +45,8 @@ export function addStatus(program: Command): void {
     });
 }
 
+type Releases = Readonly<Record<string, string>>;
+
 interface Status {
   readonly report: unknown;
   readonly lines: readonly string[];
@@ -56,12 +58,26 @@ async function statusOfMembers(
   { timeoutMs = healthMsMax, signal }: Limits,
 ): Promise<Status> {
   const withinMs = Math.max(healthMsMin, Math.min(timeoutMs, healthMsMax));
-  const health = await cluster.health({ timeoutMs: withinMs, signal });
-  const report = { health, ...cluster.status() };
+  const [health, releases] = await Promise.all([
+    cluster.health({ timeoutMs: withinMs, signal }),
+    releasesOf(cluster, withinMs / 2),
+  ]);
+  const report = { health, ...cluster.status(), releases };
   const { lostMajorityAdvice } = await import('../lost-majority.ts');
   const advice = health.status === 'unavailable' ? lostMajorityAdvice(report) : undefined;
   const lines = [...statusLines(report), ...(advice === undefined ? [] : field('Next', advice))];
   return { report, lines, isOk: health.status === 'ok' };
+}
+
+/** The version of Quorate of each member that answers. Only 0.1.0 does not tell its own. */
+async function releasesOf(cluster: Cluster, timeoutMs: number): Promise<Releases> {
+  const { observerOf } = await import('@quorate/consensus/internal');
+  const answers = [...(await observerOf(cluster).survey([0], timeoutMs))];
+  return Object.fromEntries(
+    answers.flatMap(([node, answer]) =>
+      typeof answer === 'string' ? [] : [[node, answer.survey?.release ?? '0.1.0']],
+    ),
+  );
 }
 
 async function statusOnEtcd({ etcd }: EtcdData, limits: Limits): Promise<Status> {
@@ -74,13 +90,20 @@ async function statusOnEtcd({ etcd }: EtcdData, limits: Limits): Promise<Status>
   };
 }
 
-export function statusLines(report: ClusterStatus & { readonly health: ClusterHealth }): string[] {
-  const { health, leader, epoch, algorithm, members, nodes } = report;
+export function statusLines(
+  report: ClusterStatus & { readonly health: ClusterHealth; readonly releases: Releases },
+): string[] {
+  const { health, leader, epoch, algorithm, members, nodes, releases } = report;
   const { problems, warnings = [], failuresTolerated = 0 } = health;
   const rows = Object.entries(nodes).map(([node, { address, role, term, commitIndex, appliedIndex }]) => {
     const isKnown = !['unreachable', 'down', 'starting'].includes(role);
     const numbers = [term, commitIndex, appliedIndex].map((number) => (isKnown ? number : '-'));
-    return [address === undefined ? node : `${node} at ${address}`, role, ...numbers];
+    return [
+      address === undefined ? node : `${node} at ${address}`,
+      role,
+      ...numbers,
+      Object.hasOwn(releases, node) ? String(releases[node]) : '-',
+    ];
   });
   return [
     ...field('Health', health.status),
@@ -88,7 +111,7 @@ export function statusLines(report: ClusterStatus & { readonly health: ClusterHe
     ...field('Epoch', `${epoch}: ${algorithm} on ${members.join(', ')}`),
     ...field('Tolerates', counted(failuresTolerated, 'failure')),
     '',
-    ...table([['node', 'role', 'term', 'committed', 'applied'], ...rows]),
+    ...table([['node', 'role', 'term', 'committed', 'applied', 'quorate'], ...rows]),
     ...(problems.length + warnings.length === 0 ? [] : ['']),
     ...problems.flatMap((problem) => field('Problem', problem)),
     ...warnings.flatMap((warning) => field('Warning', warning)),

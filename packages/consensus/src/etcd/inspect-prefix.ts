@@ -16,7 +16,11 @@ export interface PrefixReport {
   readonly clusterId: string;
   readonly state: Identity['state'];
   /** `versions` are those of the state machine of group 0. */
-  readonly instances: readonly { readonly name: string; readonly versions: readonly number[] }[];
+  readonly instances: readonly {
+    readonly name: string;
+    readonly release?: string | undefined;
+    readonly versions: readonly number[];
+  }[];
   /** The names of groups are in the state of group 0, which is not loaded. */
   readonly groups: readonly GroupInEtcd[];
   readonly problems: readonly string[];
@@ -113,9 +117,13 @@ async function verifyRecords(store: StoreRequests, keys: Keys, id: Guard): Promi
 async function instancesIn(store: StoreRequests, keys: Keys): Promise<PrefixReport['instances']> {
   const instances = [];
   for await (const stored of store.scan(keys.instances, { pageKeys: 256 })) {
-    const { name, groups } = decodePresence(stored);
+    const { name, release, groups } = decodePresence(stored);
     // Version 0 stands for no state machine.
-    instances.push({ name, versions: (new Map(groups).get(0) ?? []).filter((version) => version > 0) });
+    instances.push({
+      name,
+      release,
+      versions: (new Map(groups).get(0) ?? []).filter((version) => version > 0),
+    });
   }
   return instances;
 }

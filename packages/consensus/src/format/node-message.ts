@@ -107,6 +107,8 @@ export type ReplicaPosition = Pick<
 
 /** What a node adds to its metrics if the question names groups. */
 export interface Survey {
+  /** The node's version of Quorate. Absent on etcd, and from 0.1.0. */
+  readonly release?: string;
   /** Of those groups, as far as the node has a replica of them. */
   readonly positions: readonly ReplicaPosition[];
   /**

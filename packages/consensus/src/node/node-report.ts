@@ -1,4 +1,5 @@
 /** What a node tells about itself when it is asked. Asking wakes no group, and the node prepares nothing for it. */
+
 import { type ActorContext, type Clock, errorToData, finite, optional, text } from '@quorate/core';
 import { Meter } from '../client/meter.ts';
 import { clientNodeName, controllerActorName } from '../format/names.ts';
@@ -14,6 +15,7 @@ import type {
   ReportMessage,
   ServiceFindings,
 } from '../format/node-message.ts';
+import { release } from '../format/release.ts';
 import { groupsMax } from '../format/tuning.ts';
 import { majoritySize } from '../quorum/majority.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
@@ -69,7 +71,7 @@ export class NodeReporter {
     const sent = run && { epoch: run.epoch.number, algorithm: run.epoch.algorithm, counts: [...run.sent] };
     return {
       ...this.#metrics(),
-      survey: { ...this.#surveyor.survey(statuses, groups), ...(sent && { sent }) },
+      survey: { ...this.#surveyor.survey(statuses, groups), release, ...(sent && { sent }) },
     };
   }
 

@@ -251,7 +251,7 @@ test('an inspection lists the groups and instances, and finds damage and a full 
     const saved = { snapshots: [expect.anything(), expect.anything()] };
     expect(await inspect()).toMatchObject({
       state: 'open',
-      instances: [{ versions: [1] }, { versions: [1] }],
+      instances: [{ versions: [1], release: expect.stringMatching(/^\d+\.\d+\.\d+$/) }, { versions: [1] }],
       groups: [{ number: 0, ...saved }, saved],
       problems: [],
     });

@@ -93,6 +93,8 @@ export interface Mark {
 /** The value of an instance's key under `instances`. */
 export interface Presence {
   readonly name: string;
+  /** Its version of Quorate. Absent from 0.1.0. */
+  readonly release?: string | undefined;
   /** The highest level that its release of Quorate supports. */
   readonly level: number;
   /** For each group that it runs, the versions of the state machine that it has, ascending. */
@@ -177,6 +179,7 @@ const snapshotsSchema = list(
 );
 const markSchema = fields<Mark>({ count: integer(), hash: hashValueSchema });
 const presenceSchema = fields<Presence>({
+  release: optional(text(64)),
   name: text(1_024),
   level: integer(1),
   groups: list(tuple(integer(), list(integer(), 65_536)), 65_536),

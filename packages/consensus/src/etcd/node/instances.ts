@@ -1,5 +1,7 @@
 /** Announces this instance under the prefix, and lists the others. That decides when to upgrade, and is never needed for safety. */
+
 import { newestLevel } from '../../format/level.ts';
+import { release } from '../../format/release.ts';
 import type { Keys } from '../format/keys.ts';
 import { decodePresence, encodeJson, type Presence, type ShownClock } from '../format/values.ts';
 import type { Store } from '../store.ts';
@@ -69,6 +71,7 @@ export class Instances {
       this.#next = undefined;
       const value = encodeJson({
         name,
+        release,
         level: newestLevel,
         groups: [...this.#groups],
         failedGroups: [...this.#failedGroups],
