@@ -161,13 +161,14 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       ...['run', 'limit', 'app', 'workloads', 'load', 'faults', 'latency', 'migration', 'outage'],
       ...['measurement', 'verification', 'compare', 'report', 'charts', 'terminal', 'csv.ts'],
       ...['define-measurement.ts', 'options.ts', 'algorithm-names.ts', 'progress.ts', 'pace.ts'],
-      ...['result.ts', 'result-file.ts', 'text-file.ts', 'machine.ts', 'quiet-log.ts'],
+      ...['result.ts', 'result-file.ts', 'text-file.ts', 'json-file.ts', 'machine.ts', 'quiet-log.ts'],
       ...['called-process.ts', 'free-ports.ts', 'cleanup.ts', 'watchdog.ts', 'watchdog-process.ts'],
     ],
     mayImport: {
       sharing: ['groups'],
       'cli.ts': [
         'actors',
+        'cost',
         'failover',
         'groups',
         'keys',

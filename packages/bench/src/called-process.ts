@@ -12,8 +12,8 @@ export class CalledProcess<Requests extends AnyRequests> {
   readonly #exited: Promise<void>;
 
   /** @param module calls {@link answerRequests} */
-  constructor(module: URL) {
-    const child = fork(fileURLToPath(module));
+  constructor(module: URL, nodeFlags = process.execArgv) {
+    const child = fork(fileURLToPath(module), { execArgv: nodeFlags });
     this.#child = child;
     this.#exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
     killIfLeft(child);
@@ -43,8 +43,13 @@ export class CalledProcess<Requests extends AnyRequests> {
 export function withProcess<Requests extends AnyRequests, T>(
   module: URL,
   work: (child: CalledProcess<Requests>) => Promise<T>,
+  nodeFlags?: string[],
 ): Promise<T> {
-  return withStarted(Promise.resolve(new CalledProcess<Requests>(module)), (child) => child.kill(), work);
+  return withStarted(
+    Promise.resolve(new CalledProcess<Requests>(module, nodeFlags)),
+    (child) => child.kill(),
+    work,
+  );
 }
 
 /** The child's side. */

@@ -12,6 +12,7 @@ import { actorsCommand } from './actors/command.ts';
 import { DeliveryError } from './actors/operations.ts';
 import { isInterrupted } from './cleanup.ts';
 import { compareCommand } from './compare/command.ts';
+import { costCommand } from './cost/command.ts';
 import { reportFailures } from './define-measurement.ts';
 import { failoverCommand } from './failover/command.ts';
 import { groupsCommand } from './groups/command.ts';
@@ -50,7 +51,7 @@ const commandsByHeading = {
     checkCommand(),
     newProtocolCommand(),
   ],
-  'Measure one part:': [groupsCommand(), sharedCommand(), linkCommand(), keysCommand()],
+  'Measure one part:': [groupsCommand(), sharedCommand(), linkCommand(), keysCommand(), costCommand()],
   'Compare with other systems:': [actorsCommand(), peersCommand(), limitCommand()],
 };
 

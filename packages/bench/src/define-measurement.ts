@@ -22,7 +22,7 @@ interface Measurement<Flags, Figures> {
   readonly tables: (figures: Figures, flags: Flags) => readonly string[];
   readonly csv?: { readonly about: string; readonly text: (result: ResultContext & Figures) => string };
   /** Each is printed as an error, and makes the exit code 1. */
-  readonly failures?: (figures: Figures) => readonly string[];
+  readonly failures?: (figures: Figures, flags: Flags) => readonly string[];
 }
 
 type FrameFlags = Readonly<{ algorithm?: readonly string[]; json?: string; csv?: string }>;
@@ -43,7 +43,7 @@ export function defineMeasurement<Flags, Figures extends object>(
     if (flags.csv !== undefined && csv !== undefined) writeTextFile(flags.csv, csv.text(result));
     print(`${showMachine(context.machine)}${'seed' in figures ? `, seed ${figures.seed}` : ''}`);
     for (const text of tables(figures, flags)) print(text);
-    reportFailures(failures?.(figures) ?? []);
+    reportFailures(failures?.(figures, flags) ?? []);
   };
   return () => {
     const command = new Command(name).description(description).addHelpText('after', notes).action(run);

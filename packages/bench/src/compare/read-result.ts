@@ -1,8 +1,7 @@
 /** Reads what `run --json` has written, in any version, also after an editor or a shell has changed its encoding. */
-import { CodedError } from '@quorate/core';
+import { amount, flag, holds, list, object, optional, readJsonFile, refusal, text } from '../json-file.ts';
 import { millisecondsIn } from '../options.ts';
 import type { BenchResult, RunResult } from '../result.ts';
-import { readTextFile } from '../text-file.ts';
 
 /** The fields that a comparison reads. */
 export type StoredRun = Pick<RunResult, keyof typeof runShape>;
@@ -12,64 +11,12 @@ export interface StoredResult extends Pick<BenchResult, Exclude<keyof typeof res
   readonly runs: readonly StoredRun[];
 }
 
-/** A longer text cannot be one string. */
-const fileBytesMax = 500 * 2 ** 20;
-
 /** @throws CodedError `ERR_OPTION_INVALID`, in one line that names the file */
 export function readResult(file: string): StoredResult {
-  const text = readTextFile(file, fileBytesMax, (why) => refusal(file, why));
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw refusal(file, text.trim() === '' ? 'is empty' : 'is not valid JSON, or is truncated');
-  }
-  const wrong = object(resultShape)(value);
-  if (wrong !== undefined) {
-    const what = wrong === '' ? 'it is not an object' : `${wrong.slice(1)} is missing or invalid`;
-    throw refusal(file, `is not a result of run --json: ${what}`);
-  }
+  const value = readJsonFile(file, 'a result of run --json', object(resultShape));
   const result = { ...(value as Omit<StoredResult, 'file'>), file };
   if (result.runs.length === 0) throw refusal(file, 'has no runs');
   return result;
-}
-
-function refusal(file: string, why: string): CodedError {
-  return new CodedError('ERR_OPTION_INVALID', `${JSON.stringify(file)} ${why}`, { file });
-}
-
-/** Returns the path to what is wrong within a value, such as `.runs[0].clients`; undefined if nothing is. */
-type Check = (value: unknown) => string | undefined;
-
-const holds =
-  (isRight: (value: unknown) => boolean): Check =>
-  (value) =>
-    isRight(value) ? undefined : '';
-const text = holds((value) => typeof value === 'string');
-const flag = holds((value) => typeof value === 'boolean');
-const amount = holds((value) => typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER);
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || value === null ? undefined : check(value);
-
-function object(shape: Readonly<Record<string, Check>>): Check {
-  return (value) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return '';
-    for (const [name, check] of Object.entries(shape)) {
-      const wrong = check((value as Record<string, unknown>)[name]);
-      if (wrong !== undefined) return `.${name}${wrong}`;
-    }
-    return undefined;
-  };
-}
-
-function list(check: Check): Check {
-  return (value) => {
-    if (!Array.isArray(value)) return '';
-    const at = value.findIndex((item) => check(item) !== undefined);
-    return at === -1 ? undefined : `[${at}]${check(value[at])}`;
-  };
 }
 
 const figure = optional(amount);

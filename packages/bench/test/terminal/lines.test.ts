@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareCommand } from '../../src/compare/command.ts';
+import { costCommand } from '../../src/cost/command.ts';
 import { failoverCommand } from '../../src/failover/command.ts';
 import { groupsCommand } from '../../src/groups/command.ts';
 import { limitCommand } from '../../src/limit/command.ts';
@@ -61,6 +62,7 @@ test('a long command goes on after a backslash, and keeps each option with its v
 const commands = [
   checkCommand,
   compareCommand,
+  costCommand,
   failoverCommand,
   sharedCommand,
   groupsCommand,

@@ -1,0 +1,186 @@
+/** `quorate-bench cost`: the function calls and allocated bytes of each kind of operation, held against a budget. */
+
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { CodedError, optionInvalid } from '@quorate/core';
+import { eachOf } from '@quorate/core/internal';
+import { Option } from 'commander';
+import { algorithmName } from '../algorithm-names.ts';
+import { type CalledProcess, withProcess } from '../called-process.ts';
+import { isInterrupted, withTemporaryDirectory } from '../cleanup.ts';
+import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';
+import { quoteForShell } from '../machine.ts';
+import { algorithmsOption, count, list, oneOf, option } from '../options.ts';
+import type { OnProgress } from '../progress.ts';
+import { showCost, showShare } from '../report/figures.ts';
+import { requireWritable } from '../result-file.ts';
+import { algorithmColumn } from '../terminal/run-tables.ts';
+import { type Column, figure, label, renderTable } from '../terminal/table.ts';
+import {
+  allowance,
+  type Budget,
+  type CostRow,
+  growthPercentMax,
+  overruns,
+  readBudget,
+  runtime,
+  sameIn,
+  units,
+  writeBudget,
+} from './budget.ts';
+import type { Counted } from './counts.ts';
+import { type OperationName, operationNames, protocolOperations } from './operations.ts';
+import type { Requests } from './worker.ts';
+
+interface CostFlags {
+  readonly algorithm: string[];
+  readonly operation?: OperationName[];
+  readonly top: number;
+  readonly budget?: string;
+  readonly update?: true;
+  readonly json?: string;
+}
+
+type Row = CostRow & Counted;
+
+/** A stall of the machine can add retries to one count, whereas extra work in the code shows in all of them. */
+const attemptsMax = 3;
+
+const notes = `
+Each operation runs on a new three-node cluster, in waves of 1 or 256. Calls of
+JavaScript functions and bytes allocated on the heaps are summed over all
+threads, minus what the cluster does at rest. Unlike times, they hardly depend
+on how busy the machine is. They do not show native work or waiting.
+
+An operation that exceeds its budget is counted again, up to ${attemptsMax} times in all.
+
+${diskAndExitNotes(`a count is more than ${growthPercentMax} % above its budget, or has none`)}
+
+Examples:
+  quorate-bench cost --algorithm raft --operation put-256 --top 20
+  quorate-bench cost --budget budget.json --update
+  quorate-bench cost --budget budget.json`;
+
+export const costCommand = defineMeasurement({
+  name: 'cost',
+  description: 'Count the function calls and allocated bytes of each kind of operation.',
+  notes,
+  options: [
+    algorithmsOption(),
+    option(
+      '--operation <list>',
+      `${operationNames.join(', ')} (default: all on the first algorithm, ${protocolOperations.join(', ')} on the others)`,
+      list(oneOf(operationNames)),
+    ),
+    option('--top <count>', 'list this many of the most called functions', count(0, 10_000), '0'),
+    new Option('--budget <file>', 'compare the counts with those in this file'),
+    new Option('--update', 'write the counts to the file of --budget'),
+  ],
+  async measure(flags: CostFlags, onProgress) {
+    const budget = chosenBudget(flags);
+    const isOver = (row: Row): boolean =>
+      budget !== undefined && !flags.update && overruns(budget, row).length > 0;
+    const rows = await countAll(flags, isOver, onProgress);
+    if (flags.update && flags.budget !== undefined)
+      writeBudget(flags.budget, updated(budget?.rows ?? [], rows));
+    return { budget, rows };
+  },
+  tables: ({ budget, rows }, flags) => [
+    renderTable(
+      [algorithmColumn, label<Row>('operation', (row) => row.operation)],
+      columnsWith(budget),
+      rows,
+    ),
+    ...(flags.top > 0 ? rows.map(functionLines) : []),
+    ...(budget && budget.runtime !== runtime
+      ? [`Bytes are not compared, because the budget is for ${budget.runtime}.`]
+      : []),
+    ...(flags.update ? [`budget written: ${flags.budget}`] : []),
+  ],
+  failures({ budget, rows }, { budget: file = '', update }) {
+    const lines = budget === undefined || update ? [] : rows.flatMap((row) => overruns(budget, row));
+    if (lines.length === 0) return [];
+    return [
+      ...lines,
+      'To find the cause, run this with and without your change:',
+      '  quorate-bench cost --operation NAME --top 30',
+      'If the cost is intended, raise the budget, and say why in the commit:',
+      `  quorate-bench cost --budget ${quoteForShell(file)} --update`,
+    ];
+  },
+});
+
+/** @throws CodedError `ERR_OPTION_INVALID` */
+function chosenBudget({ budget: file, update, json }: CostFlags): Budget | undefined {
+  if (file === undefined) {
+    if (update) throw optionInvalid('--update', true, 'only with --budget');
+    return undefined;
+  }
+  if (json !== undefined) requireWritable('--json', json, [file]);
+  if (!update) return readBudget(file);
+  requireWritable('--budget', file);
+  const budget = existsSync(file) ? readBudget(file) : undefined;
+  if (budget === undefined || budget.runtime === runtime) return budget;
+  throw optionInvalid('--budget', file, `a new file, or a run on ${budget.runtime}, which wrote this one`);
+}
+
+/** The rows of operations that were not counted stay as they are. */
+function updated(old: readonly CostRow[], counted: readonly CostRow[]): CostRow[] {
+  return [...old.map((row) => sameIn(counted, row) ?? row), ...counted.filter((row) => !sameIn(old, row))];
+}
+
+async function countAll(
+  { algorithm, operation, top }: CostFlags,
+  isOver: (row: Row) => boolean,
+  onProgress: OnProgress,
+): Promise<Row[]> {
+  const plans = algorithm.flatMap((source, at) =>
+    (operation ?? (at === 0 ? operationNames : protocolOperations)).map((name) => ({ source, name })),
+  );
+  // Two run at a time, because each spends half of its time waiting.
+  const outcomes = await eachOf(plans, 2, async ({ source, name }, at) => {
+    onProgress(at / plans.length, `${algorithmName(source)}, ${name}`);
+    let row = await countOnce(source, name);
+    for (let attempts = 1; attempts < attemptsMax && isOver(row); attempts++)
+      row = await countOnce(source, name);
+    return { ...row, functions: row.functions.slice(0, top) };
+  });
+  return outcomes.map((outcome) => {
+    if (outcome.status === 'rejected') throw outcome.reason;
+    return outcome.value;
+  });
+}
+
+async function countOnce(source: string, operation: OperationName): Promise<Row> {
+  // A process that started now would be too late for the cleanup.
+  if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
+  const worker = new URL('./worker.js', import.meta.url);
+  const probe = fileURLToPath(new URL('./probe.js', import.meta.url));
+  // The optimizing compilers remove allocations, from a moment that differs between runs.
+  const nodeFlags = ['--max-optimized-bytecode-size=0', '--no-maglev', '--require', probe];
+  const counted = await withTemporaryDirectory('cost', (directory) =>
+    withProcess(
+      worker,
+      (child: CalledProcess<Requests>) => child.ask('count', source, operation, directory),
+      nodeFlags,
+    ),
+  );
+  return { algorithm: algorithmName(source), operation, ...counted };
+}
+
+function columnsWith(budget: Budget | undefined): Column<Row>[] {
+  return units.flatMap((unit) => {
+    const counted = figure<Row>(unit, (row) => showCost(row[unit]));
+    if (budget === undefined) return counted;
+    const share = (row: Row): string => {
+      const allowed = allowance(budget, row, unit);
+      return showShare(allowed === undefined ? null : row[unit] / allowed);
+    };
+    return [counted, figure('of budget', share)];
+  });
+}
+
+function functionLines({ algorithm, operation, functions }: Row): string {
+  const lines = functions.map(({ name, calls }) => `${showCost(calls).padStart(9)}  ${name}`);
+  return [`\n${algorithm}, ${operation}: calls per operation`, ...lines].join('\n');
+}
