@@ -2,8 +2,8 @@
 
 export { drawWeighted, oneOf } from './cluster/fault-plan.ts';
 export { SimulatedDisk } from './cluster/simulated-disk.ts';
+export type { SimulatedInstance } from './etcd/instance.ts';
 export { type InstancesRun, simulateInstances } from './etcd/simulate-instances.ts';
-export type { SimulatedInstance } from './etcd/simulated-instance.ts';
 export { type MachinesResult, simulateMachines } from './machines/simulate-machines.ts';
 export {
   interruptJoins,

@@ -1,8 +1,8 @@
 /** What must hold of the nodes at the end of a run, when all faults have ended and no operation is in progress. */
-import type { SimulatedNode } from './simulated-node.ts';
+import type { WatchedNode } from './simulated-node.ts';
 
 /** Whether the replicas of a group are all in one epoch, and have applied everything that any of them knows of. */
-export function haveAllApplied(nodes: readonly SimulatedNode[], group: number): boolean {
+export function haveAllApplied(nodes: readonly WatchedNode[], group: number): boolean {
   const replicas = nodes.map((node) => node.openedOf(group));
   const statuses = replicas.map((opened) => opened?.replica.status());
   const [first] = statuses;
@@ -15,7 +15,7 @@ export function haveAllApplied(nodes: readonly SimulatedNode[], group: number): 
 }
 
 /** The role and position of every replica, for messages. */
-export function describeReplicas(nodes: readonly SimulatedNode[], groups: readonly number[]): string {
+export function describeReplicas(nodes: readonly WatchedNode[], groups: readonly number[]): string {
   const replicas = nodes.flatMap((node) =>
     groups.map((group) => {
       const name = groups.length === 1 ? node.name : `${node.name}/${group}`;

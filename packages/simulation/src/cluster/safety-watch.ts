@@ -5,8 +5,7 @@ import type { OpenedReplica } from '@quorate/consensus/internal';
 import type { NodeId } from '@quorate/core';
 import { isBuiltIn } from '../algorithms.ts';
 import { EpochInvariants, type EpochNodeView } from './epoch-invariants.ts';
-import type { SimulatedCluster } from './simulated-cluster.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import type { WatchedNode } from './simulated-node.ts';
 
 /** A node that was seen to lead. */
 export interface SeenLeader {
@@ -15,7 +14,7 @@ export interface SeenLeader {
   readonly reign: Reign;
 }
 
-type Watched = Pick<SimulatedCluster, 'nodes' | 'group'>;
+type Watched = { readonly nodes: readonly WatchedNode[]; readonly group: number };
 type EpochRun = OpenedReplica['replica']['run'];
 
 export class SafetyWatch {
@@ -79,7 +78,7 @@ class GroupWatch {
     return leaders.filter(({ node }, at) => at > 0 && node !== leaders[at - 1]?.node).length;
   }
 
-  note(node: SimulatedNode, opened: OpenedReplica): void {
+  note(node: WatchedNode, opened: OpenedReplica): void {
     for (const run of opened.replica.runs) {
       // A learner does not vote, so no property depends on it. Its state is compared at the end of the run.
       if (run.votingRole === 'learner') continue;
@@ -109,7 +108,7 @@ class GroupWatch {
 }
 
 function viewOf(
-  { name, life }: SimulatedNode,
+  { name, life }: WatchedNode,
   run: EpochRun,
   { replica, state }: OpenedReplica,
 ): EpochNodeView {

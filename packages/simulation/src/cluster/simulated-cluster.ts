@@ -313,13 +313,6 @@ export class SimulatedCluster {
     return clientNode;
   }
 
-  /** Links a process that has its own runtime and clients to the members. It replaces the client node of that name. */
-  adoptClientNode(parts: Omit<ClientNode, 'life'>): void {
-    const life = (this.#clients.get(parts.name)?.life ?? 0) + 1;
-    this.#clients.set(parts.name, { ...parts, life });
-    for (const node of this.#nodes.values()) this.#connect(parts.name, node);
-  }
-
   /** The first client of a process links it to all members. */
   #clientsIn(runtime: NodeRuntime, random: Random): GroupClients {
     const { clientLimits, modulesOf, replica } = this.#options;

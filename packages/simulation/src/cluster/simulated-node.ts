@@ -11,7 +11,6 @@ import {
   nodeActorName,
   type OpenedReplica,
   type OpenNodeOptions,
-  type RunNodeOptions,
   type RunningNode,
   runNode,
 } from '@quorate/consensus/internal';
@@ -42,8 +41,6 @@ export interface SimulatedNodeOptions extends DiskDriveOptions {
   /** How fast the node's clocks run; default 1. */
   readonly clockRate?: number;
   readonly replica: Omit<OpenNodeOptions, 'fileSystem' | 'directory'>;
-  /** Where the node keeps its data on its disk; default {@link dataDirectory}. */
-  readonly directory?: string;
   /** The group that clients talk to; default 0. */
   readonly group?: number;
   /** The state machine of one life, instead of the replica's; `spend` lets its thread compute for a while. */
@@ -58,6 +55,12 @@ export interface SimulatedNodeOptions extends DiskDriveOptions {
   readonly failed: (node: NodeId, error: unknown) => void;
 }
 
+/** What the checks of a run look at. */
+export type WatchedNode = Pick<
+  SimulatedNode,
+  'name' | 'life' | 'isTouched' | 'opened' | 'openedOf' | 'replicas'
+>;
+
 export interface SpawnedService {
   readonly definition: ServiceActorDefinition;
   readonly argument: unknown;
@@ -65,8 +68,7 @@ export interface SpawnedService {
 
 /** Options for opening the replicas that differ from life to life. */
 export type ToldOfItself = Pick<OpenNodeOptions, 'diskId' | 'joins'> &
-  Partial<Pick<OpenNodeOptions, 'epoch' | 'clusterId' | 'firstDiskId'>> &
-  Pick<RunNodeOptions, 'network'>;
+  Partial<Pick<OpenNodeOptions, 'epoch'>>;
 
 export interface MachineLife {
   readonly node: NodeId;
@@ -197,7 +199,7 @@ export class SimulatedNode extends DiskDrive {
           ...(machine === undefined ? {} : { machine }),
           ...told,
           fileSystem,
-          directory: this.#options.directory ?? dataDirectory,
+          directory: dataDirectory,
           onFailure: (error) => this.#stopped(runtime, error),
           onClosed: (closed) => {
             if (this.#lives === life) this.#opened.delete(closed);
@@ -299,7 +301,7 @@ export class SimulatedNode extends DiskDrive {
   async #noteDisk(): Promise<void> {
     const superblock = await readNodeDirectory({
       fileSystem: this.#disk.content.mount(),
-      directory: this.#options.directory ?? dataDirectory,
+      directory: dataDirectory,
     });
     this.#diskId = superblock?.diskId;
   }

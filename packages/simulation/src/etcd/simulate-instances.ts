@@ -1,12 +1,11 @@
 /** Runs a workload on instances that share a simulated etcd, and checks lease time and the replicas meanwhile. */
 import { clockRateRatioMax, type StateMachineDefinition } from '@quorate/consensus';
 import { type AnyDefinition, type EngineReplica, etcdLeaseSlackMs } from '@quorate/consensus/internal';
-import { messageOf, type Random, seededRandom } from '@quorate/core';
-import { runPhase } from '../cluster/run-phase.ts';
-import { NodeClock, VirtualTime } from '../cluster/virtual-time.ts';
-import { SimulatedEtcd } from '../world/simulated-etcd.ts';
+import { messageOf } from '@quorate/core';
+import { NodeClock } from '../cluster/virtual-time.ts';
 import { type EtcdFaults, noEtcdFaults } from '../world/simulated-store.ts';
-import { type InstanceOptions, SimulatedInstance } from './simulated-instance.ts';
+import { World } from '../world/world.ts';
+import { type InstanceOptions, SimulatedInstance } from './instance.ts';
 
 /** The options that every instance has unless `start` overrides them, and those of the run. */
 export interface InstancesOptions<D extends AnyDefinition> extends InstanceOptions<D> {
@@ -25,27 +24,24 @@ const rateMax = Math.sqrt(clockRateRatioMax);
 /** Stamps are whole milliseconds. */
 const roundingMs = 1;
 
-export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> {
-  readonly time = new VirtualTime();
+export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> extends World {
   /** It does not drift, and never pauses. */
   readonly clock = new NodeClock(this.time);
-  readonly random: Random;
-  readonly etcd: SimulatedEtcd;
   readonly #options: InstancesOptions<D>;
   readonly #instances: SimulatedInstance<D>[] = [];
   /** By group: the highest index applied anywhere, and the limit on lease time, less what the fastest clock has counted. */
   readonly #leaseTimes = new Map<number, { index: number; limitMs: number }>();
-  #violation: string | undefined;
 
   constructor(options: InstancesOptions<D>) {
+    super(options);
     this.#options = options;
-    this.random = seededRandom(options.seed);
-    this.etcd = new SimulatedEtcd(this.time, this.random.fork('etcd'));
+    this.check = () => this.#failure();
+    this.describe = () => this.running.map(({ name, warnings }) => `${name}: ${warnings.at(-1)}`).join('; ');
     this.etcd.faults = options.faults ?? noEtcdFaults;
   }
 
   get running(): readonly SimulatedInstance<D>[] {
-    return this.#instances.filter(({ stopped }) => !stopped.aborted);
+    return this.#instances.filter(({ process }) => process.isActive);
   }
 
   /** Begins the start of an instance. Calls wait for it. */
@@ -53,11 +49,14 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> {
     const name = `instance-${this.#instances.length + 1}`;
     const random = this.random.fork(name);
     const rate = this.#options.drifts === false ? 1 : rateMax ** (random.below(3) - 1);
-    const onOpened = (group: number, replica: EngineReplica): void => this.#watchLeaseTime(group, replica);
-    const instance = new SimulatedInstance(
-      { name, etcd: this.etcd, random, onOpened },
-      { rate, ...this.#options, ...options },
-    );
+    const onEtcdReplica = (group: number, replica: EngineReplica): void =>
+      this.#watchLeaseTime(group, replica);
+    const instance = new SimulatedInstance(this.machine(name), {
+      rate,
+      ...this.#options,
+      ...options,
+      onEtcdReplica,
+    });
     this.#instances.push(instance);
     return instance;
   }
@@ -69,24 +68,10 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> {
     return instance;
   }
 
-  sleep(durationMs: number): Promise<void> {
-    return new Promise((resolve) => this.clock.after(durationMs, resolve));
-  }
-
   /** @throws if it has not held within a minute */
   async until(holds: () => boolean): Promise<void> {
     for (const untilMs = this.time.nowMs + 60_000; !holds(); await this.sleep(10))
       if (this.time.nowMs > untilMs) throw new Error(`it never held that ${holds}`);
-  }
-
-  /** Lets time pass. @throws what did not hold */
-  async runUntil(isOver: () => boolean, withinMs: number, otherwise: string): Promise<void> {
-    await this.time.settle();
-    const check = (): string | undefined => this.#violation ?? this.#failure();
-    const describe = (): string =>
-      this.running.map(({ name, warnings }) => `${name}: ${warnings.at(-1)}`).join('; ');
-    const violation = await runPhase(this.time, { isOver, withinMs, otherwise, check, describe });
-    if (violation !== undefined) throw new Error(violation);
   }
 
   /** Ends all faults, and waits until the running instances have the same states. */
@@ -95,19 +80,14 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> {
     this.etcd.faults = noEtcdFaults;
     this.etcd.isDown = false;
     for (const instance of this.running) {
-      instance.store.isCutOff = false;
+      if (instance.process.store !== undefined) instance.store.isCutOff = false;
       instance.resume();
     }
     await this.runUntil(
       () => this.#haveOneState(),
-      settleMsMax,
       'the instances did not reach the same state',
+      settleMsMax,
     );
-  }
-
-  /** The controllers of instances stay registered in this real process until they end. */
-  end(): void {
-    for (const instance of this.running) instance.kill();
   }
 
   #failure(): string | undefined {
@@ -141,7 +121,9 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> {
       if (entry.index <= watched.index) return applied;
       const aheadMs = state.leaseTimeMs - rateMax * this.time.nowMs;
       if (aheadMs > watched.limitMs + roundingMs)
-        this.#violation ??= `lease time ran ${Math.round(aheadMs - watched.limitMs)} ms beyond its slack in group ${group}`;
+        this.violated(
+          `lease time ran ${Math.round(aheadMs - watched.limitMs)} ms beyond its slack in group ${group}`,
+        );
       watched.index = entry.index;
       watched.limitMs = Math.min(watched.limitMs, aheadMs + etcdLeaseSlackMs);
       return applied;
@@ -156,13 +138,7 @@ export async function simulateInstances<Value, D extends AnyDefinition = StateMa
 ): Promise<Value> {
   const run = new InstancesRun(options);
   try {
-    const outcome = workload(run);
-    let isOver = false;
-    void Promise.allSettled([outcome]).then(() => {
-      isOver = true;
-    });
-    await run.runUntil(() => isOver, runMsMax, 'the workload did not end');
-    const value = await outcome;
+    const value = await run.complete('the workload', workload(run), runMsMax);
     await run.finish();
     return value;
   } catch (cause) {

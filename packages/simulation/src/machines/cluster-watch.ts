@@ -4,8 +4,7 @@ import type { NodeId } from '@quorate/core';
 import { haveAllApplied } from '../cluster/run-judgement.ts';
 import { SafetyWatch } from '../cluster/safety-watch.ts';
 import type { SimulatedStream } from '../world/simulated-sockets.ts';
-import type { Site } from './network-process.ts';
-import type { MemberMachine } from './simulated-machine.ts';
+import type { MemberMachine, Site } from './simulated-machine.ts';
 
 type Epoch = OpenedReplica['replica']['run']['epoch'];
 
@@ -81,7 +80,7 @@ export class ClusterWatch {
   /** @returns what the members have not reached yet, or undefined */
   unsettled(): string | undefined {
     const machines = this.#machines();
-    const starting = machines.find(({ process }) => process?.hasStarted !== true);
+    const starting = machines.find(({ process }) => process?.cluster === undefined);
     if (starting !== undefined) return `${starting.name} has not started`;
     for (const [one, other] of this.#pairs()) {
       const links = this.#linksOf(one, other);
@@ -102,8 +101,7 @@ export class ClusterWatch {
     return Array.from({ length: this.#site.groups }).every((_, group) => haveAllApplied(nodes, group));
   }
 
-  #checkClusterId({ process }: MemberMachine): string | undefined {
-    const identity = process?.identity;
+  #checkClusterId({ process, identity }: MemberMachine): string | undefined {
     this.founding ??= identity;
     if (identity === undefined || identity.clusterId === this.founding?.clusterId) return undefined;
     return `there are two clusters: ${process?.name} is in ${identity.clusterId}, others in ${this.founding?.clusterId}`;
@@ -148,11 +146,11 @@ export class ClusterWatch {
   /**
    * All groups have to have the members and disks of group 0, or some of them if they are placed. A named disk has to vote.
    */
-  #unfollowed({ node, name, diskId, process }: MemberMachine): string | undefined {
+  #unfollowed({ node, name, diskId, identity }: MemberMachine): string | undefined {
     const first = node.openedOf(0)?.replica.run.epoch;
     const votersOf = (epoch?: Epoch) =>
       epoch?.members.map((one) => `${one} ${this.#namedDisk(epoch, one)}`) ?? [];
-    if (process?.identity?.epoch !== first?.number) return `cluster.json of ${name} does not follow group 0`;
+    if (identity?.epoch !== first?.number) return `cluster.json of ${name} does not follow group 0`;
     for (const { group, replica } of node.replicas) {
       const { epoch, votingRole } = replica.run;
       const isComplete = this.#isPlaced(group) || epoch.members.length === first?.members.length;
@@ -178,7 +176,7 @@ export class ClusterWatch {
   }
 
   #linksOf(one: MemberMachine, other: MemberMachine): readonly SimulatedStream[] {
-    const { streams } = this.#site.routes.sockets;
+    const { streams } = this.#site.world.routes.sockets;
     return streams.filter((end) => end.thread === one.node.clock && end.other.thread === other.node.clock);
   }
 }

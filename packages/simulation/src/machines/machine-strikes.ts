@@ -134,25 +134,25 @@ export async function restoreImage(run: MachinesRun, isWitnessLate: boolean): Pr
   const target = mayBeDoubled(run, oneOf(random, run.members));
   const rest = run.members.filter((machine) => machine !== target);
   const witness = oneOf(random, rest);
-  const image = await target.node.disk.copy();
+  const image = await target.hardware.disk.copy();
   await run.serve(run.machines);
   await run.runUntil(() => watch.haveAllApplied(), 'the replicas did not catch up');
-  await run.sleep(pingedMs);
+  await run.runFor(pingedMs);
   run.trace.add(run.time.nowMs, `strike: restore ${target.name}, ${witness.name} stays up`);
   run.wipe(target);
-  target.node.insertDisk(image);
+  target.hardware.insertDisk(image);
   target.isRestored = true;
   if (isWitnessLate) {
     // The others first get everything that the target has acknowledged, or its vote could rightly lose some of that.
     await run.serve(rest);
-    await run.sleep(pingedMs);
+    await run.runFor(pingedMs);
     watch.allowForgetfulVoter();
     separate(run, [target, witness], 2_000);
     for (const machine of rest) if (machine !== witness) restart(machine);
   }
   target.start();
   await run.runUntil(() => run.rejected.has(target), 'the restored disk was not rejected');
-  await run.sleep(pingedMs);
+  await run.runFor(pingedMs);
   run.rejected.delete(target);
   for (const machine of [...rest, target]) restart(machine);
   await run.runUntil(() => run.rejected.has(target), 'the restored disk was accepted after a restart');

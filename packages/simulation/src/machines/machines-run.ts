@@ -1,22 +1,11 @@
 /** A cluster on simulated machines, with clients and an operator. Its methods throw what did not hold. */
-import { networkTuning } from '@quorate/consensus/internal';
-import { hasCode, invariant, messageOf, type NodeId, type Random, seededRandom } from '@quorate/core';
+import { hasCode, invariant, messageOf, type NodeId } from '@quorate/core';
 import { describeReplicas } from '../cluster/run-judgement.ts';
-import { runPhase } from '../cluster/run-phase.ts';
 import { memberNames } from '../cluster/simulated-cluster.ts';
-import { SimulatedDisk } from '../cluster/simulated-disk.ts';
-import { Trace } from '../cluster/trace.ts';
-import { VirtualTime } from '../cluster/virtual-time.ts';
-import { CheckedCalls } from '../processes/checked-calls.ts';
-import { SimulatedRoutes } from '../world/simulated-routes.ts';
+import { CheckedCalls, clusterOf } from '../processes/checked-calls.ts';
+import { settleMsMax, World } from '../world/world.ts';
 import { ClusterWatch } from './cluster-watch.ts';
-import type { NetworkProcess } from './network-process.ts';
-import {
-  ClientMachine,
-  type MachineParts,
-  MemberMachine,
-  type SimulatedMachine,
-} from './simulated-machine.ts';
+import { MemberMachine, SimulatedMachine, type Site } from './simulated-machine.ts';
 
 export interface MachinesOptions {
   readonly algorithm: string;
@@ -26,57 +15,50 @@ export interface MachinesOptions {
   /** Default 1. */
   readonly groups?: number;
   readonly keepTrace?: boolean;
-  readonly tuning?: Partial<MachineParts['tuning']>;
+  readonly tuning?: Site['tuning'];
 }
 
-const settleMsMax = 60_000;
 const backOffMsMax = 1_000;
 /** Longer than a link may be silent. */
 const steadyMs = 2_500;
 /** How long the operator takes to react to founders that disagree. */
 const reactionMs = 200;
 
-export class MachinesRun {
-  readonly time = new VirtualTime();
-  readonly random: Random;
-  readonly trace: Trace;
-  readonly routes: SimulatedRoutes;
+export class MachinesRun extends World {
   readonly watch: ClusterWatch;
   /** One for each name, at its address. */
   readonly members: MemberMachine[];
-  readonly client: ClientMachine;
+  readonly client: SimulatedMachine;
   /** The names that have had a second disk. */
   readonly doubled = new Set<NodeId>();
   /** The machines that were told that their disk has gone back in time. */
   readonly rejected = new Set<SimulatedMachine>();
   #twins: readonly MemberMachine[] = [];
   #twinsAdded = 0;
-  readonly #parts: MachineParts;
+  readonly #parts: Site;
   /** By group. */
   readonly #calls = new Map<number, CheckedCalls>();
-  #violation: string | undefined;
 
   constructor({ algorithm, seed, nodes = 3, groups = 1, keepTrace = false, tuning }: MachinesOptions) {
-    const { time } = this;
-    const random = seededRandom(seed);
-    const trace = new Trace(keepTrace);
-    const routes = new SimulatedRoutes({ time, trace, random: random.fork('sockets') });
-    const parts: MachineParts = {
-      ...{ time, trace, random, routes, algorithm, groups, members: memberNames(nodes) },
-      tuning: { ...networkTuning, segmentBytes: 16 * 1024, snapshotEveryBytes: 3_000, ...tuning },
+    super({ seed, keepTrace });
+    const parts: Site = {
+      ...{ world: this, algorithm, groups, members: memberNames(nodes) },
+      tuning: { segmentBytes: 16 * 1024, snapshotEveryBytes: 3_000, ...tuning },
       started: (process) => {
         for (const calls of this.#calls.values()) calls.start(process);
       },
       failed: (machine, error) => this.#failed(machine, error),
     };
-    this.random = random.fork('strikes');
-    this.trace = trace;
-    this.routes = routes;
     this.#parts = parts;
     this.members = parts.members.map((name) => new MemberMachine(parts, name));
-    this.client = new ClientMachine(parts, 'client');
+    this.client = new SimulatedMachine(parts, 'client');
     this.watch = new ClusterWatch(parts, () => this.withDisks);
     for (let group = 0; group < groups; group++) this.#callsTo(group);
+    this.check = () => this.watch.check();
+    this.describe = () => {
+      const nodes = this.withDisks.map(({ node }) => node);
+      return `${this.watch.unsettled() ?? 'the members are linked'}; ${describeReplicas(nodes, [...this.#calls.keys()])}`;
+    };
   }
 
   get withDisks(): readonly MemberMachine[] {
@@ -122,23 +104,19 @@ export class MachinesRun {
 
   /** Creates a named group that is placed on the founders. All processes call it too. */
   async addPlacedGroup(): Promise<void> {
-    const first = this.client.process?.app.clients.of(0);
-    invariant(first !== undefined, 'the client runs');
-    const wanted = { name: 'placed', key: 'ids', version: 1 };
-    const created = first.createGroup(wanted, { timeoutMs: settleMsMax }, this.#parts.members);
-    await this.#complete('the creation of a group', created);
-    const calls = this.#callsTo((await created).number);
-    for (const { process } of this.machines) if (process !== undefined) calls.start(process);
-  }
-
-  violated(what: string): void {
-    this.#violation ??= what;
+    const wanted = { stateMachine: 'ids', members: this.#parts.members, timeoutMs: settleMsMax };
+    await this.complete(
+      'the creation of a group',
+      clusterOf(this.client.process).openGroup('placed', wanted),
+    );
+    const calls = this.#callsTo('placed');
+    for (const { process } of this.machines) if (process?.cluster !== undefined) calls.start(process);
   }
 
   /** Ends the process, and gives the machine a blank disk. */
   wipe(machine: MemberMachine): void {
     machine.end('kill');
-    machine.node.insertDisk(new SimulatedDisk());
+    machine.hardware.wipe();
     machine.isRestored = false;
     this.rejected.delete(machine);
     this.doubled.add(machine.node.name);
@@ -146,14 +124,6 @@ export class MachinesRun {
 
   hurryCalls(withinMs: number): void {
     for (const calls of this.#calls.values()) calls.hurry(withinMs);
-  }
-
-  sleep(durationMs: number): Promise<void> {
-    let isOver = false;
-    this.time.after(durationMs, () => {
-      isOver = true;
-    });
-    return this.runUntil(() => isOver, 'time did not pass');
   }
 
   /** Ends all faults, and waits until the members are linked and every process has completed a new call of each kind. */
@@ -190,10 +160,13 @@ export class MachinesRun {
     const process = this.client.process;
     invariant(process !== undefined, 'all processes run');
     for (const { node } of this.members.filter((machine) => watch.lacksVote(machine)))
-      await this.#complete(`replace('${node.name}')`, replace(process, node.name));
+      await this.complete(
+        `replace('${node.name}')`,
+        clusterOf(process).replace(node.name, { timeoutMs: settleMsMax }),
+      );
     const isWhole = (): boolean => !this.members.some((machine) => watch.lacksVote(machine));
     await this.runUntil(() => isWhole() && watch.unsettled() === undefined, 'the members did not all vote');
-    await this.#complete(
+    await this.complete(
       'the audit',
       Promise.all([...this.#calls.values()].map((calls) => calls.audit(process))),
     );
@@ -203,52 +176,25 @@ export class MachinesRun {
   /** Checks that the members of a healed cluster keep the links that they have. */
   async requireSteadyLinks(): Promise<void> {
     // A dialler may still make one attempt that a fault has caused.
-    await this.sleep(backOffMsMax);
+    await this.runFor(backOffMsMax);
     await this.runUntil(() => this.watch.unsettled() === undefined, 'the members did not settle');
     const links = this.watch.links();
-    await this.sleep(steadyMs);
+    await this.runFor(steadyMs);
     if (links.some(({ isSound }) => !isSound))
       throw new Error('a link between members ended without a fault');
   }
 
-  async runUntil(isOver: () => boolean, otherwise: string): Promise<void> {
-    await this.time.settle();
-    const groups = [...this.#calls.keys()];
-    const violation = await runPhase(this.time, {
-      isOver,
-      otherwise,
-      withinMs: settleMsMax,
-      check: () => this.#violation ?? this.watch.check(),
-      describe: () => {
-        const nodes = this.withDisks.map(({ node }) => node);
-        return `${this.watch.unsettled() ?? 'the members are linked'}; ${describeReplicas(nodes, groups)}`;
-      },
-    });
-    if (violation !== undefined) throw new Error(violation);
-  }
-
-  async #complete(what: string, work: Promise<unknown>): Promise<void> {
-    let isDone = false;
-    work.then(
-      () => {
-        isDone = true;
-      },
-      (error: unknown) => this.violated(`${what} failed: ${messageOf(error)}`),
-    );
-    await this.runUntil(() => isDone, `${what} did not complete`);
-  }
-
-  #callsTo(group: number): CheckedCalls {
+  #callsTo(group: number | string): CheckedCalls {
     // Calls are rare, because they take most of the CPU time. `hurryCalls` makes them meet the faults.
     const plan = { group, kinds: ['propose', 'read', 'lease'], pauseMsMax: 6_000 } as const;
     const calls = new CheckedCalls((what) => this.violated(what), plan);
-    this.#calls.set(group, calls);
+    this.#calls.set(this.#calls.size, calls);
     return calls;
   }
 
   #failed(machine: SimulatedMachine, error: unknown): void {
     const member = machine instanceof MemberMachine ? machine : undefined;
-    const hasIdentity = member?.process?.identity !== undefined;
+    const hasIdentity = (member?.process?.nodeStarts ?? 0) > 0;
     if (member?.isRestored === true && hasCode(error, 'ERR_LOG_CORRUPT')) this.rejected.add(member);
     else if (hasIdentity || !this.#explainsFailedStart(error))
       this.violated(`${machine.name} has failed: ${messageOf(error)}`);
@@ -279,8 +225,4 @@ export class MachinesRun {
     }
     this.#twins = [];
   }
-}
-
-function replace({ host }: NetworkProcess, node: NodeId): Promise<number> {
-  return host.change({ type: 'replace', node }, { timeoutMs: settleMsMax });
 }

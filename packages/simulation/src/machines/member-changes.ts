@@ -28,18 +28,17 @@ export async function prepareChanges(run: MachinesRun): Promise<void> {
 }
 
 export function beginChange(run: MachinesRun, { process }: SimulatedMachine, order: Order): ChangeCall {
-  invariant(process?.hasStarted === true, 'the caller runs');
+  invariant(process?.cluster !== undefined, 'the caller runs');
   const call: ChangeCall = {
     outcome: undefined,
     isOver: () => call.outcome !== undefined || !process.isRunning,
   };
   const note = (what: string): void => run.trace.add(run.time.nowMs, `${process.name} ${what}`);
   note(`changes ${JSON.stringify(order)}`);
-  const change =
-    'replace' in order
-      ? ({ type: 'replace', node: order.replace } as const)
-      : ({ type: 'reconfigure', order: { members: order } } as const);
-  process.host.change(change, {}).then(
+  const { cluster } = process;
+  const changing =
+    'replace' in order ? cluster.replace(order.replace) : cluster.reconfigure({ members: order });
+  changing.then(
     () => {
       call.outcome = 'resolved';
       note('has changed the members');
@@ -58,12 +57,12 @@ export function beginChange(run: MachinesRun, { process }: SimulatedMachine, ord
 /** Repeats the change until it resolves. At that moment the other nodes are wiped, as the manual allows. */
 export async function changeAndWipe(run: MachinesRun, members: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    await run.runUntil(() => run.client.process?.hasStarted === true, 'the client did not start');
+    await run.runUntil(() => run.client.process?.cluster !== undefined, 'the client did not start');
     const call = beginChange(run, run.client, members);
     await run.runUntil(call.isOver, 'the change did not end');
     if (call.outcome === 'resolved') break;
     if (attempt === attemptsMax) throw new Error(`the change keeps failing: ${messageOf(call.outcome)}`);
-    await run.sleep(3_000);
+    await run.runFor(3_000);
   }
   const needed = run.watch.votersInAnyGroup().filter((node) => !members.includes(node));
   if (needed.length > 0)
@@ -80,12 +79,12 @@ export async function playChanges(run: MachinesRun): Promise<void> {
     const replaced = random.chance(0.25) ? await wipeMember(run) : undefined;
     const calls = [beginChange(run, first, replaced ?? someMembers(run))];
     if (replaced === undefined && random.chance(0.5)) {
-      await run.sleep(random.next() * oneOf(random, [1, 100]));
+      await run.runFor(random.next() * oneOf(random, [1, 100]));
       calls.push(beginChange(run, second, someMembers(run)));
     }
     // An undisturbed change takes about 100 ms.
     for (let left = random.below(4); left > 0; left--) {
-      await run.sleep(random.next() * oneOf(random, [10, 100]));
+      await run.runFor(random.next() * oneOf(random, [10, 100]));
       const drawn = random.next();
       if (drawn < 0.5) strike(run, { kind: oneOf(random, kinds) });
       else if (drawn < 0.75) first.end('kill');

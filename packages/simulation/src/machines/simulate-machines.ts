@@ -45,17 +45,17 @@ async function playSeed(run: MachinesRun): Promise<void> {
   if (random.chance(0.4)) strike(run, { kind: 'twin' });
   // An undisturbed founding takes about 30 ms.
   for (let left = random.below(5); left > 0; left--) {
-    await run.sleep(random.next() * oneOf(random, [10, 30]));
+    await run.runFor(random.next() * oneOf(random, [10, 30]));
     strike(run);
   }
   await run.runUntil(() => run.watch.founding !== undefined, 'no cluster was founded');
   if (random.chance(0.7)) await run.runUntil(() => run.acknowledged > 0, 'no command was acknowledged');
   for (let count = 0; count < strikesAfterFounding; count++) {
     // Short pauses let a strike meet the election or the handshake that the previous one has caused.
-    await run.sleep(random.next() * oneOf(random, [3, 100, 1_000]));
+    await run.runFor(random.next() * oneOf(random, [3, 100, 1_000]));
     strike(run);
   }
-  await run.sleep(random.next() * 500);
+  await run.runFor(random.next() * 500);
   if (random.chance(0.1)) await restoreImage(run, random.chance(0.5));
   await run.finish();
   if (random.chance(0.2)) await run.requireSteadyLinks();
@@ -71,7 +71,7 @@ const interruptions = {
   /** The next process reads what the killed one has not synced, and acts on it before the power fails. */
   'kill and power failure'(_run, victim) {
     victim.end('kill');
-    victim.node.strikeAtWrite(() => {
+    victim.hardware.drive.strikeAtWrite(() => {
       victim.end('power', worstFate());
       victim.startAfter(100);
     }, 2);
@@ -95,16 +95,16 @@ export function interruptFounding(
   return new MachinesRun(options).play(async (run) => {
     const victim = oneOf(run.random, run.members);
     for (const machine of run.members) machine.start();
-    const { process, node } = victim;
-    const hasStarted = (): boolean => process?.hasStarted === true;
+    const { process, hardware } = victim;
+    const hasStarted = (): boolean => process?.cluster !== undefined;
     await run.runUntil(
-      () => (process?.turns ?? 0) + node.diskChanges >= step || hasStarted(),
+      () => (process?.turns ?? 0) + hardware.drive.diskChanges >= step || hasStarted(),
       'the member did not start',
     );
     if (hasStarted()) return false;
     interruptions[how](run, victim);
     victim.start();
-    await run.sleep(100);
+    await run.runFor(100);
     await run.finish();
     return true;
   });

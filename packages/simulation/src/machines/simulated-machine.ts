@@ -1,45 +1,63 @@
-/** A simulated machine: at most one process at a time, a supervisor that restarts it, and a disk if it runs a member. */
+/** A machine of a cluster with addresses: it runs one process, as a member or as a client, which a supervisor restarts. */
+import type { ReplicaTuning } from '@quorate/consensus';
+import type { ClusterIdentity } from '@quorate/consensus/internal';
 import { messageOf, type NodeId, type Random, type Timer } from '@quorate/core';
-import { loadSimulatedProtocol } from '../algorithms.ts';
-import { clusterDirectory } from '../cluster/simulated-directory.ts';
-import { SimulatedNode } from '../cluster/simulated-node.ts';
-import { idList } from '../processes/checked-calls.ts';
-import { ClientProcess, MemberProcess, type NetworkProcess, type Site } from './network-process.ts';
+import type { WatchedNode } from '../cluster/simulated-node.ts';
+import { deadlineMs, modules, stateMachine } from '../processes/checked-calls.ts';
+import type { Machine } from '../world/machine.ts';
+import type { NodeWorker } from '../world/node-worker.ts';
+import type { Process } from '../world/process.ts';
+import { addressOf } from '../world/simulated-routes.ts';
+import type { World } from '../world/world.ts';
 
-export interface MachineParts extends Site {
-  readonly started: (process: NetworkProcess) => void;
+/** What all machines of a run share. */
+export interface Site {
+  readonly world: World;
+  /** The founders. */
+  readonly members: readonly NodeId[];
+  readonly algorithm: string;
+  readonly groups: number;
+  readonly tuning: Partial<ReplicaTuning>;
+  readonly started: (process: Process) => void;
   /** Its process could not start, or a replica has stopped. */
   readonly failed: (machine: SimulatedMachine, error: unknown) => void;
 }
 
 const restartMs = 500;
+const directory = '/data';
+const secret = '5f0c1e7a9b3d48c6a2e4f6081b3d5c79';
 
-export abstract class SimulatedMachine<Process extends NetworkProcess = NetworkProcess> {
+const addressesOf = (names: readonly string[]) =>
+  Object.fromEntries(names.map((name) => [name, addressOf(name)]));
+
+/** It runs a client. */
+export class SimulatedMachine {
   readonly name: string;
+  readonly hardware: Machine;
   /** Undefined while it is down. */
   process: Process | undefined;
-  protected readonly parts: MachineParts;
-  #starts = 0;
+  protected readonly site: Site;
   #restart: Timer | undefined;
 
-  constructor(parts: MachineParts, name: string) {
-    this.parts = parts;
+  constructor(site: Site, name: string) {
+    this.site = site;
     this.name = name;
+    this.hardware = site.world.machine(name);
+    this.hardware.jumpWall(this.hardware.random.next() * 2_000 - 1_000);
   }
 
   /** Does nothing if its process runs. */
   start(): void {
     if (this.process !== undefined) return;
-    const { started, failed } = this.parts;
-    const process = this.newProcess(`${this.name}.${++this.#starts}`);
+    const { started, failed, tuning } = this.site;
+    const process = this.hardware.spawn({ modules, tuning, onFailure: (error) => failed(this, error) });
     this.#restart?.cancel();
     this.process = process;
-    this.#trace('starts');
-    process.start().then(
-      () => (process.isRunning ? started(process) : undefined),
+    this.reach(process).then(
+      () => started(process),
       (error: unknown) => {
         if (!process.isRunning) return;
-        this.#trace(`cannot start: ${messageOf(error)}`);
+        process.clock.note(`cannot start: ${messageOf(error)}`);
         failed(this, error);
         this.end('kill');
         this.startAfter(restartMs);
@@ -49,17 +67,15 @@ export abstract class SimulatedMachine<Process extends NetworkProcess = NetworkP
 
   startAfter(delayMs: number): void {
     this.#restart?.cancel();
-    this.#restart = this.parts.time.after(delayMs, () => this.start());
+    this.#restart = this.site.world.time.after(delayMs, () => this.start());
   }
 
-  /** After a `kill` the operating system closes the sockets. After a failure of the `power` the peers only notice silence. */
-  end(how: 'kill' | 'power'): void {
+  /** @param fate as for {@link Machine.losePower}. Writes that a killed process has left unsynced can be lost too */
+  end(how: 'kill' | 'power', fate?: Random): void {
     this.#restart?.cancel();
-    if (this.process === undefined) return;
-    this.#trace(`ends: ${how}`);
-    if (how === 'power')
-      for (const end of this.parts.routes.endsAt(this.name)) end.other.halfOpen({ otherFails: false });
-    this.process.kill();
+    this.hardware.drive.strikeAtWrite(undefined);
+    if (how === 'power') this.hardware.losePower(fate);
+    else this.hardware.killAll();
     this.process = undefined;
   }
 
@@ -67,68 +83,76 @@ export abstract class SimulatedMachine<Process extends NetworkProcess = NetworkP
   pause(durationMs: number, { isSuspended }: { readonly isSuspended: boolean }): void {
     const { process } = this;
     if (process === undefined || process.clock.isPaused) return;
-    for (const thread of process.threads) thread.pause();
-    this.parts.time.after(durationMs, () => {
-      for (const thread of process.threads) {
-        if (isSuspended) thread.miss(durationMs);
-        thread.resume(process.random.chance(0.5));
-      }
+    process.pause();
+    this.site.world.time.after(durationMs, () => {
+      if (isSuspended) for (const thread of process.threads) thread.miss(durationMs);
+      process.resume();
     });
   }
 
-  protected abstract newProcess(name: string): Process;
-
-  #trace(what: string): void {
-    this.parts.trace.add(this.parts.time.nowMs, `${this.process?.name} ${what}`);
+  protected reach(process: Process): Promise<unknown> {
+    return process.connect({
+      nodes: addressesOf(this.site.members),
+      secret,
+      version: 1,
+      timeoutMs: deadlineMs,
+    });
   }
 }
 
-export class ClientMachine extends SimulatedMachine<ClientProcess> {
-  protected newProcess(name: string): ClientProcess {
-    return new ClientProcess(this.parts, this.name, name);
-  }
-}
-
-export class MemberMachine extends SimulatedMachine<MemberProcess> {
-  readonly node: SimulatedNode;
+export class MemberMachine extends SimulatedMachine {
   /** Whether its disk is an image from an earlier time. */
   isRestored = false;
+  readonly #down: WatchedNode;
+  #read:
+    | { readonly node: WatchedNode; readonly atChange: number; readonly identity: ClusterIdentity }
+    | undefined;
 
   /** @param name differs from `member` for a second machine that runs the same member */
-  constructor(parts: MachineParts, member: NodeId, name: string = member) {
-    super(parts, name);
-    const { time, trace, tuning, groups, algorithm, members } = parts;
-    const random = parts.random.fork(`machine ${name}`);
-    this.node = new SimulatedNode({
-      ...{ time, trace, random, name: member },
-      latency: { writeMs: [0.01, 0.1], datasyncMs: [0.1, 3], slowRate: 0.01 },
-      wallSkewMs: random.next() * 2_000 - 1_000,
-      directory: `${clusterDirectory}/${member}`,
-      replica: {
-        ...{ tuning, groups, machine: idList, loadMachine: async () => idList },
-        // The process tells the real ones at each start.
-        ...{ clusterId: '', epoch: { number: 1, algorithm, acceptQuorum: undefined, members } },
-        loadProtocol: (source) => loadSimulatedProtocol(time, source),
-      },
-      opened: () => undefined,
-      failed: (_, error) => parts.failed(this, error),
-    });
+  constructor(site: Site, member: NodeId, name: string = member) {
+    super(site, name);
+    this.#down = {
+      name: member,
+      life: 0,
+      isTouched: false,
+      opened: undefined,
+      openedOf: () => undefined,
+      replicas: [],
+    };
+  }
+
+  get node(): WatchedNode & Partial<Pick<NodeWorker, 'runtime' | 'clock'>> {
+    return this.process?.nodes.get(this.#down.name) ?? this.#down;
+  }
+
+  /** Its `cluster.json`; undefined unless its process has founded or joined a cluster, and runs the node. */
+  get identity(): ClusterIdentity | undefined {
+    const { node, hardware } = this;
+    if (node === this.#down) return undefined;
+    const atChange = hardware.drive.diskChanges;
+    if (this.#read?.node !== node || this.#read.atChange !== atChange) {
+      // The second line is the checksum.
+      const text = Buffer.from(hardware.disk.content.image(`${directory}/cluster.json`)).toString();
+      this.#read = { node, atChange, identity: JSON.parse(text.slice(0, text.indexOf('\n'))) };
+    }
+    return this.#read.identity;
   }
 
   /** The id of its disk, as far as `cluster.json` has it. That of a member that joins is added when its node has opened. */
   get diskId(): string | undefined {
-    const identity = this.process?.identity;
-    return identity?.disks?.[this.node.name] ?? identity?.firstDisks?.[this.node.name];
+    const { identity, node } = this;
+    return identity?.disks?.[node.name] ?? identity?.firstDisks?.[node.name];
   }
 
-  /** @param fate as for {@link SimulatedNode.end}. Writes that a killed process has left unsynced can be lost too */
-  override end(how: 'kill' | 'power', fate?: Random): void {
-    super.end(how);
-    this.node.strikeAtWrite(undefined);
-    this.node.end(how, fate);
-  }
-
-  protected newProcess(name: string): MemberProcess {
-    return new MemberProcess(this.parts, this.name, name, this.node);
+  /** A machine that joins lists the founders and itself, and has to find the others. */
+  protected override reach(process: Process): Promise<unknown> {
+    const { members, algorithm, groups } = this.site;
+    const here = this.node.name;
+    return process.start({
+      ...{ algorithm, groups, stateMachine, stateMachines: { ids: stateMachine } },
+      ...{ nodes: addressesOf([...members, here]), here, secret },
+      storage: { directory },
+      startTimeoutMs: 10_000,
+    });
   }
 }

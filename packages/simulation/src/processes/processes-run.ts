@@ -1,120 +1,104 @@
 /** Several simulated processes on one shared directory, and what has to hold of them. Its methods throw what did not. */
-import { defaultTuning } from '@quorate/consensus';
-import { hasCode, invariant, messageOf, type Random, seededRandom } from '@quorate/core';
-import { loadSimulatedProtocol } from '../algorithms.ts';
-import { calmNetwork } from '../cluster/circumstances.ts';
+import { hasCode, invariant, messageOf } from '@quorate/core';
 import { describeReplicas } from '../cluster/run-judgement.ts';
-import { runPhase } from '../cluster/run-phase.ts';
 import { SafetyWatch } from '../cluster/safety-watch.ts';
-import { memberNames, SimulatedCluster } from '../cluster/simulated-cluster.ts';
-import { Trace } from '../cluster/trace.ts';
-import { VirtualTime } from '../cluster/virtual-time.ts';
-import { SimulatedSockets } from '../world/simulated-sockets.ts';
-import { CheckedCalls, idList } from './checked-calls.ts';
-import { type Machine, SimulatedLock } from './simulated-claim.ts';
-import { SimulatedProcess } from './simulated-process.ts';
+import type { NodeWorker } from '../world/node-worker.ts';
+import type { Process } from '../world/process.ts';
+import { World, type WorldOptions } from '../world/world.ts';
+import { CheckedCalls, deadlineMs, modules, stateMachine } from './checked-calls.ts';
 
-export interface ProcessesOptions {
+export interface ProcessesOptions extends WorldOptions {
   readonly algorithm: string;
-  readonly seed: number;
-  readonly keepTrace?: boolean;
 }
 
-/** It covers the longest pause, and after it the time in which a link notices silence. */
-const settleMsMax = 60_000;
+const directory = '/data';
+const sizes = { segmentBytes: 64 * 1024, snapshotEveryBytes: 12_000 };
 
-export class ProcessesRun {
-  readonly time = new VirtualTime();
-  readonly random: Random;
-  readonly trace: Trace;
-  readonly cluster: SimulatedCluster;
-  readonly sockets: SimulatedSockets;
-  readonly lock: SimulatedLock;
-  readonly calls: CheckedCalls;
-  readonly #machine: Machine;
-  readonly #safety: SafetyWatch;
-  #processes: SimulatedProcess[] = [];
-  #started = 0;
-  #violation: string | undefined;
+export class ProcessesRun extends World {
+  readonly host = this.machine('host');
+  readonly sockets = this.host.sockets;
+  readonly calls = new CheckedCalls((what) => this.violated(what));
+  /** The processes that have called `Cluster.start`, and so can own the directory. */
+  readonly workers = new Set<Process>();
+  /** All processes that have had the lock. */
+  readonly owners = new Set<Process>();
+  readonly haveTakenOver = new Set<Process>();
+  readonly #algorithm: string;
 
-  constructor({ algorithm, seed, keepTrace = false }: ProcessesOptions) {
-    const { time } = this;
-    const random = seededRandom(seed);
-    const trace = new Trace(keepTrace);
-    const tuning = { ...defaultTuning, segmentBytes: 64 * 1024, snapshotEveryBytes: 12_000 };
-    const violated = (what: string): void => {
-      this.#violation ??= what;
-    };
-    const cluster = new SimulatedCluster({
-      time,
-      trace,
-      algorithm,
-      random: random.fork('cluster'),
-      members: memberNames(3),
-      latency: { writeMs: [0.01, 0.1], datasyncMs: [0.1, 3], slowRate: 0.01 },
-      replica: { machine: idList, tuning, loadProtocol: (name) => loadSimulatedProtocol(time, name) },
-      tellsOfExits: true,
-      failed: (node, error) => violated(`${node} stopped: ${messageOf(error)}`),
+  constructor(options: ProcessesOptions) {
+    super(options);
+    this.#algorithm = options.algorithm;
+    const nodes = (): NodeWorker[] => [...(this.owner?.nodes.values() ?? [])];
+    const safety = new SafetyWatch({
+      group: 0,
+      get nodes() {
+        return nodes();
+      },
     });
-    cluster.network.setNetworkConditions(calmNetwork);
-    const sockets = new SimulatedSockets({ time, trace, random: random.fork('sockets') });
-    this.random = random.fork('strikes');
-    this.trace = trace;
-    this.cluster = cluster;
-    this.sockets = sockets;
-    this.#machine = { time, trace, random, cluster, sockets, algorithm, tuning, violated };
-    this.lock = new SimulatedLock(this.#machine);
-    this.calls = new CheckedCalls(violated);
-    this.#safety = new SafetyWatch(cluster);
+    this.check = () => this.#checkOwners() ?? safety.check();
+    this.describe = () => `the lock is with ${this.owner?.name}; ${describeReplicas(nodes(), [0])}`;
   }
 
   /** Those that have not ended, oldest first. */
-  get processes(): readonly SimulatedProcess[] {
-    if (this.#processes.some(({ state }) => state === 'ended'))
-      this.#processes = this.#processes.filter(({ state }) => state !== 'ended');
-    return this.#processes;
+  get processes(): readonly Process[] {
+    return this.host.processes;
   }
 
   /** The process that has the lock. */
-  get owner(): SimulatedProcess | undefined {
-    return this.#processes.find((process) => process === this.lock.holder?.claimant);
+  get owner(): Process | undefined {
+    return this.processes.find(({ pid }) => pid === this.host.locks.get(directory));
   }
 
   /** Starts a process, which makes calls as soon as it has joined. */
-  start({ canOwn } = { canOwn: true }): SimulatedProcess {
-    const name = `${canOwn ? 'worker' : 'script'}${++this.#started}`;
-    const process = new SimulatedProcess(this.#machine, this.lock, name, canOwn);
-    this.#processes = [...this.#processes, process];
-    this.trace.add(this.time.nowMs, `${name} starts`);
-    process.join().then(
+  start({ canOwn } = { canOwn: true }): Process {
+    const process: Process = this.host.spawn({
+      modules,
+      onFailure: (error) => this.violated(`a node of ${process.name} stopped: ${messageOf(error)}`),
+      onEvent: ({ event }, message) => {
+        if (event === 'takeover') this.haveTakenOver.add(process);
+        if (event === 'warning') this.violated(`${process.name} warns: ${message}`);
+      },
+    });
+    if (canOwn) this.workers.add(process);
+    const storage = { directory, shared: true };
+    const joining = canOwn
+      ? process.start({
+          algorithm: this.#algorithm,
+          stateMachine,
+          storage,
+          ...sizes,
+          startTimeoutMs: deadlineMs,
+        })
+      : process.connect({ directory, version: 1, timeoutMs: deadlineMs });
+    joining.then(
       () => this.calls.start(process),
       (error: unknown) => {
         // An owner that was paused before it listened cannot be told from one that does not share the directory.
         const isExplained = hasCode(error, 'ERR_DIRECTORY_IN_USE') && this.owner?.clock.isPaused === true;
-        if (process.isRunning && !isExplained)
-          this.#machine.violated(`${name} cannot join: ${messageOf(error)}`);
+        if (!isExplained) this.violated(`${process.name} cannot join: ${messageOf(error)}`);
         process.kill();
       },
     );
     return process;
   }
 
-  sleep(durationMs: number): Promise<void> {
-    let isOver = false;
-    this.time.after(durationMs, () => {
-      isOver = true;
-    });
-    return this.runUntil(() => isOver, 'time did not pass');
+  /** `Cluster.stop`, followed by the end of the process. A process that has not joined yet goes on. */
+  stop(process: Process): void {
+    const stopped = (): void => {
+      if (this.owner === process) this.violated(`${process.name} has stopped, and still has the lock`);
+      process.kill();
+    };
+    const failed = (error: unknown): void => this.violated(`${process.name} cannot stop: ${error}`);
+    process.clock.whenRunning(() => process.cluster?.stop().then(stopped, failed));
   }
 
   /** Waits until a process owns the directory, and each process has completed all earlier calls and a new one of each kind. */
   settle(): Promise<void> {
     const sinceMs = this.time.nowMs;
-    const missing = (process: SimulatedProcess) => this.calls.missing(process, sinceMs);
+    const isServed = (process: Process): boolean => this.calls.missing(process, sinceMs).length === 0;
     return this.runUntil(
-      () => this.owner !== undefined && this.processes.every((process) => missing(process).length === 0),
+      () => this.owner !== undefined && this.processes.every(isServed),
       'the calls did not complete',
-      (process) => `waits for [${missing(process)}]`,
     );
   }
 
@@ -123,42 +107,15 @@ export class ProcessesRun {
     await this.settle();
     const [auditor] = this.processes;
     invariant(auditor !== undefined, 'a process owns the directory');
-    let isAudited = false;
-    this.calls.audit(auditor).then(
-      () => {
-        isAudited = true;
-      },
-      (error: unknown) => this.#machine.violated(`the audit failed: ${messageOf(error)}`),
-    );
-    await this.runUntil(() => isAudited, 'the audit did not complete');
-    for (const process of this.processes) process.stop();
+    await this.complete('the audit', this.calls.audit(auditor));
+    for (const process of this.processes) this.stop(process);
     await this.runUntil(() => this.processes.length === 0, 'the processes did not stop');
-  }
-
-  async runUntil(
-    isOver: () => boolean,
-    otherwise: string,
-    detail: (process: SimulatedProcess) => string = () => '',
-  ): Promise<void> {
-    await this.time.settle();
-    const violation = await runPhase(this.time, {
-      isOver,
-      otherwise,
-      withinMs: settleMsMax,
-      check: () => this.#violation ?? this.#checkOwners() ?? this.#safety.check(),
-      describe: () =>
-        [
-          `the lock is with ${this.owner?.name}`,
-          ...this.processes.map((process) => `${process.name} (${process.state}) ${detail(process)}`),
-          describeReplicas(this.cluster.nodes, [0]),
-        ].join('; '),
-    });
-    if (violation !== undefined) throw new Error(violation);
   }
 
   #checkOwners(): string | undefined {
     const { owner } = this;
-    const other = this.processes.find((process) => process !== owner && process.host.here.length > 0);
+    if (owner !== undefined) this.owners.add(owner);
+    const other = this.processes.find((process) => process !== owner && process.nodes.size > 0);
     return other && `${other.name} runs nodes without the lock`;
   }
 }

@@ -23,20 +23,20 @@ export async function simulateProcesses(options: ProcessesOptions): Promise<Proc
   for (const canOwn of [true, true, true, false]) run.start({ canOwn });
   for (let count = 0; count < strikesPerRun; count++) {
     // Short pauses let a strike meet the takeover or the handshake that the previous one has caused.
-    await run.sleep(random.next() * oneOf(random, [3, 60, 300, 1_500]));
+    await run.runFor(random.next() * oneOf(random, [3, 60, 300, 1_500]));
     strike(run, drawWeighted<Strike>(random, strikeWeights));
     keepOneWorker(run);
   }
   // A paused worker may have been told to stop, which it does when it resumes.
   await run.runUntil(() => run.processes.every(({ clock }) => !clock.isPaused), 'the pauses did not end');
-  await run.sleep(1);
+  await run.runFor(1);
   keepOneWorker(run);
   await run.finish();
   return run;
 }
 
 function keepOneWorker(run: ProcessesRun): void {
-  if (!run.processes.some(({ canOwn, isRunning }) => canOwn && isRunning)) run.start();
+  if (!run.processes.some((process) => run.workers.has(process) && process.isActive)) run.start();
 }
 
 function strike(run: ProcessesRun, kind: Strike): void {
@@ -48,8 +48,12 @@ function strike(run: ProcessesRun, kind: Strike): void {
   } else if (kind === 'kill' || kind === 'stop' || kind === 'pause') {
     const process = (random.chance(0.6) ? run.owner : undefined) ?? oneOf(random, processes);
     trace.add(time.nowMs, `strike: ${kind} ${process.name}`);
-    if (kind === 'pause') process.pause(durationMs, { mainOnly: random.chance(0.5) });
-    else process[kind]();
+    if (kind === 'kill') process.kill();
+    else if (kind === 'stop') run.stop(process);
+    else if (!process.clock.isPaused) {
+      process.pause({ mainOnly: random.chance(0.5) });
+      time.after(durationMs, () => process.resume());
+    }
     if (kind !== 'pause' && random.chance(0.6)) run.start();
   } else if (sockets.streams.length > 0) {
     const stream = oneOf(random, sockets.streams);
@@ -69,15 +73,11 @@ export async function interruptTakeover(options: ProcessesOptions, step: number)
   const run = await withWorkers(options, 3);
   run.owner?.kill();
   await run.runUntil(() => run.owner !== undefined, 'no process took the lock');
-  const { owner: successor, cluster } = run;
-  const progress = (): number =>
-    cluster.nodes.reduce((sum, { diskChanges }) => sum + diskChanges, successor?.turns ?? 0);
+  const { owner: successor, host } = run;
+  const progress = (): number => host.drive.diskChanges + (successor?.turns ?? 0);
   const killAt = progress() + step;
-  await run.runUntil(
-    () => progress() >= killAt || successor?.hasTakenOver === true,
-    'the takeover did not end',
-  );
-  const isInterrupted = successor?.hasTakenOver === false;
+  await run.runUntil(() => progress() >= killAt || run.haveTakenOver.size > 0, 'the takeover did not end');
+  const isInterrupted = run.haveTakenOver.size === 0;
   successor?.kill();
   await run.finish();
   return isInterrupted;
@@ -92,7 +92,7 @@ export async function interruptJoins(options: ProcessesOptions): Promise<number>
   const run = await withWorkers(options, 1);
   for (let turns = 1; ; turns++) {
     const guest = run.start({ canOwn: false });
-    const hasJoined = (): boolean => guest.state === 'joined';
+    const hasJoined = (): boolean => guest.cluster !== undefined;
     await run.runUntil(() => guest.turns >= turns || hasJoined(), 'the guest did not run');
     if (hasJoined()) {
       await run.finish();
@@ -112,17 +112,17 @@ export async function interruptJoins(options: ProcessesOptions): Promise<number>
 export async function reloadProcesses(options: ProcessesOptions): Promise<number> {
   const run = await withWorkers(options, 4);
   const { owner, processes } = run;
-  for (const leaving of [owner, ...processes.filter((process) => process !== owner)]) {
+  for (const leaving of new Set([...(owner ? [owner] : []), ...processes])) {
     const replacement = run.start();
-    await run.runUntil(() => replacement.state === 'joined', 'the new worker did not join');
-    leaving?.stop();
-    await run.runUntil(() => leaving?.state === 'ended', 'the old worker did not stop');
+    await run.runUntil(() => replacement.cluster !== undefined, 'the new worker did not join');
+    run.stop(leaving);
+    await run.runUntil(() => !leaving.isRunning, 'the old worker did not stop');
     // Otherwise the next worker would find the lock free, and the ranks of the guests would decide nothing.
     await run.runUntil(() => run.owner !== undefined, 'no process took the lock');
-    await run.sleep(1 + run.random.next() * 100);
+    await run.runFor(1 + run.random.next() * 100);
   }
   await run.settle();
-  const changes = run.lock.claims - 1;
+  const changes = run.owners.size - 1;
   await run.finish();
   return changes;
 }
@@ -132,7 +132,7 @@ export async function withWorkers(options: ProcessesOptions, count: number): Pro
   const run = new ProcessesRun(options);
   for (let at = 0; at < count; at++) {
     run.start();
-    await run.sleep(2);
+    await run.runFor(2);
   }
   await run.runUntil(() => run.calls.acknowledged >= count, 'the workers did not start');
   return run;

@@ -35,8 +35,6 @@ export class NodeWorker implements NodeThread {
   readonly clock: SimulatedThread;
   readonly runtime: NodeRuntime;
   readonly control: RemoteControl;
-  /** On etcd, by group. Those that have stopped are included. */
-  readonly etcdReplicas = new Map<number, EngineReplica>();
   /** Whether anything ran on this node since the last check. */
   isTouched = false;
   readonly #parts: NodeWorkerParts;
@@ -122,14 +120,7 @@ export class NodeWorker implements NodeThread {
   #withProbes(argument: { readonly tuning: ReplicaTuning }): object {
     const { tuning, onFailure, onEtcdReplica } = this.#parts;
     const tuned = { ...argument, tuning: { ...argument.tuning, ...tuning } };
-    if ('etcd' in argument)
-      return {
-        ...tuned,
-        onOpened: (group: number, replica: EngineReplica) => {
-          this.etcdReplicas.set(group, replica);
-          onEtcdReplica?.(group, replica);
-        },
-      };
+    if ('etcd' in argument) return { ...tuned, onOpened: onEtcdReplica };
     return {
       ...tuned,
       onFailure,

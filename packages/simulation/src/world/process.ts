@@ -11,6 +11,7 @@ import { invariant } from '@quorate/core';
 import { platformKey } from '@quorate/core/internal';
 import { type NodeProbes, NodeWorker } from './node-worker.ts';
 import { installPlatform } from './simulated-platform.ts';
+import { type SimulatedStore } from './simulated-store.ts';
 import { type Kernel, SimulatedThread } from './simulated-thread.ts';
 
 export interface ProcessOptions extends NodeProbes {
@@ -18,6 +19,8 @@ export interface ProcessOptions extends NodeProbes {
   readonly modules?: Readonly<Record<string, unknown>>;
   /** How fast its clocks run. Default 1. */
   readonly rate?: number;
+  /** Whether calls stay pending when the process is killed. By default they are rejected. */
+  readonly leavesCallsPending?: boolean;
   /** Gets the events of its clusters, also those during a start. */
   readonly onEvent?: (fields: Readonly<Record<string, unknown>>, message: string) => void;
 }
@@ -32,13 +35,18 @@ export class Process {
   readonly nodes = new Map<string, NodeWorker>();
   readonly threads = new Set<SimulatedThread>();
   readonly warnings: string[] = [];
+  /** The latest one that it has started or connected to. */
+  cluster: Cluster<AnyDefinition> | undefined;
+  /** Its latest connection to etcd. */
+  store: SimulatedStore | undefined;
   /** What each node measures as its heap, whose limit is 1 GiB. */
   heapBytes = 0;
   /** How many timers and messages the main thread has handled. */
   turns = 0;
+  /** How many threads it has started for nodes. */
+  nodeStarts = 0;
   readonly #kernel: Kernel;
   readonly #options: ProcessOptions;
-  #nodeStarts = 0;
 
   constructor(kernel: Kernel, pid: number, options: ProcessOptions) {
     this.pid = pid;
@@ -51,6 +59,11 @@ export class Process {
 
   get isRunning(): boolean {
     return !this.clock.isEnded;
+  }
+
+  /** Whether it runs, and has not begun to stop its cluster. */
+  get isActive(): boolean {
+    return this.isRunning && this.cluster?.stopped.aborted !== true;
   }
 
   /** Makes a call with these options, such as `Cluster.restore`, run in this process. */
@@ -84,7 +97,9 @@ export class Process {
   /** A stop after the kill has no effect outside the process, but rejects the calls that a script may be waiting for. */
   async #adopt<D extends AnyDefinition>(starting: Promise<Cluster<D>>): Promise<Cluster<D>> {
     const cluster = await starting;
-    this.clock.atEnd.push(() => void cluster.stop().catch(() => undefined));
+    this.cluster = cluster;
+    if (this.#options.leavesCallsPending !== true)
+      this.clock.atEnd.push(() => void cluster.stop().catch(() => undefined));
     return cluster;
   }
 
@@ -112,6 +127,10 @@ export class Process {
       modules: this.#options.modules ?? {},
       heapBytes: () => this.heapBytes,
       startNode: (...given) => this.#startNode(...given),
+      openStore: async () => {
+        this.store = this.#kernel.world.etcd.connect(thread);
+        return this.store;
+      },
       nodeRuntime() {
         invariant(worker !== undefined, 'the caller runs in the thread of a node');
         return worker().runtime;
@@ -120,7 +139,7 @@ export class Process {
   }
 
   #startNode(...[birth, onExit]: Parameters<Platform['startNode']>): NodeWorker {
-    const thread = this.#newThread(`${this.name}/${birth.node}.${++this.#nodeStarts}`, () => {
+    const thread = this.#newThread(`${this.name}/${birth.node}.${++this.nodeStarts}`, () => {
       worker.isTouched = true;
     });
     const platform = this.#platformOf(thread, () => worker);

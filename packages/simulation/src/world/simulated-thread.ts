@@ -7,7 +7,6 @@ import { NodeClock, type NodeClockOptions } from '../cluster/virtual-time.ts';
 import type { SimulatedEtcd } from './simulated-etcd.ts';
 import type { SimulatedRoutes } from './simulated-routes.ts';
 import type { SimulatedSockets, SocketsParts } from './simulated-sockets.ts';
-import type { SimulatedStore } from './simulated-store.ts';
 
 /** What all machines share. */
 export interface Surroundings extends SocketsParts {
@@ -34,8 +33,6 @@ export class SimulatedThread extends NodeClock {
   /** What the operating system does when the thread ends. */
   readonly atEnd: (() => void)[] = [];
   [platformKey]: Platform | undefined;
-  /** Its latest connection to etcd. */
-  store: SimulatedStore | undefined;
   isEnded = false;
 
   constructor(kernel: Kernel, name: string, options: Omit<NodeClockOptions, 'wallSkewMs'>) {

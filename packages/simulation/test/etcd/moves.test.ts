@@ -10,8 +10,8 @@ import { restoreToStore } from '../../../consensus/src/etcd/host/etcd-restore.ts
 import { inspectPrefix } from '../../../consensus/src/etcd/inspect-prefix.ts';
 import { replayGroups } from '../../../consensus/src/etcd/move/replay-groups.ts';
 import { endOf, type StoreRequests } from '../../../consensus/src/etcd/store.ts';
+import { simulatedPrefix as prefix } from '../../src/etcd/instance.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
-import { simulatedPrefix as prefix } from '../../src/etcd/simulated-instance.ts';
 import { noEtcdFaults, usualEtcdFaults } from '../../src/world/simulated-store.ts';
 
 const patient = { timeoutMs: 120_000 };

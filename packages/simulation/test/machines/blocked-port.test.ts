@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { restart } from '../../src/machines/machine-strikes.ts';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import type { MemberMachine } from '../../src/machines/simulated-machine.ts';
+import { clusterOf } from '../../src/processes/checked-calls.ts';
 import { addressOf } from '../../src/world/simulated-routes.ts';
 import { both } from '../guards/removal.ts';
 
@@ -18,15 +19,12 @@ const statusesOf = ({ node }: MemberMachine) => [...node.replicas].map(({ replic
 const leadsOf = (member: MemberMachine) => statusesOf(member).filter(({ role }) => role === 'leader').length;
 
 async function giveAllLeads(run: MachinesRun, member: MemberMachine): Promise<void> {
-  const { node, process } = member;
-  const transfers = [...node.replicas].map(({ group }) =>
-    process?.app.clients.of(group).transfer(node.name, { timeoutMs: 30_000 }),
+  const cluster = clusterOf(member.process);
+  const placed = await run.complete('the opening', cluster.openGroup('placed', { stateMachine: 'ids' }));
+  const transfers = [cluster.group(0), cluster.group(1), placed].map((group) =>
+    group.transferLeadership(member.name, { timeoutMs: 30_000 }),
   );
-  let isDone = false;
-  void Promise.all(transfers).then(() => {
-    isDone = true;
-  });
-  await run.runUntil(() => isDone, 'the transfers did not complete');
+  await run.complete('the transfers', Promise.all(transfers));
 }
 
 describe.each(both)('%s', (algorithm) => {
@@ -46,18 +44,18 @@ describe.each(both)('%s', (algorithm) => {
       blockPort(run, a);
       if (how === 'drops') for (const { name } of run.machines) run.routes.cut(name, 'firewall', 20_000);
       restart(run.client);
-      await run.sleep(10_000);
+      await run.runFor(10_000);
       expect(leadsOf(a)).toBe(0);
       await run.serve(run.machines);
 
       await giveAllLeads(run, a);
-      await run.sleep(3_000);
+      await run.runFor(3_000);
       expect(leadsOf(a)).toBe(0);
 
       run.routes.endDetoursTo('firewall');
-      await run.sleep(7_000);
+      await run.runFor(7_000);
       await giveAllLeads(run, a);
-      await run.sleep(3_000);
+      await run.runFor(3_000);
       expect(leadsOf(a)).toBe(3);
       await run.finish();
     }),
@@ -68,7 +66,7 @@ describe.each(both)('%s', (algorithm) => {
       blockPort(run, a);
       run.wipe(b);
       b.start();
-      await run.sleep(12_000);
+      await run.runFor(12_000);
       expect(run.members.map(leadsOf)).toEqual([0, 0, 3]);
     }));
 
@@ -77,11 +75,11 @@ describe.each(both)('%s', (algorithm) => {
       const reigns = () => statusesOf(a).map(({ role, reign }) => [role, reign]);
       const before = reigns();
       blockPort(run, a, [b]);
-      await run.sleep(10_000);
+      await run.runFor(10_000);
       expect(reigns()).toEqual(before);
       for (const member of run.members.toReversed()) {
         blockPort(run, member);
-        await run.sleep(8_000);
+        await run.runFor(8_000);
       }
       expect(reigns()).toEqual(before);
     }));

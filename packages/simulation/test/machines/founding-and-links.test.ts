@@ -52,7 +52,7 @@ async function foundWithTwoViews(run: Run): Promise<void> {
         if (!pairs.some((pair) => pair.includes(one) && pair.includes(other)))
           separate(run, [one, other], 1_500);
     for (const machine of run.withDisks) machine.start();
-    return run.sleep(1_500);
+    return run.runFor(1_500);
   };
   await connectOnly([a, twin], [b, c]);
   for (const forgetful of [a, c]) restart(forgetful);
@@ -66,7 +66,7 @@ async function cutOffLeader(run: Run): Promise<void> {
   await run.heal();
   strike(run, { kind: 'seems-dead', target: run.leader, durationMs: 1_000 });
   for (let round = 0; round < 25; round++) {
-    await run.sleep(10);
+    await run.runFor(10);
     run.hurryCalls(10);
   }
   await run.finish();
@@ -121,7 +121,7 @@ test('the members and a twin at the address of a named disk dial each other with
     for (const from of ['b', 'c']) run.routes.divert({ from, address: addressOf('a'), to: twin.name });
     const before = run.routes.dials;
     twin.start();
-    await run.sleep(1_000);
+    await run.runFor(1_000);
     expect(run.routes.dials - before).toBeLessThan(20);
   });
 });

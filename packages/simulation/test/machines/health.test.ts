@@ -1,11 +1,10 @@
 // @module-tag slow
 /** The health `ok` permits stopping any one member, whichever process has reported it. */
-import type { ClusterHealth } from '@quorate/consensus';
-import { ClusterMonitor } from '@quorate/consensus/internal';
-import { invariant, type NodeId } from '@quorate/core';
+import type { Cluster, ClusterHealth } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import { beginChange, prepareChanges } from '../../src/machines/member-changes.ts';
+import { clusterOf } from '../../src/processes/checked-calls.ts';
 
 const ok = { status: 'ok', problems: [] };
 
@@ -16,47 +15,23 @@ function play(nodes: number, script: (run: MachinesRun) => Promise<void>, algori
   });
 }
 
-async function complete<T>(run: MachinesRun, work: Promise<T>): Promise<T> {
-  let isDone = false;
-  void Promise.allSettled([work]).then(() => (isDone = true));
-  await run.runUntil(() => isDone, 'a call did not complete');
-  return work;
-}
-
 function monitorsOf(run: MachinesRun) {
-  const monitors = run.machines.map(({ process }) => {
-    invariant(process !== undefined, 'all processes run');
-    const monitor = new ClusterMonitor({
-      app: process.app,
-      host: () => process.host,
-      versionOf: () => undefined,
-    });
-    return { process, monitor };
-  });
-  const askAll = async <T>(ask: (monitor: ClusterMonitor) => Promise<T>): Promise<T[]> => {
-    await run.sleep(5_000);
-    const running = monitors.filter(({ process }) => process.isRunning);
-    return complete(run, Promise.all(running.map(({ monitor }) => ask(monitor))));
+  const askAll = async <T>(ask: (cluster: Cluster) => Promise<T>): Promise<T[]> => {
+    await run.runFor(5_000);
+    const running = run.machines.flatMap(({ process }) => process?.cluster ?? []);
+    return run.complete('the calls', Promise.all(running.map(ask)));
   };
   const allReport = async (expected: Partial<Record<keyof ClusterHealth, unknown>>): Promise<void> => {
-    for (const health of await askAll((monitor) => monitor.health({})))
+    for (const health of await askAll((cluster) => cluster.health({})))
       expect(health).toMatchObject(expected);
   };
   return { askAll, allReport };
 }
 
-function clientOf({ client: { process } }: MachinesRun) {
-  invariant(process !== undefined, 'the client runs');
-  return process;
-}
-
 function place(run: MachinesRun, members: string): Promise<unknown> {
-  const wanted = { name: members, key: 'ids', version: 1 };
-  return complete(
-    run,
-    clientOf(run)
-      .app.clients.of(0)
-      .createGroup(wanted, {}, [...members] as NodeId[]),
+  return run.complete(
+    'the creation',
+    clusterOf(run.client.process).openGroup(members, { stateMachine: 'ids', members: [...members] }),
   );
 }
 
@@ -72,7 +47,7 @@ test.each([
       .map(({ name }) => name);
     run.routes.cut(one, other, 20_000);
     await allReport({ status: 'degraded', failuresTolerated: tolerated - 1 });
-    const ofClient = (await askAll((monitor) => Promise.all([monitor.health({}), monitor.metrics({})]))).at(
+    const ofClient = (await askAll((cluster) => Promise.all([cluster.health({}), cluster.metrics({})]))).at(
       -1,
     );
     expect(ofClient?.[0].problems).toEqual([`the link between nodes ${one} and ${other} is broken`]);
@@ -104,7 +79,7 @@ test('a small accept quorum tolerates fewer failures, because elections need mor
   play(
     5,
     async (run) => {
-      await complete(run, clientOf(run).host.change({ type: 'reconfigure', order: { acceptQuorum: 2 } }, {}));
+      await run.complete('the calls', clusterOf(run.client.process).reconfigure({ acceptQuorum: 2 }));
       await monitorsOf(run).allReport({ ...ok, failuresTolerated: 1 });
     },
     'multi-paxos',
@@ -120,10 +95,9 @@ test('after growth, members whose option nodes is outdated cause a warning and n
 
 test('the health is not ok while the controller cannot be asked', () =>
   play(3, async (run) => {
-    // The members have no monitors here, so nothing in their processes answers.
-    const { app, host } = clientOf(run);
-    const monitor = new ClusterMonitor({ app, host: () => host, versionOf: () => undefined });
-    expect(await complete(run, monitor.health({}))).toEqual({
+    for (const { process } of run.members) process?.pause({ mainOnly: true });
+    const cluster = clusterOf(run.client.process);
+    expect(await run.complete('the calls', cluster.health({}))).toEqual({
       status: 'degraded',
       problems: [expect.stringContaining('background work')],
       failuresTolerated: 0,

@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Changes of members whose caller dies or stalls at some step, and the planted bugs that these have to find. */
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import type { MachinesRun as Run } from '../../src/machines/machines-run.ts';
 import { method } from '../guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
@@ -14,6 +14,9 @@ const fencesNothing = method(`${follower}#fence`, () => async () => true);
 prepare([neverFinishes, fencesNothing]);
 const { MachinesRun } = await import('../../src/machines/machines-run.ts');
 const { beginChange, changeAndWipe, prepareChanges } = await import('../../src/machines/member-changes.ts');
+
+const { Client } = await import('@quorate/consensus/internal');
+const send = Client.prototype.reconfigure;
 
 afterEach(putAllBack);
 
@@ -34,7 +37,7 @@ async function killAfterDecision(run: Run): Promise<void> {
   await run.runUntil(() => run.watch.members.join('') === 'ade', 'group 0 did not change');
   run.client.end('kill');
   expect(membersOf(run, 1)).toBe('abc');
-  await run.sleep(15_000);
+  await run.runFor(15_000);
   if (membersOf(run, 1) !== 'ade') throw new Error('group 1 does not follow group 0');
 }
 
@@ -70,14 +73,17 @@ test('of two rival changes one fails, and no group keeps its members', async () 
 /** A request for group 1 is held back until another change has reversed the one that it belongs to. */
 async function delayRequest(run: Run): Promise<void> {
   const caller = run.members[2] ?? run.client;
-  const client = caller.process?.app.clients.of(1);
-  if (client === undefined) throw new Error('the caller runs');
-  const send = client.reconfigure.bind(client);
   let release: (() => void) | undefined;
-  client.reconfigure = async (change, options) => {
-    if (release === undefined) await new Promise<void>((resolve) => (release = resolve));
-    return send(change, options);
-  };
+  const held = vi.spyOn(Client.prototype, 'reconfigure').mockImplementation(async function (
+    this: InstanceType<typeof Client>,
+    ...given
+  ) {
+    if (this.group === 1 && run.watch.members.join('') === 'abd') {
+      held.mockRestore();
+      await new Promise<void>((resolve) => (release = resolve));
+    }
+    return send.apply(this, given);
+  });
   const late = beginChange(run, caller, ['a', 'b', 'd']);
   await run.runUntil(() => release !== undefined, 'group 1 was not asked');
   await changeAndWipe(run, ['a', 'b', 'c']);

@@ -4,21 +4,14 @@ import { invariant, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import { beginChange } from '../../src/machines/member-changes.ts';
+import { clusterOf } from '../../src/processes/checked-calls.ts';
 
 const commandBytes = 1_000_000;
 const commands = 3;
 const needed = commands * commandBytes;
 
 function groupOf({ client }: MachinesRun) {
-  invariant(client.process !== undefined, 'the client runs');
-  return client.process.app.connection.numbered(0, 1);
-}
-
-async function complete(run: MachinesRun, work: Promise<unknown>): Promise<void> {
-  let isOver = false;
-  void Promise.allSettled([work]).then(() => (isOver = true));
-  await run.runUntil(() => isOver, 'the calls did not end');
-  await work;
+  return clusterOf(client.process).group(0);
 }
 
 function write(run: MachinesRun): Promise<unknown> {
@@ -45,13 +38,13 @@ describe.each(['raft', 'multi-paxos'])('%s', { timeout: 120_000 }, (algorithm) =
   test('a client writes and reads, while another of its sessions is answered at once', () =>
     play(async (run) => {
       const session = groupOf(run).session();
-      await complete(run, session.propose(-1));
+      await run.complete('the calls', session.propose(-1));
       const { up, down } = run.routes.limit('client', 5);
       for (const transfer of [() => write(run), () => groupOf(run).query(null, { timeoutMs: 30_000 })]) {
         const transferred = transfer();
-        await run.sleep(1_000);
-        await complete(run, session.propose(-2, { timeoutMs: 250 }));
-        await complete(run, transferred);
+        await run.runFor(1_000);
+        await run.complete('the calls', session.propose(-2, { timeoutMs: 250 }));
+        await run.complete('the calls', transferred);
       }
       expectOnce(up);
       expectOnce(down);
@@ -62,8 +55,8 @@ describe.each(['raft', 'multi-paxos'])('%s', { timeout: 120_000 }, (algorithm) =
       const reigns = () => run.members.map(({ node }) => node.opened?.replica.status().reign);
       const before = reigns();
       const { up } = run.routes.limit(run.leader?.name ?? '', 5);
-      await complete(run, write(run));
-      await run.sleep(5_000);
+      await run.complete('the calls', write(run));
+      await run.runFor(5_000);
       expectOnce(up, 2);
       expect(reigns()).toEqual(before);
     }));
@@ -71,7 +64,7 @@ describe.each(['raft', 'multi-paxos'])('%s', { timeout: 120_000 }, (algorithm) =
   test('a small command does not wait for the backlog of a leader, and each session keeps its order', () =>
     play(async (run) => {
       const renewals = groupOf(run).session();
-      await complete(run, renewals.propose(-1));
+      await run.complete('the calls', renewals.propose(-1));
       for (const machine of run.members) if (machine !== run.leader) run.routes.limit(machine.name, 5);
       const writers = Array.from({ length: 8 }, () => groupOf(run).session());
       const patient = { timeoutMs: 30_000 };
@@ -79,12 +72,12 @@ describe.each(['raft', 'multi-paxos'])('%s', { timeout: 120_000 }, (algorithm) =
       const large = writers.map((one) =>
         one.propose(new Uint8Array(250_000), patient).then(() => written.add(one)),
       );
-      await run.sleep(500);
+      await run.runFor(500);
       const small = writers.map((one, at) =>
         one.propose(-10 - at, patient).then(() => expect(written.has(one)).toBe(true)),
       );
-      await complete(run, renewals.propose(-2, { timeoutMs: 1_500 }));
-      await complete(run, Promise.all([...large, ...small]));
+      await run.complete('the calls', renewals.propose(-2, { timeoutMs: 1_500 }));
+      await run.complete('the calls', Promise.all([...large, ...small]));
     }));
 
   describe.each([
@@ -96,22 +89,22 @@ describe.each(['raft', 'multi-paxos'])('%s', { timeout: 120_000 }, (algorithm) =
         const follower = run.members.find((machine) => machine !== run.leader);
         invariant(follower !== undefined, 'there are followers');
         follower.end('kill');
-        await complete(run, write(run));
-        await run.sleep(1_000);
+        await run.complete('the calls', write(run));
+        await run.runFor(1_000);
         const { down } = run.routes.limit(follower.name, 5);
         follower.start();
-        await run.sleep(7_000);
+        await run.runFor(7_000);
         await run.runUntil(() => run.watch.haveAllApplied(), 'the follower did not catch up');
         expectOnce(down);
       }, snapshotEveryBytes));
 
     test('a member joins', () =>
       play(async (run) => {
-        await complete(run, write(run));
-        await run.sleep(1_000);
+        await run.complete('the calls', write(run));
+        await run.runFor(1_000);
         const { down } = run.routes.limit('d', 5);
         run.addSpare('d' as NodeId);
-        await run.sleep(1_000);
+        await run.runFor(1_000);
         const change = beginChange(run, run.client, ['a', 'b', 'c', 'd']);
         await run.runUntil(change.isOver, 'the change did not end');
         expect(change.outcome).toBe('resolved');

@@ -1,8 +1,8 @@
 /** Named groups on etcd. */
 import { expect, test } from 'vitest';
 import { keysOf } from '../../../consensus/src/etcd/format/keys.ts';
+import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
 import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
-import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/simulated-instance.ts';
 import { atWrite, failureOf, keys, type Ledger, ledger, patient, tuning } from './ledger.ts';
 
 const options = { seed: 1, stateMachines: { ledger }, tuning };
@@ -17,14 +17,14 @@ test('removing a group deletes its keys, ends its calls on every instance, and f
     const [group, same] = await Promise.all([open(one), open(other)]);
     for (let count = 0; count < 20; count++) await group.propose('old');
     expect(await same.query(null)).toHaveLength(20);
-    expect(await one.removeGroup('orders')).toBe(true);
+    expect(await one.cluster.removeGroup('orders')).toBe(true);
     await run.sleep(200);
     expect(await failureOf(same.propose('late'))).toMatch(/^ERR_NOT_FOUND/);
     const { group: prefix, gate } = keysOf(simulatedPrefix, group.number);
     expect(run.etcd.data.under(prefix).map(({ key }) => key)).toEqual([gate]);
     expect(await (await open(other)).propose('new')).toBe(1);
     expect(await (await open(one)).query(null)).toEqual(['new']);
-    expect(await one.monitor.health({})).toEqual({ status: 'ok', problems: [] });
+    expect(await one.cluster.health({})).toEqual({ status: 'ok', problems: [] });
   }));
 
 test('an instance learns that a group was removed while its thread was down', () =>
@@ -32,7 +32,7 @@ test('an instance learns that a group was removed while its thread was down', ()
     const [one, other] = [await run.start(), await run.start()];
     const group = await open(one);
     one.store.isCutOff = true;
-    await other.removeGroup('orders');
+    await other.cluster.removeGroup('orders');
     await one.restartThread();
     expect(await failureOf(group.query(null))).toMatch(/^ERR_NOT_FOUND/);
     expect(await (await open(one)).propose('new')).toBe(1);
@@ -49,7 +49,7 @@ test('the next start deletes the keys of a group whose remover has died', () =>
       1,
       () => remover.kill(),
     );
-    remover.removeGroup('orders').catch(() => undefined);
+    remover.cluster.removeGroup('orders').catch(() => undefined);
     await run.sleep(200);
     const { log } = keysOf(simulatedPrefix, group.number);
     expect(run.etcd.data.under(log)).not.toEqual([]);
@@ -70,7 +70,7 @@ test('openGroup fails with the cause if the group cannot be opened, and the othe
     expect(await failureOf(open(later))).toMatch(/^ERR_LOG_CORRUPT.*group orders cannot be opened/);
     const other = await later.openGroup<Ledger>('other', { stateMachine: 'ledger' });
     expect(await other.propose('a')).toBe(1);
-    expect((await later.monitor.health({})).problems).toContainEqual(
+    expect((await later.cluster.health({})).problems).toContainEqual(
       expect.stringContaining('ERR_LOG_CORRUPT'),
     );
   }));

@@ -2,8 +2,8 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { keysOf } from '../../../consensus/src/etcd/format/keys.ts';
 import { decodeSnapshots, type SnapshotInfo } from '../../../consensus/src/etcd/format/values.ts';
+import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
 import type { InstancesRun } from '../../src/etcd/simulate-instances.ts';
-import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/simulated-instance.ts';
 
 export const patient = { timeoutMs: 120_000 };
 export const keys = keysOf(simulatedPrefix);

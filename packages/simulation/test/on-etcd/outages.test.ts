@@ -53,7 +53,7 @@ test('during the quota alarm commands are rejected unsent, reads and starts work
     await run.until(() => instance.warnings.length > 0);
     expect(await failureOf(instance.group.propose('unsent'))).toMatch(/^ERR_DISK_FULL.*simulated:etcd/);
     expect(await read(instance)).toEqual(['a0', 'last']);
-    expect((await instance.monitor.health({})).problems).toContainEqual(
+    expect((await instance.cluster.health({})).problems).toContainEqual(
       expect.stringContaining('ERR_DISK_FULL'),
     );
     const later = await run.start();

@@ -3,8 +3,8 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { chunkKey, chunksOf } from '../../../consensus/src/etcd/format/keys.ts';
+import type { SimulatedInstance } from '../../src/etcd/instance.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
-import type { SimulatedInstance } from '../../src/etcd/simulated-instance.ts';
 import {
   atWrite,
   failureOf,

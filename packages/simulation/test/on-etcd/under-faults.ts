@@ -1,7 +1,7 @@
 /** Instances write to a ledger and read it while etcd, their links and their processes fail. */
 import assert from 'node:assert/strict';
+import type { SimulatedInstance } from '../../src/etcd/instance.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
-import type { SimulatedInstance } from '../../src/etcd/simulated-instance.ts';
 import { noEtcdFaults, usualEtcdFaults } from '../../src/world/simulated-store.ts';
 import { keys, type Ledger, ledgerWith, patient, read, snapshotsIn, tuning } from './ledger.ts';
 
@@ -70,7 +70,7 @@ export function runUnderFaults(seed: number): Promise<Experience> {
     const add = (): void => {
       const instance = run.add();
       const work = () => Promise.all([calls.run(run, instance), calls.run(run, instance)]);
-      instance.started.then(work).catch(fail);
+      instance.started.then(work).catch((error) => error.code === 'ERR_ABORTED' || fail(error));
     };
     for (let count = 0; count < 3; count++) add();
     await Promise.race([failed, strikeOften(run, add)]);
@@ -93,7 +93,7 @@ async function strikeOften(run: InstancesRun<Ledger>, add: () => void): Promise<
   while (time.nowMs < durationMs) {
     await run.sleep(random.below(3_000));
     const instance = run.running[random.below(run.running.length)] as SimulatedInstance<Ledger>;
-    const { store } = instance;
+    const { store = { isCutOff: false } } = instance.process;
     const later = (run: () => void): unknown => time.after(random.below(6_000), run);
     const strikes = [
       () => {

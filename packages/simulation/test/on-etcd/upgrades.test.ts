@@ -3,8 +3,8 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { decodeGate } from '../../../consensus/src/etcd/format/values.ts';
+import type { SimulatedInstance } from '../../src/etcd/instance.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
-import type { SimulatedInstance } from '../../src/etcd/simulated-instance.ts';
 import { usualEtcdFaults } from '../../src/world/simulated-store.ts';
 import { first, second, third } from '../journal-versions.ts';
 import { atWrite, failureOf, keys, patient, snapshotsIn } from './ledger.ts';
@@ -26,12 +26,14 @@ test('calls of a new version wait until the last old instance has gone, and read
   simulateInstances(options, async (run) => {
     const old = await run.start();
     const updated = await run.start({ stateMachine: second });
-    await updated.monitor.ready({ timeoutMs: 1_000 });
+    await updated.cluster.ready({ timeoutMs: 1_000 });
     expect(await failureOf(updated.group.propose('early'))).toMatch(
       /^ERR_UPGRADE_PENDING.*earlier release: instance-1$/,
     );
     await old.group.propose('a');
-    const listed = (await updated.instances()).toSorted((one, other) => one.name.localeCompare(other.name));
+    const listed = (await updated.cluster.instances()).toSorted((one, other) =>
+      one.name.localeCompare(other.name),
+    );
     expect(listed).toMatchObject([
       { name: 'instance-1', versions: [1], isSelf: false },
       { name: 'instance-2', versions: [1, 2], isSelf: true },
@@ -155,7 +157,7 @@ test('a named group goes to the highest version that all instances have', () =>
     const middle = await run.start({ stateMachines: { journal: second } });
     const newest = await run.start({ stateMachines: { journal: third } });
     await run.sleep(100);
-    expect((await old.instances()).map(({ groups }) => groups[0]?.versions.join()).sort()).toEqual([
+    expect((await old.cluster.instances()).map(({ groups }) => groups[0]?.versions.join()).sort()).toEqual([
       '1',
       '1,2',
       '1,2,3',

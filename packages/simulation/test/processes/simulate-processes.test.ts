@@ -22,7 +22,7 @@ describe.each([
 ])('$algorithm', (options) => {
   test('calls continue through the faults of a seed, and the seed repeats its trace', async () => {
     const run = await simulateProcesses(options);
-    expect(run.lock.claims).toBeGreaterThan(1);
+    expect(run.owners.size).toBeGreaterThan(1);
     expect(run.calls.acknowledged).toBeGreaterThan(20);
     expect((await simulateProcesses(options)).trace.checksum).toBe(run.trace.checksum);
   });
@@ -93,7 +93,7 @@ describe('a planted bug is found', () => {
     vi.spyOn(ClientRequests.prototype, 'nodeDown').mockImplementation(function (this: ClientRequests) {
       this.rejectAll(new CodedError('ERR_STOPPED', 'the node is gone'));
     });
-    await expect(interruptTakeover(options, 0)).rejects.toThrow(/failed in worker\d: .*the node is gone/);
+    await expect(interruptTakeover(options, 0)).rejects.toThrow(/failed in host\.\d: .*the node is gone/);
   });
 
   test('the oldest guest tries to take over first', async () => {

@@ -7,23 +7,21 @@ import type { Host } from '../../app/host.ts';
 import type { Credentials } from '../../format/roster.ts';
 import { platformOf } from '../../platform/platform.ts';
 import { type DiscoveryParts, discover } from './discovery.ts';
-import { NetworkHost, type NetworkHostParts } from './network-host.ts';
+import { NetworkHost } from './network-host.ts';
 
 interface Reaching {
   readonly app: App;
   readonly setHost: (host: Host) => void;
-  /** For the simulation. Default: TLS, and a random name. */
-  readonly client?: Pick<NetworkHostParts, 'app' | 'transport' | 'self' | 'loadVersions'>;
 }
 
 const loadMsMax = 60_000;
 
 /** For a process that has reached the nodes of its directory. Without addresses there are no others. */
-export async function reachOthers({ app, setHost, client }: Reaching, nearby: Host): Promise<void> {
+export async function reachOthers({ app, setHost }: Reaching, nearby: Host): Promise<void> {
   const { network, identity, tuning } = nearby;
   if (network === undefined) return;
   const host = new NetworkHost({
-    ...(client ?? clientOf(app, network)),
+    ...clientOf(app, network),
     ...{ identity, tuning, addresses: network.addresses },
     nearby: { host: nearby, nodes: network.here },
   });
@@ -33,10 +31,10 @@ export async function reachOthers({ app, setHost, client }: Reaching, nearby: Ho
 
 /** For a process without a directory. @throws CodedError as `discover` */
 export async function reachMembers(
-  { app, setHost, client: given }: Reaching,
+  { app, setHost }: Reaching,
   wanted: Pick<DiscoveryParts, 'seeds' | 'timeoutMs' | 'signal'> & Credentials,
 ): Promise<void> {
-  const client = given ?? clientOf(app, wanted);
+  const client = clientOf(app, wanted);
   const deadlineMs = app.clock.nowMs() + wanted.timeoutMs;
   const { clusterId, roster } = await discover({ ...wanted, ...client, runtime: app.runtime });
   const { groups, epoch, algorithm, members, electionTimeoutMs, heartbeatMs } = roster;
