@@ -7,7 +7,7 @@ import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
 
 const follower = 'consensus/src/membership/group-follower.ts#GroupFollower';
 const neverFinishes = method(
-  'consensus/src/hosts/machines/change-finisher.ts#ChangeFinisher#reported',
+  'consensus/src/membership/change-finisher.ts#ChangeFinisher#reported',
   () => () => undefined,
 );
 const fencesNothing = method(`${follower}#fence`, () => async () => true);
@@ -78,7 +78,7 @@ async function delayRequest(run: Run): Promise<void> {
     this: InstanceType<typeof Client>,
     ...given
   ) {
-    if (this.group === 1 && run.watch.members.join('') === 'abd') {
+    if ([...this.statuses.values()][0]?.group === 1 && run.watch.members.join('') === 'abd') {
       held.mockRestore();
       await new Promise<void>((resolve) => (release = resolve));
     }
