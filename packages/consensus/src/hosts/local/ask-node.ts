@@ -1,6 +1,6 @@
 /** Asks the actor of a node until it answers, because it may not be open yet, and a link with faults loses messages. */
 import { type ActorSystem, hasCode, type NodeId } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { retry } from '@quorate/core/internal';
 import { nodeActorName } from '../../format/names.ts';
 
 export interface Asking {
@@ -13,22 +13,17 @@ export interface Asking {
 const unansweredCodes = ['ERR_ASK_TIMEOUT', 'ERR_DEAD_LETTER', 'ERR_STOPPED', 'ERR_OVERLOADED'] as const;
 const pauseMs = 20;
 
-export async function askNode(
+export function askNode(
   { system, retryAfterMs, stopped }: Asking,
   node: NodeId,
   message: unknown,
   isWanted: () => boolean,
 ): Promise<unknown> {
-  for (let waitMs = pauseMs; ; waitMs = Math.min(2 * waitMs, retryAfterMs)) {
-    try {
-      // Longer each time, or no answer would arrive over a link that is slower than the timeout.
-      return await system.local
-        .ref(`${node}/${nodeActorName}`)
-        .ask(message, { timeoutMs: retryAfterMs + 10 * waitMs });
-    } catch (error) {
-      if (!unansweredCodes.some((code) => hasCode(error, code)) || stopped.aborted || !isWanted())
-        throw error;
-    }
-    await pause(system.local.clock, waitMs, stopped);
-  }
+  const { local } = system;
+  return retry(
+    { clock: local.clock, backoff: [pauseMs, retryAfterMs], signal: stopped },
+    // Longer each time, or no answer would arrive over a link that is slower than the timeout.
+    (waitMs) => local.ref(`${node}/${nodeActorName}`).ask(message, { timeoutMs: retryAfterMs + 10 * waitMs }),
+    (error) => unansweredCodes.some((code) => hasCode(error, code)) && !stopped.aborted && isWanted(),
+  );
 }
