@@ -104,8 +104,10 @@ function testClusterOf(run: InstancesRun): TestCluster {
 function addClient(run: InstancesRun): TestClient {
   const instance = run.add();
   const { clock, stopped, isOnEtcd, leaseSlackMs } = instance;
-  const setStore = async (conditions: object): Promise<void> =>
-    void Object.assign(instance.store, conditions);
+  const setStore = async (conditions: object): Promise<void> => {
+    if (instance.process.store === undefined) await instance.started;
+    Object.assign(instance.store, conditions);
+  };
   return {
     clock,
     stopped,

@@ -8,7 +8,7 @@ import {
   type OpenNodeOptions,
 } from '@quorate/consensus/internal';
 import { invariant, type NodeId, NodeRuntime, optionInvalid, type Random } from '@quorate/core';
-import { type DiskLatency } from './disk-drive.ts';
+import type { DiskLatency } from './disk-drive.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedNetwork, type Sorter } from './simulated-network.ts';
 import { SimulatedNode, type SimulatedNodeOptions, type SpawnedService } from './simulated-node.ts';

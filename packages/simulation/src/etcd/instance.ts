@@ -22,7 +22,7 @@ import type { SimulatedStore } from '../world/simulated-store.ts';
 
 /** The options of `Cluster.start`, with definitions in place of modules. */
 export interface InstanceOptions<D extends AnyDefinition = AnyDefinition>
-  extends Pick<ProcessOptions, 'rate' | 'tuning'>,
+  extends Pick<ProcessOptions, 'rate' | 'tuning' | 'services'>,
     Pick<ClusterOptions, 'version' | 'acceptReplayedState'> {
   readonly stateMachine?: D | undefined;
   readonly stateMachines?: Readonly<Record<string, AnyDefinition>>;
@@ -117,6 +117,7 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
   // These calls may be made during the start.
   readonly openGroup: Cluster['openGroup'] = async (...given) => (await this.started).openGroup(...given);
   readonly members: Cluster['members'] = async (options) => (await this.started).members(options);
+  readonly instances: Cluster['instances'] = async (options) => (await this.started).instances(options);
   readonly spawn: Cluster['spawn'] = async (name, _, options) =>
     (await this.started).spawn(name, this.#urlOf(`actors/${name}`, this.#options.actors?.[name]), options);
 

@@ -1,7 +1,7 @@
 /** The calls that the simulated processes make, and the checks of their results. */
 import { defineStateMachine, type Group, NotYet } from '@quorate/consensus';
 import { hasCode, invariant, messageOf } from '@quorate/core';
-import { type Process } from '../world/process.ts';
+import type { Process } from '../world/process.ts';
 
 /** A command appends its id and returns the new length. A query waits for a length; `null` returns all ids. */
 const idList = defineStateMachine<number, number | null, number, number | number[]>({ version: 1 }, () => {

@@ -6,17 +6,24 @@ import {
   type ConnectOptions,
   type StateMachineDefinition,
 } from '@quorate/consensus';
-import type { AnyDefinition, Platform } from '@quorate/consensus/internal';
+import {
+  type AnyDefinition,
+  type Platform,
+  type ServiceDefinition,
+  ServiceRegistry,
+} from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 import { platformKey } from '@quorate/core/internal';
 import { type NodeProbes, NodeWorker } from './node-worker.ts';
 import { installPlatform } from './simulated-platform.ts';
-import { type SimulatedStore } from './simulated-store.ts';
+import type { SimulatedStore } from './simulated-store.ts';
 import { type Kernel, SimulatedThread } from './simulated-thread.ts';
 
 export interface ProcessOptions extends NodeProbes {
   /** The default export of each URL. Other URLs are imported, while time stands still. */
   readonly modules?: Readonly<Record<string, unknown>>;
+  /** What it has imported. Default: none, whatever the real process has. */
+  readonly services?: readonly ServiceDefinition[];
   /** How fast its clocks run. Default 1. */
   readonly rate?: number;
   /** Whether calls stay pending when the process is killed. By default they are rejected. */
@@ -45,6 +52,7 @@ export class Process {
   turns = 0;
   /** How many threads it has started for nodes. */
   nodeStarts = 0;
+  readonly #services = new ServiceRegistry();
   readonly #kernel: Kernel;
   readonly #options: ProcessOptions;
 
@@ -53,6 +61,9 @@ export class Process {
     this.name = `${kernel.name}.${pid}`;
     this.#kernel = kernel;
     this.#options = options;
+    // After a kill, a stop step would wait forever for the clock.
+    for (const service of options.services ?? [])
+      this.#services.add({ ...service, stop: (own) => (this.isRunning && service.stop?.(own)) || [] });
     this.clock = this.#newThread(this.name, () => void this.turns++);
     this.platform = this.#platformOf(this.clock);
   }
@@ -124,6 +135,7 @@ export class Process {
   #platformOf(thread: SimulatedThread, worker?: () => NodeWorker): Platform {
     return installPlatform(thread, {
       pid: this.pid,
+      services: this.#services,
       modules: this.#options.modules ?? {},
       heapBytes: () => this.heapBytes,
       startNode: (...given) => this.#startNode(...given),

@@ -7,7 +7,8 @@ import type { FileSystem } from '@quorate/storage';
 import { SimulatedPort } from './simulated-port.ts';
 import type { SimulatedThread } from './simulated-thread.ts';
 
-export interface ProcessParts extends Pick<Platform, 'pid' | 'startNode' | 'nodeRuntime'> {
+export interface ProcessParts
+  extends Pick<Platform, 'pid' | 'startNode' | 'nodeRuntime' | 'openStore' | 'services'> {
   readonly modules: Readonly<Record<string, unknown>>;
   readonly heapBytes: () => number;
 }
@@ -18,7 +19,7 @@ export function installPlatform(
   { modules, heapBytes, ...own }: ProcessParts,
 ): Platform {
   const { kernel, random } = thread;
-  const { time, routes, etcd } = kernel.world;
+  const { time, routes } = kernel.world;
   const fileSystem = fileSystemOf(thread);
   const randomBytes = (length: number): Buffer =>
     Buffer.from(Array.from({ length }, () => random.below(256)));
@@ -70,10 +71,6 @@ export function installPlatform(
     connectTo: (path) => kernel.sockets.connect(path, thread.name, thread),
     transport: ([secret = '']) => routes.transportOf(kernel.name, thread, accessOf(secret)),
     lookUp: async () => [],
-    async openStore() {
-      thread.store = etcd.connect(thread);
-      return thread.store;
-    },
 
     memoryGauge: () => ({
       heapLimitBytes: 2 ** 30,

@@ -258,7 +258,12 @@ test('an inspection lists the groups and instances, and finds damage and a full 
     for (const instance of run.running) instance.kill();
     await run.sleep(100);
     const [newest] = data.under(keys.log).sort((one, other) => other.revision - one.revision);
-    const chunk = data.under(keys.chunks).at(-1);
+    // Later chunks belong to a snapshot that was not finished.
+    const savedAt = data.get(keys.snapshot)?.revision ?? 0;
+    const [chunk] = data
+      .under(keys.chunks)
+      .filter(({ revision }) => revision <= savedAt)
+      .sort((one, other) => other.revision - one.revision);
     data.transact(
       [],
       [newest, chunk].map((stored) => ({ remove: stored?.key ?? '' })),

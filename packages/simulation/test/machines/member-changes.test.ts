@@ -78,7 +78,8 @@ async function delayRequest(run: Run): Promise<void> {
     this: InstanceType<typeof Client>,
     ...given
   ) {
-    if ([...this.statuses.values()][0]?.group === 1 && run.watch.members.join('') === 'abd') {
+    // The placed group changes before group 0, so only group 1 is left.
+    if (this.epoch?.members.join('') === 'abc' && run.watch.members.join('') === 'abd') {
       held.mockRestore();
       await new Promise<void>((resolve) => (release = resolve));
     }

@@ -72,9 +72,9 @@ test('an instance that has not opened a group holds up its upgrade, even if it w
     const old = await run.start();
     const { group } = await open(second);
     const restarted = await run.start();
-    expect(await failureOf(group.propose(1))).toMatch(/^ERR_UPGRADE_PENDING.*instance-2 .*stateMachines/);
+    expect(await failureOf(group.propose(1))).toMatch(/^ERR_UPGRADE_PENDING.*instance-2\/1 .*stateMachines/);
     await old.stop();
-    expect(await failureOf(group.propose(1))).toMatch(/^ERR_UPGRADE_PENDING.*instance-4 /);
+    expect(await failureOf(group.propose(1))).toMatch(/^ERR_UPGRADE_PENDING.*instance-4\/1 /);
     await restarted.stop();
     expect(await group.propose(1)).toBe(2);
   }));

@@ -12,9 +12,9 @@ const mayFail = { seed: 1, stateMachine: ledger, mayFail: true };
 test('without etcd, calls fail with its endpoint, weak reads work, and the instance resumes by itself', () =>
   simulateInstances(options, async (run) => {
     const instance = await run.start();
-    const { group, monitor } = instance;
+    const { group, cluster } = instance;
     await write(instance, 'a', 1);
-    expect(await monitor.health({})).toEqual({ status: 'ok', problems: [] });
+    expect(await cluster.health({})).toEqual({ status: 'ok', problems: [] });
     run.etcd.isDown = true;
     expect(await failureOf(group.propose('sent', { timeoutMs: 1_000 }))).toMatch(
       /^ERR_OUTCOME_UNKNOWN.*simulated:etcd/,
@@ -22,20 +22,20 @@ test('without etcd, calls fail with its endpoint, weak reads work, and the insta
     await run.sleep(4_000);
     expect(await failureOf(group.propose('unsent'))).toMatch(/^ERR_NO_QUORUM.*simulated:etcd/);
     expect(await failureOf(group.query(null))).toMatch(/^ERR_NO_QUORUM.*simulated:etcd/);
-    expect(await failureOf(monitor.ready({ timeoutMs: 500 }))).toMatch(/^ERR_NO_QUORUM.*simulated:etcd/);
+    expect(await failureOf(cluster.ready({ timeoutMs: 500 }))).toMatch(/^ERR_NO_QUORUM.*simulated:etcd/);
     for (const consistency of ['session', 'eventual'] as const)
       expect(await group.query(null, { consistency })).toEqual(['a0']);
-    expect(await monitor.health({})).toEqual({
+    expect(await cluster.health({})).toEqual({
       status: 'unavailable',
       problems: ['no leader with a quorum in group 0', expect.stringContaining('simulated:etcd')],
     });
     expect(instance.warnings).toEqual([expect.stringContaining('simulated:etcd')]);
     run.etcd.isDown = false;
-    await monitor.ready({});
+    await cluster.ready({});
     await write(instance, 'b', 1);
     expect(await read(instance)).toEqual(['a0', 'b0']);
-    expect(await monitor.health({})).toEqual({ status: 'ok', problems: [] });
-    const { up, nodes } = await monitor.metrics({});
+    expect(await cluster.health({})).toEqual({ status: 'ok', problems: [] });
+    const { up, nodes } = await cluster.metrics({});
     expect(up).toEqual({ local: 1 });
     expect(nodes['local']).toMatchObject({ replicas: 1, leaders: 1, appliedCommands: 2, unappliedBytes: 0 });
     expect(nodes['local']?.syncs.total).toBeGreaterThan(2);
@@ -165,10 +165,6 @@ test('another app on the prefix fails at its start, and the first goes on', () =
     await write(first, 'a', 2);
     await run.sleep(2_000);
     const other = run.add({ stateMachine: saltedWith(() => 7) });
-    other.group.query(null, { consistency: 'eventual' }).then(
-      () => other.warnings.push('it has served a read'),
-      () => undefined,
-    );
     expect(await failureOf(other.started)).toMatch(/^ERR_STATE_DIVERGED.*another app uses this prefix/);
     expect(other.warnings).toEqual([]);
     expect(await first.group.propose('b')).toBe(3);

@@ -28,15 +28,15 @@ test('calls of a new version wait until the last old instance has gone, and read
     const updated = await run.start({ stateMachine: second });
     await updated.cluster.ready({ timeoutMs: 1_000 });
     expect(await failureOf(updated.group.propose('early'))).toMatch(
-      /^ERR_UPGRADE_PENDING.*earlier release: instance-1$/,
+      /^ERR_UPGRADE_PENDING.*earlier release: instance-1\/1$/,
     );
     await old.group.propose('a');
     const listed = (await updated.cluster.instances()).toSorted((one, other) =>
       one.name.localeCompare(other.name),
     );
     expect(listed).toMatchObject([
-      { name: 'instance-1', versions: [1], isSelf: false },
-      { name: 'instance-2', versions: [1, 2], isSelf: true },
+      { name: 'instance-1/1', versions: [1], isSelf: false },
+      { name: 'instance-2/1', versions: [1, 2], isSelf: true },
     ]);
     await old.stop();
     expect(await updated.group.propose('b')).toBe(2);
