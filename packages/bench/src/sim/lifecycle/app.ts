@@ -9,9 +9,15 @@ import { type Services, type WriteKind, writeKinds } from './writes.ts';
 
 type Kind = keyof typeof writeKinds;
 
-/** Short enough that some faults outlast it, so that shards and blocks move. */
-const lostAfterMs = 6_000;
-const pauseMsMax = 2_500;
+/** Short leases let some faults outlast them, and keep a seed from waiting long for those of dead processes. */
+const ttlMs = 3_000;
+const pauseMsMax = 3_000;
+
+export interface AppSettings {
+  readonly release: number;
+  readonly shards: number;
+  readonly lostAfterMs: number;
+}
 
 export class App {
   readonly services: Services;
@@ -20,16 +26,16 @@ export class App {
 
   static async open(
     base: Pick<Services, 'run' | 'process' | 'cluster'>,
-    { release, shards }: { readonly release: number; readonly shards: number },
+    { release, shards, lostAfterMs }: AppSettings,
   ): Promise<App> {
     const { cluster } = base;
     const kv = await Kv.open(cluster, { shards, lostAfterMs });
-    const locks = await Locks.open(cluster, { ttlMs: 4_000 });
-    const jobs = await Jobs.open(cluster, { concurrency: 1 });
+    const locks = await Locks.open(cluster, { ttlMs });
+    const jobs = await Jobs.open(cluster, { concurrency: 1, ttlMs });
     const orders = await DurableActors.open(cluster, 'orders', ordersOf(release), { jobs, version: 1 });
     const files = cluster.isOnEtcd
       ? undefined
-      : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs });
+      : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs, ttlMs });
     return new App({ ...base, kv, locks, jobs, orders, files }, release);
   }
 

@@ -10,7 +10,7 @@ export class EtcdSite extends Site {
   #generation = 0;
 
   get #etcd() {
-    return { endpoints: ['http://etcd:2379'], prefix: `/app-${this.#generation}/` };
+    return { endpoints: ['http://etcd:2379'], prefix: `/app-${this.#generation}` };
   }
 
   install(): void {

@@ -5,7 +5,7 @@ import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
 import { Ledger } from './ledger.ts';
 
 /** Far longer than any fault lasts, so whatever takes this long is stuck. */
-const patienceMs = 150_000;
+const patienceMs = 100_000;
 const pollMs = 250;
 
 export class Run {
@@ -48,7 +48,7 @@ export class Run {
       this.world.violated(`${what} is stuck: ${last}`),
     );
     try {
-      for (;;) {
+      for (let pauseMs = 100; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
         try {
           return await attempt();
         } catch (error) {
@@ -57,7 +57,7 @@ export class Run {
           if (withoutNumbers(line) !== withoutNumbers(last)) this.tell(`  ${what}: ${line}`);
           last = line;
         }
-        await this.world.sleep(pollMs);
+        await this.world.sleep(pauseMs);
       }
     } finally {
       deadline.cancel();

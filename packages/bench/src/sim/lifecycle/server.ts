@@ -3,14 +3,12 @@ import type { Cluster } from '@quorate/consensus';
 import { CodedError, hasCode } from '@quorate/core';
 import { builtInServices } from '@quorate/services/internal';
 import type { Machine, Process } from '@quorate/simulation/internal';
-import { App } from './app.ts';
+import { App, type AppSettings } from './app.ts';
 import { modulesOf } from './releases.ts';
 import { describeError, NotYet, type Run } from './run.ts';
 
 /** What the operator has installed on a server. It may be outdated. */
-export interface Configuration {
-  readonly release: number;
-  readonly shards: number;
+export interface Configuration extends AppSettings {
   /** The addresses of the members, on several machines. */
   readonly nodes: Readonly<Record<string, string>>;
 }

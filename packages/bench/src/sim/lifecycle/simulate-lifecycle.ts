@@ -25,7 +25,7 @@ export interface LifecycleResult extends MachinesResult {
 
 /** Most can go wrong on several machines, so they get half of the seeds. */
 const wayCycle = ['machines', 'one-process', 'machines', 'shared-directory', 'machines', 'etcd'] as const;
-const proceduresPerSeed = 4;
+const proceduresPerSeed = 3;
 const virtualMsMax = 1_500_000;
 
 const forAll = [

@@ -25,7 +25,7 @@ export abstract class Site {
     this.run = run;
     this.way = way;
     this.terminal = run.world.machine('host');
-    this.configuration = { release: run.random.below(2), shards: oneOf(run.random, [1, 2, 3]), nodes: {} };
+    this.configuration = { release: run.random.below(2), shards: oneOf(run.random, [1, 1, 2, 3]), lostAfterMs: oneOf(run.random, [4_000, 30_000, 30_000]), nodes: {} };
   }
 
   /** Starts all servers with the current configuration. */
@@ -86,7 +86,7 @@ export abstract class Site {
 
   /** The options that all ways share. Small snapshots make a short run compact its log. */
   protected optionsOf({ release }: Configuration): Omit<ClusterOptions, 'storage'> {
-    const sizes = { snapshotEveryBytes: 4_096, startTimeoutMs: 10_000 };
+    const sizes = { snapshotEveryBytes: 16_384, startTimeoutMs: 10_000 };
     return { ...machinesOf(release), ...(release > 0 && { version: 1 }), ...sizes };
   }
 
@@ -118,7 +118,7 @@ export abstract class MemberSite extends Site {
   constructor(run: Run, way: Way, algorithm: string) {
     super(run, way);
     this.algorithm = algorithm;
-    this.members = Array.from({ length: oneOf(run.random, [1, 3, 3, 3, 3, 3, 5]) }, () => this.newName());
+    this.members = Array.from({ length: oneOf(run.random, [1, 1, 3, 3, 3, 3, 3, 3, 5]) }, () => this.newName());
   }
 
   newName(): string {
@@ -136,8 +136,8 @@ export abstract class MemberSite extends Site {
 
   protected override optionsOf(configuration: Configuration): Omit<ClusterOptions, 'storage'> {
     // Heartbeats take most of a seed's CPU time, so they are rarer than by default.
-    const timing = { heartbeatMs: 250, electionTimeoutMs: [600, 1_000] } as const;
-    return { ...super.optionsOf(configuration), ...timing, algorithm: this.algorithm, segmentBytes: 32_768 };
+    const timing = { heartbeatMs: 300, electionTimeoutMs: [600, 1_000] } as const;
+    return { ...super.optionsOf(configuration), ...timing, algorithm: this.algorithm, segmentBytes: 131_072 };
   }
 
   protected async recoverInto(
