@@ -52,15 +52,15 @@ export class App {
     const { run, process, cluster } = this.services;
     if (cluster.stopped.aborted) return;
     const recent = run.ledger.writes.slice(-20).filter((write) => this.#knows(write));
-    const calls = [this.#write(oneOf(run.random, this.#kinds))];
-    if (recent.length > 0) calls.push(this.#verify(oneOf(run.random, recent)));
+    const calls = [this.#write(oneOf(run.noise, this.#kinds))];
+    if (recent.length > 0) calls.push(this.#verify(oneOf(run.noise, recent)));
     for (const call of calls)
       run.background(
         call.catch((error: unknown) => {
           if (!(error instanceof CodedError) && process.isRunning) throw error;
         }),
       );
-    process.clock.after(run.random.below(pauseMsMax), () => this.serve());
+    process.clock.after(run.noise.below(pauseMsMax), () => this.serve());
   }
 
   async writeEachKind(): Promise<void> {

@@ -29,9 +29,9 @@ export class DirectorySite extends MemberSite {
   }
 
   override administer(work: ClusterWork): Promise<unknown> {
-    const { random } = this.run;
-    if (this.way === 'shared-directory' && random.chance(0.5)) return super.administer(work);
-    return oneOf(random, this.servers).withCluster(work);
+    const { noise } = this.run;
+    if (this.way === 'shared-directory' && noise.chance(0.5)) return super.administer(work);
+    return oneOf(noise, this.servers).withCluster(work);
   }
 
   destroy(member: string): Promise<void> {

@@ -1,4 +1,5 @@
 /** What goes wrong while the operator works. Every fault ends by itself, and none destroys data. */
+import type { Random } from '@quorate/core';
 import { noEtcdFaults, oneOf, usualEtcdFaults } from '@quorate/simulation/internal';
 import type { Run } from './run.ts';
 import type { Server } from './server.ts';
@@ -6,6 +7,7 @@ import { MemberSite, type Site, type Way } from './site.ts';
 
 interface Strike {
   readonly run: Run;
+  readonly random: Random;
   readonly site: Site;
   readonly target: Server;
   readonly durationMs: number;
@@ -32,9 +34,9 @@ const strikes = {
     process.pause();
     return { what: `${name} is paused`, end: () => process.resume() };
   },
-  thread({ run, target: { process } }) {
+  thread({ random, target: { process } }) {
     if (process === undefined || process.nodes.size === 0) return undefined;
-    const [name, thread] = oneOf(run.random, [...process.nodes]);
+    const [name, thread] = oneOf(random, [...process.nodes]);
     thread.crash();
     return { what: `the thread of node ${name} crashes in ${process.name}` };
   },
@@ -49,9 +51,9 @@ const strikes = {
       weakens: () => process.isRunning && isMember(site, target),
     };
   },
-  oneWay({ run, site, target, durationMs }) {
+  oneWay({ run, random, site, target, durationMs }) {
     const other = oneOf(
-      run.random,
+      random,
       site.servers.filter((server) => server !== target),
     );
     run.world.routes.cut(target.machine.name, other.machine.name, durationMs);
@@ -67,6 +69,18 @@ const strikes = {
       world.routes.cut(machine.name, target.machine.name, durationMs);
     }
     return { what: `${target.name} is cut off`, end: () => undefined, weakens: () => isMember(site, target) };
+  },
+  blockedPort({ run: { world }, site, target: { name, machine }, durationMs }) {
+    for (const { name: from } of [site.terminal, ...site.servers.map((server) => server.machine)])
+      world.routes.divert({ from, address: `${machine.name}:7400`, to: 'nowhere' }, durationMs);
+    for (const end of world.routes.endsAt(machine.name)) end.reset();
+    return { what: `the port of ${name} is blocked`, end: () => undefined };
+  },
+  deafToEtcd({ target: { name, process } }) {
+    const store = [...(process?.threads ?? [])].findLast((thread) => thread.store)?.store;
+    if (store === undefined) return undefined;
+    store.isDeaf = true;
+    return { what: `nothing gets from etcd to ${name}`, end: () => Object.assign(store, { isDeaf: false }) };
   },
   lossyEtcd({ run: { world } }) {
     world.etcd.faults = usualEtcdFaults;
@@ -85,8 +99,8 @@ const everywhere = ['kill', 'power', 'pause', 'thread', 'memory'] as const;
 const kindsByWay: Record<Way, readonly (keyof typeof strikes)[]> = {
   'one-process': everywhere,
   'shared-directory': [...everywhere, 'kill'],
-  machines: [...everywhere, 'oneWay', 'oneWay', 'oneWay', 'isolation'],
-  etcd: [...everywhere, 'lossyEtcd', 'lossyEtcd', 'etcdOutage'],
+  machines: [...everywhere, 'oneWay', 'oneWay', 'oneWay', 'isolation', 'blockedPort'],
+  etcd: [...everywhere, 'deafToEtcd', 'lossyEtcd', 'lossyEtcd', 'etcdOutage'],
 };
 
 /** A link is given up after two election timeouts of silence, and the members then tell each other. */
@@ -101,6 +115,7 @@ export class Faults {
   /** With the times at which they began. */
   readonly #active = new Map<Fault, number>();
   readonly #slowMachines = new Set<string>();
+  #rounds = 0;
   #pending = 0;
   #wrongClock: { readonly server: Server; readonly offsetMs: number } | undefined;
 
@@ -115,9 +130,11 @@ export class Faults {
   /** Lets up to two faults begin within the next seconds. */
   strike(): void {
     const { run, way } = this.#site;
-    for (let left = run.random.below(3); left > 0; left--) run.background(this.#strikeOnce());
-    if (way === 'machines' && run.random.chance(0.3)) this.#slowDown();
-    if (run.random.chance(0.3)) this.#setClock();
+    const random = run.random.fork(`faults ${++this.#rounds}`);
+    for (let left = random.below(3); left > 0; left--)
+      run.background(this.#strikeOnce(random.fork(`strike ${left}`)));
+    if (way === 'machines' && random.chance(0.3)) this.#slowDown(random);
+    if (random.chance(0.3)) this.#setClock(random);
   }
 
   async calm(): Promise<void> {
@@ -141,13 +158,13 @@ export class Faults {
     this.#site.run.tell(`the clock of ${server.name} is corrected`);
   }
 
-  #setClock(): void {
+  #setClock(random: Random): void {
     const site = this.#site;
     const { run } = site;
     const clocks = site.servers.filter((server) => site.way === 'etcd' || isMember(site, server));
     if (clocks.length < 3 || this.#wrongClock !== undefined) return;
-    const hours = oneOf(run.random, [-1, 1, 24]);
-    const wrong = { server: oneOf(run.random, site.servers), offsetMs: hours * 3_600_000 };
+    const hours = oneOf(random, [-1, 1, 24]);
+    const wrong = { server: oneOf(random, site.servers), offsetMs: hours * 3_600_000 };
     this.#wrongClock = wrong;
     wrong.server.machine.jumpWall(wrong.offsetMs);
     run.tell(`fault: the clock of ${wrong.server.name} is off by ${hours} h`);
@@ -155,24 +172,24 @@ export class Faults {
   }
 
   /** A slow line is not a failure, so it stays slow. */
-  #slowDown(): void {
+  #slowDown(random: Random): void {
     const { run, servers } = this.#site;
-    const { name } = oneOf(run.random, servers).machine;
+    const { name } = oneOf(random, servers).machine;
     if (this.#slowMachines.has(name)) return;
-    const mbits = oneOf(run.random, [1, 5]);
+    const mbits = oneOf(random, [1, 5]);
     this.#slowMachines.add(name);
     run.world.routes.limit(name, mbits);
     run.tell(`fault: the line of the machine ${name} carries ${mbits} Mbit/s from now on`);
   }
 
-  async #strikeOnce(): Promise<void> {
+  async #strikeOnce(random: Random): Promise<void> {
     const site = this.#site;
     const { run } = site;
-    const { random, world } = run;
+    const { world } = run;
     this.#pending += 1;
     await world.sleep(random.next() * oneOf(random, [100, 500, 2_000]));
     const durationMs = oneOf(random, [300, 2_000, 5_000]);
-    const strike = { run, site, target: oneOf(random, site.servers), durationMs };
+    const strike = { run, random, site, target: oneOf(random, site.servers), durationMs };
     const fault: Fault | undefined =
       site.servers.length === 0 ? undefined : strikes[oneOf(random, kindsByWay[site.way])](strike);
     if (fault !== undefined) run.tell(`fault: ${fault.what}${fault.end ? ` for ${durationMs} ms` : ''}`);

@@ -24,6 +24,11 @@ export class MachinesSite extends MemberSite {
     return process.connect({ nodes, secret, ...(release > 0 && { version: 1 }) });
   }
 
+  startMember(here: string, process: Process, configuration: Configuration): Promise<Cluster> {
+    const { nodes } = configuration;
+    return process.start({ ...this.optionsOf(configuration), nodes, here, secret, storage: { directory } });
+  }
+
   async destroy(member: string): Promise<void> {
     const server = this.servers.find(({ name }) => name === member);
     if (server !== undefined) this.#leftBehind.set(member, server.configuration);
@@ -98,9 +103,6 @@ export class MachinesSite extends MemberSite {
   }
 
   #addMember(here: string): Server {
-    return this.addServer(here, this.#machineOf(here), (process, configuration) => {
-      const { nodes } = configuration;
-      return process.start({ ...this.optionsOf(configuration), nodes, here, secret, storage: { directory } });
-    });
+    return this.addServer(here, this.#machineOf(here), (...given) => this.startMember(here, ...given));
   }
 }

@@ -8,6 +8,8 @@ import { NotYet, type Run } from './run.ts';
 import type { Server } from './server.ts';
 import type { ClusterWork, Site } from './site.ts';
 
+const needsReplace = /^node (\w+) (has no vote|has failed|is down)/;
+
 export class Operator<AnySite extends Site = Site> {
   readonly run: Run;
   readonly site: AnySite;
@@ -20,7 +22,7 @@ export class Operator<AnySite extends Site = Site> {
   }
 
   get anyServer(): Server {
-    return oneOf(this.run.random, this.site.servers);
+    return oneOf(this.run.noise, this.site.servers);
   }
 
   async command(what: string, work: ClusterWork): Promise<void> {
@@ -32,11 +34,16 @@ export class Operator<AnySite extends Site = Site> {
     run.tell(`  ${what}: done`);
   }
 
-  async awaitHealth(server = this.anyServer): Promise<void> {
-    const { run, faults } = this;
+  /** @param blank a member that has lost its data. It is replaced if, and for as long as, the health asks for that */
+  async awaitHealth(server = this.anyServer, blank?: string): Promise<void> {
+    const { run, site, faults } = this;
     await run.persist(`the health at ${server.name}`, async () => {
       const askedMs = run.nowMs;
       const { status, problems } = await server.withCluster((cluster) => cluster.health());
+      if (blank !== undefined && problems.some((line) => needsReplace.exec(line)?.[1] === blank)) {
+        run.tell(`quorate replace ${blank}, as the health suggests`);
+        await site.administer((cluster, process) => site.interruptible(process, cluster.replace(blank)));
+      }
       if (status !== 'ok') throw new NotYet(`${status}: ${problems.join('; ')}`);
       const fault = faults.evident(askedMs);
       if (fault !== undefined) throw new Error(`the health is ok although ${fault}`);

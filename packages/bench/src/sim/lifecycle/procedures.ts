@@ -3,7 +3,9 @@ import type { Random } from '@quorate/core';
 import { Kv } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { App } from './app.ts';
+import type { MachinesSite } from './machines-site.ts';
 import type { Operator } from './operator.ts';
+import { describeError, NotYet } from './run.ts';
 import type { MemberSite } from './site.ts';
 
 export async function deploy(operator: Operator): Promise<void> {
@@ -106,8 +108,40 @@ export async function loseMembers(operator: Operator<MemberSite>): Promise<void>
       );
     }
     site.provide([member], isCalm);
-    await operator.command(`replace ${member}`, (cluster) => cluster.replace(member));
+    if (run.random.chance(0.3)) await operator.awaitHealth(operator.anyServer, member);
+    else await operator.command(`replace ${member}`, (cluster) => cluster.replace(member));
   }
+}
+
+/** The runbook forbids this. The other members have seen the disk get further, so they have to reject it. */
+export async function restoreDiskImage(operator: Operator<MachinesSite>): Promise<void> {
+  const { run, site, faults } = operator;
+  const [target, ...witnesses] = shuffled(run.random, site.servers).filter(({ name }) => name !== 'client');
+  if (target === undefined || witnesses.length < 2) return resize(operator);
+  const { name, machine } = target;
+  await faults.calm();
+  await operator.awaitHealth();
+  const image = await machine.disk.copy();
+  await operator.requireWrites();
+  await run.world.sleep(1_500);
+  run.tell(`${name} is put back to an image of its disk`);
+  await site.destroy(name);
+  machine.insertDisk(image);
+  if (run.random.chance(0.5))
+    for (const one of witnesses) await operator.restart(one, one.configuration.release);
+  await site.inProcess(async (process) => {
+    const starting = site.startMember(name, process, site.configuration);
+    await run.persist(`the rejection of ${name}`, async () => {
+      const found = await starting.then(
+        async (cluster) => `${(await cluster.health()).problems}`,
+        describeError,
+      );
+      if (!found.includes('ERR_LOG_CORRUPT')) throw new NotYet(found || 'the health is ok');
+    });
+  }, machine);
+  machine.wipe();
+  site.provide([name], false);
+  await operator.command(`replace ${name}`, (cluster) => cluster.replace(name));
 }
 
 /** Two lost disks are the majority of a cluster of three, or of a shard. */

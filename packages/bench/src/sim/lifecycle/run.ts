@@ -10,7 +10,10 @@ const pollMs = 250;
 
 export class Run {
   readonly world: World;
+  /** For the operator's plan. No draw depends on timing, so a seed keeps its plan when the product changes. */
   readonly random: Random;
+  /** For choices whose number and order depend on timing. */
+  readonly noise: Random;
   /** A clock that is never wrong. */
   readonly clock: Clock;
   readonly ledger = new Ledger();
@@ -20,6 +23,7 @@ export class Run {
   constructor(seed: number, keepTrace: boolean) {
     this.world = new World({ seed, keepTrace });
     this.random = this.world.random.fork('lifecycle');
+    this.noise = this.world.random.fork('noise');
     this.clock = this.world.machine('reference').spawn().clock;
   }
 

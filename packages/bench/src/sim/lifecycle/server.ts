@@ -112,7 +112,7 @@ export class Server {
     if (this.#life !== life) return;
     if (process.isRunning) this.#failed(error, configuration);
     process.kill();
-    await run.world.sleep(run.random.below(1_000));
+    await run.world.sleep(run.noise.below(1_000));
     if (this.#life === life) this.start();
   }
 

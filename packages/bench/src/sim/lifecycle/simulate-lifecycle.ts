@@ -10,6 +10,7 @@ import {
   loseMembers,
   resize,
   restoreBackup,
+  restoreDiskImage,
   rollBack,
   runScripts,
   swapAlgorithm,
@@ -61,9 +62,10 @@ export async function simulateLifecycle(options: {
 
 function play(run: Run, way: Way, algorithm: string): Promise<void> {
   if (way === 'etcd') return operate(new EtcdSite(run, way), [...forAll, [runScripts, 3]]);
-  const site = new (way === 'machines' ? MachinesSite : DirectorySite)(run, way, algorithm);
-  run.tell(`the founders are ${site.members}`);
-  return operate(site, [...forAll, ...forMembers, [runScripts, way === 'one-process' ? 0 : 1]]);
+  const procedures = [...forAll, ...forMembers, [runScripts, way === 'one-process' ? 0 : 1] as const];
+  return way === 'machines'
+    ? operate(new MachinesSite(run, way, algorithm), [...procedures, [restoreDiskImage, 1]])
+    : operate(new DirectorySite(run, way, algorithm), procedures);
 }
 
 async function operate<AnySite extends Site>(

@@ -25,7 +25,12 @@ export abstract class Site {
     this.run = run;
     this.way = way;
     this.terminal = run.world.machine('host');
-    this.configuration = { release: run.random.below(2), shards: oneOf(run.random, [1, 1, 2, 3]), lostAfterMs: oneOf(run.random, [4_000, 30_000, 30_000]), nodes: {} };
+    this.configuration = {
+      release: run.random.below(2),
+      shards: oneOf(run.random, [1, 1, 2, 3]),
+      lostAfterMs: oneOf(run.random, [4_000, 30_000, 30_000]),
+      nodes: {},
+    };
   }
 
   /** Starts all servers with the current configuration. */
@@ -58,9 +63,9 @@ export abstract class Site {
 
   /** Sometimes kills the process of a command while that runs. */
   async interruptible<Result>(process: Process, command: Promise<Result>): Promise<Result> {
-    const { random, world } = this.run;
-    if (random.chance(0.7)) return command;
-    const timer = world.time.after(random.next() * oneOf(random, [30, 200, 1_000]), () => process.kill());
+    const { noise, world } = this.run;
+    if (noise.chance(0.7)) return command;
+    const timer = world.time.after(noise.next() * oneOf(noise, [30, 200, 1_000]), () => process.kill());
     return command.finally(() => timer.cancel());
   }
 
@@ -118,7 +123,10 @@ export abstract class MemberSite extends Site {
   constructor(run: Run, way: Way, algorithm: string) {
     super(run, way);
     this.algorithm = algorithm;
-    this.members = Array.from({ length: oneOf(run.random, [1, 1, 3, 3, 3, 3, 3, 3, 5]) }, () => this.newName());
+    this.members = Array.from({ length: oneOf(run.random, [1, 1, 3, 3, 3, 3, 3, 3, 5]) }, () =>
+      this.newName(),
+    );
+    run.tell(`the founders are ${this.members}`);
   }
 
   newName(): string {

@@ -86,7 +86,7 @@ export const writeKinds = {
       const { verified, verdictNote } = run.holders.verdict();
       if (verified === false) throw new Error(verdictNote);
       try {
-        await new Promise<void>((resolve) => process.clock.after(run.random.below(400), resolve));
+        await new Promise<void>((resolve) => process.clock.after(run.noise.below(400), resolve));
         await kv.transact((t) => t.put(id, true), { lock });
       } finally {
         run.holders.left('the lock', grant);
