@@ -65,15 +65,15 @@ test('buffers fill a container, and deleting them helps although the resident si
   expect(await aSecondLater({ resident: 89 })).toMatch(/no memory/);
 });
 
-test('garbage is collected whenever the buffers have grown by half the budget, or by half of a larger heap', async () => {
+test('garbage is collected whenever the buffers have grown by the budget, or by half of a larger heap', async () => {
   const { guard, used, aSecondLater } = guarded();
   const collectsAt = async (buffers: number, heap = 2): Promise<boolean> => {
     await aSecondLater({ heap, buffers, garbage: 1 });
     return used.garbage === 0;
   };
   expect(guard.budgetBytes).toBe(8 * mib);
-  expect([await collectsAt(10), await collectsAt(13), await collectsAt(14)]).toEqual([false, false, true]);
-  expect([await collectsAt(14), await collectsAt(30, 40), await collectsAt(35, 40)]).toEqual([
+  expect([await collectsAt(10), await collectsAt(17), await collectsAt(18)]).toEqual([false, false, true]);
+  expect([await collectsAt(18), await collectsAt(30, 40), await collectsAt(39, 40)]).toEqual([
     false,
     false,
     true,

@@ -110,6 +110,7 @@ async function start(disk: StrickenDisk) {
     replica: {
       applyQueue: { holdUntil: () => undefined },
       exchange: { taken: () => undefined },
+      releaseEntries: () => undefined,
       compacted: () => undefined,
     },
     warn,

@@ -100,7 +100,7 @@ test.each([
 
 test.each([
   { stateMiB: 1, hasDigest: true, saved: [4, 12, 20, 28] },
-  { stateMiB: 10, hasDigest: true, saved: [4, 15, 26] },
+  { stateMiB: 20, hasDigest: true, saved: [4, 15, 26] },
   { stateMiB: 1, hasDigest: false, saved: [4] },
 ])('on a budget of 8 MiB: %j', async ({ stateMiB, hasDigest, saved }) => {
   const { savesAmong } = await keptState(stateMiB * mebibyte, 64 * mebibyte, hasDigest, 8 * mebibyte);

@@ -93,6 +93,7 @@ async function start(disk: MemoryFileSystem, machine: StateMachineDefinition, ev
     replica: {
       applyQueue: { holdUntil: () => undefined },
       exchange: { taken: () => undefined },
+      releaseEntries: () => undefined,
       compacted: ({ index }) => compactedTo.push(index),
     },
     warn,

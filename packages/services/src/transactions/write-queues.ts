@@ -9,7 +9,7 @@ import type { Clock } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { SharedDeadline } from '../client/shared-deadline.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
-import type { ShardAccess } from './coordinator.ts';
+import type { Access } from '../state/key-locks.ts';
 
 /** A transaction that hangs, or needs a shard that is down, delays the next one by at most this time. */
 const turnMsMax = 1_000;
@@ -35,7 +35,7 @@ export class WriteQueues {
   }
 
   /** Queues a transaction behind those that write what it has read. Undefined if it writes nothing. */
-  join(accessed: readonly ShardAccess[]): Turn | undefined {
+  join(accessed: readonly Access[]): Turn | undefined {
     const keys: string[] = [];
     for (const { writes } of accessed) for (const write of writes) keys.push(write[0]);
     if (keys.length === 0) return undefined;

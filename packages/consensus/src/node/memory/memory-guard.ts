@@ -50,7 +50,7 @@ const slackShare = 0.02;
 /** With this much room left, commands need not wait for a collection. */
 const ampleBytes = 256 * 2 ** 20;
 /** The budget is the smaller of these shares. Several nodes and the app may share the process. */
-const budgetShares = { heap: 1 / 16, process: 1 / 32 };
+const budgetShares = { heap: 1 / 32, process: 1 / 64 };
 const budgetBytesMin = 8 * 2 ** 20;
 const largeBatchBytes = 2 ** 15;
 const readEveryMs = 5;
@@ -165,7 +165,7 @@ export class MemoryGuard implements MemoryRoom {
   #freeBuffersIfDue({ bufferBytes, heapBytes }: MemoryReading): void {
     this.#bufferFloorBytes = Math.min(this.#bufferFloorBytes, bufferBytes);
     if (this.#isFreeingBuffers || this.#isCollecting) return;
-    if (bufferBytes - this.#bufferFloorBytes < Math.max(this.budgetBytes, heapBytes) / 2) return;
+    if (bufferBytes - this.#bufferFloorBytes < Math.max(this.budgetBytes, heapBytes / 2)) return;
     this.#isFreeingBuffers = true;
     void this.#parts.gauge.collect().then(() => {
       this.#isFreeingBuffers = false;
