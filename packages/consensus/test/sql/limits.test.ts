@@ -73,3 +73,15 @@ test('a command that moves to a new engine keeps what the app has seen', () => {
   });
   expect(rows('select * from t')).toEqual(seen);
 });
+
+test('views that only one replica has resolved do not change the outcome of a command', async () => {
+  const terms = Array.from({ length: 5_500 }, (_, at) => `abs(${at})`);
+  const { apply, rows, run, machine } = replicaWith(`create view v0 as select 1 x where 1 in (${terms})`);
+  apply((sql) => {
+    for (let at = 1; at <= 40; at++) sql.run(`create view v${at} as select x from v${at - 1}`);
+  });
+  for (let at = 0; at <= 40; at += 2) expect(() => rows(`select absent from v${at}`)).toThrow();
+  expect(() => run('select absent from v40')).toThrow(/work limit/);
+  await machine.restore(machine.snapshot());
+  expect(() => run('select absent from v40')).toThrow(/work limit/);
+});

@@ -1,6 +1,9 @@
+import { createReadStream } from 'node:fs';
+import { createGunzip } from 'node:zlib';
 import { CodedError } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { defineSqlMachine, type Sql, type SqlParameter } from '../../src/sql/index.ts';
+import { type Paged, pagedKey } from '../../src/state/paged.ts';
 import { contextAt, replicaWith } from './replica.ts';
 
 const table = 'create table t (k integer primary key, v unique)';
@@ -142,6 +145,32 @@ describe('commands', () => {
     one.run('update t set v = 2');
     await other.machine.restore(snapshot);
     expect(other.rows('select v from t')).toEqual([[1]]);
+  });
+
+  test('a stored image of format 1 is restored, with the digest that its commands give today', async () => {
+    const { machine, rows } = replicaWith();
+    await machine.restore(createReadStream(`${import.meta.dirname}/image-format-1.gz`).pipe(createGunzip()));
+    expect(rows('select * from t')).toEqual([[1, 'stored']]);
+    expect(machine.digest?.()).toBe(
+      replicaWith(table, "insert into t values (1, 'stored')").machine.digest?.(),
+    );
+  });
+
+  test('countFrom can write, and is called again after an upgrade', () => {
+    const create = (sql: Sql) => ({
+      apply: () => undefined,
+      query: () => sql.run('select v from t').rows,
+      countFrom: (floor: number) => void sql.run('insert into t (v) values (?)', floor),
+    });
+    const previous = defineSqlMachine<unknown, unknown, unknown>(
+      { version: 1, schema: (sql) => sql.run(table) },
+      create,
+    );
+    const steps = [defineSqlMachine<unknown, unknown, unknown>({ version: 2, previous }, create)];
+    const machine = previous.create();
+    machine.countFrom?.(7);
+    const upgraded = (Reflect.get(machine, pagedKey) as Paged).upgrade({ steps, countFrom: 8, remedy: '' });
+    expect(upgraded.query(null)).toEqual([[7], [8]]);
   });
 
   test('a read error that the app catches is no result, and other databases continue', async () => {

@@ -14,6 +14,10 @@ const switches = { foreignKeys: 1002, stablePlans: 1007, defensive: 1010 } as co
 const settings =
   'locking_mode=exclusive journal_mode=memory synchronous=off temp_store=memory cache_spill=off cache_size=-8192';
 const cachedMax = 128;
+/** To keep more virtual tables connected would save too much of the work that a new connection has to do. */
+const connectedTablesMax = 100;
+/** The stack of the shared engine allows no deeper nesting of views. */
+const viewDepthMax = 64;
 
 interface Prepared {
   readonly pointer: number;
@@ -33,6 +37,8 @@ export class Connection {
   readonly #cached = new Map<string, Prepared>();
   readonly #own = new Map<string, Prepared>();
   readonly #hasVirtualTables: boolean;
+  readonly #views: number;
+  #surcharge = 0;
   #calls = 0;
   #checksForeignKeys = true;
   #isSpent = false;
@@ -52,8 +58,12 @@ export class Connection {
     for (const setting of settings.split(' ')) this.#control(`pragma ${setting}`);
     if (store.count === 0) this.#control('pragma user_version=0');
     this.#restrict();
-    this.#hasVirtualTables =
-      this.#control("select 1 from sqlite_schema where type = 'table' and rootpage = 0") === 1;
+    const countOf = (type: string): number =>
+      Number(this.#control(`select count(*) from sqlite_schema where type = '${type}' and rootpage = 0`));
+    const virtualTables = countOf('table');
+    this.#hasVirtualTables = virtualTables > 0;
+    this.#isSpent = virtualTables > connectedTablesMax;
+    this.#views = countOf('view');
     this.#forget(this.#own);
   }
 
@@ -66,7 +76,10 @@ export class Connection {
     return this.engine.c.sqlite3_get_autocommit(this.#db) === 0;
   }
 
-  beginCall(mayWrite: boolean): void {
+  /** @param isFirstAttempt see `Transaction` */
+  beginCall(mayWrite: boolean, isFirstAttempt: boolean): void {
+    // SQLite caches the columns of views. Without them, it expands a view again for each view that is built on it.
+    this.#surcharge = isFirstAttempt ? Math.min(this.#views, viewDepthMax) >> 2 : 0;
     this.#calls += 1;
     this.engine.store = this.#store;
     this.engine.c.sqlite3_set_last_insert_rowid(this.#db, 0n);
@@ -239,6 +252,7 @@ export class Connection {
     this.#authorizeAs(keyword);
     const at = engine.textIn(source);
     const code = c.sqlite3_prepare_v2(this.#db, at, -1, out, out + 4);
+    engine.workLeft -= this.#surcharge * (workLeft - engine.workLeft);
     const pointer = engine.heap.readInt32LE(out);
     const rest = code === ok ? engine.textAt(engine.heap.readInt32LE(out + 4)) : '';
     c.sqlite3_free(at);
