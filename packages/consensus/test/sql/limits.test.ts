@@ -75,7 +75,7 @@ test('a command that moves to a new engine keeps what the app has seen', () => {
 });
 
 test('views that only one replica has resolved do not change the outcome of a command', async () => {
-  const terms = Array.from({ length: 5_500 }, (_, at) => `abs(${at})`);
+  const terms = Array.from({ length: 7_000 }, (_, at) => `abs(${at})`);
   const { apply, rows, run, machine } = replicaWith(`create view v0 as select 1 x where 1 in (${terms})`);
   apply((sql) => {
     for (let at = 1; at <= 40; at++) sql.run(`create view v${at} as select x from v${at - 1}`);

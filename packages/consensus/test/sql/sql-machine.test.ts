@@ -187,7 +187,7 @@ describe('commands', () => {
     expect(other.run('insert into t values (1, 1)').changes).toBe(1);
   });
 
-  test.each([
+  test.each<[object, RegExp]>([
     [{ query: () => 0 }, /no method apply/],
     [{ apply: async () => 0, query: () => 0 }, /async function/],
     [{ apply: () => 0, query: () => 0, snapshot: () => 0 }, /cannot have snapshot/],

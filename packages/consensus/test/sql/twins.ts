@@ -48,7 +48,7 @@ const definition = defineSqlMachine<Command, Statement, string[], unknown>({ ver
 
 /** A word in capitals stands for one of its alternatives, which are separated by ¦. */
 const grammar: Readonly<Record<string, string>> = {
-  STATEMENT: 'WRITE¦WRITE¦WRITE¦WRITE¦READ¦READ¦READ¦COMMON¦COMMON¦COMMON¦VIRTUAL¦VIRTUAL¦SCHEMA¦ODD',
+  STATEMENT: 'WRITE¦WRITE¦WRITE¦WRITE¦READ¦READ¦READ¦COMMON¦COMMON¦COMMON¦VIRTUAL¦VIRTUAL¦SCHEMA¦UNUSUAL',
   TABLE: 't¦t¦u¦u¦w',
   SOURCE: 'TABLE¦TABLE¦TABLE¦v',
   COLUMN: 'a¦b¦c',
@@ -92,7 +92,7 @@ const grammar: Readonly<Record<string, string>> = {
     create virtual table words using fts5vocab(f, row)`,
   PRAGMA: `data_version¦page_count¦database_list¦module_list¦table_list¦schema_version¦user_version¦foreign_keys¦
     defer_foreign_keys¦foreign_key_check¦quick_check¦index_list('TABLE')¦table_xinfo('SOURCE')`,
-  ODD: `pragma PRAGMA¦select * from pragma_PRAGMA¦pragma PRAGMA = 1¦pragma foreign_keys = off¦explain READ¦
+  UNUSUAL: `pragma PRAGMA¦select * from pragma_PRAGMA¦pragma PRAGMA = 1¦pragma foreign_keys = off¦explain READ¦
     explain query plan READ¦select * from sqlite_schema¦select * from temp.sqlite_schema¦select count(*) from sqlite_stmt¦
     select * from sqlite_dbpage¦select changes()¦select total_changes()¦create table temp.t (a)¦analyze¦savepoint s¦
     select datetime(0, 'unixepoch', 'localtime')¦alter table TABLE add d default (total_changes())¦
