@@ -77,7 +77,7 @@ const strikes = {
     return { what: `the port of ${name} is blocked`, end: () => undefined };
   },
   deafToEtcd({ target: { name, process } }) {
-    const store = [...(process?.threads ?? [])].findLast((thread) => thread.store)?.store;
+    const store = process?.store;
     if (store === undefined) return undefined;
     store.isDeaf = true;
     return { what: `nothing gets from etcd to ${name}`, end: () => Object.assign(store, { isDeaf: false }) };
