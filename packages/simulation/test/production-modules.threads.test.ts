@@ -18,166 +18,61 @@ const packages = resolve(import.meta.dirname, '../..');
 
 /** Modules that no simulation executes, by reason. Other tests cover them. */
 const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
-  'an app starts a cluster of threads, and puts faults on it': [
-    'consensus/hosts/local/ask-node.js',
-    'consensus/cluster/monitoring/cluster-health.js',
-    'consensus/cluster/monitoring/failure-tolerance.js',
-    'consensus/app/stranded-groups.js',
-    'consensus/hosts/local/cluster-lock.js',
-    'consensus/cluster/monitoring/cluster-log.js',
-    'consensus/cluster/cluster.js',
-    'consensus/groups/own-process.js',
-    'consensus/options/connect-options.js',
-    'consensus/options/option-warnings.js',
-    'consensus/options/options.js',
-    'consensus/options/log-option.js',
-    'consensus/cluster/start.js',
-    'consensus/hosts/machines/loopback-name.js',
-    'consensus/hosts/local/service-spawner.js',
-    'consensus/cluster/monitoring/observer.js',
-    'consensus/cluster/monitoring/prometheus.js',
-    'consensus/cluster/monitoring/readiness.js',
-    'consensus/node/disk-trace.js',
-    'consensus/app/faults.js',
-    'consensus/hosts/local/first-opening.js',
-    'consensus/hosts/local/local-nodes.js',
-    'consensus/hosts/local/node-modules.js',
-    'consensus/node/node-actor.js',
-    'consensus/node/memory/memory-guard.js',
-    'consensus/node/memory/relief.js',
-    'consensus/node/memory/service-memory.js',
-    'consensus/node/memory/thread-memory.js',
-    'consensus/node/node-machines.js',
-    'consensus/hosts/local/node-restarts.js',
-    'consensus/membership/non-voting.js',
-    'consensus/node/protocol-code.js',
-    'consensus/options/restart-options.js',
-    'consensus/hosts/local/saving-control.js',
-    'consensus/hosts/local/start-doubts.js',
-    'consensus/hosts/local/start-timeout.js',
-    'core/disposal.js',
-    'core/thread/accept-guests.js',
-    'core/thread/heap-limits.js',
-    'core/thread/import-in-turn.js',
-    'core/link/message-port.js',
-    'core/link/ring.js',
-    'core/listeners.js',
-    'core/process-warnings.js',
-    'core/thread/placements.js',
-    'core/thread/module-file.js',
-    'core/thread/module-loading.js',
-    'core/thread/node-handle.js',
-    'core/thread/port-mesh.js',
-    'core/thread/process-end.js',
-    'core/thread/control.js',
-    'core/thread/endpoint.js',
-    'core/thread/reporter.js',
-    'core/thread/wiring.js',
-    'core/thread/worker-entry.js',
-    'core/system-options.js',
-    'core/system.js',
-    'core/thread/thread.js',
-    'core/thread/threads.js',
-    'core/thread/unhandled-rejections.js',
-  ],
-  'the real disk, and the tracing one: the simulated disk takes their place': [
-    'storage/lock/directory-lock.js',
-    'storage/lock/kernel-lock.js',
-    'storage/disk/disk-thread-entry.js',
-    'storage/disk/disk-thread.js',
-    'storage/disk/gradual-removal.js',
-    'storage/lock/listening-sockets.js',
-    'storage/lock/local-file-system.js',
-    'storage/lock/lock-claim.js',
-    'storage/lock/lock-holder.js',
-    'storage/lock/lock-judgement.js',
-    'storage/disk/node-file-system.js',
-    'storage/disk/shared-write.js',
-    'storage/disk/system-calls.js',
-    'storage/disk/tracing-file-system.js',
-  ],
-  'the real lock and sockets of a shared directory: simulated ones take their place': [
-    'consensus/hosts/shared-directory/shared-directory.js',
-    'consensus/hosts/shared-directory/socket-folder.js',
-    'core/socket/socket-stream.js',
-    'core/socket/named-pipe.js',
-    'core/socket/unix-socket.js',
-  ],
-  'the modules and services of members with addresses, which depend on what real processes import': [
-    'consensus/app/member-services.js',
-  ],
-  'for a log that replays to other results: no state machine of this test changes': [
-    'consensus/format/mismatch.js',
-  ],
-  'for state machines to keep their state in: those of this test do not': [
-    'consensus/replica/snapshots/snapshot-ahead.js',
-    'consensus/state/snapshot-tables.js',
-    'consensus/state/sorted-map.js',
-  ],
-  'a restore, a split, a recovery and an inspection work on a real directory, in which nothing runs': [
-    'consensus/maintenance/backup/count-from.js',
-    'consensus/maintenance/backup/restore.js',
-    'consensus/maintenance/backup/restored-groups.js',
-    'consensus/maintenance/inspection/group-names.js',
-    'consensus/maintenance/inspection/inspect-directory.js',
-    'consensus/maintenance/inspection/inspect-node.js',
-    'consensus/maintenance/inspection/stored-cluster.js',
-    'consensus/maintenance/move/recover.js',
-    'consensus/maintenance/move/source-directory.js',
-    'consensus/maintenance/move/split.js',
-    'consensus/maintenance/move/surviving-files.js',
-    'consensus/node/surviving-entries.js',
-    'consensus/node/survivor.js',
-    'storage/inspection.js',
-  ],
-  'for folders that were put back to an old copy: no seed does that': [
-    'consensus/leadership/lost-commits.js',
-  ],
-  'for service actors that keep their data in memory: those of this test do not': [
-    'consensus/app/service-memories.js',
-  ],
-  'TLS, its secrets and their options: a simulated transport takes their place': [
-    'consensus/options/network-options.js',
-    'core/socket/certificate-files.js',
-    'core/socket/certificates.js',
-    'core/socket/pem.js',
-    'core/socket/secret.js',
-    'core/socket/shared-lookup.js',
-    'core/socket/tls-listener.js',
-    'core/socket/tls-transport.js',
-  ],
-  'the client of a real etcd: a twin takes its place': [
-    'consensus/etcd/client/etcd-channel.js',
-    'consensus/etcd/client/etcd-client.js',
-    'consensus/options/etcd-credentials.js',
-    'consensus/etcd/client/etcd-failure.js',
-    'consensus/options/etcd-options.js',
-    'consensus/etcd/client/etcd-store.js',
-    'consensus/etcd/client/peer-versions.js',
-  ],
-  'an instance starts a thread on a real etcd: simulated ones take their place': [
-    'consensus/etcd/host/etcd-host.js',
-    'consensus/options/instance-options.js',
-    'consensus/etcd/node/engine-actor.js',
-  ],
-  'backups and inspections of etcd: `etcd/moves.test.ts` runs those that need no thread on the twin': [
-    'consensus/etcd/host/etcd-backup.js',
-    'consensus/etcd/host/etcd-copy.js',
-    'consensus/etcd/host/etcd-restore.js',
-    'consensus/etcd/inspect-prefix.js',
-    'consensus/etcd/move/fill-prefix.js',
-    'consensus/etcd/move/frozen-store.js',
-    'consensus/etcd/move/replay-groups.js',
-    'consensus/etcd/move/retrying.js',
-    'consensus/etcd/node/replay-actor.js',
-  ],
-  'only an actor that asks for a disk on etcd calls it': ['consensus/etcd/node/no-disk.js'],
-  'for values with types such as a Date: the commands of this test are plain': ['core/wire/without-types.js'],
-  'the real clock': ['core/clock.js'],
-  'for other actors: replicas and clients send no requests of this kind': [
-    'core/link/loopback.js',
-    'core/wire/error-data.js',
-  ],
+  'real threads, and the loading of modules': [
+'consensus/platform/protocol-code.js',
+'consensus/platform/thread-memory.js',
+'core/link/message-port.js',
+'core/link/ring.js',
+'core/thread/endpoint.js',
+'core/thread/heap-limits.js',
+'core/thread/import-in-turn.js',
+'core/thread/module-loading.js',
+'core/thread/process-end.js',
+'core/thread/thread.js',
+'core/thread/thread-runtime.js',
+'core/thread/unhandled-rejections.js',
+'core/thread/worker-entry.js',
+'core/thread/worker-threads.js',
+],
+'the real disk, its lock and its trace': [
+'consensus/maintenance/inspection/stored-cluster.js',
+'consensus/node/disk-trace.js',
+'storage/disk/disk-thread.js',
+'storage/disk/disk-thread-entry.js',
+'storage/disk/gradual-removal.js',
+'storage/disk/node-file-system.js',
+'storage/disk/shared-write.js',
+'storage/disk/system-calls.js',
+'storage/disk/tracing-file-system.js',
+'storage/lock/directory-lock.js',
+'storage/lock/kernel-lock.js',
+'storage/lock/listening-sockets.js',
+'storage/lock/local-file-system.js',
+'storage/lock/lock-claim.js',
+'storage/lock/lock-holder.js',
+'storage/lock/lock-judgement.js',
+],
+'real sockets and TLS': [
+'core/socket/certificate-files.js',
+'core/socket/certificates.js',
+'core/socket/named-pipe.js',
+'core/socket/pem.js',
+'core/socket/shared-lookup.js',
+'core/socket/socket-stream.js',
+'core/socket/tls-listener.js',
+'core/socket/tls-transport.js',
+'core/socket/unix-socket.js',
+],
+'the client of a real etcd': [
+'consensus/etcd/client/etcd-channel.js',
+'consensus/etcd/client/etcd-client.js',
+'consensus/etcd/client/etcd-failure.js',
+'consensus/etcd/client/etcd-store.js',
+'consensus/etcd/client/peer-versions.js',
+],
+'the real clock': ['core/clock.js'],
+'cases that the runs of this test do not meet': [
+'consensus/leadership/lost-commits.js'],
 };
 
 /** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. SQL has its own seeds. */
@@ -204,6 +99,8 @@ const seedsOf = (algorithm: string): string => `
   import ledger from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger.mjs'))};
   import upgraded from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/ledger-upgraded.mjs'))};
   import visits from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/visits-actor.mjs'))};
+  import { operate } from ${JSON.stringify(join(packages, 'simulation/test/operations.mjs'))};
+  await operate('${algorithm}');
   for (let seed = 1; seed <= 13; seed++) {
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
     if (violation !== undefined) throw new Error(violation);
@@ -233,7 +130,12 @@ const seedsOf = (algorithm: string): string => `
   });
 `;
 
-test('the simulator executes every production module but those of threads and real disks', {
+test('the modules that are not simulated have at most 5,000 lines', () => {
+const sources = Object.values(onlyOutsideSimulation).flat().map((module) => readFileSync(sourceOf(module), 'utf8'));
+expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_000);
+});
+
+test('the simulator executes every production module but those that touch the operating system', {
   timeout: 400_000,
 }, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-coverage-'));
@@ -293,8 +195,12 @@ function productionModules(): string[] {
       .filter((file) => file.endsWith('.js') && !besideProduction.some((folder) => file.startsWith(folder)))
       .flatMap((file) => partsOf(join(packages, name, 'dist', file)))
       // The helpers of the bundler have no source here.
-      .filter(({ module }) => existsSync(join(packages, module.replace(/\/(.*)\.js$/, '/src/$1.ts'))))
+      .filter(({ module }) => existsSync(sourceOf(module)))
       .filter(({ code }) => /\bfunction\b|=>|\bclass\b/.test(code))
       .map(({ module }) => module),
   );
+}
+
+function sourceOf(module: string): string {
+return join(packages, module.replace(/\/(.*)\.js$/, '/src/$1.ts'));
 }

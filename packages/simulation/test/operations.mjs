@@ -1,0 +1,85 @@
+/** One cluster is backed up, restored, split, recovered and moved to etcd, all on simulated machines, and keeps its data. */
+import assert from 'node:assert/strict';
+import { Cluster, defineServiceActor, defineStateMachine, restoreTables, SortedMap, snapshotTables } from '@quorate/consensus';
+import { inspectDirectoryOn, inspectPrefix, recover, requireMemory, split } from '@quorate/consensus/internal';
+import { World } from '@quorate/simulation/internal';
+
+const names = defineStateMachine({ version: 1 }, () => {
+  const map = new SortedMap();
+  return {
+    apply: (name) => void map.set(name, true),
+    query: () => Array.from(map.range(), ([name]) => name),
+    snapshot: () => snapshotTables({ names: map.range() }),
+    restore(saved) {
+      map.clear();
+      return restoreTables(saved, { names: ([name]) => map.set(name, true) });
+    },
+  };
+});
+const writer = defineServiceActor((context) => ({
+  receive() {
+    requireMemory(context);
+    return context.fileSystem.makeDirectory(context.directory);
+  },
+}));
+
+const stateMachine = new URL('simulated:names');
+const actor = new URL('simulated:writer');
+const modules = { [stateMachine]: names, [actor]: writer };
+const machines = { stateMachine, stateMachines: { names: stateMachine } };
+const patient = { timeoutMs: 30_000 };
+
+const write = async (cluster, node) => (await cluster.spawn('writer', actor)).at(node).ask(null, patient);
+
+async function inOneProcess(world, tool, algorithm) {
+  const process = world.machine('a').spawn({ modules });
+  const cluster = await process.start({ ...machines, algorithm, storage: { directory: '/first' } });
+  await cluster.ready();
+  await cluster.propose('one');
+  await cluster.openGroup('more', { stateMachine: 'names' });
+  await cluster.faults.restart('b');
+  assert.match(await cluster.prometheus(), /quorate_/);
+  process.heapBytes = 0.76 * 2 ** 30;
+  await world.sleep(3_000);
+  await assert.rejects(write(cluster, 'a'), { code: 'ERR_OVERLOADED' });
+  process.heapBytes = 0;
+  await world.sleep(10_000);
+  await cluster.backup('/backup');
+  await cluster[Symbol.asyncDispose]();
+  assert.deepEqual((await inspectDirectoryOn(tool.platform, '/first')).problems, []);
+}
+
+async function onAddresses(world, tool, algorithm) {
+  await Cluster.restore('/backup', tool.on({ directory: '/restored' }));
+  const { directories } = await split('/restored', '/split', tool.platform);
+  const nodes = { a: 'a:7400', b: 'a:7401', c: 'a:7402' };
+  const options = { ...machines, algorithm, nodes, secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79' };
+  const start = ([here, directory]) => world.machine('a').spawn({ modules }).start({ ...options, here, storage: { directory } });
+  const members = await Promise.all(Object.entries(directories).map(start));
+  await members[0].propose('two', patient);
+  await world.sleep(3_000);
+  assert.equal((await members[0].health()).status, 'ok');
+  for (const member of members) await member.stop();
+
+  await recover(directories.a, '/recovered', tool.on({ ...machines, confirm: async () => undefined }));
+  const survivor = await start(['a', '/recovered']);
+  await survivor.backup('/second-backup');
+  await survivor.stop();
+}
+
+async function onEtcd(world, tool) {
+  const etcd = { endpoints: ['http://localhost:2379'], prefix: '/app' };
+  await Cluster.restore('/second-backup', tool.on({ etcd }));
+  const instance = await tool.start({ ...machines, storage: { etcd } });
+  assert.deepEqual(await instance.query(null), ['one', 'two']);
+  await assert.rejects(write(instance, 'local'), { code: 'ERR_OPTION_INVALID' });
+  await instance.backup('/third-backup');
+  const { problems } = await inspectPrefix({ ...etcd, store: world.etcd.connect(tool.clock), clock: tool.clock });
+  assert.deepEqual(problems, []);
+}
+
+export async function operate(algorithm) {
+  const world = new World({ seed: 1 });
+  const tool = world.machine('a').spawn({ modules });
+  for (const stage of [inOneProcess, onAddresses, onEtcd]) await world.complete(stage.name, stage(world, tool, algorithm));
+}
