@@ -1,7 +1,20 @@
 /** One cluster is backed up, restored, split, recovered and moved to etcd, all on simulated machines, and keeps its data. */
 import assert from 'node:assert/strict';
-import { Cluster, defineServiceActor, defineStateMachine, restoreTables, SortedMap, snapshotTables } from '@quorate/consensus';
-import { inspectDirectoryOn, inspectPrefix, recover, requireMemory, split } from '@quorate/consensus/internal';
+import {
+  Cluster,
+  defineServiceActor,
+  defineStateMachine,
+  restoreTables,
+  SortedMap,
+  snapshotTables,
+} from '@quorate/consensus';
+import {
+  inspectDirectoryOn,
+  inspectPrefix,
+  recover,
+  requireMemory,
+  split,
+} from '@quorate/consensus/internal';
 import { World } from '@quorate/simulation/internal';
 
 const names = defineStateMachine({ version: 1 }, () => {
@@ -9,7 +22,10 @@ const names = defineStateMachine({ version: 1 }, () => {
   return {
     apply: (name) => void map.set(name, true),
     query: () => Array.from(map.range(), ([name]) => name),
-    snapshot: () => snapshotTables({ names: map.range() }),
+    // A generator reads the live state, so commands have to wait for it.
+    async *snapshot() {
+      yield* snapshotTables({ names: map.range() });
+    },
     restore(saved) {
       map.clear();
       return restoreTables(saved, { names: ([name]) => map.set(name, true) });
@@ -54,7 +70,11 @@ async function onAddresses(world, tool, algorithm) {
   const { directories } = await split('/restored', '/split', tool.platform);
   const nodes = { a: 'a:7400', b: 'a:7401', c: 'a:7402' };
   const options = { ...machines, algorithm, nodes, secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79' };
-  const start = ([here, directory]) => world.machine('a').spawn({ modules }).start({ ...options, here, storage: { directory } });
+  const start = ([here, directory]) =>
+    world
+      .machine('a')
+      .spawn({ modules })
+      .start({ ...options, here, storage: { directory } });
   const members = await Promise.all(Object.entries(directories).map(start));
   await members[0].propose('two', patient);
   await world.sleep(3_000);
@@ -74,12 +94,17 @@ async function onEtcd(world, tool) {
   assert.deepEqual(await instance.query(null), ['one', 'two']);
   await assert.rejects(write(instance, 'local'), { code: 'ERR_OPTION_INVALID' });
   await instance.backup('/third-backup');
-  const { problems } = await inspectPrefix({ ...etcd, store: world.etcd.connect(tool.clock), clock: tool.clock });
+  const { problems } = await inspectPrefix({
+    ...etcd,
+    store: world.etcd.connect(tool.clock),
+    clock: tool.clock,
+  });
   assert.deepEqual(problems, []);
 }
 
 export async function operate(algorithm) {
   const world = new World({ seed: 1 });
   const tool = world.machine('a').spawn({ modules });
-  for (const stage of [inOneProcess, onAddresses, onEtcd]) await world.complete(stage.name, stage(world, tool, algorithm));
+  for (const stage of [inOneProcess, onAddresses, onEtcd])
+    await world.complete(stage.name, stage(world, tool, algorithm));
 }

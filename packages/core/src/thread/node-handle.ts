@@ -5,13 +5,13 @@
  */
 import type { NodeInspection } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
-import { type Clock } from '../clock.ts';
+import type { Clock } from '../clock.ts';
 import { CodedError, type ErrorData, errorToData } from '../coded-error.ts';
 import { inTime } from '../deadline.ts';
 import { type NodeBirth, type Outcome, type RemoteControl, unwrap } from './control.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import { threadFailureOf } from './thread.ts';
-import { type NodeThread, type ThreadPlatform } from './thread-platform.ts';
+import type { NodeThread, ThreadPlatform } from './thread-platform.ts';
 
 export interface NodeExit {
   readonly reason: NodeDownReason;

@@ -2,9 +2,9 @@
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { healthy, type LinkConditions } from '../link/conditions.ts';
-import { type Port } from './control.ts';
+import type { Port } from './control.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
-import { type ThreadPlatform } from './thread-platform.ts';
+import type { ThreadPlatform } from './thread-platform.ts';
 import type { ThreadLinks, Threads } from './threads.ts';
 import { Wiring } from './wiring.ts';
 

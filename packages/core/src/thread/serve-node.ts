@@ -7,7 +7,7 @@ import { seededRandom } from '../random.ts';
 import { type NodeBirth, type NodeControl, outcomeOf, outcomeOfAsync } from './control.ts';
 import { moduleInvalid } from './module-loading.ts';
 import { Reporter, shownLetter } from './reporter.ts';
-import { type ThreadPlatform } from './thread-platform.ts';
+import type { ThreadPlatform } from './thread-platform.ts';
 import { Wiring } from './wiring.ts';
 
 /** @param blockWhilePaused returns when the thread may continue */

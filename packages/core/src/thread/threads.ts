@@ -5,7 +5,7 @@ import type { Log } from '../log.ts';
 import type { NodeBirth, NodeReport } from './control.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import { answerMsMax, type NodeExit, NodeHandle, settlesWithin } from './node-handle.ts';
-import { type ThreadPlatform } from './thread-platform.ts';
+import type { ThreadPlatform } from './thread-platform.ts';
 
 /** Connects threads as they start, and disconnects them as they end. */
 export interface ThreadLinks {

@@ -6,8 +6,8 @@
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { type ConditionedLink, conditionedLink, healthy, type LinkConditions } from '../link/conditions.ts';
-import { type Port } from './control.ts';
-import { type ThreadPlatform } from './thread-platform.ts';
+import type { Port } from './control.ts';
+import type { ThreadPlatform } from './thread-platform.ts';
 
 export class Wiring {
   readonly #runtime: NodeRuntime;

@@ -23,7 +23,7 @@ prepare([foundsByMajority, keepsLease, votesWhenBlank]);
 const { restart, restoreImage, separate, strike } = await import('../../src/machines/machine-strikes.ts');
 const { MachinesRun } = await import('../../src/machines/machines-run.ts');
 const { addressOf } = await import('../../src/world/simulated-routes.ts');
-const { interruptFounding, simulateMachines } = await import('../../src/machines/simulate-machines.ts');
+const { interruptFounding } = await import('../../src/machines/simulate-machines.ts');
 
 vi.setConfig({ testTimeout: 240_000 });
 afterEach(putAllBack);
@@ -110,9 +110,16 @@ describe.each(both)('%s', (algorithm) => {
   });
 });
 
-test('seed 1798500446: the links are steady after three twins have stopped', async () => {
-  expect((await simulateMachines({ algorithm: 'raft', seed: 1798500446 })).violation).toBeUndefined();
-});
+test('the links are steady after three twins have stopped', () =>
+  new MachinesRun({ algorithm: 'raft', seed: 1 }).play(async (run) => {
+    await run.heal();
+    for (let count = 0; count < 3; count++) {
+      strike(run, { kind: 'twin' });
+      await run.runFor(500);
+    }
+    await run.finish();
+    await run.requireSteadyLinks();
+  }));
 
 test('the members and a twin at the address of a named disk dial each other with a back-off', async () => {
   await new MachinesRun({ algorithm: 'raft', seed: 1 }).play(async (run) => {

@@ -12,7 +12,7 @@ export interface OwnNodes extends Host {
   open(): Promise<void>;
 }
 
-/** A locked directory. The real one is in `socket-folder.ts`; the simulation has its own. */
+/** A locked directory. See `socket-folder.ts`. */
 export interface Claim {
   readonly clusterId: string;
   /** Accepts guests until the claim is released. */

@@ -5,7 +5,7 @@
  * On Windows the folder has the tokens of named pipes, and its mode is ignored (`fs__mkdir` in libuv's `src/win/fs.c`).
  */
 import { CodedError, invariant, messageOf, type NodeId } from '@quorate/core';
-import { type ByteStream } from '@quorate/core/internal';
+import type { ByteStream } from '@quorate/core/internal';
 import { type Platform, platformOf } from '../../platform/platform.ts';
 import { type LockedStorage, lockStorage, releaseReserves } from '../local/cluster-lock.ts';
 import { LocalNodes, type LocalNodesParts } from '../local/local-nodes.ts';
