@@ -56,7 +56,9 @@ export class ProcessesRun extends World {
       onFailure: (error) => this.violated(`a node of ${process.name} stopped: ${messageOf(error)}`),
       onEvent: ({ event }, message) => {
         if (event === 'takeover') this.haveTakenOver.add(process);
-        if (event === 'warning') this.violated(`${process.name} warns: ${message}`);
+        // A node rightly warns of a guest that a fault has silenced.
+        if (event === 'warning' && !message.includes('the other end sent nothing'))
+          this.violated(`${process.name} warns: ${message}`);
       },
     });
     if (canOwn) this.workers.add(process);
