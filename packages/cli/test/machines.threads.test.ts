@@ -1,5 +1,6 @@
 // @module-tag slow
 /** The commands with members that have addresses, in the steps of docs/guides/machines.md. */
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -7,6 +8,7 @@ import { Cluster } from '@quorate/consensus';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { Jobs, Kv } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { release } from '../../consensus/src/format/release.ts';
 import { Folder, freeAddresses, get, patient } from './command.ts';
 
 const slowly = { timeoutMs: 60_000 };
@@ -33,6 +35,7 @@ test('two members are founded and operated, and lose their quorum', async () => 
   await vi.waitFor(async () => {
     const { code, stdout } = await folder.run('status', client);
     expect(stdout).toMatch(/^Health +ok\nLeader +[ab]\nEpoch +\d+: raft on a, b\n/);
+    expect(stdout.match(new RegExp(` ${release}$`, 'gm'))).toHaveLength(2);
     expect(code).toBe(0);
   }, patient);
   expect(await folder.run('transfer b --timeout 60000')).toMatchObject({

@@ -1,0 +1,139 @@
+/** What is behind a `Cluster`: it connects the app, the host and the monitor, and starts and stops them. */
+import { type EventEmitter, setMaxListeners } from 'node:events';
+import { CodedError, NodeRuntime, seededRandom } from '@quorate/core';
+import { ProcessWarnings } from '@quorate/core/internal';
+import { App, type AppParts } from '../app/app.ts';
+import { type ClusterEvents, tellListeners } from '../app/cluster-events.ts';
+import type { Host } from '../app/host.ts';
+import { EtcdHost } from '../etcd/host/etcd-host.ts';
+import { clientNodeName } from '../format/names.ts';
+import { backUp } from '../maintenance/backup/back-up.ts';
+import type { BackupSummary } from '../maintenance/backup/manifest.ts';
+import type { BackupOptions } from '../maintenance/backup/options.ts';
+import type { ClusterLogger } from '../options/log-option.ts';
+import type { CheckedOptions } from '../options/options.ts';
+import { type Platform, platformOf } from '../platform/platform.ts';
+import { logEvent } from './monitoring/cluster-log.ts';
+import { ClusterMonitor } from './monitoring/cluster-monitor.ts';
+import { setObserver } from './monitoring/observer.ts';
+import type { Starting } from './start.ts';
+
+export type PartsOptions = Pick<CheckedOptions, 'stateMachines'> & Partial<CheckedOptions>;
+
+type Owner = EventEmitter & AppParts['cluster'];
+
+export class ClusterParts {
+  readonly app: App;
+  readonly monitor: ClusterMonitor;
+  readonly #log: ClusterLogger | undefined;
+  readonly #unheard: ProcessWarnings;
+  readonly #stopped: AbortController;
+  readonly #cluster: Owner;
+  /** Set before the app gets the `Cluster`. */
+  host!: Host;
+  /** The version under which this process calls the numbered groups. */
+  version: number | undefined;
+  #draining: Promise<void> | undefined;
+  #stopping: Promise<void> | undefined;
+
+  constructor(
+    cluster: Owner,
+    { stateMachines, protocols, log, storage, etcd }: PartsOptions,
+    platform: Platform,
+    stopped: AbortController,
+  ) {
+    const { clock } = platform;
+    this.#cluster = cluster;
+    this.#stopped = stopped;
+    this.#unheard = new ProcessWarnings(clock);
+    this.#log = log;
+    // Any number of libraries and calls may wait for the end.
+    setMaxListeners(0, this.#stopped.signal);
+    const host = (): Host => this.host;
+    const random = seededRandom(platform.randomSeed());
+    const app = new App({
+      cluster,
+      runtime: new NodeRuntime({ node: clientNodeName, clock, random }),
+      host,
+      modules: stateMachines,
+      protocols,
+      nonce: platform.randomUuid,
+      emit: this.#emit.bind(this),
+      registry: platform.services,
+      isInMemory: storage === 'memory' && etcd === undefined,
+    });
+    this.app = app;
+    const versionOf = (group: number): number | undefined =>
+      group < host().identity.groups ? this.version : app.clients.versionOf(group);
+    this.monitor = new ClusterMonitor({ app, host, versionOf });
+    setObserver(cluster, {
+      numberedGroups: () => host().identity.groups,
+      namedGroups: (options) => app.connection.named.refresh(options),
+      survey: (groups, timeoutMs) => this.monitor.survey(groups, timeoutMs),
+      confirmLeader: (options) => app.clients.of(0).barrier(options),
+      retireController: () => app.controller.retire(),
+    });
+  }
+
+  async start(reachNodes: (starting: Starting) => Promise<number | undefined>): Promise<void> {
+    try {
+      this.version = await reachNodes({
+        app: this.app,
+        setHost: (host) => {
+          this.host = host;
+        },
+        isDownHeard: () => this.#cluster.listenerCount('node-down') > 0,
+        stop: (error) => {
+          this.#emit('warning', { message: error.message });
+          this.#stopWith(`the cluster has stopped: ${error.message}`).catch(() => undefined);
+        },
+      });
+    } catch (error) {
+      // The app has to see why the start failed, and not what went wrong while cleaning up.
+      if (this.host !== undefined) await this.stop().catch(() => undefined);
+      throw error;
+    }
+    this.app.started();
+  }
+
+  backUp(folder: string, options: BackupOptions): Promise<BackupSummary> {
+    if (this.host instanceof EtcdHost) return this.host.backUp(folder, options);
+    const { clusterId, groups } = this.host.identity;
+    const platform = platformOf(this.app.clock);
+    const parts = {
+      ...this.app.connection.reach(this.app.runtime),
+      clusterId,
+      groups,
+      fileSystem: platform.fileSystem,
+      stopped: this.#stopped.signal,
+      nonce: platform.randomUuid,
+      registry: this.app.registry,
+      memories: () => this.host.memories(),
+    };
+    return backUp(parts, folder, options);
+  }
+
+  /** Lets the services finish their steps first. */
+  stop(line = 'the cluster has stopped'): Promise<void> {
+    if (this.#draining !== undefined) return this.#draining;
+    const steps = this.#stopping === undefined ? this.app.beginStopSteps() : [];
+    this.#draining =
+      steps.length === 0 ? this.#stopWith(line) : Promise.allSettled(steps).then(() => this.#stopWith(line));
+    return this.#draining;
+  }
+
+  #stopWith(line: string): Promise<void> {
+    const error = new CodedError('ERR_STOPPED', line, {});
+    this.#stopping ??= this.app.stop(error);
+    this.#stopped.abort(error);
+    return this.#stopping;
+  }
+
+  #emit<Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]): void {
+    if (name === 'node-up') this.monitor.nodeStarted();
+    if (this.#log !== undefined) logEvent(this.#log, name, ...event);
+    else if (name === 'warning' && this.#cluster.listenerCount(name) === 0)
+      this.#unheard.emit((event as ClusterEvents['warning'])[0].message);
+    tellListeners(this.#cluster, name, ...event);
+  }
+}
