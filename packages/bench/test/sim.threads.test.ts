@@ -96,3 +96,18 @@ test(
   },
   timeoutMs,
 );
+
+test(
+  '--lifecycle simulates an app and its operator, and leaves the algorithm to the seed',
+  () => {
+    const asked = ['sim', '--lifecycle', '--seeds', '1', '--seed', '5'];
+    const { status, stdout } = bench(asked);
+    expect(stdout).toMatch(/lifecycle: 1 of 1 seeds passed \(from seed 5\)\s+[1-9]\d* commands acknowledged/);
+    expect(status).toBe(0);
+    expect(bench([...asked, '--algorithm', 'raft'])).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('cannot be used with'),
+    });
+  },
+  timeoutMs,
+);
