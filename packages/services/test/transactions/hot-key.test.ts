@@ -21,11 +21,16 @@ test.each([
   await simulateCluster(options, async (cluster) => {
     const stores: Kv[] = [];
     for (const at of range(clients)) stores.push(await Kv.open(cluster.addClient(`client-${at}`), layout));
+    let runs = 0;
     const msPerUpdate = async (callers: number, each: number): Promise<number> => {
       const beganMs = cluster.clock.nowMs();
       const loops = range(callers).map(async (caller) => {
         const ordered = caller % 2 === 0 ? keys : keys.toReversed();
-        for (const _ of range(each)) await stores[caller % clients]?.transact((t) => increment(t, ordered));
+        for (const _ of range(each))
+          await stores[caller % clients]?.transact((t) => {
+            runs += 1;
+            return increment(t, ordered);
+          });
       });
       await Promise.all(loops);
       return (cluster.clock.nowMs() - beganMs) / callers / each;
@@ -33,6 +38,8 @@ test.each([
     await stores[0]?.count('');
     const aloneMs = await msPerUpdate(1, 20);
     expect(await msPerUpdate(64, 2)).toBeLessThan(2 * aloneMs);
+    // Wasted runs take no virtual time, so they are counted.
+    expect(runs).toBeLessThan((1 + clients) * 148);
     for (const key of keys) expect((await stores[0]?.get(key))?.value).toBe(148);
   });
 });
