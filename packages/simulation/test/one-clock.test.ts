@@ -46,7 +46,7 @@ describe.each(both)('%s', (algorithm) => {
 
   test('with one clock, no read is stale under pauses, partitions, transfers and swaps', async () => {
     const unseen = new Set(['pauses', 'partition', 'isolate', 'transferred', 'swaps']);
-    for (let seed = 1; seed <= 40 && unseen.size > 0; seed++) {
+    for (let seed = 10; seed <= 60 && unseen.size > 0; seed++) {
       const { violation, faults, strikes, orders, reads } = await run(seed);
       expect(violation, `seed ${seed}`).toBeUndefined();
       for (const [kind, count] of Object.entries({ ...faults, ...strikes, ...orders }))

@@ -16,7 +16,7 @@ import {
   type Random,
   type Timer,
 } from '@quorate/core';
-import { backoffMs, isPaced, movedAtMs, tellWith } from '@quorate/core/internal';
+import { backoffMs, isPaced, isRemote, movedAtMs, tellWith } from '@quorate/core/internal';
 import type { ClientMessage, ReplicaMessage } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import type { LeaderView } from './leader-view.ts';
@@ -37,6 +37,8 @@ export interface ClientRequest {
   /** @param version of the caller's state machine, if that is known */
   message(requestId: number, version: number | undefined): ReplicaMessage;
   answered(answer: Answer): void;
+  /** Called with the answer, unless a replica on this node got the message by reference and may keep its bytes. */
+  freeBytes?(): void;
   /** For answers that may come in parts. @returns whether this was the last part missing */
   answeredInPart?(part: ResultsPart): boolean;
   /** The rejection is final. `mayHaveHappened`: an earlier attempt may have taken effect. */
@@ -70,6 +72,7 @@ interface Running {
   tried: NodeId | undefined;
   retryAtMs: number;
   isKept: boolean;
+  wasSentByReference: boolean;
   hasEnded: boolean;
   /** Of a query that waits, which gets no ticks meanwhile. */
   deadline: Timer | undefined;
@@ -138,6 +141,7 @@ export class ClientRequests {
       tried: undefined,
       retryAtMs: 0,
       isKept: false,
+      wasSentByReference: false,
       hasEnded: false,
       deadline: undefined,
       refusals: 0,
@@ -168,6 +172,7 @@ export class ClientRequests {
     running.attempts.delete(message.request);
     if (message.type !== 'refused') {
       this.#end(running);
+      if (!running.wasSentByReference) running.request.freeBytes?.();
       return running.request.answered(message);
     }
     if (message.isFinal) {
@@ -331,6 +336,7 @@ export class ClientRequests {
     this.#byId.set(requestId, running);
     const { request } = running;
     const ref = replica(target);
+    running.wasSentByReference ||= !isRemote(ref);
     const message = request.message(requestId, this.version);
     if (message.type === 'propose' && isPaced(ref))
       running.retryAtMs += message.payload.byteLength / replicatedBytesPerMsMin;

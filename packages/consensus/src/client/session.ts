@@ -4,7 +4,15 @@
  * Commands are collected until the end of the turn and sent as batches. A batch is encoded once and retried with the
  * same bytes until it is answered or no caller waits for it.
  */
-import { abortReasonOf, CodedError, encodableText, invariant, onAbort, optionInvalid } from '@quorate/core';
+import {
+  abortReasonOf,
+  CodedError,
+  encodableText,
+  freeIfLarge,
+  invariant,
+  onAbort,
+  optionInvalid,
+} from '@quorate/core';
 import { isShortageOfMixedBatch } from '../format/memory-shortage.ts';
 import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
 import { encodeBatch, sessionNameLengthMax } from '../format/payload.ts';
@@ -385,6 +393,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       // It overtakes no batch of its own session. Leases have a session of their own, so renewals pass the app's writes.
       isUrgent: this.#inFlight.size === 1,
       message: (requestId, version) => ({ type: 'propose', request: requestId, payload, version }),
+      freeBytes: () => freeIfLarge(payload),
       answered: (answer) => {
         invariant(answer.type === 'results', 'a batch is answered by results');
         this.#queries.saw(answer.index);

@@ -50,6 +50,7 @@ export interface ActorRef<M = unknown, R = unknown> {
 
 /** What a reference needs of the node it was made on. */
 export interface Courier {
+  readonly node: NodeId;
   deliverTell(
     from: string,
     to: { readonly node: NodeId; readonly name: string },
@@ -104,6 +105,10 @@ export class BoundRef implements ActorRef {
     this.#courier.deliverTell(this.#sender, this, message, delivery);
   }
 
+  get isRemote(): boolean {
+    return this.node !== this.#courier.node;
+  }
+
   get isPaced(): boolean {
     return this.#courier.pacingTo(this.node) !== undefined;
   }
@@ -125,6 +130,11 @@ export class BoundRef implements ActorRef {
   toJSON(): string {
     return this.address;
   }
+}
+
+/** Whether the actor is on another node, so that a message is copied when it is sent. */
+export function isRemote(ref: Pick<ActorRef, 'address'>): boolean {
+  return ref instanceof BoundRef && ref.isRemote;
 }
 
 /** Whether the actor is reached over a network that may be slow, by a link that reports its own loss. */

@@ -134,8 +134,11 @@ export class Lane {
       return this.#fileSystem.open(unfinished, 'create');
     });
     try {
-      await file.write([staged], 0);
-      await file.datasync();
+      if (file.writeDurably !== undefined) await file.writeDurably([staged], 0);
+      else {
+        await file.write([staged], 0);
+        await file.datasync();
+      }
     } catch (error) {
       // On a full disk the log needs the room.
       await this.#fileSystem.remove(unfinished).catch(() => undefined);
