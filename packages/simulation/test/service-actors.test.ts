@@ -45,3 +45,25 @@ test.each(['raft', 'multi-paxos'])(
     ]);
   },
 );
+
+test('a large command of an actor on the leader stays whole in the log after it is answered', async () => {
+  const writing = defineServiceActor<null, unknown>(({ cluster }) => ({
+    async receive() {
+      const group = await cluster.openGroup('counter', { stateMachine: 'counter' });
+      return group.propose(new Uint8Array(300_000));
+    },
+  }));
+  const tuning = { snapshotEveryBytes: 2 ** 30 };
+  const options = { seed: 1, faults: false, tuning, stateMachines: { counter }, actors: { writing } };
+  const { value } = await simulateCluster(options, async (cluster) => {
+    const actors = await cluster.spawn('writing', new URL('simulated:writing'));
+    const group = await cluster.openGroup('counter', { stateMachine: 'counter' });
+    const leader = await cluster.leader('counter');
+    const node = actors.nodes.find((other) => other !== leader) as string;
+    await cluster.faults.kill(node);
+    await actors.at(leader).ask(null, { timeoutMs: 5_000 });
+    await cluster.faults.restart(node);
+    return group.query(null, { node });
+  });
+  expect(value).toBe(1);
+});

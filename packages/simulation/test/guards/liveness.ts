@@ -45,16 +45,11 @@ const neverFails = (operation: AnyFunction | undefined): AnyFunction => {
 };
 
 /** With every snapshot the log forgets all that is committed. */
-const forgetsAtOnce: Removal = {
-  kind: 'border',
-  spoil: (protocol) => ({
-    ...protocol,
-    step(state, input, nowMs, effects) {
-      const index = protocol.status(state).commitIndex;
-      protocol.step(state, input.type === 'compacted' ? { ...input, index } : input, nowMs, effects);
-    },
-  }),
-};
+const forgetsAtOnce = method(
+  'consensus/src/replica/replica.ts#Replica#compacted',
+  (compacted) => (replica, place) =>
+    compacted.call(replica, { ...place, index: replica.status().commitIndex }),
+);
 
 export const livenessGuards: readonly PlantedGuard[] = [
   {
