@@ -39,7 +39,7 @@ export class BlockHandOver {
     this.#step = step;
   }
 
-  /** The lock is held until the phase is over, so that no round of repair moves a block back. */
+  /** A drain holds the lock until the phase is over, so that no round of repair moves a block back. */
   async run(): Promise<void> {
     const { group, lock, repairer, settings } = this.#parts;
     const { phase, signal } = this.#step;
@@ -51,7 +51,8 @@ export class BlockHandOver {
       whenAborted(call.signal, () => group.clock.defer(() => call[Symbol.dispose]()));
       try {
         const turn = await lock.hold(settings.ttlMs, call);
-        return await (phase === 'fill' ? this.#fill(turn) : this.#drain(turn));
+        // The caller may exit as soon as the fill has ended, and its lock would then block all repair until it expired.
+        return await (phase === 'fill' ? this.#fill(turn).finally(turn.release) : this.#drain(turn));
       } catch (error) {
         call.throwIfAborted();
         if (!isInterrupted(error)) throw error;

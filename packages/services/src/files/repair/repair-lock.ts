@@ -68,11 +68,12 @@ export class RepairLock {
     for (const round of this.#rounds) round.abort(interrupted);
   }
 
-  /** Takes the lock, and keeps it until `call` is aborted. */
-  async hold(ttlMs: number, call: Call): Promise<RepairTurn> {
+  /** Takes the lock, and keeps it until it is released or `call` is aborted. */
+  async hold(ttlMs: number, call: Call): Promise<RepairTurn & { release(): Promise<unknown> }> {
     const keeper = await this.#grant(ttlMs, call);
     whenAborted(call.signal, () => void revoke(keeper));
-    return (await this.#acquire(keeper, true, call)) as RepairTurn;
+    const turn = (await this.#acquire(keeper, true, call)) as RepairTurn;
+    return { ...turn, release: () => call.atMost(pollTimeoutMs, revoke(keeper)) };
   }
 
   #grant(ttlMs: number, call: Call): Promise<LeaseKeeper> {
