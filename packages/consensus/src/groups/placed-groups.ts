@@ -98,11 +98,18 @@ export class PlacedGroups {
         throw optionInvalid('members', checked.members, `some of ${names.join(', ')}`);
     };
     const move = async (operation: AdminOperation): Promise<number> => {
-      requireAmong((await named.membersFor(operation)).map(({ name }) => name));
+      const requireMembers = async () =>
+        requireAmong((await named.membersFor(operation)).map(({ name }) => name));
+      await requireMembers();
       await this.#awaitLeaders([group], operation);
       // Another process may be removing one of these members right now.
       const first = { group: 0, name: '0', client: client(0), operation };
-      const confirm = async () => requireAmong((await confirmedEpoch(first)).members);
+      const confirm = () =>
+        confirmedEpoch(first).then(
+          ({ members }) => requireAmong(members),
+          // A guest of a shared directory may move a placed group, but may not send this request to group 0.
+          (error: unknown) => (hasCode(error, 'ERR_NOT_ALLOWED') ? requireMembers() : Promise.reject(error)),
+        );
       return this.#move({ group, nextAfter: (present) => formOf(checked, present), confirm }, operation);
     };
     return named.operations.change(options, (operation) => {

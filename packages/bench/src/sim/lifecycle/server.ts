@@ -22,8 +22,7 @@ export interface ServerParts {
 }
 
 export function spawnRelease(machine: Machine, release: number): Process {
-  const options = { modules: modulesOf(release), services: builtInServices };
-  return machine.spawn(options);
+  return machine.spawn({ modules: modulesOf(release), services: builtInServices });
 }
 
 export class Server {
@@ -129,5 +128,8 @@ export class Server {
 
 function isTransient(error: unknown): boolean {
   const codes = ['ERR_NO_QUORUM', 'ERR_OUTCOME_UNKNOWN', 'ERR_ASK_TIMEOUT', 'ERR_OVERLOADED'] as const;
-  return codes.some((code) => hasCode(error, code));
+  // A start fails if a node's thread ends during it.
+  const hasCrashed =
+    hasCode(error, 'ERR_STOPPED') && describeError(error).includes('the simulation has ended');
+  return hasCrashed || codes.some((code) => hasCode(error, code));
 }
