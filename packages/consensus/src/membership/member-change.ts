@@ -33,8 +33,10 @@ export type Change =
 
 /** What a host does with its nodes during one change. */
 export interface NodeSteps {
-  /** Resolves when the new members run. */
-  admit(joiners: readonly NodeId[]): Promise<void>;
+  /** Checks the new members that the operator has started. */
+  check?(joiners: readonly NodeId[]): Promise<void>;
+  /** Starts the new members, once the epochs and modules of all groups are known. */
+  admit?(joiners: readonly NodeId[]): Promise<void>;
   /** Stops the nodes that `admit` has started. No group has given them a vote. */
   undo?(): Promise<void>;
   /** Resolves when the member runs on a new disk. */
@@ -156,15 +158,16 @@ export class MemberChange {
   async #decide(target: Target, before: readonly NodeId[]): Promise<number> {
     const groups = this.#groups;
     const { members } = target;
+    const joiners = members.filter((node) => !before.includes(node));
+    await this.#steps.check?.(joiners);
     const others = await groups.others();
     // Groups may run different algorithms. An order that is invalid for one of them is rejected before any group changes.
     await groups.each(
       others,
       async (group) => groups.isPlaced(group) || formOf(target, await groups.reported(group)),
     );
-    const joiners = members.filter((node) => !before.includes(node));
     const leaving = this.#outside(members, before);
-    await this.#steps.admit(joiners);
+    await this.#steps.admit?.(joiners);
     let mayHaveVotes = false;
     const onAsking = (voters: readonly NodeId[]): void => {
       mayHaveVotes ||= joiners.some((node) => voters.includes(node));

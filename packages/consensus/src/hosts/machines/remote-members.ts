@@ -61,7 +61,7 @@ function remoteSteps(
     await operation.wait(async () => app.network?.requireModules(nodes, operation.untilGivenUp()));
   };
   return {
-    admit: (joiners) => requireRunning(joiners, joinAdvice),
+    check: (joiners) => requireRunning(joiners, joinAdvice),
     bystanders: (includeDown) => (includeDown ? known : host.nodes.nodes),
     async blank(node) {
       await requireRunning([node], wipeAdvice);
