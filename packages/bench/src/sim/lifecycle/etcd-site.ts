@@ -30,7 +30,11 @@ export class EtcdSite extends Site {
   async restore(folder: string): Promise<void> {
     this.#generation += 1;
     const etcd = this.#etcd;
-    await this.offline('restore', (process) => Cluster.restore(folder, process.on({ etcd })), /not empty/);
+    await this.offline(
+      'restore',
+      (process) => Cluster.restore(folder, process.on({ etcd })),
+      /already has data/,
+    );
     const { problems } = await this.inProcess(({ clock }) =>
       inspectPrefix({
         store: this.run.world.etcd.connect(clock),

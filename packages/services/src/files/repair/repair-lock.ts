@@ -1,5 +1,5 @@
 /** The lock under which blocks are copied and removed. A hand-over has priority over the other rounds of its process. */
-import { CodedError, onAbort } from '@quorate/core';
+import { CodedError, inTime, onAbort } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
 import { Lifetime } from '../../client/lifetime.ts';
@@ -73,7 +73,11 @@ export class RepairLock {
     const keeper = await this.#grant(ttlMs, call);
     whenAborted(call.signal, () => void revoke(keeper));
     const turn = (await this.#acquire(keeper, true, call)) as RepairTurn;
-    return { ...turn, release: () => call.atMost(pollTimeoutMs, revoke(keeper)) };
+    // The call cannot limit this wait, because it ends with the lease.
+    return {
+      ...turn,
+      release: () => inTime(this.#group.clock, pollTimeoutMs, revoke(keeper), () => undefined),
+    };
   }
 
   #grant(ttlMs: number, call: Call): Promise<LeaseKeeper> {
