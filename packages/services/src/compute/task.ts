@@ -25,7 +25,7 @@ export interface TaskContext {
    * Writes a key of the {@link Kv} atomically with the completion of the task. The write is applied exactly
    * once, and a failed attempt writes nothing.
    *
-   * A task can put up to 1,000 keys and 4 MiB. In a sharded store, calling this makes the task fail.
+   * A task can put up to 1,000 keys and 4 MiB. With shards, they are written in one two-phase commit.
    */
   put(key: string, value: unknown): void;
   /**
