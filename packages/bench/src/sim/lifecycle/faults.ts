@@ -34,10 +34,11 @@ const strikes = {
     process.pause();
     return { what: `${name} is paused`, end: () => process.resume() };
   },
-  thread({ random, target: { process } }) {
+  thread({ random, target }) {
+    const { process } = target;
     if (process === undefined || process.nodes.size === 0) return undefined;
-    const [name, thread] = oneOf(random, [...process.nodes]);
-    thread.crash();
+    const name = oneOf(random, [...process.nodes.keys()]);
+    target.crashThread(name);
     return { what: `the thread of node ${name} crashes in ${process.name}` };
   },
   memory({ site, target }) {

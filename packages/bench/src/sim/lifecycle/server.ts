@@ -21,6 +21,13 @@ export interface ServerParts {
   readonly open: (process: Process, configuration: Configuration) => Promise<Cluster>;
 }
 
+interface Life {
+  readonly process: Process;
+  cluster?: Cluster;
+  app?: App;
+  hasCrashed?: boolean;
+}
+
 export function spawnRelease(machine: Machine, release: number): Process {
   return machine.spawn({ modules: modulesOf(release), services: builtInServices });
 }
@@ -30,7 +37,7 @@ export class Server {
   readonly machine: Machine;
   configuration: Configuration;
   readonly #parts: ServerParts;
-  #life: { readonly process: Process; cluster?: Cluster; app?: App } | undefined;
+  #life: Life | undefined;
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
@@ -49,6 +56,12 @@ export class Server {
 
   start(): void {
     this.#parts.run.background(this.#supervise());
+  }
+
+  crashThread(node: string): void {
+    if (this.#life === undefined) return;
+    this.#life.hasCrashed = true;
+    this.#life.process.nodes.get(node)?.crash();
   }
 
   /** Disables the supervisor, and kills the process. */
@@ -87,14 +100,15 @@ export class Server {
     const { run, open } = this.#parts;
     const { configuration } = this;
     const process = spawnRelease(this.machine, configuration.release);
-    const life: { readonly process: Process; cluster?: Cluster; app?: App } = { process };
+    const life: Life = { process };
     this.#life = life;
     const live = async (): Promise<void> => {
       const cluster = await open(process, configuration);
       life.cluster = cluster;
       // As under `quorate serve`, a member keeps running while the services cannot be opened.
       while (life.app === undefined) {
-        await cluster.ready();
+        // Where one process runs all members, it is not ready while one of them is lost, but it can serve.
+        if (cluster.isNetworked) await cluster.ready();
         try {
           life.app = await App.open({ run, process, cluster }, configuration);
         } catch (error) {
@@ -109,7 +123,9 @@ export class Server {
     };
     const error = await run.within(process, live()).catch((reason: unknown) => reason);
     if (this.#life !== life) return;
-    if (process.isRunning) this.#failed(error, configuration);
+    // A start may fail if the thread of a node ends during it.
+    const isExcused = life.hasCrashed === true && life.cluster === undefined && hasCode(error, 'ERR_STOPPED');
+    if (process.isRunning && !isExcused) this.#failed(error, configuration);
     process.kill();
     await run.world.sleep(run.noise.below(1_000));
     if (this.#life === life) this.start();
@@ -128,8 +144,5 @@ export class Server {
 
 function isTransient(error: unknown): boolean {
   const codes = ['ERR_NO_QUORUM', 'ERR_OUTCOME_UNKNOWN', 'ERR_ASK_TIMEOUT', 'ERR_OVERLOADED'] as const;
-  // A start fails if a node's thread ends during it.
-  const hasCrashed =
-    hasCode(error, 'ERR_STOPPED') && describeError(error).includes('the simulation has ended');
-  return hasCrashed || codes.some((code) => hasCode(error, code));
+  return codes.some((code) => hasCode(error, code));
 }

@@ -1,0 +1,40 @@
+// @module-tag slow
+/** Fixed seeds of `sim --lifecycle`. */
+import { describe, expect, test } from 'vitest';
+import { simulateLifecycle } from '../../dist/sim/lifecycle/simulate-lifecycle.js';
+
+const patient = { timeout: 180_000 };
+
+async function passing(seed: number) {
+  const result = await simulateLifecycle({ seed });
+  const story = result.story.join('\n');
+  expect(result.violation, story).toBeUndefined();
+  return { ...result, story };
+}
+
+test.each([
+  ['one-process', 49, /quorate recover/],
+  ['shared-directory', 57, /quorate restore/],
+  ['machines', 10, /quorate restore/],
+  ['etcd', 5, /all instances stop/],
+])('%s: seed %i passes, and repeats its trace', patient, async (way, seed, step) => {
+  const first = await passing(seed);
+  expect(first).toMatchObject({ way, story: expect.stringMatching(step) });
+  expect(first.acknowledged).toBeGreaterThan(10);
+  expect((await passing(seed)).checksum).toBe(first.checksum);
+});
+
+describe('seeds that have found a fault', patient, () => {
+  test('a command that changes the members and exits leaves no repair lock behind', async () => {
+    const { story } = await passing(48);
+    const [, doneAt, okAt] =
+      /([\d.]+) s +members b: done.*?([\d.]+) s +the health at \w+ is ok/s.exec(story) ?? [];
+    expect(Number(okAt) - Number(doneAt), story).toBeLessThan(8);
+  });
+
+  test('a guest of a shared directory rebalances the shards', async () => {
+    const { story } = await passing(69);
+    expect(story).toMatch(/members a,c,d,e: done.*rebalance: done/s);
+    expect(story).not.toContain('could not be moved');
+  });
+});
