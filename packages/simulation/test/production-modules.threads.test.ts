@@ -82,7 +82,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. SQL has its own seeds. */
-const besideProduction = ['conformance/', 'synod/', 'sql/'];
+const besideProduction = ['conformance/', 'synod/', 'sql/', 'state/pages/', 'replica/pages/'];
 
 const listed = Object.values(onlyOutsideSimulation).flat();
 

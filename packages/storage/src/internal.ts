@@ -1,3 +1,5 @@
 /** For the other packages of Quorate only. Anything here may change in any version. */
+
+export { knownSpace } from './disk/file-system.ts';
 export { checkFileName } from './disk/platform-calls.ts';
 export { openPlace } from './lock/lock-claim.ts';

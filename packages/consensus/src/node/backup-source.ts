@@ -4,6 +4,7 @@
  *
  * Whatever it keeps for a client ends when its link closes or a timer expires, so a client that dies leaves nothing behind.
  */
+
 import {
   type ActorTimers,
   assertNever,
@@ -13,7 +14,7 @@ import {
   type NodeId,
   type Timer,
 } from '@quorate/core';
-import type { FileSystem } from '@quorate/storage';
+import type { FileSystem, SnapshotReader } from '@quorate/storage';
 import {
   abandonedAfterMs,
   decodeBackupRequest,
@@ -24,6 +25,7 @@ import {
 import type { LogIndex } from '../protocol.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
 import { SnapshotAhead } from '../replica/snapshots/snapshot-ahead.ts';
+import { drained } from '../state/state-bytes.ts';
 import { PartStream, partsOfFiles, partsOfSnapshot } from './part-stream.ts';
 
 export interface BackupSourceParts {
@@ -109,6 +111,8 @@ export class BackupSource {
 class Attempt {
   readonly #parts: BackupSourceParts;
   readonly #streams = new Map<number | 'files', PartStream>();
+  /** A stream that was never read does not close its image. */
+  readonly #images: SnapshotReader[] = [];
   /** What lets each held group continue; empty when nothing is held. */
   readonly #resumes: (() => void)[] = [];
   #holdTimer: Timer | undefined;
@@ -144,7 +148,7 @@ class Attempt {
 
   async end(): Promise<void> {
     this.#resume();
-    await Promise.all([...this.#streams.values()].map((stream) => stream.close()));
+    await Promise.all([...this.#streams.values(), ...this.#images].map((open) => open.close()));
   }
 
   async #hold(groups: readonly number[]): Promise<readonly LogIndex[]> {
@@ -172,16 +176,20 @@ class Attempt {
     const { clock, waitMsMax } = this.#parts;
     if (state.appliedIndex !== index || !replica.applyQueue.isReadable)
       throw tryAgain(`group ${group} resumed before its snapshot was taken`);
-    const chunks = state.trials.take({
-      clock,
-      draw(take) {
-        const snapshot = take();
-        if (snapshot.isFixed) return snapshot;
-        const ahead = new SnapshotAhead(snapshot, clock, waitMsMax);
-        replica.applyQueue.holdUntil(ahead.drawn);
-        return ahead;
-      },
-    });
+    const image = state.pages && state.image();
+    if (image !== undefined) this.#images.push(image);
+    const chunks = image
+      ? drained(image)
+      : state.trials.take({
+          clock,
+          draw(take) {
+            const snapshot = take();
+            if (snapshot.isFixed) return snapshot;
+            const ahead = new SnapshotAhead(snapshot, clock, waitMsMax);
+            replica.applyQueue.holdUntil(ahead.drawn);
+            return ahead;
+          },
+        });
     this.#streams.set(group, new PartStream(partsOfSnapshot(chunks)));
     const { position } = state;
     // The state of a new group gets its level only with the first command.

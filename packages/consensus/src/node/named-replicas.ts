@@ -104,11 +104,11 @@ export class NamedReplicas {
   /** A group whose removal is in the state at the start needs no tombstone: no restart will apply its creation again. */
   async #erase(group: number): Promise<void> {
     const { context, shared } = this.#parts;
-    const { log, snapshots } = shared.store;
+    const { log, snapshots, pages } = shared.store;
     this.#unclaimed.delete(group);
     log.forgetRecovered((other) => other === group);
     try {
-      await snapshots.drop(group);
+      await pages.drop(group, snapshots);
       log.append([{ type: 'drop', group, epoch: 0 }], () => undefined);
     } catch (error) {
       context.log.warn(`the data of group ${group} could not be removed`, { error: messageOf(error) });

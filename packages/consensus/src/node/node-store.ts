@@ -1,4 +1,5 @@
 /** Opens the disk of a node: its directory, its log and its snapshots, which all of its replicas share. */
+
 import { type Clock, CodedError, type NodeId, type Random } from '@quorate/core';
 import {
   type FileSystem,
@@ -7,6 +8,7 @@ import {
   SnapshotStore,
   WriteAheadLog,
 } from '@quorate/storage';
+import { PageFolders } from '../state/pages/page-folder.ts';
 
 export interface NodeStoreOptions {
   readonly clusterId: string;
@@ -32,6 +34,7 @@ export interface NodeStore {
   readonly diskId: string;
   readonly log: WriteAheadLog;
   readonly snapshots: SnapshotStore;
+  readonly pages: PageFolders;
   /** To be called when every group has its epoch record: from then on a directory without a log is one that was wiped. */
   establish(): Promise<void>;
   close(): Promise<void>;
@@ -63,12 +66,14 @@ export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStor
   });
   try {
     const snapshots = await SnapshotStore.open({ fileSystem, directory: `${directory}/snapshots` });
+    const pages = new PageFolders(fileSystem, directory);
     return {
       diskId: disk.diskId,
       log,
       snapshots,
+      pages,
       establish: () => disk.establish(),
-      close: () => log.close(),
+      close: () => log.close().finally(() => pages.close()),
     };
   } catch (error) {
     await log.close();

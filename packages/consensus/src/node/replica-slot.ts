@@ -298,7 +298,7 @@ export class ReplicaSlot {
   async #dropSnapshots(): Promise<void> {
     const { shared, number: group } = this.#parts;
     shared.store.log.forgetRecovered((other) => other === group);
-    await shared.store.snapshots.drop(group).catch((error: unknown) =>
+    await shared.store.pages.drop(group, shared.store.snapshots).catch((error: unknown) =>
       this.#context.log.warn(`the snapshots of group ${group} could not be removed`, {
         error: messageOf(error),
       }),

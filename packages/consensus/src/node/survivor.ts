@@ -240,7 +240,7 @@ function meetsEveryQuorum(replicas: readonly StoredReplica[], { epoch }: Replica
 async function replay(
   group: number,
   entry: CatalogEntry | undefined,
-  { parts, store: { log, snapshots }, record: found, isBlank }: StoredReplica,
+  { parts, store: { log, snapshots, pages }, record: found, isBlank }: StoredReplica,
   all: readonly StoredReplica[],
 ): Promise<Pick<RebuiltGroup, 'state' | 'record'>> {
   const { node, clock, countFrom } = parts;
@@ -250,6 +250,7 @@ async function replay(
   const { state } = await recoverState({
     ...{ node, clock, group, epochRecord: record, log, snapshots, machine, countFrom },
     sessionLimits: defaultSessionLimits,
+    folder: pages.of(group),
     warn: () => undefined,
   });
   const { number, algorithm } = record.epoch;

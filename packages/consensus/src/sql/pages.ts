@@ -1,103 +1,280 @@
-/** The pages of one database, and their image: the bytes that a snapshot of the whole database consists of. */
+/**
+ * The pages of one database: a file, and in memory the pages that have changed since. Without a folder, as on etcd, all
+ * pages stay in memory.
+ *
+ * The replica's own snapshot holds only the changed pages. They are merged into the file after the log has named that
+ * snapshot, so the file and the newest named snapshot always give the state, however a write was torn.
+ */
 import { crc32 } from 'node:zlib';
-import { CodedError } from '@quorate/core';
+import { freeIfLarge, invariant } from '@quorate/core';
+import { copyToShared } from '@quorate/core/internal';
+import type { PageChanges, StoredPages } from '../state/paged.ts';
+import { isMerged, readChunk, readPage, writePages, writeStamp } from '../state/pages/page-file.ts';
+import type { PageFile, PageFolder } from '../state/pages/page-folder.ts';
+import {
+  type ChangesHead,
+  chunkPages,
+  damaged,
+  encodeHead,
+  encodeNumbers,
+  type ImageHead,
+  isIntact,
+  type Marks,
+  pageBytes,
+  pagesIn,
+  readHead,
+  readNumbers,
+  readPages,
+  sealed,
+  stampAt,
+} from '../state/pages/page-format.ts';
 import { SnapshotChunks } from '../state/state-bytes.ts';
-import { type PageStore, pageBytes, reservedBytes } from './engine/page-store.ts';
+import type { pageBytes as enginePageBytes, PageStore } from './engine/page-store.ts';
+import { PageImage } from './page-image.ts';
 
-const checksumAt = pageBytes - reservedBytes;
-const chunkPages = 64;
-const imageFormat = 1;
+/** The log shares the disk thread, and waits for at most so many pages and their sync. */
+const piecePages = 256;
+/** Merged pages are used again by all databases of the thread, because the garbage collector frees buffers late. */
+const sparePages: Buffer[] = [];
+const sparePagesMax = 8_192;
+/** The same holds for the memory that merges share with the disk thread. */
+const sparePieces: Buffer[] = [];
+const lastRead = Buffer.alloc(pageBytes);
 
-/** The replicated state beside the pages. */
-export interface Marks {
-  /** A running checksum of the statements that have written. Pages are never hashed, because their unused bytes differ. */
-  readonly digest: number;
-  /** The time of the last command that succeeded. */
-  readonly timeMs: number;
-}
-
-interface ImageHead extends Marks {
-  readonly format: number;
-  readonly count: number;
-}
-
-export class Pages implements PageStore {
-  readonly pageBytes = pageBytes;
+export class Pages implements PageStore, StoredPages {
+  readonly pageBytes: typeof enginePageBytes = pageBytes;
+  count = 0;
   marks: Marks = { digest: 0, timeMs: 0 };
-  readonly #pages: Buffer[] = [];
-  /** The pages that no image refers to, which may be changed in place. */
-  readonly #unshared = new Set<number>();
+  /** These are changed in place. */
+  readonly #live = new Map<number, Buffer>();
+  /** Snapshots and images read these, so they never change. */
+  readonly #frozen = new Map<number, Buffer>();
+  readonly #images = new Set<PageImage>();
+  readonly #failed: (error: unknown) => void;
+  #base: PageFile | undefined;
+  #isBaseDurable = false;
+  /** The stamps that the file may have after a crash. */
+  #stamps: readonly number[] = [0];
+  /** An image that was taken without a file is not tracked, and may refer to any page that was frozen then. */
+  #mayReusePages = true;
+  isUnpacked = false;
 
-  /** @throws CodedError as `readImage` */
-  static async restore(image: AsyncIterable<Uint8Array>): Promise<Pages> {
-    const pages = new Pages();
-    pages.marks = await readImage(image, (chunk) => {
-      for (let at = 0; at < chunk.length; at += pageBytes)
-        pages.write(pages.count, chunk.subarray(at, at + pageBytes));
-    });
-    return pages;
+  /** @param failed is told when the file cannot be read for an image or a scan */
+  constructor(failed: (error: unknown) => void) {
+    this.#failed = failed;
   }
 
-  get count(): number {
-    return this.#pages.length;
+  /** For blank pages. @throws CodedError ERR_FOREIGN_DATA, ERR_FRAME_INVALID, ERR_LOG_CORRUPT, and errors of the disk */
+  async restore(saved: AsyncIterable<Uint8Array>, folder: PageFolder | undefined): Promise<void> {
+    const reader = new SnapshotChunks(saved);
+    const head = await readHead(reader);
+    this.count = head.count;
+    this.marks = { digest: head.digest, timeMs: head.timeMs };
+    try {
+      await (head.format === 1 ? this.#unpack(reader, head, folder) : this.#reopen(reader, head, folder));
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  get unmergedBytes(): number {
+    return (this.#live.size + this.#frozen.size) * pageBytes;
   }
 
   read(number: number): Uint8Array {
-    return this.#pages[number] as Buffer;
+    return (
+      this.#live.get(number) ?? this.#frozen.get(number) ?? readPage(this.#base as PageFile, lastRead, number)
+    );
   }
 
   write(number: number, bytes: Uint8Array): void {
-    while (this.count < number) this.#pages.push(Buffer.alloc(pageBytes));
-    if (!this.#unshared.has(number)) {
-      this.#pages[number] = Buffer.allocUnsafeSlow(pageBytes);
-      this.#unshared.add(number);
-    }
-    this.read(number).set(bytes);
+    // SQLite skips pages that it has freed again, but every page needs a checksum.
+    while (this.count < number) this.#live.set(this.count++, Buffer.alloc(pageBytes));
+    if (this.count === number) this.count++;
+    const page = this.#live.get(number) ?? sparePages.pop() ?? Buffer.allocUnsafeSlow(pageBytes);
+    page.set(bytes);
+    this.#live.set(number, page);
   }
 
-  /** The state as of this call, whatever is written while it is read. */
-  image(): AsyncIterable<Uint8Array> {
-    this.#unshared.clear();
-    return imageOf({ format: imageFormat, count: this.count, ...this.marks }, [...this.#pages]);
+  changes(folder: PageFolder, index: number): PageChanges {
+    const pages = this.#freeze();
+    const numbers = [...Uint32Array.from(pages.keys()).sort()];
+    const before = this.#stamps;
+    const stamp = 2 * (crc32(`${index} ${this.marks.digest} ${before}`) >>> 1);
+    const head = {
+      format: 2,
+      count: this.count,
+      ...this.marks,
+      changed: numbers.length,
+      before,
+      stamp,
+    } as const;
+    return {
+      chunks: this.#chunks(folder, head, pages, numbers),
+      merge: (pause) => this.#merge(pages, numbers, stamp, pause),
+    };
+  }
+
+  image(prefix: Uint8Array = new Uint8Array(0)): PageImage {
+    const { count } = this;
+    const image: PageImage = new PageImage({
+      head: Buffer.concat([prefix, encodeHead({ format: 1, count, ...this.marks })]),
+      count,
+      held: this.#freeze(),
+      base: this.#base,
+      stored: (number) => this.#stored(number),
+      closed: () => this.#images.delete(image),
+    });
+    if (this.#base === undefined) this.#mayReusePages = false;
+    else this.#images.add(image);
+    return image;
+  }
+
+  async scan(first: number): Promise<number | undefined> {
+    const count = Math.min(piecePages, this.count - first);
+    if (this.#base === undefined || count <= 0) return undefined;
+    const chunk = await readChunk(this.#base, first, count).catch(() => Buffer.alloc(count * pageBytes));
+    for (const [number, page] of pagesIn(chunk, first)) {
+      const isInMemory = this.#live.has(number) || this.#frozen.has(number);
+      // A merge may have been writing the page, so only a second read decides.
+      if (!isInMemory && !isIntact(page, number)) this.#stored(number);
+    }
+    freeIfLarge(chunk);
+    return first + count;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#images].map((image) => image.close()));
+    await this.#base?.folder.release(this.#base);
+  }
+
+  /** Makes what a merge has written durable. Only then may those pages leave the memory. */
+  sync(): Promise<void> {
+    return (this.#base as PageFile).file.datasync();
+  }
+
+  async #unpack(reader: SnapshotChunks, head: ImageHead, folder: PageFolder | undefined): Promise<void> {
+    this.#base = await folder?.create();
+    const file = this.#base?.file;
+    const staged = takePiece();
+    for await (const [first, chunk] of readPages(reader, head)) {
+      for (const [number, page] of pagesIn(chunk, first)) {
+        if (!isIntact(page, number)) throw damaged('the snapshot', `page ${number} is damaged`);
+        if (file === undefined) this.write(number, page);
+      }
+      if (file === undefined) continue;
+      if (first === 0) chunk.writeUInt32LE(0, stampAt);
+      copyToShared(chunk, staged, 0);
+      await file.write([staged.subarray(0, chunk.length)], first * pageBytes);
+      if ((first + chunkPages) % (4 * piecePages) === 0) await file.datasync();
+    }
+    await file?.datasync();
+    returnPiece(staged);
+    this.isUnpacked = true;
+  }
+
+  async #reopen(reader: SnapshotChunks, head: ChangesHead, folder: PageFolder | undefined): Promise<void> {
+    if (folder === undefined) throw damaged('the snapshot', 'it holds only the changes to a file');
+    this.#base = await folder.open(head.file);
+    this.#isBaseDurable = true;
+    this.#stamps = [head.stamp, head.stamp + 1];
+    if (await isMerged(this.#base, head)) return;
+    this.#stamps = [...head.before, ...this.#stamps];
+    for (const number of await readNumbers(reader, head)) this.write(number, await reader.take(pageBytes));
+  }
+
+  #freeze(): Map<number, Buffer> {
+    for (const [number, page] of this.#live) this.#frozen.set(number, page);
+    this.#live.clear();
+    return new Map(this.#frozen);
+  }
+
+  #stored(number: number): Buffer {
+    const base = this.#base as PageFile;
+    try {
+      return readPage(base, lastRead, number);
+    } catch (error) {
+      if (base.folder.isOpen(base)) this.#failed(error);
+      throw error;
+    }
+  }
+
+  async *#chunks(
+    folder: PageFolder,
+    head: Omit<ChangesHead, 'file'>,
+    pages: ReadonlyMap<number, Buffer>,
+    numbers: readonly number[],
+  ): AsyncGenerator<Uint8Array> {
+    this.#base ??= await folder.create();
+    if (!this.#isBaseDurable) await folder.keep(this.#base);
+    this.#isBaseDurable = true;
+    yield encodeHead({ ...head, file: this.#base.number });
+    yield encodeNumbers(numbers);
+    for (const number of numbers) yield sealed(pages.get(number) as Buffer, number);
+  }
+
+  /** After a failure the remaining pages stay in memory, and the next snapshot holds them again. */
+  async #merge(
+    pages: ReadonlyMap<number, Buffer>,
+    numbers: readonly number[],
+    stamp: number,
+    pause: (bytes: number) => unknown,
+  ): Promise<void> {
+    const base = this.#base;
+    invariant(base !== undefined, 'changes are saved before they are merged');
+    this.isUnpacked = false;
+    await base.folder.removeAllBut(base);
+    // The stamp goes first and alone: from then on, no earlier snapshot accepts this file.
+    await this.#stamp(base, stamp);
+    const staged = takePiece();
+    for (let from = 0; from < numbers.length; from += piecePages) {
+      const piece = numbers.slice(from, from + piecePages);
+      for (const image of this.#images) await image.preserve(piece);
+      for (const [at, number] of piece.entries())
+        copyToShared(pages.get(number) as Buffer, staged, at * pageBytes);
+      if (piece[0] === 0) staged.writeUInt32LE(stamp, stampAt);
+      await writePages(base, piece, staged);
+      await this.sync();
+      for (const number of piece) this.#free(number, pages.get(number) as Buffer);
+      await pause(piece.length * pageBytes);
+    }
+    returnPiece(staged);
+    this.#mayReusePages ||= this.#frozen.size === 0;
+    await this.#stamp(base, stamp + 1);
+  }
+
+  async #stamp(base: PageFile, stamp: number): Promise<void> {
+    this.#stamps = [...this.#stamps, stamp];
+    await writeStamp(base, stamp);
+    this.#stamps = [stamp];
+  }
+
+  #free(number: number, page: Buffer): void {
+    if (this.#frozen.get(number) === page) this.#frozen.delete(number);
+    if (this.#mayReusePages && this.#images.size === 0 && sparePages.length < sparePagesMax)
+      sparePages.push(page);
   }
 }
 
-async function* imageOf(head: ImageHead, pages: readonly Buffer[]): AsyncGenerator<Uint8Array> {
-  const encoded = Buffer.from(`....${JSON.stringify(head)}`);
-  encoded.writeUInt32LE(encoded.length - 4);
-  yield new Uint8Array(encoded);
-  for (let first = 0; first < pages.length; first += chunkPages) {
-    const chunk = Buffer.concat(pages.slice(first, first + chunkPages));
-    for (let at = 0, number = first; at < chunk.length; at += pageBytes, number++)
-      chunk.writeUInt32LE(crc32(chunk.subarray(at, at + checksumAt), number), at + checksumAt);
-    yield chunk;
-  }
+function takePiece(): Buffer {
+  return sparePieces.pop() ?? Buffer.from(new SharedArrayBuffer(piecePages * pageBytes));
+}
+
+function returnPiece(piece: Buffer): void {
+  if (sparePieces.length < 16) sparePieces.push(piece);
 }
 
 /**
  * @param take gets whole pages, in order. Together they are an ordinary SQLite file.
- * @throws CodedError ERR_FOREIGN_DATA, ERR_FRAME_INVALID
+ * @throws CodedError ERR_FOREIGN_DATA, ERR_FRAME_INVALID, ERR_LOG_CORRUPT
  */
 export async function readImage(
   image: AsyncIterable<Uint8Array>,
   take: (pages: Uint8Array) => unknown,
-): Promise<Marks> {
+): Promise<void> {
   const reader = new SnapshotChunks(image);
-  const { count, digest, timeMs } = await readHead(reader);
-  for (let first = 0; first < count; first += chunkPages)
-    await take(await reader.take(Math.min(chunkPages, count - first) * pageBytes));
-  // A source verifies its checksum only when it is read to its end.
-  await reader.all();
-  return { digest, timeMs };
-}
-
-async function readHead(reader: SnapshotChunks): Promise<ImageHead> {
-  const bytes = Buffer.from(await reader.take(4)).readUInt32LE();
-  const text = bytes > pageBytes ? '' : Buffer.from(await reader.take(bytes)).toString();
-  if (text.startsWith(`{"format":${imageFormat},`)) return JSON.parse(text);
-  throw new CodedError(
-    'ERR_FOREIGN_DATA',
-    'the snapshot holds no SQL database that this release can read',
-    {},
-  );
+  const head = await readHead(reader);
+  if (head.format !== 1) throw damaged('the snapshot', 'it holds only the changes to a file');
+  for await (const [, chunk] of readPages(reader, head)) await take(chunk);
 }

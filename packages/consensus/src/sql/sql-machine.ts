@@ -3,7 +3,7 @@ import { CodedError, optionInvalid } from '@quorate/core';
 import { createMachine, thrownBy } from '../state/app-machine.ts';
 import { chainOf } from '../state/machine-versions.ts';
 import { type Paged, type PagedUpgrade, pagedKey } from '../state/paged.ts';
-import { fixed } from '../state/state-bytes.ts';
+import { drained, fixed } from '../state/state-bytes.ts';
 import {
   type CommandContext,
   defineStateMachine,
@@ -94,7 +94,7 @@ class VersionedState extends SqlState implements Paged {
     const { sql } = this;
     const saving = {
       digest: () => this.pages.marks.digest,
-      snapshot: () => fixed(this.pages.image()),
+      snapshot: () => fixed(drained(this.pages.image())),
       restore: (saved: unknown) => this.restore(saved as AsyncIterable<Uint8Array>),
     };
     // This checks the app's own methods, which the wrappers below would hide.

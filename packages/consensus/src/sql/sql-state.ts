@@ -31,7 +31,7 @@ interface WriteOptions {
 }
 
 export class SqlState {
-  pages = new Pages();
+  pages = new Pages((error) => this.#fail(error));
   home: PagedHome = {};
   /** See `Paged.fault`. */
   fault: CodedError | undefined;
@@ -83,7 +83,10 @@ export class SqlState {
   }
 
   async restore(image: AsyncIterable<Uint8Array>): Promise<void> {
-    this.pages = await Pages.restore(image);
+    const [former, pages] = [this.pages, new Pages((error) => this.#fail(error))];
+    await pages.restore(image, this.home.folder);
+    this.pages = pages;
+    await former.close();
   }
 
   #within<T>(terms: Terms, run: () => T, store: PageStore = this.pages): T {
@@ -107,7 +110,11 @@ export class SqlState {
     if (failure === undefined || failure instanceof SqlError) return;
     // V8 has refused memory or stack. No other replica runs this query, so it can fail alone.
     if (failure instanceof RangeError && terms.position < 0) throw failure;
-    this.fault =
+    throw this.#fail(failure);
+  }
+
+  #fail(failure: unknown): CodedError {
+    this.fault ??=
       failure instanceof CodedError
         ? failure
         : new CodedError(
@@ -116,7 +123,8 @@ export class SqlState {
             {},
             { cause: failure },
           );
-    throw this.fault;
+    this.home.onFault?.(this.fault);
+    return this.fault;
   }
 
   #run(text: string, given: readonly unknown[]): SqlResult {

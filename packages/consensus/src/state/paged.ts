@@ -1,6 +1,9 @@
 /** What a state machine whose state consists of pages offers to its replica. See docs/design/sql.md. */
+
 import type { CodedError } from '@quorate/core';
+import type { SnapshotReader } from '@quorate/storage';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
+import type { PageFolder } from './pages/page-folder.ts';
 
 /** The property under which a state machine has its `Paged`. It is a symbol, because it is not offered to apps. */
 export const pagedKey: unique symbol = Symbol.for('quorate.paged');
@@ -9,6 +12,30 @@ export const pagedKey: unique symbol = Symbol.for('quorate.paged');
 export interface PagedHome {
   /** The time that a query sees. */
   wallMs?(): number;
+  /** Without one, all pages stay in memory. */
+  folder?: PageFolder | undefined;
+  onFault?(fault: CodedError): void;
+}
+
+/** A snapshot of the pages that the file lacks. */
+export interface PageChanges {
+  readonly chunks: AsyncIterable<Uint8Array>;
+  /** Only after the log has durably named the snapshot. @param pause is awaited after each synced piece */
+  merge(pause: (bytes: number) => unknown): Promise<void>;
+}
+
+export interface StoredPages {
+  readonly count: number;
+  readonly unmergedBytes: number;
+  /** Whether the pages come from an image, and no snapshot refers to their file yet. */
+  readonly isUnpacked: boolean;
+  /** For the replica's own disk. It must not be called during a merge. */
+  changes(folder: PageFolder, index: number): PageChanges;
+  /** All pages as of this call, after `prefix`. The image has to be closed. */
+  image(prefix: Uint8Array): SnapshotReader;
+  /** Checks some pages of the file, and sets the fault if one is damaged. @returns where to continue, if any were left */
+  scan(first: number): Promise<number | undefined>;
+  close(): Promise<void>;
 }
 
 export interface PagedUpgrade {
@@ -21,6 +48,7 @@ export interface PagedUpgrade {
 
 export interface Paged {
   home: PagedHome;
+  readonly pages: StoredPages;
   /** A failure of this node, such as a read error. Nothing that was computed after it may leave the replica. */
   readonly fault: CodedError | undefined;
   /** Changes the state in place. @returns the machine of the last version */

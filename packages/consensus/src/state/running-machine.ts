@@ -86,7 +86,15 @@ export class RunningMachine {
   /** Also holds for the machines that replace this one. */
   settle(home: PagedHome = {}): void {
     Object.assign(this.#home, home);
-    if (this.paged !== undefined) this.paged.home = this.#home;
+    if (this.paged === undefined) return;
+    this.paged.home = this.#home;
+    if (this.#home.folder !== undefined) this.#home.folder.isUsed = true;
+  }
+
+  /** The app may have caught the error, so this is called before any result is hashed, sent or saved. */
+  requireNoFault(): void {
+    const fault = this.paged?.fault;
+    if (fault !== undefined) throw fault;
   }
 
   /** No code of the app saves or restores pages, so they need no trial either. */
@@ -212,6 +220,7 @@ export class RunningMachine {
 
   /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
   recreate(version: number): void {
+    void this.paged?.pages.close();
     this.#machine = createMachine(definitionOf(this.#definition, version));
     this.settle();
     this.#version = version;

@@ -94,7 +94,11 @@ function fileSystemOf(thread: SimulatedThread): FileSystem {
       ]),
     ) as Calls;
   const disk = thread.kernel.disk.content.mount();
-  return inThread<FileSystem>({ ...disk, open: (path, mode) => disk.open(path, mode).then(inThread) });
+  return inThread<FileSystem>({
+    ...disk,
+    open: (path, mode) =>
+      disk.open(path, mode).then((file) => ({ ...inThread(file), readNow: file.readNow })),
+  });
 }
 
 async function lock(

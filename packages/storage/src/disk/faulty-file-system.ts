@@ -104,8 +104,15 @@ function faultyFile(file: File, path: string, faults: Faults): File {
     await faults.pass({ kind, path, bytes: 0 });
     return run();
   };
+  const readNow = file.readNow?.bind(file);
   const faulty: File = {
     read: (into, position) => through('read', () => file.read(into, position)),
+    readNow:
+      readNow &&
+      ((into, position) => {
+        faults.failIfDue({ kind: 'read', path, bytes: 0 });
+        return readNow(into, position);
+      }),
     write: async (buffers, position) => {
       try {
         await faults.pass({ kind: 'write', path, bytes: totalBytes(buffers) });
@@ -170,7 +177,7 @@ class Faults {
       this.#counts.delayed++;
       await new Promise<void>((resolve) => clock.after(delayMs, resolve));
     }
-    this.#failIfDue(operation);
+    this.failIfDue(operation);
   }
 
   #hangs({ kind }: DiskOperation): boolean {
@@ -178,7 +185,7 @@ class Faults {
     return hang !== undefined && (hang === true || hang.includes(kind));
   }
 
-  #failIfDue({ kind, path }: DiskOperation): void {
+  failIfDue({ kind, path }: DiskOperation): void {
     const { fail } = this.#conditions;
     if (fail === undefined || this.#failuresLeft <= 0) return;
     if (!(fail.on ?? failedBy[fail.errno]).includes(kind)) return;

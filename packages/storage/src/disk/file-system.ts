@@ -18,6 +18,8 @@ export interface File {
    * file.
    */
   read(into: Uint8Array, position: number): Promise<number>;
+  /** Like `read`, but blocks the calling thread. Only a state that is kept on disk needs it. */
+  readonly readNow?: ((into: Uint8Array, position: number) => number) | undefined;
   /** Writes all `buffers` consecutively at `position`. Resolves when the operating system has accepted them. */
   write(buffers: readonly Uint8Array[], position: number): Promise<void>;
   /** Resolves when everything written to this file before the call is durable (`fdatasync`). */

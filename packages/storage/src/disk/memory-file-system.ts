@@ -214,6 +214,10 @@ export class MemoryFileSystem implements FileSystem {
         await this.#settled(generation, operation);
         return taken;
       },
+      readNow: (into, position) => {
+        begin('read', into.byteLength);
+        return file.read(into, position);
+      },
       // The write counts from the moment of the call, so a crash may find it half done.
       write: async (buffers, position) => {
         const operation = begin('write', totalBytes(buffers));

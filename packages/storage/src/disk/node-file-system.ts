@@ -2,6 +2,7 @@
  * The real file system: continues short reads and writes, syncs directories in which a new name was made, and gives
  * each failure one of our codes.
  */
+import { readSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { asDiskError, diskError, errnoOf, fileIsClosed } from './disk-error.ts';
 import { totalBytes } from './disk-operation.ts';
@@ -46,6 +47,17 @@ class NodeFile implements File {
       done += taken;
     }
     return done;
+  }
+
+  readNow(into: Uint8Array, position: number): number {
+    if (this.#isClosed) throw fileIsClosed('read', this.#path);
+    try {
+      const taken = readSync(this.#descriptor, into, 0, into.byteLength, position);
+      const isShort = taken > 0 && taken < into.byteLength;
+      return isShort ? taken + this.readNow(into.subarray(taken), position + taken) : taken;
+    } catch (error) {
+      throw asDiskError(error, 'read', this.#path);
+    }
   }
 
   async write(buffers: readonly Uint8Array[], position: number): Promise<void> {

@@ -67,6 +67,7 @@ export function tracingFileSystem(
   const tracedFile = (file: File, path: string): File => ({
     read: (into, position) =>
       traced({ kind: 'read', path, bytes: into.byteLength }, { position }, () => file.read(into, position)),
+    readNow: file.readNow?.bind(file),
     write: (buffers, position) =>
       traced(
         { kind: 'write', path, bytes: totalBytes(buffers) },

@@ -7,6 +7,7 @@
  * A snapshot is damaged if its bytes are, if `restore` throws on it, or if it leads to another state hash. Then the one
  * before and the entries since give the state, and the damaged file is written again from that.
  */
+
 import { CodedError, hasCode, invariant, type NodeId } from '@quorate/core';
 import type {
   RecoveredLog,
@@ -20,6 +21,7 @@ import { isMismatch } from '../../format/mismatch.ts';
 import { weightOf } from '../../format/payload.ts';
 import type { Entry, LogIndex, RecoveredState, Reign } from '../../protocol.ts';
 import { versionMissing, versionsOf } from '../../state/machine-versions.ts';
+import type { PageFolder } from '../../state/pages/page-folder.ts';
 import { ReplicatedState } from '../../state/replicated-state.ts';
 import type { SessionLimits } from '../../state/session-table.ts';
 import { type SliceClock, TimeSlices } from '../../state/time-slices.ts';
@@ -57,6 +59,8 @@ export interface RecoveryParts {
   readonly epochRecord: EpochRecord;
   readonly log: WriteAheadLog;
   readonly snapshots: SnapshotStore;
+  /** Without one, a state that consists of pages stays in memory. */
+  readonly folder?: PageFolder;
   readonly machine: StateMachineDefinition;
   readonly sessionLimits: SessionLimits;
   readonly countFrom?: number | undefined;
@@ -305,6 +309,7 @@ async function restored(
   const { node, group, epochRecord, snapshots, machine, sessionLimits } = found;
   const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
   const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion);
+  state.settle({ folder: found.folder });
   if (base === undefined && isRetry) await state.trials.resetSharedState();
   if (found.countFrom !== undefined) state.countFrom(found.countFrom);
   if (base !== undefined) await restoreSnapshot(snapshots, { group, ...base }, state, checksDigest);

@@ -1,0 +1,245 @@
+/**
+ * Saves a state on disk. The order makes it safe: the changed pages become a durable snapshot, then the log names that,
+ * and only then are they merged into the file of the state.
+ */
+import type { Timer } from '@quorate/core';
+import type { SnapshotPosition } from '@quorate/storage';
+import type { LogIndex } from '../../protocol.ts';
+import type { SnapshotKeeperOptions } from '../snapshots/snapshot-keeper.ts';
+import { SnapshotPace } from '../snapshots/snapshot-pace.ts';
+import { type SnapshotPlace, saveSnapshot } from '../snapshots/state-file.ts';
+import { Images } from './images.ts';
+import { NodePages, type PagedGroup } from './node-pages.ts';
+
+export interface PagedKeeperOptions extends SnapshotKeeperOptions {
+  /** False while the state is being replaced, or the replica moves to another epoch. */
+  readonly isSteady: () => boolean;
+}
+
+/** The budget for changed pages is this share of `everyBytes`, but at least these bytes. */
+const budgetShare = 1 / 4;
+const budgetBytesMin = 64 * 1024;
+/** A start applies the commands since the snapshot again, so they count even if they all change the same page. */
+const bytesPerCommand = 256;
+/** As multiples of the budget: when a save stops pausing, and when commands wait for it. */
+const [urgentLoad, fullLoad] = [1.5, 3];
+/** The same for all groups of the node together: when the largest is saved, and when commands wait. */
+const [nodeDueLoad, nodeFullLoad] = [2, 4];
+
+export class PagedKeeper implements PagedGroup {
+  readonly images: Images;
+  readonly #options: PagedKeeperOptions;
+  readonly #node: NodePages;
+  readonly #entryBytes: number;
+  readonly #budgetBytes: number;
+  #newest: SnapshotPlace | undefined;
+  #lastApplied: SnapshotPlace | undefined;
+  #changedAt = 0 as LogIndex;
+  /** Payload bytes since the newest snapshot. */
+  #bytesSince = 0;
+  /** Counts the received snapshots, each of which makes a save in progress obsolete. */
+  #installs = 0;
+  #written: Promise<void>;
+  #isWriting = false;
+  #isWanted = false;
+  #isImageWanted = false;
+  #isStopped = false;
+  /** Set during the pause after a failed save. */
+  #retry: Timer | undefined;
+  /** Set while commands wait. */
+  #release: (() => void) | undefined;
+
+  /** @param written the last write of the keeper before this one */
+  constructor(options: PagedKeeperOptions, written: Promise<void>) {
+    this.#options = options;
+    this.#written = written;
+    this.#node = NodePages.of(options.log, options.clock);
+    this.images = new Images(options.clock);
+    this.#entryBytes = Math.min(options.everyBytes, options.budgetBytes ?? options.everyBytes);
+    this.#budgetBytes = Math.max(budgetShare * this.#entryBytes, budgetBytesMin);
+    this.#newest = options.countsFrom;
+    this.#lastApplied = options.standsAt;
+  }
+
+  get unsaved(): LogIndex | undefined {
+    return this.#changedAt > (this.#newest?.index ?? 0) ? this.#changedAt : undefined;
+  }
+
+  get written(): Promise<void> {
+    return this.#written;
+  }
+
+  get canSave(): boolean {
+    const isBusy = this.#isWriting || this.#retry !== undefined;
+    return !isBusy && this.#options.saving?.allowsSnapshots !== false && this.#steadyPlace !== undefined;
+  }
+
+  applied(place: SnapshotPlace, payloadBytes: number): void {
+    this.#lastApplied = place;
+    if (payloadBytes > 0) this.#changedAt = place.index;
+    this.#bytesSince += payloadBytes;
+  }
+
+  countsFrom(place: SnapshotPlace): void {
+    this.#newest = place;
+    this.#lastApplied = place;
+    this.#bytesSince = 0;
+    this.#installs += 1;
+    this.#node.forgetEntries(this);
+    this.images.releaseAll();
+    this.#hold(false);
+  }
+
+  want(): void {
+    this.#isWanted = true;
+    this.takeIfDue();
+  }
+
+  /** Provides an image that `helps`. If the state cannot give one yet, the exchange is told when to ask again. */
+  prepareImage(helps: (position: SnapshotPosition) => boolean): boolean {
+    const { group, state } = this.#options;
+    const [latest, place] = [this.images.latest(), this.#steadyPlace];
+    if (latest !== undefined && helps(latest)) return true;
+    const isPossible = place !== undefined && helps({ group, ...place });
+    if (isPossible) this.images.add({ group, ...place }, state.image());
+    else this.#isImageWanted = true;
+    return isPossible;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#retry?.cancel();
+    this.#node.leave(this);
+    this.images.releaseAll();
+  }
+
+  takeIfDue(): void {
+    if (this.#isStopped) return;
+    const { state, replica } = this.#options;
+    const load = this.#count();
+    const nodeLoad = this.#node.unsavedBytes / this.#budgetBytes;
+    const isFull = load >= fullLoad || (load > 0 && nodeLoad >= nodeFullLoad);
+    // Until an unpacked image is saved, it takes twice the room, and every start unpacks it again.
+    const isNeeded = this.#isWanted || state.isSnapshotOutdated || state.pages?.isUnpacked === true;
+    if ((load >= 1 || isFull || isNeeded) && this.canSave) this.save();
+    else if (nodeLoad >= nodeDueLoad) this.#node.saveLargest();
+    this.#hold(isFull && (this.#isWriting || this.#retry !== undefined) && this.#place !== undefined);
+    if (!this.#isImageWanted) return;
+    this.#isImageWanted = false;
+    replica.exchange.taken();
+  }
+
+  save(): void {
+    const { clock, state, pauseMs } = this.#options;
+    const isUrgent = (): boolean =>
+      this.#isStopped || this.#release !== undefined || this.#count() >= urgentLoad;
+    this.#isWriting = true;
+    this.#isWanted = false;
+    this.#node.saving += 1;
+    this.#written = this.#tryToWrite(new SnapshotPace({ clock, state, isUrgent })).then((isDone) => {
+      this.#isWriting = false;
+      this.#node.saving -= 1;
+      if (!isDone && !this.#isStopped)
+        this.#retry = clock.after(pauseMs, () => {
+          this.#retry = undefined;
+          this.want();
+        });
+      this.takeIfDue();
+    });
+  }
+
+  async takeLast(): Promise<void> {
+    await this.#written;
+    if (this.unsaved !== undefined) await this.#tryToWrite(undefined);
+  }
+
+  compact(place: SnapshotPlace): void {
+    this.#options.replica.compacted(place);
+  }
+
+  async scan(first: number): Promise<number | undefined> {
+    // Damage has stopped the replica by the time the scan rejects.
+    return this.#isStopped ? undefined : this.#options.state.pages?.scan(first).catch(() => undefined);
+  }
+
+  /** Resolves when the log durably names the snapshot. One that was written again in its place has its record already. */
+  name(place: SnapshotPlace): Promise<void> {
+    const { group, log } = this.#options;
+    const record = { type: 'snapshot', group, ...place, replaces: 'earlier-snapshot' } as const;
+    const records = place.index === this.#newest?.index ? [] : [record];
+    this.#newest = place;
+    return new Promise((resolve) => log.append(records, resolve));
+  }
+
+  get #place(): SnapshotPlace | undefined {
+    const { state } = this.#options;
+    const isWhole = state.pages !== undefined && !state.isMigrating;
+    return isWhole && this.#lastApplied?.index === state.appliedIndex ? this.#lastApplied : undefined;
+  }
+
+  get #steadyPlace(): SnapshotPlace | undefined {
+    return !this.#isStopped && this.#options.isSteady() ? this.#place : undefined;
+  }
+
+  /** Tells the node what is unsaved. @returns that, as a multiple of the budget */
+  #count(): number {
+    const { pages, unsavedCommands } = this.#options.state;
+    const entryBytes = Math.ceil((this.#bytesSince / this.#entryBytes) * this.#budgetBytes);
+    const bytes = Math.max(pages?.unmergedBytes ?? 0, entryBytes, unsavedCommands * bytesPerCommand);
+    this.#node.count(this, bytes);
+    return bytes / this.#budgetBytes;
+  }
+
+  /** Bounds the changed pages in memory while the disk is slow or full. */
+  #hold(isHeld: boolean): void {
+    if (!isHeld) {
+      this.#release?.();
+      this.#release = undefined;
+    } else if (this.#release === undefined) {
+      this.#options.replica.applyQueue.holdUntil(
+        new Promise<void>((resolve) => {
+          this.#release = resolve;
+        }),
+      );
+    }
+  }
+
+  /** @param pace undefined for the last save. @returns false if it has to be repeated */
+  async #tryToWrite(pace: SnapshotPace | undefined): Promise<boolean> {
+    const { group, warn } = this.#options;
+    const [place, installs] = [this.#place, this.#installs];
+    const isObsolete = (): boolean => installs !== this.#installs || (this.#isStopped && pace !== undefined);
+    try {
+      if (place !== undefined) await this.#write(place, pace, isObsolete);
+      return true;
+    } catch (error) {
+      if (!isObsolete())
+        warn(`the database of group ${group} could not be saved; its changes stay in the log`, error);
+      return isObsolete();
+    }
+  }
+
+  async #write(
+    place: SnapshotPlace,
+    pace: SnapshotPace | undefined,
+    isObsolete: () => boolean,
+  ): Promise<void> {
+    const { group, state, snapshots } = this.#options;
+    const [changes, bytes, previous] = [state.changes(), this.#bytesSince, this.#newest];
+    state.noteSaving();
+    await this.#written;
+    await saveSnapshot(snapshots, { group, ...place }, changes.chunks, pace);
+    if (isObsolete()) return;
+    this.#bytesSince -= bytes;
+    await this.name(place);
+    if (!isObsolete() && place.index !== previous?.index) this.#keepEntries(place, bytes, previous);
+    await snapshots.prune({ group, ...place });
+    await changes.merge((merged) => pace?.appended(merged, { sync: async () => undefined }));
+  }
+
+  #keepEntries(end: SnapshotPlace, bytes: number, previous: SnapshotPlace | undefined): void {
+    const hasPeers = this.#options.state.epoch.members.length > 1 || this.images.latest() !== undefined;
+    if (hasPeers && !this.#isStopped) this.#node.keepEntries({ group: this, end, bytes }, this.#entryBytes);
+    else if (previous !== undefined) this.compact(previous);
+  }
+}

@@ -1,0 +1,88 @@
+/** A whole database as of one moment, for peers and backups. It is read from the live file while merges continue. */
+import { CodedError } from '@quorate/core';
+import type { SnapshotReader } from '@quorate/storage';
+import { readChunk, readPage } from '../state/pages/page-file.ts';
+import type { PageFile } from '../state/pages/page-folder.ts';
+import { isIntact, pageBytes, pagesIn, sealed, stampAt } from '../state/pages/page-format.ts';
+
+export interface PageImageParts {
+  /** What precedes the pages. */
+  readonly head: Buffer;
+  readonly count: number;
+  /** The pages that the file lacked at that moment. */
+  readonly held: Map<number, Buffer>;
+  readonly base: PageFile | undefined;
+  /** Reads a page of the file, and stops the replica if that fails. */
+  stored(number: number): Buffer;
+  closed(): void;
+}
+
+export class PageImage implements SnapshotReader {
+  readonly sizeBytes: number;
+  readonly #parts: PageImageParts;
+  /** The pages that merges have overwritten since, by their place in the scratch file. */
+  readonly #slots = new Map<number, number>();
+  #scratch: PageFile | undefined;
+  /** Why it cannot be read any more. */
+  #ended: unknown;
+
+  constructor(parts: PageImageParts) {
+    this.#parts = parts;
+    this.sizeBytes = parts.head.length + parts.count * pageBytes;
+  }
+
+  async read(offset: number, bytesMax: number): Promise<Uint8Array> {
+    const { head, base } = this.#parts;
+    const from = Math.max(0, offset - head.length);
+    const to = Math.max(from, Math.min(offset + bytesMax, this.sizeBytes) - head.length);
+    const first = Math.floor(from / pageBytes);
+    const count = Math.ceil(to / pageBytes) - first;
+    // After an error each page is read alone, which finds the one that is to blame.
+    const chunk = await readChunk(base, first, count).catch(() => Buffer.alloc(count * pageBytes));
+    if (this.#ended !== undefined) throw this.#ended;
+    // A page that was overwritten during the read has its slot by now.
+    for (const [number, page] of pagesIn(chunk, first)) this.#correct(page, number);
+    const body = new Uint8Array(chunk.buffer, from % pageBytes, to - from);
+    return offset >= head.length
+      ? body
+      : new Uint8Array(Buffer.concat([head.subarray(offset, offset + bytesMax), body]));
+  }
+
+  /** Copies pages that are about to be overwritten. If that fails, the image ends and the merge continues. */
+  async preserve(numbers: readonly number[]): Promise<void> {
+    const { count, held, base, stored } = this.#parts;
+    const needed = numbers.filter(
+      (number) => number < count && !held.has(number) && !this.#slots.has(number),
+    );
+    if (base === undefined || needed.length === 0) return;
+    try {
+      const old = Buffer.allocUnsafeSlow(needed.length * pageBytes);
+      for (const [at, number] of needed.entries()) old.set(stored(number), at * pageBytes);
+      this.#scratch ??= await base.folder.create();
+      await this.#scratch.file.write([old], this.#slots.size * pageBytes);
+      for (const number of needed) this.#slots.set(number, this.#slots.size);
+    } catch (error) {
+      this.#ended ??= error;
+    }
+    if (this.#ended !== undefined) await this.close();
+  }
+
+  async close(): Promise<void> {
+    this.#ended ??= new CodedError(
+      'ERR_DISK_FAILED',
+      'the copy of the database was released before it was read',
+      {},
+    );
+    this.#parts.closed();
+    this.#parts.held.clear();
+    await this.#scratch?.folder.release(this.#scratch);
+  }
+
+  #correct(page: Buffer, number: number): void {
+    const [held, slot] = [this.#parts.held.get(number), this.#slots.get(number)];
+    if (held !== undefined) page.set(sealed(held, number));
+    else if (slot !== undefined) readPage(this.#scratch as PageFile, page, number, slot);
+    else if (!isIntact(page, number)) page.set(this.#parts.stored(number));
+    page.writeUInt32LE(0, stampAt);
+  }
+}

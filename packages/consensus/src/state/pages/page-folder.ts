@@ -1,0 +1,159 @@
+/** The files in which a node keeps pages: `state/GROUP/N.db`. A node without such a state never touches the folder. */
+import { CodedError } from '@quorate/core';
+import type { File, FileSystem, SnapshotStore } from '@quorate/storage';
+import { knownSpace } from '@quorate/storage/internal';
+import { damaged } from './page-format.ts';
+
+export interface PageFile {
+  readonly folder: PageFolder;
+  readonly number: number;
+  readonly file: File;
+  /** It ends in `.tmp` until a snapshot refers to the file. */
+  path: string;
+}
+
+/** The folders of all groups of a node. */
+export class PageFolders {
+  readonly #fileSystem: FileSystem;
+  readonly #directory: string;
+  readonly #folders = new Map<number, PageFolder>();
+
+  /** @param directory of the node */
+  constructor(fileSystem: FileSystem, directory: string) {
+    this.#fileSystem = fileSystem;
+    this.#directory = directory;
+  }
+
+  of(group: number): PageFolder {
+    const folder = this.#folders.get(group) ?? new PageFolder(this.#fileSystem, this.#directory, group);
+    this.#folders.set(group, folder);
+    return folder;
+  }
+
+  /** Removes a group's pages and snapshots. The snapshots go last, so that a start after a crash looks for pages again. */
+  drop(group: number, snapshots: SnapshotStore): Promise<void> {
+    const mayExist = this.#folders.get(group)?.isUsed ?? snapshots.latest(group) !== undefined;
+    const folder = this.of(group);
+    this.#folders.delete(group);
+    return mayExist ? folder.remove().then(() => snapshots.drop(group)) : snapshots.drop(group);
+  }
+
+  async close(): Promise<void> {
+    for (const folder of this.#folders.values()) if (folder.isUsed) await folder.close();
+  }
+}
+
+export class PageFolder {
+  /** Whether the group has had a state of pages since the node started. */
+  isUsed = false;
+  readonly #fileSystem: FileSystem;
+  readonly #nodeDirectory: string;
+  readonly #directory: string;
+  readonly #open = new Set<PageFile>();
+  #lastNumber = 0;
+  /** Files with lower numbers stem from an earlier start. */
+  #firstNumber: number | undefined;
+  #isClosed = false;
+
+  constructor(fileSystem: FileSystem, nodeDirectory: string, group: number) {
+    this.#fileSystem = fileSystem;
+    this.#nodeDirectory = nodeDirectory;
+    this.#directory = `${nodeDirectory}/state/${group}`;
+  }
+
+  /** A temporary file with a new number, so that an abandoned restore cannot damage the file in use. */
+  async create(): Promise<PageFile> {
+    this.#requireOpen();
+    await this.#fileSystem.makeDirectory(this.#directory);
+    await this.#removeLeftovers();
+    const number = ++this.#lastNumber;
+    return this.#opened(number, `${this.#directory}/${number}.tmp`, 'create');
+  }
+
+  /** Gives the file its permanent name, durably. */
+  async keep(one: PageFile): Promise<void> {
+    const path = this.#pathOf(one.number);
+    if (one.path !== path) await this.#fileSystem.rename(one.path, path);
+    one.path = path;
+    // A process that was killed may have made the folders without syncing them.
+    for (const directory of [this.#directory, `${this.#nodeDirectory}/state`, this.#nodeDirectory])
+      await this.#fileSystem.syncDirectory(directory);
+  }
+
+  /** @throws CodedError ERR_LOG_CORRUPT */
+  async open(number: number, mode: 'read' | 'update' = 'update'): Promise<PageFile> {
+    if (!(await this.#names()).includes(`${number}.db`))
+      throw damaged(this.#pathOf(number), 'the file is missing');
+    return this.#opened(number, this.#pathOf(number), mode);
+  }
+
+  isOpen(one: PageFile): boolean {
+    return this.#open.has(one);
+  }
+
+  /** Closes the file, and removes it if it is temporary. What cannot be removed now is removed after the next start. */
+  async release(one: PageFile): Promise<void> {
+    if (!this.#open.delete(one)) return;
+    await one.file.close().catch(() => undefined);
+    if (one.path.endsWith('.tmp')) await this.#fileSystem.remove(one.path).catch(() => undefined);
+  }
+
+  /** Only when the log durably names a snapshot that refers to `kept`. */
+  async removeAllBut(kept: PageFile): Promise<void> {
+    for (const one of this.#open) if (one !== kept && one.path.endsWith('.db')) await this.release(one);
+    await this.#removeLeftovers((name) => name.endsWith('.db') && name !== `${kept.number}.db`);
+  }
+
+  /** An image is stored and then unpacked, beside the file that it replaces. @throws CodedError ERR_DISK_FULL */
+  async requireRoomForImage(sizeBytes: number): Promise<void> {
+    await this.#removeLeftovers();
+    const path = this.#nodeDirectory;
+    const freeBytes = (await knownSpace(this.#fileSystem, path))?.freeBytes ?? Number.POSITIVE_INFINITY;
+    if (freeBytes >= 2 * sizeBytes) return;
+    const line = `receiving the database needs ${2 * sizeBytes} free bytes in ${path}, twice its size, but only ${freeBytes} are free`;
+    throw new CodedError('ERR_DISK_FULL', line, { path, freeBytes });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const one of this.#open) await this.release(one);
+  }
+
+  async remove(): Promise<void> {
+    await this.close();
+    const names = await this.#names();
+    for (const name of names) await this.#fileSystem.remove(`${this.#directory}/${name}`);
+    if (names.length > 0) await this.#fileSystem.syncDirectory(this.#directory);
+    if (names.length > 0 || this.isUsed) await this.#fileSystem.remove(this.#directory);
+  }
+
+  async #removeLeftovers(isReplaced?: (name: string) => boolean): Promise<void> {
+    const names = await this.#names();
+    this.#lastNumber = Math.max(this.#lastNumber, ...names.map((name) => Number.parseInt(name, 10)));
+    this.#firstNumber ??= this.#lastNumber + 1;
+    for (const name of names) {
+      const isAbandoned = name.endsWith('.tmp') && Number.parseInt(name, 10) < this.#firstNumber;
+      if (isAbandoned || isReplaced?.(name)) await this.#fileSystem.remove(`${this.#directory}/${name}`);
+    }
+  }
+
+  async #opened(number: number, path: string, mode: 'create' | 'read' | 'update'): Promise<PageFile> {
+    const one = { folder: this, number, path, file: await this.#fileSystem.open(path, mode) };
+    this.#open.add(one);
+    if (this.#isClosed) await this.release(one);
+    this.#requireOpen();
+    return one;
+  }
+
+  #requireOpen(): void {
+    if (this.#isClosed) throw new CodedError('ERR_DISK_FAILED', `${this.#directory} was closed`, {});
+  }
+
+  async #names(): Promise<string[]> {
+    return (await this.#fileSystem.list(this.#directory)).filter((name) => /^\d+\.(db|tmp)$/.test(name));
+  }
+
+  #pathOf(number: number): string {
+    return `${this.#directory}/${number}.db`;
+  }
+}

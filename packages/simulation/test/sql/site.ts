@@ -1,0 +1,126 @@
+/** Three simulated machines with an SQL state machine, and a record of what they have acknowledged. */
+import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import { defineSqlMachine, type SqlRow } from '@quorate/consensus/sql';
+import { expect } from 'vitest';
+import type { Process } from '../../src/world/process.ts';
+import { World } from '../../src/world/world.ts';
+
+type Command = { readonly id: number; readonly bytes: number; readonly ballast?: string } | 'swallow';
+
+/** A command changes pages all over the file, and every seventh fails halfway. */
+export const ledger = defineSqlMachine<Command, string, unknown, SqlRow[]>(
+  {
+    version: 1,
+    schema(sql) {
+      sql.run('create table entries (place integer primary key, id, pad)');
+      sql.run('create table total as select 0 n');
+    },
+  },
+  (sql) => ({
+    apply(command) {
+      if (command === 'swallow') {
+        try {
+          return sql.get('select count(unicode(hex(pad))) n from entries')?.['n'];
+        } catch {
+          return 'swallowed';
+        }
+      }
+      sql.run('update total set n = n + 1');
+      sql.run('insert into entries values (random(), ?, randomblob(?))', command.id, command.bytes);
+      if (command.id % 7 === 0) throw new Error('halfway');
+      return null;
+    },
+    query: (text) => sql.all(text),
+  }),
+);
+
+const audit = `select count(*) count, (select n from total) total, sum(place % 1000 + unicode(hex(substr(pad, -1)))) sum,
+  (select * from pragma_quick_check) health from entries`;
+const url = new URL('simulated:ledger');
+export const names = ['a', 'b', 'c'];
+export const patient = { timeoutMs: 60_000 };
+
+export class Site {
+  readonly world: World;
+  readonly acknowledged: number[] = [];
+  readonly #options: ClusterOptions;
+  #lastId = 0;
+
+  constructor(seed: number, options: ClusterOptions = {}) {
+    this.world = new World({ seed });
+    this.#options = {
+      storage: { directory: '/data' },
+      nodes: Object.fromEntries(names.map((name) => [name, `${name}:7400`])),
+      secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79',
+      algorithm: seed % 2 === 1 ? 'raft' : 'multi-paxos',
+      stateMachine: url,
+      stateMachines: { ledger: url },
+      snapshotEveryBytes: 65_536,
+      ...options,
+    };
+  }
+
+  play(script: (site: Site) => Promise<void>): Promise<void> {
+    const played = this.start().then(() => script(this));
+    return this.world.complete('the script', played, 900_000).finally(() => this.world.end());
+  }
+
+  /** Starts those that are down. */
+  async start(which = names): Promise<void> {
+    const down = which
+      .map((name) => this.world.machine(name))
+      .filter(({ processes }) => processes.length === 0);
+    await Promise.all(
+      down.map((machine) =>
+        machine.spawn({ modules: { [url.href]: ledger } }).start({ ...this.#options, here: machine.name }),
+      ),
+    );
+  }
+
+  process(name: string): Process {
+    return this.world.machine(name).processes[0] as Process;
+  }
+
+  at(name: string): Cluster<typeof ledger> {
+    return this.process(name).cluster as Cluster<typeof ledger>;
+  }
+
+  files(name: string, part = '/state/'): string[] {
+    return this.world
+      .machine(name)
+      .disk.content.paths()
+      .filter((path) => path.includes(part));
+  }
+
+  /** @param ballastBytes makes the entries larger, but not the state */
+  async write(at: string, count: number, { bytes = 900, ballastBytes = 0 } = {}): Promise<void> {
+    const process = this.process(at);
+    const calls = Array.from({ length: count }, async () => {
+      const id = ++this.#lastId;
+      try {
+        await this.at(at).propose({ id, bytes, ballast: '.'.repeat(ballastBytes) }, patient);
+        this.acknowledged.push(id);
+      } catch (error) {
+        if (id % 7 !== 0 && process.isRunning) throw error;
+      }
+    });
+    await Promise.all(calls);
+  }
+
+  async until(isReached: () => boolean): Promise<void> {
+    while (!isReached()) await this.world.sleep(20);
+  }
+
+  /** Every replica has each acknowledged command once, and no part of a failed one. */
+  async audit(which = names): Promise<void> {
+    const ask = (node: string, text: string) => this.at(node).query(text, { ...patient, node });
+    const first = which[0] as string;
+    // This settles the commands whose outcome was unknown.
+    await this.write(first, 2);
+    const ids = new Set((await ask(first, 'select id from entries')).map(({ id }) => Number(id)));
+    expect(this.acknowledged.filter((id) => !ids.has(id))).toEqual([]);
+    expect([...ids].filter((id) => id % 7 === 0)).toEqual([]);
+    const expected = { ...(await ask(first, audit))[0], count: ids.size, total: ids.size, health: 'ok' };
+    for (const node of which) expect(await ask(node, audit)).toEqual([expected]);
+  }
+}
