@@ -58,7 +58,7 @@ const difference = `Quorate's members are threads of this process, and its clien
 The other systems run as processes on loopback, with one request per call.
 Redis is a single server without a lock workload; its client pipelines calls.
 Quorate on etcd batches calls in this process, and keeps its log in etcd.
-Quorate and etcd confirm reads with a quorum; JetStream's leader does not.`;
+etcd confirms reads by a quorum, Quorate by a lease, and JetStream not at all.`;
 
 const notes = `
 Each run starts a new three-member cluster. Quorate and etcd acknowledge a write

@@ -1,6 +1,12 @@
 /**
- * The guards that only a hand-fed message shows, each with the way to take it out. `hand-fed.test.ts` has the messages;
- * `docs/internals/TRACK-RECORD.md` has a row for each.
+ * The guards that only a hand-fed message shows, each with the way to take it out. `hand-fed.test.ts` has the messages.
+ *
+ * 3. A shorter append arrives late (akka-raft #66, hashicorp/raft #113).
+ * 4. An empty append carries a commit index beyond the matched entries (copycat #265).
+ * 6. A value is accepted under a ballot that was never promised (Marc Brooker 2021, CASSANDRA-17162).
+ * 8. The value of the highest ballot differs from the most frequent value (Paxos Made Simple §2.2).
+ * 61. The next epoch begins before a confirmed read can be served (Lamport, Malkhi, Zhou, "Stoppable Paxos", 2008).
+ * 62. A lease is still valid when the epoch ends or leadership is transferred (Raft thesis §3.10 and §6.4.1).
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: guards of every shape are replaced here
@@ -8,7 +14,7 @@ export type AnyFunction = (...values: any[]) => any;
 
 /** A guard is an exported function of this file below `src`, or a method of a class there. */
 export interface HandFedGuard {
-  /** Its number in the track record. */
+  /** Its number in the list above. */
   readonly scenario: number;
   readonly protocols: readonly string[];
   /** What the guard says, and what is done instead. */
@@ -17,40 +23,6 @@ export interface HandFedGuard {
   readonly name: string;
   readonly spoil: (original: AnyFunction) => AnyFunction;
 }
-
-/** Scenarios that are no transcripts: what they are called, and where they come from. */
-export const handFedScenarios: readonly {
-  readonly scenario: number;
-  readonly title: string;
-  readonly source: string;
-}[] = [
-  { scenario: 3, title: 'A shorter append arrives late', source: 'akka-raft #66, hashicorp/raft #113' },
-  {
-    scenario: 4,
-    title: 'An empty append carries a commit index beyond the matched entries',
-    source: 'copycat #265',
-  },
-  {
-    scenario: 6,
-    title: 'A value is accepted under a ballot that was never promised',
-    source: 'Marc Brooker 2021, CASSANDRA-17162',
-  },
-  {
-    scenario: 8,
-    title: 'The value of the highest ballot differs from the most frequent value',
-    source: 'Paxos Made Simple §2.2',
-  },
-  {
-    scenario: 61,
-    title: 'The next epoch begins before a confirmed read can be served',
-    source: 'Lamport, Malkhi, Zhou, "Stoppable Paxos", 2008',
-  },
-  {
-    scenario: 62,
-    title: 'A lease is still valid when the epoch ends or leadership is transferred',
-    source: 'Raft thesis §3.10 and §6.4.1',
-  },
-];
 
 const raft = ['raft'];
 const paxos = ['multi-paxos'];

@@ -1,6 +1,6 @@
 /**
  * Hazards that only one hand-fed message shows: each is told to a single node, and told once more with the guard
- * taken out that the hazard is about, when it must go wrong. Numbers are those of `docs/internals/TRACK-RECORD.md`.
+ * taken out that the hazard is about, when it must go wrong. Numbers are those of `hand-fed-guards.ts`.
  */
 import { resolve } from 'node:path';
 import type { ActorRef, NodeId } from '@quorate/core';

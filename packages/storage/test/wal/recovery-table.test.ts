@@ -1,4 +1,4 @@
-/** The decision table of `FORMAT.md`, one test for each row that no other file covers. */
+/** The decision table of `FORMAT.md`, with a test for each kind of damage that no other file covers. */
 import { type CodedError, type Random, seededRandom } from '@quorate/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import {
