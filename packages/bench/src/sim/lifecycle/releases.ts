@@ -3,6 +3,7 @@
  * state machine and of the durable actor, and a task that the earlier ones lack.
  */
 import { type ClusterOptions, defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
+import { defineSqlMachine, type Sql } from '@quorate/consensus/sql';
 import { type DurableActorDefinition, defineDurableActor, defineTask } from '@quorate/services';
 import { simulatedWorkerModules } from '@quorate/services/internal';
 
@@ -30,6 +31,22 @@ function journalOf(version: number): StateMachineDefinition {
       },
     };
   });
+}
+
+/** The same journal on disk. Its rows are so large that every second command causes a merge. */
+function sqlJournalOf(version: number): StateMachineDefinition {
+  const upgrade = version > 1 && { previous: sqlJournalOf(version - 1), servesPrevious: 'all' as const };
+  const schema = (sql: Sql) =>
+    sql.run(version === 1 ? 'create table journal (pad, id, v1)' : `alter table journal add v${version}`);
+  return defineSqlMachine<unknown, unknown, unknown>({ version, schema, ...upgrade }, (sql) => ({
+    apply(id, { timeMs }) {
+      sql.run(`insert into journal (pad, id, v${version}) values (randomblob(30000), ?, 1)`, String(id));
+      // Reusing pages keeps the database small enough for a slow line.
+      sql.run('update journal set pad = null where rowid = (select max(rowid) - 2 from journal)');
+      return new Date(timeMs);
+    },
+    query: (id) => sql.all('select 1 from journal where id = ?', String(id)).length,
+  }));
 }
 
 export interface Order {
@@ -62,12 +79,12 @@ export function ordersOf(release: number): DurableActorDefinition<Order, OrderMe
 }
 
 /** The default exports of the release's files, by URL. */
-export function modulesOf(release: number): Record<string, unknown> {
+export function modulesOf(release: number, hasSql: boolean): Record<string, unknown> {
   const tasks = Array.from({ length: release + 1 }, (_, at) => [taskOf(at), task] as const);
   return {
     ...simulatedWorkerModules(tasks),
     [urlOf('orders').href]: ordersOf(release),
-    [urlOf('journal').href]: journalOf(Math.max(1, release)),
+    [urlOf('journal').href]: (hasSql ? sqlJournalOf : journalOf)(Math.max(1, release)),
   };
 }
 

@@ -19,8 +19,11 @@ export class Run {
   readonly ledger = new Ledger();
   readonly holders = new ExclusionMonitor();
   readonly story: string[] = [];
+  /** Whether the app's own state machine keeps its state in SQLite. */
+  readonly hasSql: boolean;
 
   constructor(seed: number, keepTrace: boolean) {
+    this.hasSql = seed % 5 === 1;
     this.world = new World({ seed, keepTrace });
     this.random = this.world.random.fork('lifecycle');
     this.noise = this.world.random.fork('noise');

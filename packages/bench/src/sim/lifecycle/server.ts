@@ -28,8 +28,8 @@ interface Life {
   hasCrashed?: boolean;
 }
 
-export function spawnRelease(machine: Machine, release: number): Process {
-  return machine.spawn({ modules: modulesOf(release), services: builtInServices });
+export function spawnRelease({ hasSql }: Run, machine: Machine, release: number): Process {
+  return machine.spawn({ modules: modulesOf(release, hasSql), services: builtInServices });
 }
 
 export class Server {
@@ -99,7 +99,7 @@ export class Server {
   async #supervise(): Promise<void> {
     const { run, open } = this.#parts;
     const { configuration } = this;
-    const process = spawnRelease(this.machine, configuration.release);
+    const process = spawnRelease(run, this.machine, configuration.release);
     const life: Life = { process };
     this.#life = life;
     const live = async (): Promise<void> => {

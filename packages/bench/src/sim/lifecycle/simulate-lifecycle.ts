@@ -75,6 +75,7 @@ async function operate<AnySite extends Site>(
   const { run, configuration } = site;
   const operator = new Operator(site);
   run.tell(`release ${configuration.release} is installed, with shards: ${configuration.shards}`);
+  if (run.hasSql) run.tell('the state machine of the app uses SQL');
   site.install();
   if (run.random.chance(0.3)) operator.faults.strike();
   await operator.requireWrites();

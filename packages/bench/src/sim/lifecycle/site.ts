@@ -26,7 +26,7 @@ export abstract class Site {
     this.way = way;
     this.terminal = run.world.machine('host');
     this.configuration = {
-      release: run.random.below(2),
+      release: Math.min(1, run.random.below(run.hasSql ? 4 : 2)),
       shards: oneOf(run.random, [1, 1, 2, 3]),
       lostAfterMs: oneOf(run.random, [4_000, 30_000, 30_000]),
       nodes: {},
@@ -57,7 +57,7 @@ export abstract class Site {
     work: (process: Process) => Promise<Result>,
     machine = this.terminal,
   ): Promise<Result> {
-    const process = spawnRelease(machine, this.configuration.release);
+    const process = spawnRelease(this.run, machine, this.configuration.release);
     return this.run.within(process, work(process)).finally(() => process.kill());
   }
 
