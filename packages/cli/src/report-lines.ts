@@ -51,7 +51,16 @@ function useOf(lock: ClusterReport['lock']): string {
   return lock.isRunning ? `yes, by ${holder}` : `no: ${holder} has ended without stopping the cluster`;
 }
 
-function nodeLines({ name, role, logBytes, snapshotBytes, services, groups }: NodeReport): string[] {
+function nodeLines({
+  name,
+  role,
+  logBytes,
+  snapshotBytes,
+  databaseBytes,
+  services,
+  groups,
+}: NodeReport): string[] {
+  const databases = databaseBytes === undefined ? '' : `, databases ${bytesText(databaseBytes)}`;
   const rows = groups.map((group) => [
     `${group.name ?? group.number}${group.votes ? '' : ' (no vote)'}`,
     ...[group.epoch, algorithmOf(group), group.version || '-', group.level],
@@ -60,7 +69,7 @@ function nodeLines({ name, role, logBytes, snapshotBytes, services, groups }: No
   return [
     '',
     ...wrapped(
-      `Node ${name}${roles[role]}: log ${bytesText(logBytes)}, snapshots ${bytesText(snapshotBytes)}`,
+      `Node ${name}${roles[role]}: log ${bytesText(logBytes)}, snapshots ${bytesText(snapshotBytes)}${databases}`,
     ),
     ...(rows.length === 0
       ? []

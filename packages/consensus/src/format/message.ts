@@ -206,7 +206,7 @@ export interface ReplicaStatus {
   readonly position: number;
   /** Messages that wait for this replica. */
   readonly mailboxDepth: number;
-  /** How much of a snapshot it has received, while it is receiving one. */
+  /** How much of a snapshot it has received, while it is receiving one. A state on disk adds what it has unpacked. */
   readonly snapshotBytes?: number | undefined;
   /** Why it failed, when it did. */
   readonly failure: { readonly code: ErrorCode; readonly message: string } | undefined;

@@ -89,6 +89,10 @@ export interface NodeMetrics {
   readonly syncingForMs: number;
   /** The writes to the log, each with its `fdatasync`. */
   readonly syncs: OperationMetrics;
+  /** The size of its SQL databases on disk, if it has any. */
+  readonly databaseBytes?: number;
+  /** Their changed pages, which stay in memory until they are saved. */
+  readonly databaseUnsavedBytes?: number;
   /** The other members that it does not hear. Absent on etcd, and for a member of an earlier release. */
   readonly unheardMembers?: number;
   /** With the option `tls`: when its certificate chain expires, in milliseconds since 1970. */

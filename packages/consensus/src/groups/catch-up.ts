@@ -56,7 +56,11 @@ async function requestEpoch(change: EpochChange, parts: ChangedGroup): Promise<n
 interface Best {
   lag: number;
   snapshotBytes: number;
+  restarts: number;
 }
+
+/** So many times, a transfer that begins anew counts as progress, because a large one takes long to get as far again. */
+const restartsMax = 3;
 
 class JoinerWatch implements Disposable {
   readonly #parts: ChangedGroup;
@@ -67,7 +71,9 @@ class JoinerWatch implements Disposable {
   constructor(joiners: readonly NodeId[], parts: ChangedGroup, clock: Clock) {
     this.#parts = parts;
     this.#clock = clock;
-    this.#best = new Map(joiners.map((node) => [node, { lag: this.#lagOf(node), snapshotBytes: 0 }]));
+    this.#best = new Map(
+      joiners.map((node) => [node, { lag: this.#lagOf(node), snapshotBytes: 0, restarts: 0 }]),
+    );
     if (joiners.length > 0) this.#lookLater();
   }
 
@@ -100,6 +106,8 @@ class JoinerWatch implements Disposable {
     for (const [node, best] of this.#best) {
       const lag = this.#lagOf(node);
       const snapshotBytes = this.#parts.client.statuses.get(node)?.snapshotBytes ?? 0;
+      if (snapshotBytes > 0 && snapshotBytes < best.snapshotBytes && best.restarts++ < restartsMax)
+        best.snapshotBytes = 0;
       hasAdvanced ||= lag < best.lag || snapshotBytes > best.snapshotBytes;
       best.lag = Math.min(best.lag, lag);
       best.snapshotBytes = Math.max(best.snapshotBytes, snapshotBytes);

@@ -19,6 +19,7 @@ import { release } from '../format/release.ts';
 import { groupsMax } from '../format/tuning.ts';
 import { majoritySize } from '../quorum/majority.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
+import { pageBytes } from '../state/pages/page-format.ts';
 import type { NodeMachines } from './node-machines.ts';
 import { Surveyor } from './surveyor.ts';
 
@@ -82,7 +83,10 @@ export class NodeReporter {
 
   #metrics(): NodeMetrics {
     const sums = { leaders: 0, failedReplicas: 0, appliedCommands: 0, mailboxDepth: 0, unappliedBytes: 0 };
-    for (const { replica } of this.#replicas.values()) {
+    const onDisk = { databaseBytes: 0, databaseUnsavedBytes: 0 };
+    for (const { replica, state } of this.#replicas.values()) {
+      onDisk.databaseBytes += (state.pages?.count ?? 0) * pageBytes;
+      onDisk.databaseUnsavedBytes += state.pages?.unmergedBytes ?? 0;
       const { role, position, mailboxDepth } = replica.status();
       if (role === 'leader') sums.leaders += 1;
       if (role === 'failed') sums.failedReplicas += 1;
@@ -93,6 +97,7 @@ export class NodeReporter {
     const metrics: NodeMetrics = {
       replicas: this.#replicas.size,
       ...sums,
+      ...(onDisk.databaseBytes > 0 && onDisk),
       unsyncedBytes: this.#log?.status.pendingBytes ?? 0,
       syncingForMs: this.#log?.writingForMs ?? 0,
       syncs: this.#syncs.read(this.#clock.nowMs()),
@@ -105,6 +110,7 @@ export class NodeReporter {
     const [voting, learning, failed]: [number[], number[], number[]] = [[], [], []];
     const leading: NodeRoles['leading'][number][] = [];
     let failure: NodeRoles['failure'] = null;
+    let saveFailure: string | undefined;
     for (const [group, { replica, state }] of this.#replicas) {
       const status = replica.status();
       const { role, acceptQuorum, members } = status;
@@ -118,8 +124,10 @@ export class NodeReporter {
           members,
         ]);
       failure ??= status.failure ?? null;
+      saveFailure ??= replica.saveFailure;
     }
     const found = this.#checks.map((check) => check());
+    if (saveFailure !== undefined) found.push({ problems: [`cannot save a database (${saveFailure})`] });
     return {
       voting,
       leading,

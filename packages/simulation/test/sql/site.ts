@@ -1,11 +1,19 @@
 /** Three simulated machines with an SQL state machine, and a record of what they have acknowledged. */
 import type { Cluster, ClusterOptions } from '@quorate/consensus';
-import { defineSqlMachine, type SqlRow } from '@quorate/consensus/sql';
+import { defineSqlMachine, type Sql, type SqlRow } from '@quorate/consensus/sql';
 import { expect } from 'vitest';
 import type { Process } from '../../src/world/process.ts';
 import { World } from '../../src/world/world.ts';
 
 type Command = { readonly id: number; readonly bytes: number; readonly ballast?: string } | 'swallow';
+
+function readAll(sql: Sql): SqlRow[] {
+  try {
+    return sql.all('select count(unicode(hex(pad))) n from entries');
+  } catch {
+    return [{ n: 'swallowed' }];
+  }
+}
 
 /** A command changes pages all over the file, and every seventh fails halfway. */
 export const ledger = defineSqlMachine<Command, string, unknown, SqlRow[]>(
@@ -18,51 +26,45 @@ export const ledger = defineSqlMachine<Command, string, unknown, SqlRow[]>(
   },
   (sql) => ({
     apply(command) {
-      if (command === 'swallow') {
-        try {
-          return sql.get('select count(unicode(hex(pad))) n from entries')?.['n'];
-        } catch {
-          return 'swallowed';
-        }
-      }
+      if (command === 'swallow') return readAll(sql);
       sql.run('update total set n = n + 1');
       sql.run('insert into entries values (random(), ?, randomblob(?))', command.id, command.bytes);
       if (command.id % 7 === 0) throw new Error('halfway');
       return null;
     },
-    query: (text) => sql.all(text),
+    query: (text) => (text === 'swallow' ? readAll(sql) : sql.all(text)),
   }),
 );
 
 const audit = `select count(*) count, (select n from total) total, sum(place % 1000 + unicode(hex(substr(pad, -1)))) sum,
   (select * from pragma_quick_check) health from entries`;
 const url = new URL('simulated:ledger');
+export const machines = { stateMachine: url, stateMachines: { ledger: url } };
 export const names = ['a', 'b', 'c'];
 export const patient = { timeoutMs: 60_000 };
 
 export class Site {
   readonly world: World;
   readonly acknowledged: number[] = [];
+  readonly events: string[] = [];
   readonly #options: ClusterOptions;
   #lastId = 0;
 
-  constructor(seed: number, options: ClusterOptions = {}) {
+  constructor(seed: number) {
     this.world = new World({ seed });
     this.#options = {
       storage: { directory: '/data' },
       nodes: Object.fromEntries(names.map((name) => [name, `${name}:7400`])),
       secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79',
       algorithm: seed % 2 === 1 ? 'raft' : 'multi-paxos',
-      stateMachine: url,
-      stateMachines: { ledger: url },
+      ...machines,
       snapshotEveryBytes: 65_536,
-      ...options,
     };
   }
 
   play(script: (site: Site) => Promise<void>): Promise<void> {
     const played = this.start().then(() => script(this));
-    return this.world.complete('the script', played, 900_000).finally(() => this.world.end());
+    return this.world.complete('the script', played, 200_000).finally(() => this.world.end());
   }
 
   /** Starts those that are down. */
@@ -71,10 +73,19 @@ export class Site {
       .map((name) => this.world.machine(name))
       .filter(({ processes }) => processes.length === 0);
     await Promise.all(
-      down.map((machine) =>
-        machine.spawn({ modules: { [url.href]: ledger } }).start({ ...this.#options, here: machine.name }),
-      ),
+      down.map((machine) => this.spawn(machine.name).start({ ...this.#options, here: machine.name })),
     );
+  }
+
+  spawn(name: string): Process {
+    return this.world
+      .machine(name)
+      .spawn({ modules: { [url.href]: ledger }, onEvent: (_, line) => this.events.push(line) });
+  }
+
+  async stop(which = names): Promise<void> {
+    await Promise.all(which.map((name) => this.at(name).stop()));
+    for (const name of which) this.world.machine(name).killAll();
   }
 
   process(name: string): Process {

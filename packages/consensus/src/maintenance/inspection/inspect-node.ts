@@ -1,9 +1,8 @@
 /** Reads and checks the folder of one node. What is damaged is reported, and the rest is read nevertheless. */
 
-import { basename, dirname } from 'node:path';
+import { basename } from 'node:path';
 import { messageOf } from '@quorate/core';
 import {
-  type FileSystem,
   inspectLog,
   type LogInspection,
   listSnapshots,
@@ -17,6 +16,7 @@ import { groupsMax } from '../../format/tuning.ts';
 import { type ClusterIdentity, nodesOf } from '../../membership/cluster-directory.ts';
 import type { Platform } from '../../platform/platform.ts';
 import { groupNames } from './group-names.ts';
+import { inspectSnapshot } from './inspect-snapshot.ts';
 import type { NodeReport, ReplicaReport } from './report.ts';
 
 export interface NodeFindings {
@@ -58,7 +58,12 @@ export async function inspectNode(
     );
 
   const snapshots = (await orProblem(() => listSnapshots(fileSystem, `${directory}/snapshots`))) ?? [];
-  for (const snapshot of snapshots) await orProblem(() => verify(fileSystem, snapshot));
+  const named = log?.logs.filter(({ snapshot }) => snapshot.reign > 0);
+  const newest = new Map(named?.map(({ group, snapshot }) => [group, snapshot.index]));
+  let databaseBytes = 0;
+  for (const file of snapshots)
+    databaseBytes +=
+      (await orProblem(() => inspectSnapshot(fileSystem, file, newest.get(file.group) === file.index))) ?? 0;
   const groups =
     log && (await orProblem(() => replicasIn(log, snapshots, (line) => problems.push(`${name}: ${line}`))));
   const services = [];
@@ -70,6 +75,7 @@ export async function inspectNode(
     diskId: superblock?.diskId,
     logBytes: (await sizeOf(`${directory}/log`)).bytes,
     snapshotBytes: (await sizeOf(`${directory}/snapshots`)).bytes,
+    ...(databaseBytes > 0 && { databaseBytes }),
     services,
     groups: groups ?? [],
   };
@@ -77,15 +83,6 @@ export async function inspectNode(
   return role === 'former'
     ? { report, problems: [], notes: [...notes, ...problems] }
     : { report, problems, notes };
-}
-
-/** A running node may remove a snapshot while it is read, and that is no damage. */
-async function verify(fileSystem: FileSystem, { path, read }: SnapshotFile): Promise<void> {
-  try {
-    for await (const _ of read());
-  } catch (error) {
-    if ((await fileSystem.list(dirname(path))).includes(basename(path))) throw error;
-  }
 }
 
 function roleOf(name: string, identity: ClusterIdentity | undefined): NodeReport['role'] {

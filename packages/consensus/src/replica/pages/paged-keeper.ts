@@ -2,7 +2,7 @@
  * Saves a state on disk. The order makes it safe: the changed pages become a durable snapshot, then the log names that,
  * and only then are they merged into the file of the state.
  */
-import type { Timer } from '@quorate/core';
+import { messageOf, type Timer } from '@quorate/core';
 import type { SnapshotPosition } from '@quorate/storage';
 import type { LogIndex } from '../../protocol.ts';
 import type { SnapshotKeeperOptions } from '../snapshots/snapshot-keeper.ts';
@@ -14,6 +14,8 @@ import { NodePages, type PagedGroup } from './node-pages.ts';
 export interface PagedKeeperOptions extends SnapshotKeeperOptions {
   /** False while the state is being replaced, or the replica moves to another epoch. */
   readonly isSteady: () => boolean;
+  /** Hands the lead to another member, if this replica has it. */
+  readonly yieldLead: () => void;
 }
 
 /** The budget for changed pages is this share of `everyBytes`, but at least these bytes. */
@@ -28,6 +30,8 @@ const [nodeDueLoad, nodeFullLoad] = [2, 4];
 
 export class PagedKeeper implements PagedGroup {
   readonly images: Images;
+  /** Why the last save has failed, if it has. */
+  failure: string | undefined;
   readonly #options: PagedKeeperOptions;
   readonly #node: NodePages;
   readonly #entryBytes: number;
@@ -59,6 +63,8 @@ export class PagedKeeper implements PagedGroup {
     this.#budgetBytes = Math.max(budgetShare * this.#entryBytes, budgetBytesMin);
     this.#newest = options.countsFrom;
     this.#lastApplied = options.standsAt;
+    // This includes the group in the scan, even if it never gets a command.
+    this.#count();
   }
 
   get unsaved(): LogIndex | undefined {
@@ -211,11 +217,16 @@ export class PagedKeeper implements PagedGroup {
     const isObsolete = (): boolean => installs !== this.#installs || (this.#isStopped && pace !== undefined);
     try {
       if (place !== undefined) await this.#write(place, pace, isObsolete);
+      this.failure = undefined;
       return true;
     } catch (error) {
-      if (!isObsolete())
+      if (isObsolete()) return true;
+      if (this.failure === undefined)
         warn(`the database of group ${group} could not be saved; its changes stay in the log`, error);
-      return isObsolete();
+      this.failure = messageOf(error);
+      // The log may still work, so nothing else would depose a leader that applies no more commands.
+      if (this.#release !== undefined && !this.#isStopped) this.#options.yieldLead();
+      return false;
     }
   }
 

@@ -22,6 +22,8 @@ export interface SnapshotPlace {
   readonly reign: Reign;
 }
 
+type OnRead = (progress: { readonly offset: number; readonly sizeBytes: number }) => void;
+
 /**
  * Replaces the state by that snapshot.
  * @throws CodedError ERR_LOG_CORRUPT when it is damaged, ERR_DISK_FAILED when it is not there
@@ -31,10 +33,11 @@ export async function restoreSnapshot(
   position: SnapshotPosition,
   state: ReplicatedState,
   checksDigest = true,
+  onRead?: OnRead,
 ): Promise<void> {
   const reader = await snapshots.reader(position);
   try {
-    await state.restore(readAll(reader), checksDigest);
+    await state.restore(readAll(reader, onRead), checksDigest);
   } finally {
     await reader.close();
   }
@@ -94,10 +97,12 @@ export async function commitSnapshot(writer: SnapshotWriter): Promise<void> {
   }
 }
 
-async function* readAll(reader: SnapshotReader): AsyncIterable<Uint8Array> {
+async function* readAll(reader: SnapshotReader, onRead?: OnRead): AsyncIterable<Uint8Array> {
   const stepBytes = 256 * 1024;
-  for (let offset = 0; offset < reader.sizeBytes; offset += stepBytes)
+  for (let offset = 0; offset < reader.sizeBytes; offset += stepBytes) {
+    onRead?.({ offset, sizeBytes: reader.sizeBytes });
     yield await reader.read(offset, stepBytes);
+  }
 }
 
 /**

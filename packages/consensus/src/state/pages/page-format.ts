@@ -47,7 +47,7 @@ export function encodeHead(head: ImageHead | ChangesHead): Uint8Array {
 export async function readHead(reader: SnapshotChunks): Promise<ImageHead | ChangesHead> {
   const bytes = (await take(reader, 4)).readUInt32LE();
   const text = bytes > headBytesMax ? '' : (await take(reader, bytes)).toString();
-  if (/^\{"format":[12],/.test(text)) return JSON.parse(text);
+  if (/^\{"format":[12],"count":\d+,"digest":/.test(text)) return JSON.parse(text);
   throw new CodedError(
     'ERR_FOREIGN_DATA',
     'the snapshot holds no SQL database that this release can read',
