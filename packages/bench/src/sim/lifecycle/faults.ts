@@ -1,4 +1,4 @@
-/** What goes wrong while the operator works. Every fault ends by itself, and none destroys data. */
+/** What goes wrong while the operator works. No fault destroys data. */
 import type { Random } from '@quorate/core';
 import { noEtcdFaults, oneOf, usualEtcdFaults } from '@quorate/simulation/internal';
 import type { Run } from './run.ts';
@@ -13,14 +13,16 @@ interface Strike {
   readonly durationMs: number;
 }
 
-interface Fault {
+export interface Fault {
   readonly what: string;
   readonly end?: () => void;
   /** Whether it keeps the cluster from losing a member, so that the health must not be `ok`. */
   readonly weakens?: () => boolean;
+  /** The servers besides the target whose writes may fail for as long as it lasts. */
+  readonly hinders?: readonly Server[];
 }
 
-const strikes = {
+export const strikes = {
   kill({ target }) {
     target.process?.kill();
     return { what: `${target.name} is killed` };
@@ -50,6 +52,7 @@ const strikes = {
       what: `the heap of ${target.name} is nearly full`,
       end: () => Object.assign(process, { heapBytes }),
       weakens: () => process.isRunning && isMember(site, target),
+      hinders: site.servers,
     };
   },
   oneWay({ run, random, site, target, durationMs }) {
@@ -62,6 +65,7 @@ const strikes = {
       what: `nothing gets from ${target.name} to ${other.name}`,
       end: () => undefined,
       weakens: () => isMember(site, target) && isMember(site, other),
+      hinders: [other],
     };
   },
   isolation({ run: { world }, site, target, durationMs }) {
@@ -105,7 +109,7 @@ const kindsByWay: Record<Way, readonly (keyof typeof strikes)[]> = {
 };
 
 /** A link is given up after two election timeouts of silence, and the members then tell each other. */
-const noticeMs = 3_500;
+export const noticeMs = 3_500;
 
 function isMember(site: Site, server: Server): boolean {
   return site instanceof MemberSite && site.members.includes(server.name) && site.servers.includes(server);

@@ -2,6 +2,7 @@
 import { drawWeighted, type MachinesResult, oneOf } from '@quorate/simulation/internal';
 import { DirectorySite } from './directory-site.ts';
 import { EtcdSite } from './etcd-site.ts';
+import { endureLastingFault } from './lasting-fault.ts';
 import { MachinesSite } from './machines-site.ts';
 import { Operator } from './operator.ts';
 import {
@@ -84,4 +85,5 @@ async function operate<AnySite extends Site>(
     await drawWeighted(run.random, procedures)(operator);
   }
   await operator.finish();
+  if (site instanceof MachinesSite) await endureLastingFault(operator, site.members);
 }
