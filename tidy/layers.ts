@@ -177,6 +177,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
         'peers',
         'sharing',
         'sim',
+        'sql-size',
         'study',
         'swap',
       ],

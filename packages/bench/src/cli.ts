@@ -25,6 +25,7 @@ import { peersCommand } from './peers/command.ts';
 import { runCommand } from './run/command.ts';
 import { sharedCommand } from './sharing/command.ts';
 import { simCommand } from './sim/command.ts';
+import { sqlSizeCommand } from './sql-size/command.ts';
 import { studyCommand } from './study/command.ts';
 import { swapCommand } from './swap/command.ts';
 import { printError, terminalWidth } from './terminal/lines.ts';
@@ -51,7 +52,14 @@ const commandsByHeading = {
     checkCommand(),
     newProtocolCommand(),
   ],
-  'Measure one part:': [groupsCommand(), sharedCommand(), linkCommand(), keysCommand(), costCommand()],
+  'Measure one part:': [
+    groupsCommand(),
+    sharedCommand(),
+    linkCommand(),
+    keysCommand(),
+    sqlSizeCommand(),
+    costCommand(),
+  ],
   'Compare with other systems:': [actorsCommand(), peersCommand(), limitCommand()],
 };
 

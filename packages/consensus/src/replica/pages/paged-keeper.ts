@@ -191,7 +191,10 @@ export class PagedKeeper implements PagedGroup {
   #count(): number {
     const { pages, unsavedCommands } = this.#options.state;
     const entryBytes = Math.ceil((this.#bytesSince / this.#entryBytes) * this.#budgetBytes);
-    const bytes = Math.max(pages?.unmergedBytes ?? 0, entryBytes, unsavedCommands * bytesPerCommand);
+    const pageBytes = pages?.unmergedBytes ?? 0;
+    // In a bulk load, the entries hold the same data in memory a second time.
+    const heldBytes = pageBytes + Math.min(pageBytes, this.#bytesSince);
+    const bytes = Math.max(heldBytes, entryBytes, unsavedCommands * bytesPerCommand);
     this.#node.count(this, bytes);
     return bytes / this.#budgetBytes;
   }
@@ -252,5 +255,6 @@ export class PagedKeeper implements PagedGroup {
     const hasPeers = this.#options.state.epoch.members.length > 1 || this.images.latest() !== undefined;
     if (hasPeers && !this.#isStopped) this.#node.keepEntries({ group: this, end, bytes }, this.#entryBytes);
     else if (previous !== undefined) this.compact(previous);
+    if (!hasPeers) this.#options.replica.releaseEntries(end);
   }
 }
