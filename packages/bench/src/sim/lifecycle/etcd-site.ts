@@ -24,7 +24,9 @@ export class EtcdSite extends Site {
 
   override backUp(folder: string): Promise<unknown> {
     const options = { etcd: this.#etcd, ...machinesOf(this.configuration.release) };
-    return this.inProcess((process) => Cluster.backup(folder, process.on(options)));
+    return this.inProcess((process) =>
+      this.interruptible(process, Cluster.backup(folder, process.on(options))),
+    );
   }
 
   async restore(folder: string): Promise<void> {

@@ -2,6 +2,7 @@
  * The operator believes what the product says. It repeats a command until that succeeds, and takes its next step as soon
  * as it has, or as soon as the health is `ok`.
  */
+import type { Random } from '@quorate/core';
 import { oneOf } from '@quorate/simulation/internal';
 import { Faults } from './faults.ts';
 import { NotYet, type Run } from './run.ts';
@@ -14,11 +15,14 @@ export class Operator<AnySite extends Site = Site> {
   readonly run: Run;
   readonly site: AnySite;
   readonly faults: Faults;
+  /** Decides where the operator departs from a procedure. */
+  readonly mistakes: Random;
 
   constructor(site: AnySite) {
     this.run = site.run;
     this.site = site;
     this.faults = new Faults(site);
+    this.mistakes = site.run.world.random.fork('mistakes');
   }
 
   get anyServer(): Server {
@@ -51,11 +55,15 @@ export class Operator<AnySite extends Site = Site> {
     run.tell(`the health at ${server.name} is ok`);
   }
 
-  async restart(server: Server, release: number): Promise<void> {
+  async startWith(server: Server, release: number): Promise<void> {
     this.run.tell(`${server.name} restarts with release ${release}`);
     await server.stop();
     server.configuration = { ...server.configuration, release };
     server.start();
+  }
+
+  async restart(server: Server, release: number): Promise<void> {
+    await this.startWith(server, release);
     await this.run.persist(`the readiness of ${server.name}`, () =>
       server.withCluster((cluster) => cluster.ready({ timeoutMs: 10_000 })),
     );

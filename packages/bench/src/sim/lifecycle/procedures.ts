@@ -1,5 +1,5 @@
 /** The procedures of the manual. Each begins when the health is `ok`. */
-import type { Random } from '@quorate/core';
+import { CodedError, type Random } from '@quorate/core';
 import { Kv } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { App } from './app.ts';
@@ -17,6 +17,17 @@ export async function deploy(operator: Operator): Promise<void> {
     await operator.restart(server, release);
     await run.world.sleep(run.random.below(1_000));
   }
+  if (operator.mistakes.chance(0.15)) await startOldRelease(operator);
+}
+
+/** After the upgrade it is too late for that. The old release may be rejected, but it must do no harm. */
+async function startOldRelease(operator: Operator): Promise<void> {
+  const { run, site, mistakes } = operator;
+  const { release } = site.configuration;
+  const server = oneOf(mistakes, site.servers);
+  await operator.startWith(server, release - 1);
+  await run.world.sleep(mistakes.below(3_000));
+  await operator.restart(server, release);
 }
 
 /** While an old process runs, a new release changes nothing that the old one could not start on. */
@@ -82,11 +93,46 @@ export async function resize(operator: Operator<MemberSite>): Promise<void> {
   const { run, site, faults } = operator;
   const size = oneOf(run.random, site.members.length < 3 ? [3, 3, 4] : [1, 2, 3, 3, 4, 5]);
   const kept = shuffled(run.random, site.members).slice(0, size === site.members.length ? size - 1 : size);
+  const members = Array.from({ length: size }, (_, at) => kept[at] ?? site.newName()).sort();
+  if (Math.min(size, site.members.length) >= 3 && operator.mistakes.chance(0.4))
+    return abandonChange(operator, members, oneOf(operator.mistakes, kept));
   faults.strike();
   if (size < 3) faults.correctClock();
-  await changeMembers(operator, Array.from({ length: size }, (_, at) => kept[at] ?? site.newName()).sort());
+  await changeMembers(operator, members);
   if (run.random.chance(0.3))
     await operator.command('rebalance', async (cluster) => (await Kv.open(cluster)).rebalance());
+}
+
+/** Nobody repeats an interrupted change. The cluster has to finish or undo it, and may say `ok` only when it is safe. */
+async function abandonChange(
+  operator: Operator<MemberSite>,
+  members: readonly string[],
+  victim: string,
+): Promise<void> {
+  const { run, site, faults, mistakes } = operator;
+  const observers = site.servers.filter(({ name }) => members.includes(name) || !site.members.includes(name));
+  const added = members.filter((one) => !site.members.includes(one));
+  const lifeMs = mistakes.next() * oneOf(mistakes, [100, 400]);
+  await faults.calm();
+  site.provide(added, false);
+  site.members = [...site.members, ...added];
+  await run.world.sleep(500);
+  run.tell(`quorate members ${members}, which is killed and not repeated`);
+  await site
+    .administer((cluster, process) => {
+      process.clock.after(lifeMs, () => process.kill());
+      return cluster.reconfigure({ members });
+    })
+    .catch((error: unknown) => {
+      if (!(error instanceof CodedError || error instanceof NotYet)) throw error;
+    });
+  await operator.awaitHealth(oneOf(mistakes, observers));
+  run.tell(`${victim} is destroyed`);
+  await site.destroy(victim);
+  await changeMembers(
+    operator,
+    members.filter((one) => one !== victim),
+  );
 }
 
 /** Any member may be lost while the health is `ok`, and the next one as soon as `replace` has succeeded. */
