@@ -91,11 +91,18 @@ function judgeNodes(findings: HealthFindings) {
     const failure = roles.failure ?? findings.failureOf(node);
     const where = failed.length > 0 ? ` in ${listed(failed, findings)}` : '';
     if (failure) problems.push(`node ${node} has failed${where} (${failure.code}: ${failure.message})`);
-    if (learning.length > 0) problems.push(`node ${node} has no vote in ${listed(learning, findings)}`);
+    if (learning.length > 0)
+      problems.push(`node ${node} has no vote in ${listed(learning, findings)}${stepToVote(node, findings)}`);
     for (const problem of roles.problems ?? []) problems.push(`node ${node} ${problem}`);
     for (const warning of roles.warnings ?? []) warnings.push(`node ${node} ${warning}`);
   }
   return { problems, warnings, groups, working };
+}
+
+/** The cluster neither adds nor stops a node that waits for a vote, so the operator has to be told what to do. */
+function stepToVote(node: string, { members }: HealthFindings): string {
+  const isOutside = members.length > 0 && members.every(({ name }) => name !== node);
+  return isOutside ? ': it is not a member, so run or repeat the change of members' : '';
 }
 
 /** `replace` needs a quorum in every group, so it cannot help one that has lost the disks of its majority. */
