@@ -1,10 +1,10 @@
 /** The app in one process: it uses every service through the public API, and checks what it reads against the ledger. */
-import { CodedError } from '@quorate/core';
+import { CodedError, hasCode } from '@quorate/core';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import type { Write } from './ledger.ts';
 import { ordersOf } from './releases.ts';
-import { NotYet } from './run.ts';
+import { describeError, NotYet } from './run.ts';
 import { type Services, type WriteKind, writeKinds } from './writes.ts';
 
 type Kind = keyof typeof writeKinds;
@@ -97,7 +97,11 @@ export class App {
 
   async #verify(write: Write): Promise<void> {
     const { id, kind, acknowledgedMs } = write;
-    if ((await writeKinds[kind as Kind].find(this.services, write)) || acknowledgedMs === undefined) return;
+    const isFound = await writeKinds[kind as Kind].find(this.services, write).catch((error: unknown) => {
+      // An operator would act on this error, so it fails the seed even if a later read succeeds.
+      throw hasCode(error, 'ERR_DATA_LOST') ? new Error(`reading ${id}: ${describeError(error)}`) : error;
+    });
+    if (isFound || acknowledgedMs === undefined) return;
     const when = `acknowledged at ${(acknowledgedMs / 1_000).toFixed(2)} s`;
     throw new Error(`${id}, ${when}, ${kind === 'expiring' ? 'has expired early or ' : ''}is lost`);
   }

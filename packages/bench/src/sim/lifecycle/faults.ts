@@ -47,11 +47,12 @@ export const strikes = {
     const { process } = target;
     if (process === undefined || process.heapBytes > 2 ** 29) return undefined;
     const { heapBytes } = process;
+    const ownsDirectory = site.terminal === target.machine && process.nodes.size > 0;
     process.heapBytes = 0.8 * 2 ** 30;
     return {
       what: `the heap of ${target.name} is nearly full`,
       end: () => Object.assign(process, { heapBytes }),
-      weakens: () => process.isRunning && isMember(site, target),
+      weakens: () => process.isRunning && (ownsDirectory || isMember(site, target)),
       hinders: site.servers,
     };
   },
@@ -85,18 +86,21 @@ export const strikes = {
     const store = process?.store;
     if (store === undefined) return undefined;
     store.isDeaf = true;
-    return { what: `nothing gets from etcd to ${name}`, end: () => Object.assign(store, { isDeaf: false }) };
+    return {
+      what: `nothing gets from etcd to ${name}`,
+      end: () => void Object.assign(store, { isDeaf: false }),
+    };
   },
   lossyEtcd({ run: { world } }) {
     world.etcd.faults = usualEtcdFaults;
     return {
       what: 'etcd loses and delays messages',
-      end: () => Object.assign(world.etcd, { faults: noEtcdFaults }),
+      end: () => void Object.assign(world.etcd, { faults: noEtcdFaults }),
     };
   },
   etcdOutage({ run: { world } }) {
     world.etcd.isDown = true;
-    return { what: 'etcd is down', end: () => Object.assign(world.etcd, { isDown: false }) };
+    return { what: 'etcd is down', end: () => void Object.assign(world.etcd, { isDown: false }) };
   },
 } satisfies Record<string, (strike: Strike) => Fault | undefined>;
 

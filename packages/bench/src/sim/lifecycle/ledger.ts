@@ -33,8 +33,18 @@ export class Ledger {
     this.acknowledged += 1;
   }
 
-  /** Accepts a loss that a command has announced: that of the writes which were not acknowledged before `sinceMs`. */
-  giveUp(sinceMs: number): void {
-    this.#writes = this.#writes.filter(({ acknowledgedMs = sinceMs }) => acknowledgedMs < sinceMs);
+  /** The writes that were not acknowledged before `sinceMs`. */
+  since(sinceMs: number): readonly Write[] {
+    return this.#writes.filter(({ acknowledgedMs = sinceMs }) => acknowledgedMs >= sinceMs);
+  }
+
+  /** Accepts a loss that a command has announced. The write must still be either whole or absent. */
+  giveUp(write: Write): void {
+    write.acknowledgedMs = undefined;
+  }
+
+  /** Accepts damage that a command has announced. */
+  forget(write: Write): void {
+    this.#writes = this.#writes.filter((other) => other !== write);
   }
 }

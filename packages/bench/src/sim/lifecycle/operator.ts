@@ -9,7 +9,12 @@ import { NotYet, type Run } from './run.ts';
 import type { Server } from './server.ts';
 import type { ClusterWork, Site } from './site.ts';
 
-const needsReplace = /^node (\w+) (has no vote|has failed|is down)/;
+/** A command that the operator runs if, and for as long as, the health asks for it. */
+export interface Remedy {
+  readonly what: string;
+  readonly isNamedIn: (problem: string) => boolean;
+  readonly work: ClusterWork;
+}
 
 export class Operator<AnySite extends Site = Site> {
   readonly run: Run;
@@ -38,15 +43,16 @@ export class Operator<AnySite extends Site = Site> {
     run.tell(`  ${what}: done`);
   }
 
-  /** @param blank a member that has lost its data. It is replaced if, and for as long as, the health asks for that */
-  async awaitHealth(server = this.anyServer, blank?: string): Promise<void> {
+  async awaitHealth(server = this.anyServer, remedy?: Remedy): Promise<void> {
     const { run, site, faults } = this;
     await run.persist(`the health at ${server.name}`, async () => {
       const askedMs = run.nowMs;
       const { status, problems } = await server.withCluster((cluster) => cluster.health());
-      if (blank !== undefined && problems.some((line) => needsReplace.exec(line)?.[1] === blank)) {
-        run.tell(`quorate replace ${blank}, as the health suggests`);
-        await site.administer((cluster, process) => site.interruptible(process, cluster.replace(blank)));
+      if (remedy !== undefined && problems.some(remedy.isNamedIn)) {
+        run.tell(`quorate ${remedy.what}, as the health suggests`);
+        await site.administer((cluster, process) =>
+          site.interruptible(process, remedy.work(cluster, process)),
+        );
       }
       if (status !== 'ok') throw new NotYet(`${status}: ${problems.join('; ')}`);
       const fault = faults.evident(askedMs);

@@ -4,7 +4,7 @@ import { Kv } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { App } from './app.ts';
 import type { MachinesSite } from './machines-site.ts';
-import type { Operator } from './operator.ts';
+import type { Operator, Remedy } from './operator.ts';
 import { describeError, NotYet } from './run.ts';
 import type { MemberSite } from './site.ts';
 
@@ -59,7 +59,7 @@ export async function restoreBackup(operator: Operator): Promise<void> {
   await faults.calm();
   await site.stopAll();
   run.tell(`quorate restore ${folder}`);
-  run.ledger.giveUp(beganMs);
+  for (const write of run.ledger.since(beganMs)) run.ledger.giveUp(write);
   await site.restore(folder);
   site.install();
 }
@@ -103,7 +103,7 @@ export async function resize(operator: Operator<MemberSite>): Promise<void> {
     await operator.command('rebalance', async (cluster) => (await Kv.open(cluster)).rebalance());
 }
 
-/** Nobody repeats an interrupted change. The cluster has to finish or undo it, and may say `ok` only when it is safe. */
+/** An interrupted change is repeated only if the health asks for that. Otherwise the cluster has to finish it. */
 async function abandonChange(
   operator: Operator<MemberSite>,
   members: readonly string[],
@@ -117,7 +117,7 @@ async function abandonChange(
   site.provide(added, false);
   site.members = [...site.members, ...added];
   await run.world.sleep(500);
-  run.tell(`quorate members ${members}, which is killed and not repeated`);
+  run.tell(`quorate members ${members}, which is killed`);
   await site
     .administer((cluster, process) => {
       process.clock.after(lifeMs, () => process.kill());
@@ -126,7 +126,11 @@ async function abandonChange(
     .catch((error: unknown) => {
       if (!(error instanceof CodedError || error instanceof NotYet)) throw error;
     });
-  await operator.awaitHealth(oneOf(mistakes, observers));
+  await operator.awaitHealth(oneOf(mistakes, observers), {
+    what: `members ${members}`,
+    isNamedIn: (problem) => problem.includes('repeat the change of members'),
+    work: (cluster) => cluster.reconfigure({ members }),
+  });
   run.tell(`${victim} is destroyed`);
   await site.destroy(victim);
   await changeMembers(
@@ -154,9 +158,17 @@ export async function loseMembers(operator: Operator<MemberSite>): Promise<void>
       );
     }
     site.provide([member], isCalm);
-    if (run.random.chance(0.3)) await operator.awaitHealth(operator.anyServer, member);
+    if (run.random.chance(0.3)) await operator.awaitHealth(operator.anyServer, replacing(member));
     else await operator.command(`replace ${member}`, (cluster) => cluster.replace(member));
   }
+}
+
+function replacing(member: string): Remedy {
+  return {
+    what: `replace ${member}`,
+    isNamedIn: (problem) => new RegExp(`^node ${member} (has no vote|has failed|is down)`).test(problem),
+    work: (cluster) => cluster.replace(member),
+  };
 }
 
 /** The runbook forbids this. The other members have seen the disk get further, so they have to reject it. */
@@ -190,6 +202,13 @@ export async function restoreDiskImage(operator: Operator<MachinesSite>): Promis
   await operator.command(`replace ${name}`, (cluster) => cluster.replace(name));
 }
 
+/** The groups on which a write depends, if those are not the groups of the services. */
+const groupsByKind: Record<string, RegExp> = {
+  file: /files/,
+  order: /orders|services/,
+  command: /^(?!quorate-|orders)/,
+};
+
 /** Two lost disks are the majority of a cluster of three, or of a shard. */
 export async function loseMajority(operator: Operator<MemberSite>): Promise<void> {
   const { run, site, faults } = operator;
@@ -210,7 +229,14 @@ export async function loseMajority(operator: Operator<MemberSite>): Promise<void
   run.tell(`quorate recover, from ${survivors}`);
   await site.recover(survivors, ({ groups, lostGroups, lostFiles }) => {
     if (lostGroups.length > 0) throw new Error(`recover finds no replica of ${lostGroups}`);
-    if (lostFiles.length > 0 || groups.some(({ isComplete }) => !isComplete)) run.ledger.giveUp(safeMs);
+    const incomplete = groups.filter(({ isComplete }) => !isComplete);
+    for (const write of run.ledger.since(safeMs)) {
+      const mayBeLost = incomplete.some(({ name }) => (groupsByKind[write.kind] ?? /services/).test(name));
+      // The runbook says that a transaction across shards may be incomplete.
+      const mayBeTorn = mayBeLost && write.kind === 'transaction' && site.configuration.shards > 1;
+      if (mayBeTorn || lostFiles.includes(`/${write.id}`)) run.ledger.forget(write);
+      else if (mayBeLost) run.ledger.giveUp(write);
+    }
   });
   faults.strike();
   await changeMembers(operator, members);
@@ -220,7 +246,10 @@ export async function swapAlgorithm(operator: Operator<MemberSite>): Promise<voi
   const { site, faults } = operator;
   const algorithm = site.algorithm === 'raft' ? 'multi-paxos' : 'raft';
   faults.strike();
-  await operator.command(`swap ${algorithm}`, (cluster) => cluster.reconfigure({ algorithm }));
+  await operator.command(`swap ${algorithm}`, async (cluster) => {
+    await cluster.reconfigure({ algorithm });
+    if (cluster.status().algorithm !== algorithm) throw new Error('the swap has succeeded without an effect');
+  });
   site.algorithm = algorithm;
 }
 

@@ -21,9 +21,12 @@ export class Run {
   readonly story: string[] = [];
   /** Whether the app's own state machine keeps its state in SQLite. */
   readonly hasSql: boolean;
+  /** Whether some locks are held for longer than their lease, which makes a seed take longer. */
+  readonly holdsLong: boolean;
 
   constructor(seed: number, keepTrace: boolean) {
     this.hasSql = seed % 5 === 1;
+    this.holdsLong = seed % 7 === 0;
     this.world = new World({ seed, keepTrace });
     this.random = this.world.random.fork('lifecycle');
     this.noise = this.world.random.fork('noise');

@@ -41,7 +41,7 @@ export abstract class Site {
   abstract join(process: Process, configuration: Configuration): Promise<Cluster>;
 
   backUp(folder: string): Promise<unknown> {
-    return this.administer((cluster) => cluster.backup(folder));
+    return this.administer((cluster, process) => this.interruptible(process, cluster.backup(folder)));
   }
 
   /** Runs `work` in a process that has connected for it, as `quorate` does. */

@@ -86,7 +86,8 @@ export const writeKinds = {
       const { verified, verdictNote } = run.holders.verdict();
       if (verified === false) throw new Error(verdictNote);
       try {
-        await new Promise<void>((resolve) => process.clock.after(run.noise.below(400), resolve));
+        const holdMs = run.holdsLong && run.noise.chance(0.2) ? 4_000 : run.noise.below(400);
+        await new Promise<void>((resolve) => process.clock.after(holdMs, resolve));
         await kv.transact((t) => t.put(id, true), { lock });
       } finally {
         run.holders.left('the lock', grant);
