@@ -18,14 +18,28 @@ const readWaitShare = 1 / 8;
 const turnWaitShare = 3 / 4;
 /** A transaction stops waiting while it still has time for this many runs, so that it can win with claims. */
 const runsReserved = 6;
+const recentKeysMax = 4_096;
 
 export class WriteQueues {
   /** The last transaction in the queue of each key. */
   readonly #last = new RenewedMap<string, Turn>();
+  /** For keys that were written lately, the value of `ended` after the write. */
+  #endedAt = new Map<string, number>();
+  #ended = 0;
   readonly #clock: Clock;
 
   constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  /** How many transactions have left the queues. */
+  get ended(): number {
+    return this.#ended;
+  }
+
+  /** Whether a transaction that writes the key has left since `ended` had this value. It may miss one. */
+  wasWrittenSince(key: string, ended: number): boolean {
+    return ended < this.#ended && ended < (this.#endedAt.get(key) ?? 0);
   }
 
   /** Waits for a commit that would outdate the read. Undefined if there is none. */
@@ -34,12 +48,15 @@ export class WriteQueues {
     return commit && call.atMost(Math.min(turnMsMax, readWaitShare * call.leftMs), commit);
   }
 
-  /** Queues a transaction behind those that write what it has read. Undefined if it writes nothing. */
-  join(accessed: readonly Access[]): Turn | undefined {
+  /**
+   * Queues a transaction behind those that write what it has read. Undefined if it writes nothing.
+   * @param isOutdated it has to run again, even if no transaction is ahead
+   */
+  join(accessed: readonly Access[], isOutdated: boolean): Turn | undefined {
     const keys: string[] = [];
     for (const { writes } of accessed) for (const write of writes) keys.push(write[0]);
     if (keys.length === 0) return undefined;
-    let ahead: Set<Turn> | undefined;
+    let ahead = isOutdated ? new Set<Turn>() : undefined;
     for (const { reads } of accessed) {
       for (const read of reads.keys) {
         const last = this.#last.get(read[0]);
@@ -47,7 +64,12 @@ export class WriteQueues {
       }
     }
     const turn = new Turn(this.#clock, ahead, () => {
-      for (const key of keys) if (this.#last.get(key) === turn) this.#last.delete(key);
+      this.#ended += 1;
+      if (this.#endedAt.size >= recentKeysMax) this.#endedAt = new Map();
+      for (const key of keys) {
+        if (this.#last.get(key) === turn) this.#last.delete(key);
+        this.#endedAt.set(key, this.#ended);
+      }
     });
     for (const key of keys) {
       // A write without a read does not wait, so it must not take the place of those that do.
@@ -64,7 +86,7 @@ export class Turn {
   commit: Promise<unknown> | undefined;
   readonly #clock: Clock;
   readonly #leave: () => void;
-  /** Undefined if no transaction was ahead. */
+  /** Undefined if it can commit at once. */
   readonly #begun: Promise<unknown> | undefined;
   /** Created for the first transaction behind this one, because most have none. */
   #over: Promise<void> | undefined;

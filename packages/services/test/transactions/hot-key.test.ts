@@ -83,3 +83,18 @@ test.each([
       expect((await kv.get('hot'))?.value).toBe(2);
     })(),
 );
+
+test(
+  'a transaction whose read was overwritten by its own client runs again without a log entry',
+  onCalmCluster(async ({ cluster, kv }) => {
+    let endedMs: number | undefined;
+    await kv.transact(async (t) => {
+      if (endedMs !== undefined) expect(cluster.clock.nowMs()).toBe(endedMs);
+      await increment(t);
+      if (endedMs !== undefined) return;
+      await kv.transact(increment);
+      endedMs = cluster.clock.nowMs();
+    });
+    expect((await kv.get('hot'))?.value).toBe(2);
+  }),
+);
