@@ -24,8 +24,14 @@ export function majorityReached(reached: readonly number[]): number {
 
 /** The highest number that `quorumSize` members have reached. @param reached one number per member */
 export function reachedByQuorum(reached: readonly number[], quorumSize: number): number {
-  const descending = [...reached].sort((a, b) => b - a);
-  const slowestOfQuorum = descending[quorumSize - 1];
-  invariant(slowestOfQuorum !== undefined, 'one number per member');
-  return slowestOfQuorum;
+  invariant(quorumSize >= 1 && quorumSize <= reached.length, 'one number per member');
+  // This runs for every answer, and for so few members counting is cheaper than sorting.
+  let highest = Number.NEGATIVE_INFINITY;
+  for (const candidate of reached) {
+    if (candidate <= highest) continue;
+    let members = 0;
+    for (const other of reached) if (other >= candidate) members += 1;
+    if (members >= quorumSize) highest = candidate;
+  }
+  return highest;
 }

@@ -4,9 +4,17 @@ import type { EpochRecord } from '../format/epoch.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { noMachine } from './no-machine.ts';
 
+/** Every call and every tick asks for a chain. */
+const chains = new WeakMap<StateMachineDefinition, readonly StateMachineDefinition[]>();
+
 /** The definition and all of its predecessors, the oldest first. */
 export function chainOf(definition: StateMachineDefinition): readonly StateMachineDefinition[] {
-  return definition.previous === undefined ? [definition] : [...chainOf(definition.previous), definition];
+  let chain = chains.get(definition);
+  if (chain === undefined) {
+    chain = definition.previous === undefined ? [definition] : [...chainOf(definition.previous), definition];
+    chains.set(definition, chain);
+  }
+  return chain;
 }
 
 /** Ascending. */
