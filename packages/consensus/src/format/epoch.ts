@@ -332,3 +332,8 @@ export function firstEpochRecord(
     machineVersion,
   };
 }
+
+/** Whether the algorithm is one of ours, of which more is known than the interface of a protocol promises. */
+export function isBuiltInAlgorithm(algorithm: string): boolean {
+  return algorithm === 'raft' || algorithm === 'multi-paxos';
+}

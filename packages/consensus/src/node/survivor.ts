@@ -18,6 +18,7 @@ import type { Part } from '../format/backup-message.ts';
 import {
   type EpochRecord,
   firstEpochRecord,
+  isBuiltInAlgorithm,
   type NextEpoch,
   recoverEpochRecord,
   votingRoleIn,
@@ -233,7 +234,7 @@ function meetsEveryQuorum(replicas: readonly StoredReplica[], { epoch }: Replica
     }))
     .filter((replica) => votingRoleIn(epoch, replica) === 'voter');
   const missing = members.filter((member) => !voters.some(({ node }) => node === member));
-  return ['raft', 'multi-paxos'].includes(algorithm) && missing.length < acceptQuorum;
+  return isBuiltInAlgorithm(algorithm) && missing.length < acceptQuorum;
 }
 
 /** Rebuilds the state of one replica, and continues it with the logs of all that are in the same epoch. */

@@ -3,6 +3,7 @@ import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import { resourceLimits } from 'node:worker_threads';
+import { freeIfLarge } from '@quorate/core';
 import type { MemoryGauge } from '../node/memory/memory-guard.ts';
 
 export function threadMemory(): MemoryGauge {
@@ -20,6 +21,7 @@ export function threadMemory(): MemoryGauge {
       residentBytes: process.memoryUsage.rss(),
     }),
     collect,
+    free: freeIfLarge,
   };
 }
 

@@ -5,6 +5,7 @@
  * clients wait a moment longer and need not ask again.
  */
 import { type CodedError, invariant, messageOf, type NodeId, optionInvalid } from '@quorate/core';
+import { isRemote } from '@quorate/core/internal';
 import type { Placed } from '../format/group-catalog.ts';
 import { keepsTypes } from '../format/level.ts';
 import {
@@ -39,6 +40,7 @@ import {
 } from './clients.ts';
 import { mayAdminister, mayCreate } from './guests.ts';
 import type { LeaseClock } from './lease-clock.ts';
+import { noteRemoteProposal } from './memory/large-entries.ts';
 import { fitsInMemory, type MemoryRoom } from './memory/memory-gate.ts';
 import type { CurrentOrder } from './order.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
@@ -103,6 +105,7 @@ export class Proposals {
         `the payload is too large: at most ${payloadBytesMax} bytes are allowed`,
       );
     }
+    if (isRemote(asker.client)) noteRemoteProposal(payload);
     this.#take({ asker, payload, version });
   }
 

@@ -6,6 +6,7 @@
  * or an entry as durable only when the protocol has relied on it: when a leader leads, or an entry is committed.
  */
 import type { NodeId } from '@quorate/core';
+import { isBuiltInAlgorithm } from '../../format/epoch.ts';
 import type { Entry, LogIndex, ProtocolInspection, Reign } from '../../protocol.ts';
 import { majoritySize } from '../../quorum/majority.ts';
 
@@ -110,7 +111,7 @@ export class InvariantMemory {
     this.members = options.members;
     this.designatedLeader = options.designatedLeader ?? options.appointed;
     this.choosing = options.acceptQuorum ?? majoritySize(options.members.length);
-    this.electsByQuorum = ['raft', 'multi-paxos'].includes(options.algorithm);
+    this.electsByQuorum = isBuiltInAlgorithm(options.algorithm);
     // Raft elects by the same majority; in Paxos every set that meets all choosing sets is enough.
     this.electing =
       options.algorithm === 'multi-paxos' ? options.members.length + 1 - this.choosing : this.choosing;

@@ -25,6 +25,8 @@ export interface MemoryGauge {
   read(): MemoryReading;
   /** Resolves after a full garbage collection. */
   collect(): Promise<unknown>;
+  /** The simulation has none, because its checks keep the entries. */
+  readonly free?: MemoryRoom['free'];
 }
 
 export interface MemoryGuardParts {
@@ -53,7 +55,9 @@ const ampleBytes = 256 * 2 ** 20;
 const budgetShares = { heap: 1 / 32, process: 1 / 64 };
 const budgetBytesMin = 8 * 2 ** 20;
 const largeBatchBytes = 2 ** 15;
-const readEveryMs = 5;
+/** A reading takes system calls, so readings are rarer while there is far more room than could fill between two. */
+const readEveryMs = { usually: 5, farFromLimits: 50 };
+const farBytes = 2 ** 30;
 const releaseMsMax = 10_000;
 const pauseMsMax = 30_000;
 /** How often `review` has to be called at least. */
@@ -70,6 +74,7 @@ interface Usage {
 
 export class MemoryGuard implements MemoryRoom {
   readonly budgetBytes: number;
+  readonly free: MemoryRoom['free'];
   readonly #parts: MemoryGuardParts;
   readonly #peers = new Map<NodeId, { readonly shortage: Shortage; readonly untilMs: number }>();
   readonly #batchBytes = new Map<Waiting, number>();
@@ -90,6 +95,7 @@ export class MemoryGuard implements MemoryRoom {
 
   constructor(parts: MemoryGuardParts) {
     this.#parts = parts;
+    this.free = parts.gauge.free;
     const { heapLimitBytes, processLimitBytes } = parts.gauge;
     const bytes = Math.min(budgetShares.heap * heapLimitBytes, budgetShares.process * processLimitBytes);
     this.budgetBytes = Math.max(budgetBytesMin, bytes);
@@ -99,9 +105,10 @@ export class MemoryGuard implements MemoryRoom {
   review(): void {
     const nowMs = this.#parts.clock.nowMs();
     if (nowMs < this.#readAtMs) return;
-    this.#readAtMs = nowMs + readEveryMs;
     const reading = this.#parts.gauge.read();
     const seen = this.#read(reading);
+    const isFar = this.#usages.every((usage) => levelOf(usage, farBytes) === levels.ok);
+    this.#readAtMs = nowMs + (isFar ? readEveryMs.farFromLimits : readEveryMs.usually);
     const isUrgent = seen >= levels.urgent && this.#level < levels.full;
     const isDue = Math.max(seen, this.#level) > levels.ok && nowMs >= this.#collectAtMs;
     if ((isUrgent || isDue) && !this.#isCollecting) void this.#collect();

@@ -19,6 +19,8 @@ interface LocalShortage extends Shortage {
 export interface MemoryRoom {
   /** The bytes of applied entries that all groups of this node should keep at most. Default: no limit. */
   readonly budgetBytes?: number;
+  /** Frees the buffer of a large byte array at once. */
+  readonly free?: ((bytes: Uint8Array) => void) | undefined;
   /** Of this node or one of the members. */
   shortageAmong(members: readonly NodeId[]): LocalShortage | undefined;
   /** Called before a rejection. @returns true if the memory is measured again first, so that the client should retry */

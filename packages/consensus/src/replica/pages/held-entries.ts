@@ -1,6 +1,6 @@
 /** After a restart, gives the protocol the entries before the newest snapshot too, so that a peer needs no image for them. */
 import type { WriteAheadLog } from '@quorate/storage';
-import type { EpochRecord } from '../../format/epoch.ts';
+import { type EpochRecord, isBuiltInAlgorithm } from '../../format/epoch.ts';
 import type { Entry, RecoveredState } from '../../protocol.ts';
 import type { Recovery } from '../snapshots/recover-state.ts';
 
@@ -16,7 +16,7 @@ export async function withHeldEntries(
   { epoch, votingRole }: EpochRecord,
 ): Promise<RecoveredState> {
   // Another protocol may ignore `appliedIndex`, and would then accept a snapshot that is older than the state.
-  const isKnown = votingRole === 'voter' && ['raft', 'multi-paxos'].includes(epoch.algorithm);
+  const isKnown = votingRole === 'voter' && isBuiltInAlgorithm(epoch.algorithm);
   if (!isKnown || epoch.members.length === 1 || recovered.snapshot.reign === 0) return recovered;
   const count = counts.get(log) ?? { small: 0, large: 0 };
   counts.set(log, count);
