@@ -42,6 +42,10 @@ const forMembers = [
   [swapAlgorithm, 1],
 ] as const;
 
+export function wayOf(seed: number): Way {
+  return wayCycle[seed % wayCycle.length] as Way;
+}
+
 export async function simulateLifecycle(options: {
   readonly seed: number;
   readonly keepTrace?: boolean;
@@ -49,7 +53,7 @@ export async function simulateLifecycle(options: {
   const { seed, keepTrace = false } = options;
   const run = new Run(seed, keepTrace);
   const { world, story, ledger } = run;
-  const way = wayCycle[seed % wayCycle.length] as Way;
+  const way = wayOf(seed);
   const algorithm = way === 'etcd' ? 'etcd' : oneOf(run.random, ['raft', 'multi-paxos']);
   const violation = await world
     .complete('the operator', play(run, way, algorithm), virtualMsMax)

@@ -1,0 +1,113 @@
+/** Bugs that Quorate once had. Each is planted by taking out its fix, and has a seed in `planted-seeds.json`. */
+import { method, type Removal, rule } from '../../../simulation/test/guards/removal.ts';
+import type { Way } from '../../src/sim/lifecycle/site.ts';
+
+export interface PlantedBug {
+  readonly bug: string;
+  readonly removals: readonly Removal[];
+  /** A search tries only the seeds of this way to run. */
+  readonly way: Way;
+  /** The violation that the seed reports. */
+  readonly red: RegExp;
+}
+
+/** Only the stamps ignore the other clocks. Expiry compared them before the fix too. */
+function stampsWithOwnClock(): readonly Removal[] {
+  let isStamping = false;
+  return [
+    method('consensus/src/replica/wall-time/log-time.ts#LogTime#stampMs', (stampMs) => (self) => {
+      isStamping = true;
+      const ms = stampMs.call(self);
+      isStamping = false;
+      return ms;
+    }),
+    method(
+      'consensus/src/replica/wall-time/clock-comparison.ts#ClockComparison#read',
+      (read) => (self, peers) => read.call(self, isStamping ? [] : peers),
+    ),
+  ];
+}
+
+export const plantedBugs: readonly PlantedBug[] = [
+  {
+    bug: 'the first state machine comes into force without the log',
+    removals: [
+      rule(
+        'consensus/src/state/machine-versions.ts#firstVersionOf',
+        (firstVersionOf) => (record, newest, isBlank) => {
+          let oldest = newest;
+          while (oldest.previous !== undefined) oldest = oldest.previous;
+          return firstVersionOf(record, newest, isBlank) || oldest.version;
+        },
+      ),
+    ],
+    way: 'machines',
+    red: /the option stateMachine is missing/,
+  },
+  {
+    bug: 'the health ignores a broken link between followers',
+    removals: [rule('consensus/src/cluster/monitoring/failure-tolerance.ts#brokenLinks', () => () => [])],
+    way: 'machines',
+    red: /the health is ok although nothing gets from/,
+  },
+  {
+    bug: 'the health ignores a full heap',
+    removals: [method('consensus/src/node/memory/memory-guard.ts#MemoryGuard#check', () => () => ({}))],
+    way: 'machines',
+    red: /the health is ok although the heap/,
+  },
+  {
+    bug: 'a member is not followed to its new address',
+    removals: [
+      method('consensus/src/network/member-address.ts#MemberAddress#failedAt', () => () => undefined),
+    ],
+    way: 'machines',
+    red: /is stuck: .*(is unreachable at|accepts no connections)/,
+  },
+  {
+    bug: 'a restart forgets how far the disks of the other members were',
+    removals: [method('consensus/src/network/peers-file.ts#PeersFile#read', () => async () => undefined)],
+    way: 'machines',
+    red: /the rejection of \w+ is stuck: the health is ok/,
+  },
+  {
+    bug: 'recover reads only one survivor',
+    removals: [
+      rule(
+        'consensus/src/maintenance/move/recover.ts#recover',
+        (recover) => (directory, out, options) => recover(directory, out, { ...options, others: [] }),
+      ),
+    ],
+    way: 'machines',
+    red: /recover finds no replica/,
+  },
+  {
+    bug: 'one wrong clock sets the date of entries',
+    removals: stampsWithOwnClock(),
+    way: 'etcd',
+    red: /got a date that is \d+ ms in the future/,
+  },
+  {
+    bug: 'a job fails because an old worker lacks its task',
+    removals: [
+      method(
+        'services/src/state/queue/queue-table.ts#QueueTable#report',
+        (report) => (self, ticket, news) => {
+          if (news[0] !== 'invalid') return report.call(self, ticket, news);
+          const { isOfWorker: _, ...failure } = news[1];
+          return report.call(self, ticket, ['invalid', failure]);
+        },
+      ),
+    ],
+    way: 'etcd',
+    red: /job-\d+ has failed: .* cannot be loaded/,
+  },
+  {
+    bug: 'a canary upgrades a shared directory while older processes run',
+    removals: [
+      method('consensus/src/state/replicated-state.ts#ReplicatedState#holdOn', () => () => undefined),
+    ],
+    way: 'shared-directory',
+    red: /exits with .*an upgrade cannot be rolled back/,
+  },
+];
