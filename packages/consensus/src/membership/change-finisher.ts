@@ -86,7 +86,7 @@ export class ChangeFinisher {
   #look(): boolean {
     const { client, isOpen, operations } = this.#parts;
     const groups = this.#otherGroups();
-    const lagging = groups.filter((group) => this.#lags(group));
+    const lagging = groups.filter((group) => client(group).leader !== undefined && this.#differs(group));
     const leavers = [...this.#leavers].filter(isOpen);
     if (lagging.length + leavers.length === 0) return false;
     const nowMs = this.#view.clock.nowMs();
@@ -107,7 +107,9 @@ export class ChangeFinisher {
       for (const node of leavers) this.#leavers.delete(node);
       const needless = ownNodes?.().filter((node) => !this.#members.includes(node)) ?? [];
       const advice = needless.length > 0 ? `. Call reconfigure({}) to stop ${needless.join(', ')}` : '';
-      if (lagging.length > 0) warn(`a change of members was left unfinished, and has been finished${advice}`);
+      // A group without a leader was left out, and may still need the nodes that leave.
+      if (lagging.length > 0 && !this.#otherGroups().some((group) => this.#differs(group)))
+        warn(`a change of members was left unfinished, and has been finished${advice}`);
     } catch (error) {
       if (this.#isActive && !hasCode(error, 'ERR_EPOCH_CHANGED'))
         warn(`a change of members is unfinished, and will be retried: ${messageOf(error)}`);
@@ -117,11 +119,11 @@ export class ChangeFinisher {
     this.#lookLater();
   }
 
-  /** Whether the group has other members or disks than group 0, and a leader that could change that. */
-  #lags(group: number): boolean {
+  /** Whether the group has other members or disks than group 0. */
+  #differs(group: number): boolean {
     const client = this.#parts.client(group);
     const members = client.epoch?.members;
-    if (members === undefined || client.leader === undefined) return false;
+    if (members === undefined) return false;
     const follows = this.#isPlaced(group)
       ? members.every((node) => this.#members.includes(node))
       : areSame(members, this.#members);

@@ -31,7 +31,8 @@ export async function nonVotingWarning(
     roles.some((outcome) => outcome.status === 'fulfilled' && outcome.value === role);
   if (isSomewhere('member'))
     return `member ${node} is a learner and has no vote: call replace('${node}') to restore its vote`;
-  if (isSomewhere('stranger'))
+  // Once group 0 has admitted a node, the other groups follow without the operator.
+  if (isSomewhere('stranger') && groups[0]?.epoch?.members.includes(node) !== true)
     return `node ${node} is a learner that was never admitted: reconfigure() admits it if \`members\` names it, and otherwise removes it`;
   if (roles.every((outcome) => outcome.status === 'fulfilled')) return undefined;
   return `node ${node} may have no vote: it was joining when the cluster stopped. If it is a member, call replace('${node}') to restore its vote`;

@@ -66,3 +66,27 @@ async function abortedAfterGroup0(): Promise<void> {
 test('without a caller, all groups follow group 0', { timeout: 120_000 }, async () => {
   await Promise.all([groupAheadInSharedDirectory(), abortedAfterGroup0()]);
 });
+
+test('a change is not called finished while a group without a leader needs the old member', {
+  timeout: 240_000,
+}, async () => {
+  const cluster = await startLedger({ groups: 3, storage: { directory: temporaryDirectory() } });
+  const warnings: string[] = [];
+  cluster.on('warning', ({ message }) => warnings.push(message));
+  // With this quorum, group 2 cannot elect a leader while c is down.
+  await cluster.group(2).reconfigure({ algorithm: 'multi-paxos', acceptQuorum: 1 }, patient);
+  await cluster.group(2).transferLeadership('c', patient);
+  const caller = new AbortController();
+  cluster.on('leader', () => cluster.status().epoch > 1 && caller.abort());
+  await expect(cluster.reconfigure({ members: ['a', 'b'] }, { signal: caller.signal })).rejects.toThrow();
+  await cluster.faults.kill('c');
+  await eventually('group 1 follows', () => cluster.group(1).status().members.length === 2, 60_000);
+  // This call gets its turn when the finisher has ended.
+  await cluster.group(0).reconfigure({}, patient);
+  expect(cluster.group(2).status().members).toContain('c');
+  expect(warnings.join()).not.toContain('has been finished');
+
+  await cluster.faults.restart('c');
+  await eventually('the change is finished', () => warnings.join().includes('has been finished'), 60_000);
+  expect(cluster.group(2).status().members).toEqual(['a', 'b']);
+});

@@ -20,6 +20,7 @@ function group(members: readonly NodeId[], role?: ReplicaStatus['role']) {
 test.each([
   ['votes everywhere', [group([a, b], 'follower'), group([a, b], 'leader')], undefined],
   ['has no vote in one', [group([a, b], 'follower'), group([a, b], 'learner')], /^member b is a learner/],
+  ['only group 0 names', [group([a, b], 'follower'), group([a], 'learner')], undefined],
   ['is not named', [group([a], 'learner')], /^node b is a learner that was never admitted/],
   ['is not heard of in one', [group([a, b], 'follower'), group([a, b])], /^node b may have no vote/],
 ])('a node that %s', async (_, groups, warning) => {
