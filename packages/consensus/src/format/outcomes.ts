@@ -99,6 +99,7 @@ function runAll(
       const carried = carriedBy(error, detailsBytesLeft) ?? [];
       detailsBytesLeft -= carried[1]?.byteLength ?? 0;
       failures.push([at, shortMessageOf(error), ...carried]);
+      if (isEnough(undefined)) return [values.slice(0, at + 1), failures];
     }
   }
   return [values, failures];
@@ -255,11 +256,15 @@ function encodeCarried(failures: readonly Failure[]): Uint8Array | undefined {
 }
 
 /** Answers as many queries as fit one message, from the first on. The client asks again for the others. */
-export function answerSome(queries: readonly unknown[], run: (query: unknown) => unknown): Uint8Array {
+export function answerSome(
+  queries: readonly unknown[],
+  run: (query: unknown) => unknown,
+  isOver?: () => boolean,
+): Uint8Array {
   let bytes = 0;
   const outcomes = runAll(queries, run, (answer) => {
     bytes += roughBytes(answer, partBytes);
-    return bytes > partBytes;
+    return bytes > partBytes || isOver?.() === true;
   });
   const whole = encodeTogether(outcomes, answerLimits);
   if (whole !== undefined) return whole.encoded;

@@ -3,15 +3,17 @@
  *
  * Applying is cut into slices, so that messages and heartbeats get their turn however much is committed at once. While a
  * snapshot is being restored, or the state migrated to another version, it may not be read. The same holds for a state
- * that is in doubt after a start.
+ * that is in doubt after a start, and for SQL that has paused within an entry.
  */
 import { type Clock, invariant } from '@quorate/core';
 import { type Epoch, isLastOfEpoch } from '../format/epoch.ts';
+import type { Applied } from '../format/outcomes.ts';
 import { weightOf } from '../format/payload.ts';
 import type { Entry } from '../protocol.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { WaitingClients } from './clients.ts';
 import type { DivergenceWatch } from './divergence.ts';
+import { SqlTurns } from './pages/sql-turns.ts';
 import type { SnapshotKeeper } from './snapshots/snapshot-keeper.ts';
 import type { SnapshotPlace } from './snapshots/state-file.ts';
 
@@ -59,7 +61,7 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
   }
 
   get isReadable(): boolean {
-    return this.#activity === 'idle' || this.#activity === 'scheduled';
+    return (this.#activity === 'idle' || this.#activity === 'scheduled') && !this.#parts.state.isWithinEntry;
   }
 
   /** Payload bytes that are committed and not in the state yet. */
@@ -121,6 +123,11 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
     });
   }
 
+  /** For a read that has found a fault of the state, and has no caller to throw it to. */
+  fail(error: unknown): void {
+    this.#parts.replica.fail(error);
+  }
+
   stop(): void {
     this.#activity = 'stopped';
     this.#clear();
@@ -137,9 +144,10 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
     const stopAtMs = clock.nowMs() + sliceMs;
     for (let next = this.#work.shift(); next !== undefined; next = this.#work.shift()) {
       if (next.type === 'install') return this.#replaceState(replica.restore(next.snapshot), next.installed);
+      const { isWithinEntry: wasPaused } = state;
       const left = this.#applyUntil(stopAtMs, next.entries, next.epoch);
       if (state.isMigrating && this.isReadable) return this.#replaceState(state.migrate(clock));
-      if (left.length === 0) continue;
+      if (left.length === 0 && !wasPaused) continue;
       this.#work.unshift({ type: 'entries', entries: left, epoch: next.epoch });
       return this.#goOnLater();
     }
@@ -155,12 +163,16 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
       invariant(entry !== undefined, 'an array has its elements');
       invariant(epoch === state.epoch.number, 'nothing behind a STOP is applied in its epoch');
       const { index, reign, payload } = entry;
-      const outcome = state.apply(entry);
+      const { isWithinEntry: wasPaused } = state;
+      const outcome = state.isSql ? this.#applySql(entry) : state.apply(entry);
+      if (outcome === undefined) return entries.slice(at);
       this.#waitingBytes -= payload.byteLength;
       divergence.applied(index);
       keeper.applied({ epoch, index, reign }, weightOf(payload));
       clients.applied(outcome, index);
       if (outcome.type === 'sealed') replica.sealed(outcome.next);
+      // Otherwise every slice might end within an entry, and nothing would ever be read or saved.
+      if (wasPaused) return entries.slice(at + 1);
       if (!isLastOfEpoch(outcome)) continue;
       this.#clear();
       return [];
@@ -168,10 +180,24 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
     return [];
   }
 
+  /** @returns undefined if the turn has ended before the entry */
+  #applySql(entry: Entry): Applied | undefined {
+    const { clock, state } = this.#parts;
+    const [turns, beganMs] = [SqlTurns.of(clock), clock.nowMs()];
+    if (turns.isOver) return undefined;
+    const outcome = turns.run((isOver) => state.apply(entry, isOver));
+    state.unsavedMs += clock.nowMs() - beganMs;
+    return outcome;
+  }
+
   #goOnLater(): void {
-    this.#parts.replica.readable();
+    const { clock, state, replica } = this.#parts;
+    const resume = (): void => this.#resumeFrom('scheduled');
+    if (this.#activity === 'stopped') return;
     this.#activity = 'scheduled';
-    this.#parts.clock.defer(() => this.#resumeFrom('scheduled'));
+    if (!state.isWithinEntry) replica.readable();
+    if (state.isSql) SqlTurns.of(clock).wait(resume);
+    else clock.defer(resume);
   }
 
   #replaceState(replaced: Promise<void>, installed?: () => void): void {

@@ -68,7 +68,7 @@ export class StateChecks {
         replica.send(to, { type: 'state-hash', group, epoch, reign, index, ...own });
       },
     });
-    const mayMark = (): boolean => this.isSound && saving?.allowsMarks !== false;
+    const mayMark = (): boolean => this.isSound && saving?.allowsMarks !== false && !state.isSlowToReplay;
     this.#marks = new StateMarks({ group, clock, log, state, nodeVersion, mayMark });
   }
 

@@ -10,12 +10,13 @@ import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { Topic } from '../state-machine.ts';
 import type { ApplyQueue } from './apply-queue.ts';
 import { type Asker, answer, isFrom, refuse } from './clients.ts';
+import { SqlTurns } from './pages/sql-turns.ts';
 import { TopicIndex } from './topic-index.ts';
 
 export interface WaitingReadsParts {
-  readonly clock: Pick<Clock, 'nowMs' | 'defer'>;
-  readonly state: Pick<ReplicatedState, 'answerOrTopics' | 'appliedIndex' | 'version'>;
-  readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
+  readonly clock: Pick<Clock, 'nowMs' | 'defer' | 'after'>;
+  readonly state: Pick<ReplicatedState, 'answerOrTopics' | 'appliedIndex' | 'version' | 'isSql'>;
+  readonly applyQueue: Pick<ApplyQueue, 'isReadable' | 'fail'>;
 }
 
 export const waitingReadsMax = 100_000;
@@ -73,12 +74,13 @@ export class WaitingReads {
 
   /** Asks the state machine again for the queries whose topic it has notified. */
   serve(): void {
-    const { clock, applyQueue } = this.#parts;
+    const { clock, state, applyQueue } = this.#parts;
     if (this.#notified.size === 0 || this.#isScheduled || !applyQueue.isReadable) return;
     const untilMs = clock.nowMs() + sliceMs;
+    const turns = state.isSql ? SqlTurns.of(clock) : undefined;
     for (const read of this.#notified) {
-      if (clock.nowMs() >= untilMs) return this.#serveLater();
-      const topics = this.#tryAgain(read);
+      if (clock.nowMs() >= untilMs || turns?.isOver) return this.#serveLater(turns);
+      const topics = turns ? turns.run(() => this.#tryAgain(read)) : this.#tryAgain(read);
       if (topics === undefined) this.#remove(read);
       else this.#waitFor(read, topics);
     }
@@ -140,12 +142,18 @@ export class WaitingReads {
     this.#bytes -= read.bytes;
   }
 
-  #serveLater(): void {
+  #serveLater(turns: SqlTurns | undefined): void {
     this.#isScheduled = true;
-    this.#parts.clock.defer(() => {
+    const resume = (): void => {
       this.#isScheduled = false;
-      this.serve();
-    });
+      try {
+        this.serve();
+      } catch (error) {
+        this.#parts.applyQueue.fail(error);
+      }
+    };
+    if (turns === undefined) this.#parts.clock.defer(resume);
+    else turns.wait(resume);
   }
 }
 

@@ -30,6 +30,7 @@ import {
 } from '../state/pages/page-format.ts';
 import { SnapshotChunks } from '../state/state-bytes.ts';
 import type { pageBytes as enginePageBytes, PageStore } from './engine/page-store.ts';
+import type { EntryBudget } from './entry-budget.ts';
 import { PageImage } from './page-image.ts';
 
 /** The log shares the disk thread, and waits for at most so many pages and their sync. */
@@ -45,6 +46,8 @@ export class Pages implements PageStore, StoredPages {
   readonly pageBytes: typeof enginePageBytes = pageBytes;
   count = 0;
   marks: Marks = { digest: 0, timeMs: 0 };
+  /** Of the entry that is being applied. */
+  budget: EntryBudget | undefined;
   /** These are changed in place. */
   readonly #live = new Map<number, Buffer>();
   /** Snapshots and images read these, so they never change. */
@@ -89,6 +92,7 @@ export class Pages implements PageStore, StoredPages {
   }
 
   write(number: number, bytes: Uint8Array): void {
+    this.budget?.written(number);
     // SQLite skips pages that it has freed again, but every page needs a checksum.
     while (this.count < number) this.#live.set(this.count++, Buffer.alloc(pageBytes));
     if (this.count === number) this.count++;

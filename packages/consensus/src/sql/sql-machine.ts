@@ -13,6 +13,7 @@ import {
   type StateMachineOptions,
 } from '../state-machine.ts';
 import { type Budget, budgets } from './engine/limits.ts';
+import { EntryBudget } from './entry-budget.ts';
 import { requireSynchronous, type Sql, SqlState } from './sql-state.ts';
 
 /** The options of {@link defineSqlMachine}. */
@@ -60,6 +61,10 @@ export function defineSqlMachine<Command, Query = never, Result = void, Answer =
 }
 
 class VersionedState extends SqlState implements Paged {
+  beginBatch(): void {
+    this.pages.budget = new EntryBudget();
+  }
+
   upgrade(upgrade: PagedUpgrade, budget: Budget = budgets.ample): Machine {
     return this.#upgrade(upgrade, (change) => this.write(change, { budget }));
   }
@@ -101,8 +106,10 @@ class VersionedState extends SqlState implements Paged {
     const sample = createMachine({ create: () => withSaving(create(sql), saving) });
     const machine: Machine = {
       ...saving,
-      apply: (command, context: CommandContext) =>
-        this.write(() => create(sql).apply(command, context), context),
+      apply: (command, context: CommandContext) => {
+        const { budget = new EntryBudget() } = this.pages;
+        return this.write(() => budget.admit(() => create(sql).apply(command, context)), context);
+      },
       query: (query) => this.query(() => create(sql).query(query)),
     };
     if (sample.countFrom) machine.countFrom = (floor) => this.write(() => create(sql).countFrom?.(floor));

@@ -51,6 +51,8 @@ export interface Paged {
   readonly pages: StoredPages;
   /** A failure of this node, such as a read error. Nothing that was computed after it may leave the replica. */
   readonly fault: CodedError | undefined;
+  /** The commands from now on belong to another entry. */
+  beginBatch(): void;
   /** Changes the state in place. @returns the machine of the last version */
   upgrade(upgrade: PagedUpgrade): StateMachine<unknown, unknown, unknown, unknown>;
   /** Throws what `upgrade` would throw, and changes nothing. */

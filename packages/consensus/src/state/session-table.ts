@@ -166,6 +166,25 @@ export class SessionTable {
     this.#touch(session, nowMs);
   }
 
+  /**
+   * Bounds the large results of all sessions together, for a state whose frequent snapshots each hold this table. Those
+   * of the session that was idle for the longest time go first. The bounds are part of the stored format.
+   */
+  boundLargeResults(newest: Uint8Array): void {
+    if (newest.byteLength < largeResultBytes) return;
+    let bytes = 0;
+    for (const session of [...this.#sessions.values()].reverse()) {
+      if (session.resultBytes < largeResultBytes) continue;
+      for (const [batch, results] of [...session.results].reverse()) {
+        if (results === undefined || results.byteLength < largeResultBytes) continue;
+        bytes += results.byteLength;
+        if (bytes <= allLargeResultsBytesMax) continue;
+        session.results.set(batch, undefined);
+        session.resultBytes -= results.byteLength;
+      }
+    }
+  }
+
   /** The table as MessagePack bytes; equal on replicas that applied the same entries. */
   encode(): Uint8Array {
     const rows = [...this.#sessions.values()].map((session) => [
@@ -319,6 +338,9 @@ export class SessionTable {
 function bytesBeside({ parts = [], carried }: BesideResults): number {
   return parts.reduce((sum, { results }) => sum + results.byteLength, carried?.byteLength ?? 0);
 }
+
+const largeResultBytes = 16 * 1024;
+const allLargeResultsBytesMax = 64 * 2 ** 20;
 
 /** How many former sessions of a name are remembered. An earlier one that opens the name again counts as new. */
 const formerHoldersMax = 16;

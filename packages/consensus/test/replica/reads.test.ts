@@ -52,6 +52,7 @@ function setUp({ isLeaseCertain = false } = {}) {
     state,
     epochs,
     applyQueue: {
+      fail: (error) => expect.fail(String(error)),
       get isReadable() {
         return is.readable;
       },

@@ -12,11 +12,12 @@ function setUp() {
   const asked: unknown[] = [];
   const deferred: (() => void)[] = [];
   const reads = new WaitingReads({
-    clock: { nowMs: () => is.nowMs, defer: (run) => void deferred.push(run) },
-    applyQueue: { isReadable: true },
+    clock: { nowMs: () => is.nowMs, defer: (run) => void deferred.push(run), after: () => expect.fail() },
+    applyQueue: { isReadable: true, fail: (error) => expect.fail(String(error)) },
     state: {
       appliedIndex: 1 as LogIndex,
       version: 1,
+      isSql: false,
       answerOrTopics(query) {
         asked.push(query);
         is.nowMs += is.takingMs;

@@ -6,8 +6,8 @@ test('a running replica and one that is restored before every command agree, wit
   // If this changes, so have results, digests or the point at which a limit is reached, and old logs replay differently.
   expect(await runTwins(1, 5)).toMatchInlineSnapshot(`
     {
-      "checksum": "1294f1ba3deb2c97",
-      "succeeded": 3278,
+      "checksum": "80bd8ad426adc610",
+      "succeeded": 3267,
     }
   `);
 });

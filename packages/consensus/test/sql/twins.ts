@@ -91,7 +91,7 @@ const grammar: Readonly<Record<string, string>> = {
     create virtual table f using fts5(a)¦create virtual table r using rtree(id, low, high)¦
     create virtual table words using fts5vocab(f, row)`,
   PRAGMA: `data_version¦page_count¦database_list¦module_list¦table_list¦schema_version¦user_version¦foreign_keys¦
-    defer_foreign_keys¦foreign_key_check¦quick_check¦index_list('TABLE')¦table_xinfo('SOURCE')`,
+    defer_foreign_keys¦legacy_alter_table¦foreign_key_check¦quick_check¦index_list('TABLE')¦table_xinfo('SOURCE')`,
   UNUSUAL: `pragma PRAGMA¦select * from pragma_PRAGMA¦pragma PRAGMA = 1¦pragma foreign_keys = off¦explain READ¦
     explain query plan READ¦select * from sqlite_schema¦select * from temp.sqlite_schema¦select count(*) from sqlite_stmt¦
     select * from sqlite_dbpage¦select changes()¦select total_changes()¦create table temp.t (a)¦analyze¦savepoint s¦
@@ -128,6 +128,11 @@ export async function runTwins(
       outcomeOf(() => running.query(statementOf('STATEMENT', random)));
       await restored.restore(restored.snapshot());
       const context = { position, timeMs: 1e12 + 777 * position, random: () => 0 };
+      const [budget, otherBudget] = [running, restored].map((machine) => {
+        const state = Reflect.get(machine, Symbol.for('quorate.paged'));
+        state.beginBatch();
+        return state.pages.budget;
+      });
       const [one = '', other] = [running, restored].map(
         (machine) => `${outcomeOf(() => machine.apply({ statements, end }, context))} ${machine.digest?.()}`,
       );
@@ -135,6 +140,11 @@ export async function runTwins(
         assert.fail(
           `seed ${seed}, command ${position}: ${statements.map(([text]) => text).join('; ')}\n${one}\n${other}`,
         );
+      assert.deepEqual(
+        budget.pages,
+        otherBudget.pages,
+        `seed ${seed}, command ${position}: other pages were written`,
+      );
       succeeded += one.split('lastId').length - 1;
       hash.update(one);
     }

@@ -127,7 +127,7 @@ export class PagedKeeper implements PagedGroup {
     const isFull = load >= fullLoad || (load > 0 && nodeLoad >= nodeFullLoad);
     // Until an unpacked image is saved, it takes twice the room, and every start unpacks it again.
     const isNeeded = this.#isWanted || state.isSnapshotOutdated || state.pages?.isUnpacked === true;
-    if ((load >= 1 || isFull || isNeeded) && this.canSave) this.save();
+    if ((load >= 1 || isFull || isNeeded || state.isSlowToReplay) && this.canSave) this.save();
     else if (nodeLoad >= nodeDueLoad) this.#node.saveLargest();
     this.#hold(isFull && (this.#isWriting || this.#retry !== undefined) && this.#place !== undefined);
     if (!this.#isImageWanted) return;
@@ -179,7 +179,7 @@ export class PagedKeeper implements PagedGroup {
 
   get #place(): SnapshotPlace | undefined {
     const { state } = this.#options;
-    const isWhole = state.pages !== undefined && !state.isMigrating;
+    const isWhole = state.pages !== undefined && !state.isMigrating && !state.isWithinEntry;
     return isWhole && this.#lastApplied?.index === state.appliedIndex ? this.#lastApplied : undefined;
   }
 
@@ -240,12 +240,14 @@ export class PagedKeeper implements PagedGroup {
   ): Promise<void> {
     const { group, state, snapshots } = this.#options;
     const [changes, bytes, previous] = [state.changes(), this.#bytesSince, this.#newest];
+    const { unsavedMs } = state;
     state.noteSaving();
     await this.#written;
     await saveSnapshot(snapshots, { group, ...place }, changes.chunks, pace);
     if (isObsolete()) return;
     this.#bytesSince -= bytes;
     await this.name(place);
+    state.unsavedMs = Math.max(0, state.unsavedMs - unsavedMs);
     if (!isObsolete() && place.index !== previous?.index) this.#keepEntries(place, bytes, previous);
     await snapshots.prune({ group, ...place });
     await changes.merge((merged) => pace?.appended(merged, { sync: async () => undefined }));

@@ -277,7 +277,7 @@ async function replay(route: Route, found: RecoveryParts): Promise<Replayed> {
     for (const { epoch, entries } of stretches) {
       for (const entry of entries) {
         if (entry.index <= state.appliedIndex) continue;
-        state.apply(entry);
+        while (state.apply(entry, () => slices.isOver) === undefined) await slices.pause();
         if (state.isMigrating) await state.migrate();
         standsAt = { epoch, index: entry.index, reign: entry.reign };
         if (slices.isOver) await slices.pause();

@@ -25,7 +25,7 @@ export const modules = setOf('fts5 fts5vocab rtree rtree_i32');
 
 const pragmas = setOf(`
   table_info table_xinfo index_list index_info index_xinfo foreign_key_list foreign_key_check integrity_check
-  quick_check user_version application_id foreign_keys defer_foreign_keys`);
+  quick_check user_version application_id foreign_keys defer_foreign_keys legacy_alter_table`);
 /** The modules ask for these themselves. */
 const pragmasOfModules = setOf('data_version page_size');
 
