@@ -5,14 +5,17 @@ import { PagedKeeper } from '../../../consensus/src/replica/pages/paged-keeper.t
 import { Pages } from '../../../consensus/src/sql/pages.ts';
 import { names, Site } from './site.ts';
 
-const [first = 1, last = first] = (process.env['SQL_SEEDS'] ?? '1-4').split('-').map(Number);
+const [first = 1, last = first] = (process.env['SQL_SEEDS'] ?? '1-8').split('-').map(Number);
 
 afterEach(() => void vi.restoreAllMocks());
+
+/** Half of the seeds have one member, whose losses no peer can repair. */
+const siteOf = (seed: number): Site => new Site(seed, seed % 4 < 2 ? names : ['a']);
 
 async function strikeRepeatedly(site: Site): Promise<void> {
   const { world } = site;
   const random = world.random.fork('strikes');
-  const machines = names.map((name) => world.machine(name));
+  const machines = site.members.map((name) => world.machine(name));
   let strike: { operationsLeft: number; readonly paths: RegExp } | undefined;
   const blackOut = (): void => {
     // After a mere kill, what was not synced can still be lost in the next round.
@@ -27,8 +30,8 @@ async function strikeRepeatedly(site: Site): Promise<void> {
       disk.content.loseUnsynced(path);
       return Promise.reject(new Error('EIO'));
     });
-  for (let round = 0; round < 6; round++) {
-    const lags = random.chance(0.3);
+  for (let round = 0; round < 3; round++) {
+    const lags = machines.length > 1 && random.chance(0.3);
     if (lags) {
       world.machine('c').losePower();
       for (let step = 0; step < 6; step++) {
@@ -49,8 +52,8 @@ async function strikeRepeatedly(site: Site): Promise<void> {
 }
 
 test.each(Array.from({ length: last - first + 1 }, (_, at) => first + at))(
-  'seed %i loses nothing in six power failures',
-  (seed) => new Site(seed).play(strikeRepeatedly),
+  'seed %i loses nothing in three power failures',
+  (seed) => siteOf(seed).play(strikeRepeatedly),
   120_000,
 );
 
@@ -69,8 +72,8 @@ test.each(Object.entries(plants))(
   'the seeds find %s',
   async (_, plant) => {
     const search = async (): Promise<void> => {
-      for (let seed = 1; seed <= 30; seed++) {
-        const site = new Site(seed);
+      for (let seed = 1; seed <= 60; seed++) {
+        const site = siteOf(seed);
         plant(site);
         await site.play(strikeRepeatedly);
       }

@@ -1,4 +1,4 @@
-/** Three simulated machines with an SQL state machine, and a record of what they have acknowledged. */
+/** Simulated machines with an SQL state machine, and a record of what they have acknowledged. */
 import type { Cluster, ClusterOptions } from '@quorate/consensus';
 import { defineSqlMachine, type Sql, type SqlRow } from '@quorate/consensus/sql';
 import { expect } from 'vitest';
@@ -45,20 +45,23 @@ export const patient = { timeoutMs: 60_000 };
 
 export class Site {
   readonly world: World;
+  readonly members: string[];
   readonly acknowledged: number[] = [];
   readonly events: string[] = [];
   readonly #options: ClusterOptions;
   #lastId = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, members = names) {
+    this.members = members;
     this.world = new World({ seed });
     this.#options = {
       storage: { directory: '/data' },
-      nodes: Object.fromEntries(names.map((name) => [name, `${name}:7400`])),
+      nodes: Object.fromEntries(members.map((name) => [name, `${name}:7400`])),
       secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79',
       algorithm: seed % 2 === 1 ? 'raft' : 'multi-paxos',
       ...machines,
       snapshotEveryBytes: 65_536,
+      segmentBytes: 131_072,
     };
   }
 
@@ -68,7 +71,7 @@ export class Site {
   }
 
   /** Starts those that are down. */
-  async start(which = names): Promise<void> {
+  async start(which = this.members): Promise<void> {
     const down = which
       .map((name) => this.world.machine(name))
       .filter(({ processes }) => processes.length === 0);
@@ -83,7 +86,7 @@ export class Site {
       .spawn({ modules: { [url.href]: ledger }, onEvent: (_, line) => this.events.push(line) });
   }
 
-  async stop(which = names): Promise<void> {
+  async stop(which = this.members): Promise<void> {
     await Promise.all(which.map((name) => this.at(name).stop()));
     for (const name of which) this.world.machine(name).killAll();
   }
@@ -123,7 +126,7 @@ export class Site {
   }
 
   /** Every replica has each acknowledged command once, and no part of a failed one. */
-  async audit(which = names): Promise<void> {
+  async audit(which = this.members): Promise<void> {
     const ask = (node: string, text: string) => this.at(node).query(text, { ...patient, node });
     const first = which[0] as string;
     // This settles the commands whose outcome was unknown.
