@@ -37,4 +37,8 @@ describe('seeds that have found a fault', patient, () => {
     expect(story).toMatch(/members a,c,d,e: done.*rebalance: done/s);
     expect(story).not.toContain('could not be moved');
   });
+
+  test.each([2017, 2049, 2060, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
+    expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
+  });
 });

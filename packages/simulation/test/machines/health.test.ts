@@ -85,6 +85,15 @@ test('a small accept quorum tolerates fewer failures, because elections need mor
     'multi-paxos',
   ));
 
+test('a node that waits to become a member is named with the step that is missing', () =>
+  play(3, async (run) => {
+    await prepareChanges(run);
+    const health = await run.complete('the calls', clusterOf(run.members.at(-1)?.process).health({}));
+    expect(health.problems).toContainEqual(
+      expect.stringMatching(/^node e has no vote .* repeat the change of members, and stop the node/),
+    );
+  }));
+
 test('after growth, members whose option nodes is outdated cause a warning and no problem', () =>
   play(3, async (run) => {
     await prepareChanges(run);

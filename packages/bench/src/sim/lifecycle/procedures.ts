@@ -129,7 +129,7 @@ async function abandonChange(
   await operator.awaitHealth(oneOf(mistakes, observers), {
     what: `members ${members}`,
     isNamedIn: (problem) => problem.includes('repeat the change of members'),
-    work: (cluster) => cluster.reconfigure({ members }),
+    work: (cluster) => cluster.reconfigure({ members }).then(() => keepOnly(site, members)),
   });
   run.tell(`${victim} is destroyed`);
   await site.destroy(victim);
@@ -261,6 +261,11 @@ async function changeMembers(operator: Operator<MemberSite>, members: readonly s
     false,
   );
   await operator.command(`members ${members}`, (cluster) => cluster.reconfigure({ members }));
+  keepOnly(site, members);
+}
+
+function keepOnly(site: MemberSite, members: readonly string[]): void {
+  const former = site.members;
   site.members = members;
   site.discard(former.filter((one) => !members.includes(one)));
 }

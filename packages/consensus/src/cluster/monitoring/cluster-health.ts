@@ -101,8 +101,8 @@ function judgeNodes(findings: HealthFindings) {
 
 /** The cluster neither adds nor stops a node that waits for a vote, so the operator has to be told what to do. */
 function stepToVote(node: string, { members }: HealthFindings): string {
-  const isOutside = members.length > 0 && members.every(({ name }) => name !== node);
-  return isOutside ? ': it is not a member, so run or repeat the change of members' : '';
+  if (members.length === 0 || members.some(({ name }) => name === node)) return '';
+  return ': it is not a member. Run or repeat the change of members, and stop the node if that succeeds without it';
 }
 
 /** `replace` needs a quorum in every group, so it cannot help one that has lost the disks of its majority. */
