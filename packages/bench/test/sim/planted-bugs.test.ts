@@ -10,7 +10,7 @@ const { simulateLifecycle, wayOf } = await import('../../src/sim/lifecycle/simul
 
 const seedsFile = new URL('planted-seeds.json', import.meta.url);
 const seeds: Record<string, number> = JSON.parse(readFileSync(seedsFile, 'utf8'));
-const isSearching = process.env.QUORATE_FIND_SEEDS === '1';
+const isSearching = process.env['QUORATE_FIND_SEEDS'] === '1';
 const seedMax = 300;
 const advice = isSearching
   ? `no seed up to ${seedMax} finds the bug`
