@@ -2,11 +2,11 @@
 import type { Clock } from './clock.ts';
 import { pause } from './concurrency.ts';
 
-export type Backoff = readonly [firstMs: number, longestMs: number];
+export type Backoff = readonly [firstMs: number, longestMs: number, factor?: number];
 
-/** The pause after so many earlier ones: twice the one before, up to the longest. */
-export function backoffMs([firstMs, longestMs]: Backoff, earlier: number): number {
-  return Math.min(firstMs * 2 ** Math.min(earlier, 60), longestMs);
+/** The pause after so many earlier ones: by default twice the one before, up to the longest. */
+export function backoffMs([firstMs, longestMs, factor = 2]: Backoff, earlier: number): number {
+  return Math.min(firstMs * factor ** Math.min(earlier, 60), longestMs);
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   type NodeId,
   type Timer,
 } from '@quorate/core';
+import { backoffMs } from '@quorate/core/internal';
 import type { ReplicaStatus } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { acceptOption } from '../format/mismatch.ts';
@@ -101,15 +102,16 @@ export class StatusWatch {
   }
 
   /** A message to a replica that is not open yet is lost, so it is resent at growing intervals. */
-  #watchUntilHeard(node: NodeId, pauseMs: number): void {
+  #watchUntilHeard(node: NodeId, firstMs: number, earlier = 0): void {
     if (this.isRemoved) return;
     this.#parts.replica(node).tell(encodeReplicaMessage({ type: 'watch-status' }));
     if (this.#options.opensLate !== true) return;
     this.#watchTimers.get(node)?.cancel();
+    const pauseMs = backoffMs([firstMs, renewWatchMs, 1.5], earlier);
     const timer = this.#parts.context.timers.after(pauseMs, () => {
       if (this.#view.statuses().has(node) || this.#view.isDown(node)) return;
       if (pauseMs === renewWatchMs && !this.#view.nodes.includes(node)) return;
-      this.#watchUntilHeard(node, Math.min(1.5 * pauseMs, renewWatchMs));
+      this.#watchUntilHeard(node, firstMs, earlier + 1);
     });
     this.#watchTimers.set(node, timer);
   }
