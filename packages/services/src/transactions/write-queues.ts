@@ -20,6 +20,8 @@ const turnWaitShare = 3 / 4;
 const runsReserved = 6;
 const recentKeysMax = 4_096;
 
+const queuesByRoot = new WeakMap<object, WriteQueues>();
+
 export class WriteQueues {
   /** The last transaction in the queue of each key. */
   readonly #last = new RenewedMap<string, Turn>();
@@ -28,7 +30,14 @@ export class WriteQueues {
   #ended = 0;
   readonly #clock: Clock;
 
-  constructor(clock: Clock) {
+  /** All stores of a client share their queues, because an app may open a `Kv` for each request. */
+  static of(root: { readonly clock: Clock }): WriteQueues {
+    const queues = queuesByRoot.get(root) ?? new WriteQueues(root.clock);
+    queuesByRoot.set(root, queues);
+    return queues;
+  }
+
+  private constructor(clock: Clock) {
     this.#clock = clock;
   }
 

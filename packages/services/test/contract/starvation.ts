@@ -84,9 +84,10 @@ export const putPassesQueue: ContractTest = {
   name: 'a put gets through an endless queue of transactions that claim its key',
   async run(cluster) {
     const queued = new Hold();
-    const client = intercepted(cluster.addClient(), ([kind]) => kind === 'turn' && void queued.pass());
-    // The transactions of one `Kv` would take turns without claims.
-    const rivals = await Promise.all(range(6).map(() => Kv.open(client, patient)));
+    const client = cluster.addClient();
+    // Each rival gets a source of its own, because the transactions of one source take turns without claims.
+    const source = () => intercepted(client, ([kind]) => kind === 'turn' && void queued.pass());
+    const rivals = await Promise.all(range(6).map(() => Kv.open(source(), patient)));
     const kv = await open(cluster);
     const slowly = async (t: Transaction): Promise<void> => {
       await add(t, 'ann', 1);

@@ -44,6 +44,23 @@ test.each([
   });
 });
 
+test.each([{}, { shards: 3 }])('callers take turns although each opens its own Kv, with %j', (layout) =>
+  simulateCluster(options, async (cluster) => {
+    const kv = await Kv.open(cluster, layout);
+    let runs = 0;
+    const requests = range(32).map(async () => {
+      await using own = await Kv.open(cluster);
+      await own.transact((t) => {
+        runs += 1;
+        return increment(t);
+      });
+    });
+    await Promise.all(requests);
+    expect(runs).toBeLessThan(2 * 32);
+    expect((await kv.get('hot'))?.value).toBe(32);
+  }),
+);
+
 test(
   'transactions commit in their order, and none runs more than twice, although some give up',
   onCalmCluster(async ({ kv }) => {
