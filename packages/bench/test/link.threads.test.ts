@@ -6,7 +6,7 @@ import type { LinkResult } from '../src/link/measure-link.ts';
 import { cleanExit, startBench } from './start-bench.ts';
 
 test('writes and the catch-up cross the slow links, and nothing is left behind', async () => {
-  const line = 'link --algorithm raft --delay 10ms --bandwidth 4MiB --size 8MiB';
+  const line = 'link --algorithm raft --delay 10ms --bandwidth 512KiB --size 1MiB';
   const { exit, stdout, result } = await startBench<{ rows: LinkResult[] }>(line, {}, []).ended;
   expect(exit).toEqual(cleanExit);
   const atLeast = (min: number) => expect.toSatisfy((value: number) => value >= min);

@@ -30,6 +30,7 @@ Example:
   quorate-bench link --algorithm raft --delay 20ms --size 1GiB`;
 
 const size = (name: string, text: string) => sizeBytes(name, text, { min: 2 ** 20, max: 2 ** 34 });
+const bandwidth = (name: string, text: string) => sizeBytes(name, text, { min: 2 ** 19, max: 2 ** 34 });
 
 const writeColumns: readonly Column<LinkResult>[] = [
   figure('round trip ms', (row) => showMs(row.roundTripMs)),
@@ -49,7 +50,7 @@ export const linkCommand = defineMeasurement({
   options: [
     algorithmsOption(),
     option('--delay <time>', 'delay in each direction', time(0, 200), '20ms'),
-    option('--bandwidth <size>', 'bytes a second in each direction; default: no limit', size),
+    option('--bandwidth <size>', 'bytes a second in each direction; default: no limit', bandwidth),
     option('--size <size>', 'how much the follower has to catch up', size, '128MiB'),
   ],
   async measure(flags: LinkFlags, onProgress) {
