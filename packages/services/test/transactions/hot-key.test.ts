@@ -44,21 +44,24 @@ test.each([
   });
 });
 
-test.each([{}, { shards: 3 }])('callers take turns although each opens its own Kv, with %j', (layout) =>
-  simulateCluster(options, async (cluster) => {
-    const kv = await Kv.open(cluster, layout);
-    let runs = 0;
-    const requests = range(32).map(async () => {
-      await using own = await Kv.open(cluster);
-      await own.transact((t) => {
-        runs += 1;
-        return increment(t);
+test.each([{}, { shards: 3 }])(
+  'callers take turns although each opens its own Kv, with %j',
+  async (layout) => {
+    await simulateCluster(options, async (cluster) => {
+      const kv = await Kv.open(cluster, layout);
+      let runs = 0;
+      const requests = range(32).map(async () => {
+        await using own = await Kv.open(cluster);
+        await own.transact((t) => {
+          runs += 1;
+          return increment(t);
+        });
       });
+      await Promise.all(requests);
+      expect(runs).toBeLessThan(2 * 32);
+      expect((await kv.get('hot'))?.value).toBe(32);
     });
-    await Promise.all(requests);
-    expect(runs).toBeLessThan(2 * 32);
-    expect((await kv.get('hot'))?.value).toBe(32);
-  }),
+  },
 );
 
 test(
