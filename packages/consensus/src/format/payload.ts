@@ -356,7 +356,11 @@ export function decodeCommitted(
   { index, payload }: { readonly index: number; readonly payload: Uint8Array },
   level: number,
 ): Payload | undefined {
-  if (payload.byteLength === 0) return undefined;
+  if (payload.byteLength === 0) {
+    // A payload that a bug has freed is empty too, and must not be skipped. Copying it throws.
+    new Uint8Array(payload);
+    return undefined;
+  }
   try {
     return decodePayload(payload, level);
   } catch (cause) {

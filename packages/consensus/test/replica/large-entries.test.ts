@@ -1,4 +1,6 @@
+import { freeIfLarge } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { decodeCommitted } from '../../src/format/payload.ts';
 import type { Entry, LogIndex } from '../../src/protocol.ts';
 import { LargeEntries, noteRemoteProposal } from '../../src/replica/memory/large-entries.ts';
 
@@ -28,4 +30,11 @@ test('a proposal is freed only if its client is on another node', () => {
   noteRemoteProposal(remote.payload);
   for (const entry of [local, remote]) large.persisted([entry], undefined);
   expect([1, 2].map((index) => takenUpTo(large, index))).toEqual([0, 1]);
+});
+
+test('a freed entry is not taken for an empty one', () => {
+  const entry = entryAt(1);
+  freeIfLarge(entry.payload);
+  expect(() => decodeCommitted(entry, 3)).toThrow(/detached/);
+  expect(decodeCommitted(entryAt(2, 0), 3)).toBeUndefined();
 });
