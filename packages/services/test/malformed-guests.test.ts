@@ -231,7 +231,6 @@ function damaged(hello: Uint8Array, envelope: Envelope, random: Random): readonl
 
 test.each(['raft', 'multi-paxos'])(
   '%s: 5,000 mutations of handshakes, frames and messages fail no replica and no actor',
-  { timeout: 120_000 },
   (algorithm) =>
     withGuests(algorithm, async (cluster, guests) => {
       const corpus = await recordTraffic(cluster);

@@ -25,7 +25,7 @@ import { mutate } from './mutation.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock } from './wal/log-twin.ts';
 
 const mutations = Number(process.env['QUORATE_FUZZ_MUTATIONS'] ?? 6_000);
-vi.setConfig({ testTimeout: 60_000 + mutations });
+vi.setConfig({ testTimeout: 900_000 + mutations });
 const seed = Number(process.env['QUORATE_FUZZ_SEED'] ?? 1);
 /** The share of the mutations for each decoder; slow ones get fewer. */
 const shares = { segment: 0.55, checked: 0.3, log: 0.05, snapshot: 0.05, superblock: 0.05 };

@@ -59,7 +59,7 @@ test('chunks and records that have missed their deadline get more time', async (
     ]);
   await load();
   expect(await load()).toEqual(Array(2).fill(expect.stringContaining('answer from')));
-}, 60_000);
+});
 
 test('a gRPC package without the experimental resolver API is named', async () => {
   vi.doMock('@grpc/grpc-js', () => ({ experimental: {} }));

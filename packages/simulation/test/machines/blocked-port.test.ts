@@ -1,14 +1,12 @@
 // @module-tag slow
 /** A member keeps its links to the others, but nobody can open a new connection to it. */
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { restart } from '../../src/machines/machine-strikes.ts';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import type { MemberMachine } from '../../src/machines/simulated-machine.ts';
 import { clusterOf } from '../../src/processes/checked-calls.ts';
 import { addressOf } from '../../src/world/simulated-routes.ts';
 import { both } from '../guards/removal.ts';
-
-vi.setConfig({ testTimeout: 240_000 });
 
 function blockPort(run: MachinesRun, { name }: MemberMachine, diallers = run.machines): void {
   for (const { name: from } of diallers)

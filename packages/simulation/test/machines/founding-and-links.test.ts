@@ -1,7 +1,7 @@
 // @module-tag slow
 /** The founding with a fault at each step, the hazards of links and disks, and the planted bugs that these have to find. */
 import type { NodeId } from '@quorate/core';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { MachinesRun as Run } from '../../src/machines/machines-run.ts';
 import { both, rule } from '../guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
@@ -25,7 +25,6 @@ const { MachinesRun } = await import('../../src/machines/machines-run.ts');
 const { addressOf } = await import('../../src/world/simulated-routes.ts');
 const { interruptFounding } = await import('../../src/machines/simulate-machines.ts');
 
-vi.setConfig({ testTimeout: 240_000 });
 afterEach(putAllBack);
 
 // The founding does not depend on the algorithm, so the steps take turns. A second disk matters only between messages.

@@ -24,7 +24,7 @@ function expectOnce({ bytes }: { bytes: number }, copies = 1): void {
   expect(bytes / (copies * needed)).toBeLessThan(1.2);
 }
 
-describe.each(['raft', 'multi-paxos'])('%s', { timeout: 120_000 }, (algorithm) => {
+describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
   function play(script: (run: MachinesRun) => Promise<void>, snapshotEveryBytes = 2 ** 30): Promise<void> {
     const tuning = { snapshotEveryBytes, segmentBytes: 2 ** 20 };
     return new MachinesRun({ algorithm, seed: 1, tuning }).play(async (run) => {

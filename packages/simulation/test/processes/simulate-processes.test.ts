@@ -14,8 +14,6 @@ import {
   withWorkers,
 } from '../../src/internal.ts';
 
-vi.setConfig({ testTimeout: 120_000 });
-
 describe.each([
   { algorithm: 'raft', seed: 119 },
   { algorithm: 'multi-paxos', seed: 190 },

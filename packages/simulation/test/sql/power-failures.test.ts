@@ -54,7 +54,6 @@ async function strikeRepeatedly(site: Site): Promise<void> {
 test.each(Array.from({ length: last - first + 1 }, (_, at) => first + at))(
   'seed %i loses nothing in three power failures',
   (seed) => siteOf(seed).play(strikeRepeatedly),
-  120_000,
 );
 
 const { name } = PagedKeeper.prototype;
@@ -68,17 +67,13 @@ const plants = {
   'a merge without syncs': () => vi.spyOn(Pages.prototype, 'sync').mockResolvedValue(),
 };
 
-test.each(Object.entries(plants))(
-  'the seeds find %s',
-  async (_, plant) => {
-    const search = async (): Promise<void> => {
-      for (let seed = 1; seed <= 60; seed++) {
-        const site = siteOf(seed);
-        plant(site);
-        await site.play(strikeRepeatedly);
-      }
-    };
-    await expect(search()).rejects.toThrow(/is damaged|does not belong|is missing|malformed/);
-  },
-  120_000,
-);
+test.each(Object.entries(plants))('the seeds find %s', async (_, plant) => {
+  const search = async (): Promise<void> => {
+    for (let seed = 1; seed <= 60; seed++) {
+      const site = siteOf(seed);
+      plant(site);
+      await site.play(strikeRepeatedly);
+    }
+  };
+  await expect(search()).rejects.toThrow(/is damaged|does not belong|is missing|malformed/);
+});
