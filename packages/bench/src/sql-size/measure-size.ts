@@ -71,14 +71,15 @@ export class SizeMeasurement {
 
   /** The rows come from this process, so that the garbage of a client does not count as memory of the node. */
   #fill({ from, to, sizeBytes }: Readonly<Record<'from' | 'to' | 'sizeBytes', number>>): Promise<void> {
-    const bodies = Array.from({ length: rowsPerCommand }, () => randomBytes(rowBytes));
-    const text = `insert into t (body) values ${bodies.map(() => '(?)')}`;
+    // The rows of a command share one value, which makes filling several times faster.
+    const body = randomBytes(rowBytes);
+    const text = `insert into t (body) values ${Array(rowsPerCommand).fill('(?1)')}`;
     let bytes = from;
     const write = async (client: Cluster): Promise<void> => {
       const db = await Database.open(client, 'rows', patient);
       while (bytes < to) {
         bytes += rowsPerCommand * rowBytes;
-        await db.run(text, bodies, patient);
+        await db.run(text, [body], patient);
         this.#onProgress((0.9 * bytes) / sizeBytes, 'filling');
       }
     };

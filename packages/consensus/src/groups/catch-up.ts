@@ -36,6 +36,7 @@ async function requestEpoch(change: EpochChange, parts: ChangedGroup): Promise<n
     (node) => change.renewed.includes(node) || !client.epoch?.members.includes(node),
   );
   using watch = new JoinerWatch(joiners, parts, operation.clock);
+  let uncertain: unknown;
   for (;;) {
     const { deadlineMs } = operation;
     operation.asking();
@@ -47,7 +48,10 @@ async function requestEpoch(change: EpochChange, parts: ChangedGroup): Promise<n
       if (isForOtherEpoch(error)) return undefined;
       // The leader waits only until the deadline that it was told, and progress may have extended that since.
       const hasMoreTime = operation.deadlineMs > deadlineMs && !operation.signal.aborted;
-      if (!hasCode(error, 'ERR_NO_QUORUM') || !hasMoreTime) throw error;
+      // A change names its epoch, so it is safe to repeat. But no later error may claim that nothing was changed.
+      if (hasCode(error, 'ERR_OUTCOME_UNKNOWN')) uncertain = error;
+      const isLate = error === uncertain || hasCode(error, 'ERR_NO_QUORUM');
+      if (!isLate || !hasMoreTime) throw uncertain ?? error;
     }
   }
 }

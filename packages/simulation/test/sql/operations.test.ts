@@ -121,7 +121,9 @@ describe.each([
       await site.start();
       await site.audit();
       await site.stop();
-      await site.start(['a', 'b']);
+      await site.start();
+      await site.audit();
+      await site.stop(['c']);
       await site.write('a', 2);
       await site.stop(['a', 'b']);
       await site.start();
@@ -173,6 +175,9 @@ describe.each([
       );
       await site.start(['b']);
       const added = site.at('a').reconfigure({ members: ['a', 'b'] }, { stallTimeoutMs: 5_000 });
+      // The leader does not answer by the first deadline, which progress has extended.
+      site.world.time.after(3_800, () => void site.at('a').faults.pause('a'));
+      site.world.time.after(5_600, () => void site.at('a').faults.resume('a'));
       while (!(await Promise.race([added, site.world.sleep(500)])))
         await site.at('a').propose('swallow', { timeoutMs: 3_000 });
       expect(slowWrites).toBeLessThanOrEqual(0);
