@@ -265,3 +265,17 @@ describe('a disk that hangs', () => {
     await end.close();
   });
 });
+
+test('writes from shared memory that are sent together keep their places and their order', async () => {
+  const path = join(directory, 'pages');
+  const file = await start().fileSystem.open(path, 'create');
+  const shared = Buffer.from(new SharedArrayBuffer(6)).fill('abcdef');
+  await Promise.all([
+    file.write([shared.subarray(0, 2)], 3),
+    file.write([shared.subarray(2, 5)], 0),
+    file.write([Buffer.from('XY')], 1),
+    file.write([shared.subarray(5)], 2),
+  ]);
+  await file.close();
+  expect(await readFile(path, 'utf8')).toBe('cXfab');
+});
