@@ -6,7 +6,7 @@ test('a running replica and one that is restored before every command agree, wit
   // If this changes, so have results, digests or the point at which a limit is reached, and old logs replay differently.
   expect(await runTwins(1, 5)).toMatchInlineSnapshot(`
     {
-      "checksum": "80bd8ad426adc610",
+      "checksum": "c3911cb6191700c4",
       "succeeded": 3267,
     }
   `);

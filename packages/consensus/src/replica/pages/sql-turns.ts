@@ -12,7 +12,8 @@ const turnMs = 10;
 const harmlessMs = 50;
 /** The nodes do not rest at the same moments. Only if each is free for most of the time is a majority free together. */
 const restFactor = 2;
-const restMsMax = 2_000;
+/** A turn also looks long if the process was suspended in it. */
+const restMsMax = 10_000;
 
 const threads = new WeakMap<TurnClock, SqlTurns>();
 

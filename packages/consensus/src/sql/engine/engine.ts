@@ -12,7 +12,7 @@ import {
   Memory,
   type Signature,
 } from './binary.ts';
-import { type Budget, budgets, costs, type Limit } from './limits.ts';
+import { type Budget, budgets, costs, type Limit, readAheadPages } from './limits.ts';
 import { counters } from './metering.ts';
 import type { PageStore } from './page-store.ts';
 
@@ -44,6 +44,7 @@ export class Engine {
 
   readonly #memory = new Memory({ initial: 128, maximum: 32_768 });
   #view: DataView;
+  #lastRead = 0;
   #memoryBytesMax = 0;
   #isOutOfMemory = false;
 
@@ -72,6 +73,7 @@ export class Engine {
     this.#view.setUint32(counters.stack, budget.stackBytes, true);
     this.#memoryBytesMax = budget.memoryBytes;
     this.hasWritten = false;
+    this.#lastRead = 0;
   }
 
   /** If it is set below zero, the next function of SQLite traps. */
@@ -145,7 +147,9 @@ export class Engine {
     }
     const page = store.read(number);
     this.heap.set(bytes === page.length ? page : page.subarray(from, from + bytes), into);
-    this.workLeft -= costs.pageRead;
+    const isNear = number >= this.#lastRead && number <= this.#lastRead + readAheadPages;
+    this.workLeft -= costs.pageRead + (isNear ? 0 : costs.seek);
+    this.#lastRead = number;
     return ok;
   }
 

@@ -27,7 +27,17 @@ export const budgets = {
 } as const satisfies Record<string, Budget>;
 
 /** The work that is charged for what happens outside WebAssembly. */
-export const costs = { statement: 5_000, pageRead: 15_000, callback: 500, value: 500, byte: 8 } as const;
+export const costs = {
+  statement: 5_000,
+  pageRead: 15_000,
+  seek: 85_000,
+  callback: 500,
+  value: 500,
+  byte: 8,
+} as const;
+
+/** A read that is not within so many pages after the last one costs a seek, because it may have to wait for the disk. */
+export const readAheadPages = 32;
 
 export const textBytesMax = mebibyte;
 export const valueBytesMax = 16 * mebibyte;
