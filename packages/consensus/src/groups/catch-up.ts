@@ -50,7 +50,8 @@ async function requestEpoch(change: EpochChange, parts: ChangedGroup): Promise<n
       const hasMoreTime = operation.deadlineMs > deadlineMs && !operation.signal.aborted;
       // A change names its epoch, so it is safe to repeat. But no later error may claim that nothing was changed.
       if (hasCode(error, 'ERR_OUTCOME_UNKNOWN')) uncertain = error;
-      const isLate = error === uncertain || hasCode(error, 'ERR_NO_QUORUM');
+      const isLate =
+        error === uncertain || hasCode(error, 'ERR_NO_QUORUM') || hasCode(error, 'ERR_OVERLOADED');
       if (!isLate || !hasMoreTime) throw uncertain ?? error;
     }
   }

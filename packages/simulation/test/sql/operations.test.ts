@@ -176,8 +176,8 @@ describe.each([
       await site.start(['b']);
       const added = site.at('a').reconfigure({ members: ['a', 'b'] }, { stallTimeoutMs: 5_000 });
       // The leader does not answer by the first deadline, which progress has extended.
-      site.world.time.after(3_800, () => void site.at('a').faults.pause('a'));
-      site.world.time.after(5_600, () => void site.at('a').faults.resume('a'));
+      site.world.time.after(3_000, () => void site.at('a').faults.pause('a'));
+      site.world.time.after(5_400, () => void site.at('a').faults.resume('a'));
       while (!(await Promise.race([added, site.world.sleep(500)])))
         await site.at('a').propose('swallow', { timeoutMs: 3_000 });
       expect(slowWrites).toBeLessThanOrEqual(0);
