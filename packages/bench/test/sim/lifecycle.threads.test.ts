@@ -38,6 +38,10 @@ describe('seeds that have found a fault', patient, () => {
     expect(story).not.toContain('could not be moved');
   });
 
+  test('a new member whose thread crashes during the start fails with the right error', async () => {
+    expect((await passing(10196)).story).toContain('the thread of node e crashes');
+  });
+
   test.each([2017, 2049, 2060, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

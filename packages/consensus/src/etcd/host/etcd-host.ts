@@ -72,7 +72,7 @@ export class EtcdHost extends ThreadHost implements Host {
       { timeoutMs, ...(signal && { signal }) },
       (operation) =>
         operation.wait(
-          () => this.#open(),
+          () => this.#open().catch((error) => this.failStart(localNodeName, error)),
           () => unanswered('ERR_NO_QUORUM', line, first.outages(), { endpoints }),
         ),
     );
@@ -157,7 +157,8 @@ export class EtcdHost extends ThreadHost implements Host {
   protected nodeEnded(node: NodeId, reason: string, cause: string): void {
     this.nodes.noteEnd(cause);
     // A thread that ends during the start fails the start.
-    if (this.#clusterId !== undefined) this.restarts.nodeDown(node, reason, { cause, isHeard: false });
+    if (this.#clusterId === undefined) this.stopped.abort(this.endedInStart(node));
+    else this.restarts.nodeDown(node, reason, { cause, isHeard: false });
     this.parts.app.clients.nodeDown(node);
   }
 }

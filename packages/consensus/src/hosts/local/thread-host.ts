@@ -1,6 +1,6 @@
 /** What all hosts that run nodes in the threads of this process share: modules, service actors, warnings and restarts. */
 import { setMaxListeners } from 'node:events';
-import { ActorSystem, type NodeId, type NodeInspection } from '@quorate/core';
+import { ActorSystem, CodedError, hasCode, type NodeId, type NodeInspection } from '@quorate/core';
 import type { App } from '../../app/app.ts';
 import { type Emit, warningsOnly } from '../../app/cluster-events.ts';
 import type { Service } from '../../app/host.ts';
@@ -38,7 +38,7 @@ export async function startThreads(
 }
 
 export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts> {
-  abstract readonly nodes: Pick<NodeLifecycle, 'nodes' | 'failureOf'>;
+  abstract readonly nodes: Pick<NodeLifecycle, 'nodes' | 'failureOf' | 'outageOf'>;
   protected abstract readonly restarts: NodeRestarts;
   protected readonly parts: Parts;
   protected readonly system: ActorSystem;
@@ -142,6 +142,16 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       warn: (message) => this.warnUnlessStopped(message),
       givenUp: (node) => emit('node-given-up', node),
     });
+  }
+
+  /** If a thread ends between two steps of its start, the next step only finds that nobody is at the address. */
+  protected failStart(node: NodeId, cause: unknown): never {
+    throw hasCode(cause, 'ERR_DEAD_LETTER') ? this.endedInStart(node) : cause;
+  }
+
+  protected endedInStart(node: NodeId): CodedError {
+    const line = `node ${node} did not finish its start: it ${this.nodes.outageOf(node) ?? 'has ended'}`;
+    return new CodedError('ERR_STOPPED', line, { node });
   }
 
   /** Starts the actor of a node, with the modules and service actors that the app has asked for so far. */
