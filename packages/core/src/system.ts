@@ -29,7 +29,7 @@ import type { NodeDownReason } from './thread/node-down-reason.ts';
 import { Placements } from './thread/placements.ts';
 import { PortMesh } from './thread/port-mesh.ts';
 import { shownLetter } from './thread/reporter.ts';
-import { type ThreadPlatform } from './thread/thread-platform.ts';
+import type { ThreadPlatform } from './thread/thread-platform.ts';
 import { Threads } from './thread/threads.ts';
 import { workerThreads } from './thread/worker-threads.ts';
 

@@ -4,13 +4,13 @@ import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
-import { withStarted } from '../cleanup.ts';
-import { quietLog } from '../quiet-log.ts';
 import { newSecret } from '@quorate/core/internal';
 import { type CalledProcess, withProcess } from '../called-process.ts';
+import { withStarted } from '../cleanup.ts';
 import { freePorts } from '../free-ports.ts';
 import { median } from '../measurement/samples.ts';
 import type { OnProgress } from '../progress.ts';
+import { quietLog } from '../quiet-log.ts';
 import type { Marked, MemberRequests } from './member.ts';
 
 export const smallBytes = 100e6;

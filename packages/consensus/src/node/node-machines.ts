@@ -1,5 +1,5 @@
 /** The state machines of the named groups, in the thread of a node. `hosts/local/node-modules.ts` is the app's side. */
-import { type LoadOptions } from '@quorate/core';
+import type { LoadOptions } from '@quorate/core';
 import type { GuestsMessage } from '../format/guest-versions.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
 import { type Platform, realPlatform } from '../platform/platform.ts';

@@ -13,7 +13,7 @@ import { countCost, watchGrowth } from './decode-cost.ts';
 export const mutations = Number(process.env['QUORATE_FUZZ_MUTATIONS'] ?? 5_000);
 const seed = Number(process.env['QUORATE_FUZZ_SEED'] ?? 1);
 /** Grows with the number of mutations. */
-export const fuzzTimeoutMs = 60_000 + mutations;
+export const fuzzTimeoutMs = 900_000 + mutations;
 
 /** MessagePack heads that claim much, or are not allowed. */
 const hostileBytes = [

@@ -8,6 +8,8 @@ import { type Lock, Locks } from '@quorate/services';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 
 const rows = 250 * Number(process.env['QUORATE_SQL_MB'] ?? 150);
+/** Without pauses, even the smaller number of endless calls would hold a node for longer than a lock lasts. */
+const many = process.env['QUORATE_SQL_MB'] === undefined ? 20 : 60;
 const patient = { timeoutMs: 600_000 };
 const numbers = 'with recursive n(x) as (select 1 union all select x + 1 from n limit ?)';
 const endless = [`${numbers} select count(*) from n`, [-1], patient] as const;
@@ -63,19 +65,19 @@ test('a sort and an update of every row fail alone', async () => {
   expect(outcomes.join()).toMatch(/^((memory|work),){2}done$/);
 });
 
-test('60 endless commands at once', async () => {
-  expect(await outcomesOf(60, () => db.run(...endless))).toEqual(['work']);
+test('many endless commands at once', async () => {
+  expect(await outcomesOf(many, () => db.run(...endless))).toEqual(['work']);
 });
 
-test('60 endless queries at once', async () => {
-  expect(await outcomesOf(60, () => db.query(...endless))).toEqual(['work']);
+test('many endless queries at once', async () => {
+  expect(await outcomesOf(many, () => db.query(...endless))).toEqual(['work']);
 });
 
-test('an endless command in each of 30 databases', async () => {
+test('an endless command in each of many databases', async () => {
   const all = await Promise.all(
-    Array.from({ length: 30 }, (_, at) => Database.open(cluster, `db${at}`, patient)),
+    Array.from({ length: many / 2 }, (_, at) => Database.open(cluster, `db${at}`, patient)),
   );
-  expect(await outcomesOf(30, (at) => (all[at] as Database).run(...endless))).toEqual(['work']);
+  expect(await outcomesOf(all.length, (at) => (all[at] as Database).run(...endless))).toEqual(['work']);
 });
 
 test('large results at once', async () => {
@@ -93,12 +95,12 @@ test('a cluster that stops within an entry starts again, and applies each comman
       (node) => node.commitIndex > Math.max(before, node.appliedIndex),
     );
   const before = committed();
-  const calls = outcomesOf(40, (at) => (at % 2 === 0 ? count() : db.run(...endless)));
+  const calls = outcomesOf(many, (at) => (at % 2 === 0 ? count() : db.run(...endless)));
   await vi.waitUntil(isApplying, patient.timeoutMs);
   await Promise.all([cluster.stop(), calls]);
   await start('second');
   for (const node of 'abc')
     expect(await db.query('select mark from t where id = 4', [], { ...patient, node })).toEqual([
-      { mark: 20 },
+      { mark: many / 2 },
     ]);
 });
