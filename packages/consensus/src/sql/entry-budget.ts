@@ -2,6 +2,7 @@
 import { valueDepthMax } from '@quorate/core';
 import { entryLimits, limitExceeded } from './engine/limits.ts';
 import { pageBytes } from './engine/page-store.ts';
+import { blobOverheadBytes } from './engine/values.ts';
 
 export class EntryBudget {
   readonly pages = new Set<number>();
@@ -29,7 +30,7 @@ export class EntryBudget {
 function bytesOf(value: unknown, depth: number): number {
   if (typeof value === 'string') return 16 + Buffer.byteLength(value);
   if (typeof value !== 'object' || value === null || depth > valueDepthMax) return 16;
-  if (ArrayBuffer.isView(value)) return 16 + value.byteLength;
+  if (ArrayBuffer.isView(value)) return 16 + blobOverheadBytes + value.byteLength;
   let bytes = 16;
   const isList = Array.isArray(value) || value instanceof Map || value instanceof Set;
   for (const item of isList ? value : Object.values(value)) {

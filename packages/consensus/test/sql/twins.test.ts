@@ -6,7 +6,7 @@ test('a running replica and one that is restored before every command agree, wit
   // If this changes, so have results, digests or the point at which a limit is reached, and old logs replay differently.
   expect(await runTwins(1, 5)).toMatchInlineSnapshot(`
     {
-      "checksum": "c3911cb6191700c4",
+      "checksum": "2b30190738cb44b1",
       "succeeded": 3267,
     }
   `);

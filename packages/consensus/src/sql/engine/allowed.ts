@@ -72,6 +72,8 @@ export function allowedKeywordOf(text: string): string {
 /** The arguments of `sqlite3_set_authorizer`'s callback, in lower case. */
 type Request = Readonly<Record<'keyword' | 'first' | 'second' | 'database', string>> & {
   readonly action: number;
+  /** Whether it comes from a view or trigger. */
+  readonly isNested: boolean;
 };
 
 const actions = { insert: 18, pragma: 19, read: 20, createVirtualTable: 29, function: 31 } as const;
@@ -94,11 +96,25 @@ export function refusalOf({ keyword, action, first, second, database }: Request)
       return unlisted('module', second, modules);
     case actions.function:
       // ALTER TABLE is implemented with functions that no statement can name.
-      if (functions.has(second) || (keyword === 'alter' && second.startsWith('sqlite_'))) return undefined;
-      return `the function ${second}() is not allowed, because replicas could disagree on its result`;
+      return keyword === 'alter' && second.startsWith('sqlite_') ? undefined : refusalOfFunction(second);
     default:
       return undefined;
   }
+}
+
+export function refusalOfFunction(name: string): string | undefined {
+  if (functions.has(name)) return undefined;
+  return `the function ${name}() is not allowed, because replicas could disagree on its result`;
+}
+
+export function mayExpandView({ action, second, isNested }: Request): boolean {
+  return isNested || (action === actions.pragma && second !== '');
+}
+
+/** The column of an FTS5 table that has the table's name counts the connection's cursors, and these functions take it. */
+export function usesCursorId({ action, first, second }: Request): boolean {
+  if (action === actions.function) return ['bm25', 'highlight', 'snippet'].includes(second);
+  return action === actions.read && first === second;
 }
 
 function unlisted(kind: string, name: string, allowed: ReadonlySet<string>): string | undefined {

@@ -7,10 +7,10 @@ import { metered } from './metering.ts';
 type IntegerFunction =
   | '_wasm_db_config_ip' | 'bind_blob' | 'bind_double' | 'bind_int64' | 'bind_null' | 'bind_parameter_count' | 'bind_text'
   | 'changes' | 'clear_bindings' | 'close_v2' | 'column_blob' | 'column_bytes' | 'column_count' | 'column_double'
-  | 'column_name' | 'column_type' | 'drop_modules' | 'errmsg' | 'extended_errcode' | 'file_control'
+  | 'column_name' | 'column_type' | 'create_function' | 'drop_modules' | 'errmsg' | 'extended_errcode' | 'file_control'
   | 'finalize' | 'free' | 'get_autocommit' | 'initialize' | 'limit' | 'malloc' | 'open_v2' | 'prepare_v2' | 'randomness'
-  | 'reset' | 'set_authorizer' | 'set_last_insert_rowid' | 'step' | 'stmt_readonly' | 'total_changes'
-  | 'vfs_register';
+  | 'reset' | 'result_error' | 'set_authorizer' | 'set_last_insert_rowid' | 'step' | 'stmt_readonly' | 'total_changes'
+  | 'user_data' | 'vfs_register';
 
 export type Exports = Readonly<
   Record<`sqlite3_${IntegerFunction}`, (...values: (number | bigint)[]) => number>
@@ -50,7 +50,7 @@ export function instantiate(provided: Readonly<Record<string, unknown>>): Export
 }
 
 /** The parameters and the result of a C function, with `i` for 32 bits and `j` for 64, which arrive as a bigint. */
-export type Signature = `${string}:i`;
+export type Signature = `${string}:${'i' | ''}`;
 export type Callback = (a: number, b: number, c: number, d: number, e: number) => unknown;
 
 const wrappers = new Map<Signature, object>();

@@ -1,5 +1,12 @@
 /** One SQLite connection to a `PageStore`: prepares statements, binds their values and reads their rows. */
-import { allowedKeywordOf, dataKeywords, modules, pragmaOf, withoutLeadingComments } from './allowed.ts';
+import {
+  allowedKeywordOf,
+  dataKeywords,
+  modules,
+  pragmaOf,
+  refusalOfFunction,
+  withoutLeadingComments,
+} from './allowed.ts';
 import type { Engine } from './engine.ts';
 import { costs, limitExceeded, resultBytesMax, schemaBytesMax, valueBytesMax } from './limits.ts';
 import { type PageStore, reservedBytes } from './page-store.ts';
@@ -13,7 +20,10 @@ const switches = { foreignKeys: 1002, stablePlans: 1007, defensive: 1010 } as co
 /** Without spilling, changed pages stay in SQLite's memory until the commit. */
 const settings =
   'locking_mode=exclusive journal_mode=memory synchronous=off temp_store=memory cache_spill=off cache_size=-8192';
+const deterministicUtf8 = 0x801;
 const cachedMax = 128;
+/** A message can quote a whole value, and the errors of an entry stay in memory until it ends. */
+const messageBytesMax = 1_000;
 /** To keep more virtual tables connected would save too much of the work that a new connection has to do. */
 const connectedTablesMax = 100;
 /** The stack of the shared engine allows no deeper nesting of views. */
@@ -23,6 +33,7 @@ interface Prepared {
   readonly pointer: number;
   readonly keyword: string | undefined;
   readonly writes: boolean;
+  readonly usesCursorId: boolean;
   readonly parameters: number;
   readonly columns: readonly string[];
   /** What it took to prepare. Each call pays that once, so that the cache cannot hide an expensive statement. */
@@ -38,7 +49,10 @@ export class Connection {
   readonly #own = new Map<string, Prepared>();
   readonly #hasVirtualTables: boolean;
   readonly #views: number;
+  /** C strings that have to live as long as the connection. */
+  readonly #refusedNames: number[] = [];
   #surcharge = 0;
+  #mustHideHistory = false;
   #calls = 0;
   #checksForeignKeys = true;
   #isSpent = false;
@@ -76,8 +90,12 @@ export class Connection {
     return this.engine.c.sqlite3_get_autocommit(this.#db) === 0;
   }
 
-  /** @param isFirstAttempt see `Transaction` */
-  beginCall(mayWrite: boolean, isFirstAttempt: boolean): void {
+  /**
+   * @param isFirstAttempt see `Transaction`
+   * @param isReplicated whether other replicas have to get the same results
+   */
+  beginCall(mayWrite: boolean, isFirstAttempt: boolean, isReplicated: boolean): void {
+    this.#mustHideHistory = isFirstAttempt && isReplicated && this.#hasVirtualTables;
     // SQLite caches the columns of views. Without them, it expands a view again for each view that is built on it.
     this.#surcharge = isFirstAttempt ? Math.min(this.#views, viewDepthMax) >> 2 : 0;
     this.#calls += 1;
@@ -112,7 +130,9 @@ export class Connection {
     engine.workLeft -= costs.statement + costs.byte * (source.length + bytesOfRow(values));
     // This makes SQLite ask for the seed again.
     c.sqlite3_randomness(0, 0);
+    engine.seen.randomness = false;
     const { pointer, keyword = '', writes, parameters, columns } = this.#statementFor(source);
+    engine.seen.view = false;
     const isData = dataKeywords.has(keyword);
     const changesBefore = writes ? c.sqlite3_total_changes(this.#db) : 0;
     const rows: SqlValue[][] = [];
@@ -141,6 +161,9 @@ export class Connection {
       if (error instanceof SqlError) this.#release(pointer, isData);
       this.#isSpent ||= this.#hasVirtualTables;
       throw error;
+    } finally {
+      // A virtual table prepares statements of its own, and a view keeps the random names that it gets in them.
+      this.#isSpent ||= engine.seen.view && engine.seen.randomness;
     }
     this.#release(pointer, isData);
     if (keyword === 'pragma') this.#switchForeignKeys(source);
@@ -166,11 +189,28 @@ export class Connection {
     this.#forget(this.#cached);
     this.#forget(this.#own);
     this.engine.c.sqlite3_close_v2(this.#db);
+    for (const at of this.#refusedNames) this.engine.c.sqlite3_free(at);
   }
 
   #restrict(): void {
     const { engine } = this;
     const { c, pointers } = engine;
+    // The authorizer is not asked about the expressions that ALTER TABLE adds, so the functions themselves are replaced.
+    for (const [name, count] of [...this.scan('select name, narg from pragma_function_list', [])]) {
+      if (refusalOfFunction(String(name)) === undefined) continue;
+      const at = engine.textIn(String(name));
+      this.#refusedNames.push(at);
+      c.sqlite3_create_function(
+        this.#db,
+        at,
+        Math.max(-1, Number(count)),
+        deterministicUtf8,
+        at,
+        pointers.refuse,
+        0,
+        0,
+      );
+    }
     c.sqlite3_set_authorizer(this.#db, pointers.authorize, 0);
     c.sqlite3_limit(this.#db, lengthLimit, valueBytesMax);
     for (const one of Object.values(switches)) c.sqlite3__wasm_db_config_ip(this.#db, one, 1, 0);
@@ -215,6 +255,8 @@ export class Connection {
     }
     if (statement.paidInCall !== this.#calls) this.engine.workLeft -= statement.work;
     statement.paidInCall = this.#calls;
+    // Without work left, the call is repeated on a new engine.
+    if (statement.usesCursorId && this.#mustHideHistory) this.engine.workLeft = -1;
     this.#authorizeAs(statement.keyword);
     return statement;
   }
@@ -251,7 +293,10 @@ export class Connection {
     if (source.includes('\0')) throw new SqlError('SQLITE_MISUSE', 'the statement contains a NUL character');
     this.#authorizeAs(keyword);
     const at = engine.textIn(source);
+    engine.seen.cursorId = false;
     const code = c.sqlite3_prepare_v2(this.#db, at, -1, out, out + 4);
+    // SQLite appends a random number to the sixth column of the same name, which no later call may find in a cache.
+    this.#isSpent ||= keyword !== undefined && engine.seen.randomness;
     engine.workLeft -= this.#surcharge * (workLeft - engine.workLeft);
     const pointer = engine.heap.readInt32LE(out);
     const rest = code === ok ? engine.textAt(engine.heap.readInt32LE(out + 4)) : '';
@@ -266,6 +311,7 @@ export class Connection {
       pointer,
       keyword,
       writes: keyword !== 'explain' && c.sqlite3_stmt_readonly(pointer) === 0,
+      usesCursorId: engine.seen.cursorId,
       parameters: c.sqlite3_bind_parameter_count(pointer),
       columns: Array.from({ length }, (_, place) => engine.textAt(c.sqlite3_column_name(pointer, place))),
       work: workLeft - engine.workLeft,
@@ -322,6 +368,6 @@ export class Connection {
     const name = codeNameOf(c.sqlite3_extended_errcode(this.#db));
     const limit =
       name === 'SQLITE_TOOBIG' ? `: a value or row has a limit of ${valueBytesMax / 2 ** 20} MiB` : '';
-    throw new SqlError(name, this.engine.textAt(c.sqlite3_errmsg(this.#db)) + limit);
+    throw new SqlError(name, this.engine.textAt(c.sqlite3_errmsg(this.#db), messageBytesMax) + limit);
   }
 }

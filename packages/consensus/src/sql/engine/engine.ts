@@ -3,7 +3,7 @@
  *
  * An exception that passes through SQLite's code, such as that of a budget, leaves the instance unusable.
  */
-import { refusalOf } from './allowed.ts';
+import { mayExpandView, refusalOf, refusalOfFunction, usesCursorId } from './allowed.ts';
 import {
   asWasmFunction,
   type Callback,
@@ -29,7 +29,7 @@ export class Engine {
   /** Eight bytes for the output parameters of a call. */
   readonly out: number;
   /** C pointers to what connections install. */
-  readonly pointers: Readonly<Record<'name' | 'authorize' | 'free', number>>;
+  readonly pointers: Readonly<Record<'name' | 'authorize' | 'refuse' | 'free', number>>;
 
   // Calls are synchronous, so these fields describe the one connection that is running.
   store!: PageStore;
@@ -39,6 +39,8 @@ export class Engine {
   keyword: string | undefined;
   /** Why the authorizer has rejected the running statement. */
   refusal: string | undefined;
+  /** What SQLite has done since the connection cleared these flags. */
+  readonly seen = { randomness: false, view: false, cursorId: false };
   /** Whether the store was written to since `allow`. */
   hasWritten = false;
 
@@ -63,6 +65,7 @@ export class Engine {
     this.pointers = {
       name: this.textIn('quorate'),
       authorize: this.#pointerTo('iiiiii:i', (_, ...request) => this.#authorize(...request)),
+      refuse: this.#pointerTo('iii:', (context) => this.#refuse(context)),
       free: this.c.__indirect_function_table.grow(1, this.c.sqlite3_free),
     };
     this.c.sqlite3_vfs_register(this.#fileSystem(this.#fileMethods()), 1);
@@ -101,8 +104,8 @@ export class Engine {
     return at;
   }
 
-  textAt(at: number): string {
-    return at === 0 ? '' : this.heap.toString('utf8', at, this.heap.indexOf(0, at));
+  textAt(at: number, bytesMax = Number.POSITIVE_INFINITY): string {
+    return at === 0 ? '' : this.heap.toString('utf8', at, Math.min(at + bytesMax, this.heap.indexOf(0, at)));
   }
 
   /** A C array or struct of 32-bit fields. */
@@ -129,9 +132,19 @@ export class Engine {
       .slice(0, 3)
       .map((at) => this.textAt(at).toLowerCase());
     this.workLeft -= 4 * costs.callback + costs.byte * (first.length + second.length);
-    const refusal = refusalOf({ keyword: this.keyword, action, first, second, database });
+    const request = { keyword: this.keyword, action, first, second, database, isNested: texts[3] !== 0 };
+    this.seen.view ||= mayExpandView(request);
+    this.seen.cursorId ||= usesCursorId(request);
+    const refusal = refusalOf(request);
     this.refusal ??= refusal;
     return refusal === undefined ? ok : denied;
+  }
+
+  /** Stands in for a function that is not allowed. Its user data is its name. */
+  #refuse(context: number): void {
+    const name = this.c.sqlite3_user_data(context);
+    this.refusal ??= refusalOfFunction(this.textAt(name));
+    this.c.sqlite3_result_error(context, name, -1);
   }
 
   #pointerTo(signature: Signature, run: Callback = () => ok): number {
@@ -196,6 +209,7 @@ export class Engine {
       fullPath: this.#pointerTo('iiii:i', (_, _name, _bytes, out) => void this.heap.write('state\0', out)),
       ...{ openLibrary: 0, libraryError: 0, findSymbol: 0, closeLibrary: 0 },
       randomness: this.#pointerTo('iii:i', (_, bytes, out) => {
+        this.seen.randomness = true;
         for (let at = 0; at < bytes; at++) this.heap[out + at] = 0;
         for (let at = 0; at < this.seed.length; at++) this.#view.setFloat64(out + 8 * at, this.seed[at] ?? 0);
       }),

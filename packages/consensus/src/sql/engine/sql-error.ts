@@ -11,6 +11,8 @@ export class SqlError extends Error {
     super(message);
     this.code = code;
     this.details = details;
+    // Until V8 has formatted the stack, it holds the objects of its frames, and with them the memory of an engine.
+    void this.stack;
   }
 }
 

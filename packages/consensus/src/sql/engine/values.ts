@@ -66,11 +66,16 @@ export function narrowed(value: bigint): number | bigint {
   return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
+/** What a `Uint8Array` takes of the heap, apart from its bytes. */
+export const blobOverheadBytes = 192;
+
 /** An estimate of what a row takes in memory and in a message. */
 export function bytesOfRow(row: readonly SqlValue[]): number {
   let bytes = 16 * (row.length + 1);
-  for (const value of row)
-    if (typeof value === 'string' || value instanceof Uint8Array) bytes += Buffer.byteLength(value);
+  for (const value of row) {
+    if (typeof value === 'string') bytes += Buffer.byteLength(value);
+    else if (value instanceof Uint8Array) bytes += blobOverheadBytes + value.length;
+  }
   return bytes;
 }
 

@@ -1,0 +1,74 @@
+/** Nothing of a connection or its engine gets into the outcome of a command. */
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { expect, test } from 'vitest';
+import { Connection } from '../../src/sql/engine/connection.ts';
+import { Engine } from '../../src/sql/engine/engine.ts';
+import { replicaWith, withRows } from './replica.ts';
+
+function outcomeOf(call: () => unknown): unknown {
+  try {
+    return call();
+  } catch (error) {
+    return error;
+  }
+}
+
+const sameNames = `select ${Array(7).fill('1 id')}`;
+const schema = [
+  `create view v as ${sameNames}`,
+  'create virtual table f using fts5(a, n)',
+  "insert into f values ('x y', 1)",
+  'create virtual table of_view using fts5(id, content = v, content_rowid = id)',
+];
+
+test.each([
+  [`select random(), * from (${sameNames})`, undefined],
+  ['select * from v', 'select absent from v'],
+  ['select * from v', 'select * from of_view'],
+  ["select name from pragma_table_info('v')", undefined],
+  ['select f from f', undefined],
+  ["select f from f('*reads')", "select * from f('x')"],
+  ["select bm25(n) from f('x')", undefined],
+])('%s does not depend on a query that only one replica has answered (%#)', (text, query) => {
+  const [asked, other] = [replicaWith(...schema), replicaWith(...schema)];
+  outcomeOf(() => asked.rows(query ?? text));
+  expect(asked.run(text)).toEqual(other.run(text));
+});
+
+test.each(['total_changes()', 'changes()', "fts5_locale('en', 'x')"])(
+  '%s cannot be called through a constraint that ALTER TABLE has added',
+  (call) => {
+    const { run } = replicaWith('create table t (a)', `alter table t add b check (${call} not null)`);
+    expect(() => run('insert into t values (1, 1)')).toThrow(/the function \w+\(\) is not allowed/);
+    run('alter table t drop b');
+    expect(run('insert into t values (1)').changes).toBe(1);
+  },
+);
+
+test('an error quotes only the beginning of a large value', () => {
+  const error = outcomeOf(() => replicaWith().run("select json_extract('{}', ?)", 'x'.repeat(1e5)));
+  expect((error as Error).message.length).toBe(1_000);
+});
+
+test('an error does not keep its engine in memory', async () => {
+  const fail = () => {
+    const connection = new Connection(new Engine(), replicaWith().state.pages);
+    return [
+      outcomeOf(() => connection.run('select absent', [], false)),
+      new WeakRef(connection.engine),
+    ] as const;
+  };
+  const [error, engine] = fail();
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  expect(engine.deref() === undefined).toBe(true);
+  expect(error).toMatchObject({ code: 'SQLITE_ERROR' });
+});
+
+test('small blobs count towards the result limit with the memory that they take', () => {
+  const text = `${withRows(1_000)} select ${Array(100).fill("x'01'")} from n`;
+  expect(() => void replicaWith().rows(text)).toThrow(/result limit/);
+});
