@@ -36,9 +36,10 @@ export class SqlState {
   /** See `Paged.fault`. */
   fault: CodedError | undefined;
   readonly sql: Sql = {
-    run: (text, ...values) => this.#run(text, values),
-    all: (text, ...values) => objectsOf(this.#run(text, values)),
-    get: <Row>(text: string, ...values: SqlParameter[]) => objectsOf<Row>(this.#run(text, values))[0],
+    run: (text, ...values) => this.#runFor('run', text, values),
+    all: (text, ...values) => objectsOf(this.#runFor('all', text, values)),
+    get: <Row>(text: string, ...values: SqlParameter[]) =>
+      objectsOf<Row>(this.#runFor('get', text, values))[0],
   };
   #transaction: Transaction | undefined;
   /** Including the statements that are not committed yet. */
@@ -125,6 +126,16 @@ export class SqlState {
           );
     this.home.onFault?.(this.fault);
     return this.fault;
+  }
+
+  /** The stack of an error begins in the app, because messages and the log name its first line. */
+  #runFor(method: keyof Sql, text: string, values: readonly unknown[]): SqlResult {
+    try {
+      return this.#run(text, values);
+    } catch (error) {
+      if (error instanceof SqlError) Error.captureStackTrace(error, this.sql[method]);
+      throw error;
+    }
   }
 
   #run(text: string, given: readonly unknown[]): SqlResult {

@@ -195,3 +195,11 @@ describe('commands', () => {
     expect(() => defineSqlMachine({ version: 1 }, () => methods as never).create()).toThrow(message);
   });
 });
+
+test.each(['run', 'all', 'get'] as const)("an error of sql.%s names the app's line", (method) => {
+  const definition = defineSqlMachine({ version: 1, schema: (sql) => sql[method]('select absent') }, () => ({
+    apply: () => undefined,
+    query: () => undefined,
+  }));
+  expect(() => definition.create()).toThrow(/no such column: absent \(.*sql-machine\.test\.ts/);
+});
