@@ -17,6 +17,9 @@ import { requireNoGuestNames } from '../../options/options.ts';
 import type { OwnNodes } from './ownership.ts';
 import { Succession, type SuccessionParts } from './succession.ts';
 
+/** How long a guest waits for the nodes to report a change that has been made. */
+const reportMs = 1_000;
+
 export interface SharedHostParts extends SuccessionParts {
   /** Imports a state machine in the app's thread, because a guest has no other. */
   readonly loadVersions: (module: string) => Promise<readonly number[]>;
@@ -133,7 +136,14 @@ export class SharedHost implements Host {
       });
     };
     try {
-      return await this.#call(attempt, limits, terms.stallTimeoutMs);
+      const epoch = await this.#call(attempt, limits, terms.stallTimeoutMs);
+      // The owner's answer can overtake the reports of the nodes, and `status()` would then show the earlier epoch.
+      if (this.#own === undefined)
+        await this.#parts.app.clients
+          .of(change.type === 'reconfigure-group' ? change.group : 0)
+          .leaderIn(epoch, Math.min(deadlineMs, clock.nowMs() + reportMs), options.signal)
+          .catch(() => undefined);
+      return epoch;
     } catch (error) {
       if (!mayHaveHappened || hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
       const line = `an owner of the directory ended during the change, and the retry failed: ${messageOf(error)}`;
