@@ -1,5 +1,5 @@
 /** The real `Cluster` runs on the simulated platform in each of the four ways, and a seed repeats its run. */
-import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import { type Cluster, type ClusterOptions, defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { World } from '../src/world/world.ts';
 import { type Ledger, ledger, patient } from './on-etcd/ledger.ts';
@@ -106,4 +106,41 @@ test('a replaced member keeps its old folder, and a stop frees the directory', (
       (await world.machine('a').disk.content.list(directory)).filter((name) => /^c\b/.test(name)),
     ).toHaveLength(2);
     expect(await (await start()).query(null)).toEqual(['one']);
+  }));
+
+test('etcd: a machine with a wrong clock does not outvote the others by crashing repeatedly', () =>
+  play('etcd', async (world) => {
+    const dates = defineStateMachine({ version: 1 }, () => ({
+      apply: (_, { timeMs }) => timeMs,
+      query: () => null,
+      snapshot: () => null,
+      restore: () => undefined,
+    }));
+    const startOn = (name: string) =>
+      world
+        .machine(name)
+        .spawn({ modules: { [stateMachine.href]: dates } })
+        .start({ ...ways['etcd']?.[0]?.[1], stateMachine } as ClusterOptions);
+    const [right] = await Promise.all([startOn('a'), startOn('b')]);
+    const firstMs = Number(await right.propose(null, patient));
+    world.machine('c').jumpWall(3_600_000);
+    for (let lives = 0; lives < 4; lives++) {
+      const wrong = await startOn('c');
+      await world.sleep(500);
+      for (const dateMs of await Promise.all([right, wrong].map((one) => one.propose(null, patient))))
+        expect(Number(dateMs) - firstMs).toBeLessThan(60_000);
+      world.machine('c').killAll();
+    }
+  }));
+
+test('a shared directory: the status of a guest shows a change as soon as that has resolved', () =>
+  play('one process', async (world) => {
+    const options = { storage: { directory, shared: true }, nodes: ['a'] };
+    await world.machine('a').spawn().start(options);
+    const guest = await world.machine('a').spawn().start(options);
+    for (let round = 0; round < 100; round++) {
+      const algorithm = round % 2 === 0 ? 'multi-paxos' : 'raft';
+      const epoch = await guest.reconfigure({ algorithm });
+      expect(guest.status()).toMatchObject({ epoch, algorithm });
+    }
   }));

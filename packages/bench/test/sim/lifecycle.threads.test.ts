@@ -42,6 +42,14 @@ describe('seeds that have found a fault', patient, () => {
     expect((await passing(10196)).story).toContain('the thread of node e crashes');
   });
 
+  test('a wrong clock gets no second vote when its instance is killed and restarted', async () => {
+    expect((await passing(10661)).story).toMatch(/clock of app3 is off.*app3 is killed/s);
+  });
+
+  test('the status of a guest shows its swap', async () => {
+    expect((await passing(20505)).story).toContain('swap multi-paxos: done');
+  });
+
   test.each([2017, 2049, 2060, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

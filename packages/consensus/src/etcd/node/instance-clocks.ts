@@ -155,6 +155,8 @@ export class InstanceClocks implements WallSource {
     const { clock, writer: self } = this.#parts;
     if (writer === self) return;
     const former = this.#peers.get(writer)?.shown;
+    if (!this.#peers.has(writer))
+      for (const peer of [...this.#peers.keys(), writer]) this.#comparison.doubt(peer);
     this.#peers.set(writer, { shown, seenAtMs: clock.nowMs() });
     if (shown === undefined) return;
     const wallMs = shown.answers.at(-1)?.[2];

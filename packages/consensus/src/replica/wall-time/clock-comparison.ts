@@ -48,6 +48,7 @@ export class ClockComparison {
   readonly #differences = new Map<string, Difference>();
   readonly #askedAtMs = new Map<string, number>();
   readonly #unansweredSinceMs = new Map<string, number>();
+  readonly #doubted = new Set<string>();
   #hasWarned = false;
 
   constructor(clock: Pick<Clock, 'nowMs' | 'wallMs'>, warn: (message: string) => void) {
@@ -69,6 +70,7 @@ export class ClockComparison {
   answered(peer: string, askedAtMs: number, wallMs: number): void {
     const roundTripMs = this.#clock.nowMs() - askedAtMs;
     if (roundTripMs < 0) return;
+    this.#doubted.delete(peer);
     // The peer read its clock at an unknown moment of the round trip, so a slow answer is only a lower bound,
     // unless it agrees with the own clock whichever moment that was.
     const aheadMs = wallMs - this.#clock.wallMs();
@@ -84,12 +86,22 @@ export class ClockComparison {
 
   /** The peer has just published its time. An unexpected one may merely be delayed, so it has no vote until it answers. */
   announced(peer: string, wallMs: number): void {
+    this.#doubted.delete(peer);
     const aheadMs = wallMs - this.#clock.wallMs();
     if (Math.abs(aheadMs) <= delayMsMax) this.#record(peer, wallMs, true);
     else if (Math.abs(aheadMs - (this.#aheadMsOf(peer) ?? 0)) > delayMsMax) this.#record(peer, wallMs, false);
   }
 
+  /**
+   * The peer may have crashed and come back under another name, which would give its clock two votes. Until it is heard
+   * again, it cannot help to outvote another clock.
+   */
+  doubt(peer: string): void {
+    this.#doubted.add(peer);
+  }
+
   forget(peer: string): void {
+    this.#doubted.delete(peer);
     this.#differences.delete(peer);
     this.#askedAtMs.delete(peer);
     this.#unansweredSinceMs.delete(peer);
@@ -110,7 +122,9 @@ export class ClockComparison {
     if (agreedMs !== undefined) return { ms: Math.floor(ownMs + agreedMs), verdict: 'agreed' };
     const isDisputed = isMajority(measured.length) && !peers.some((peer) => this.#mayAnswerSoon(peer));
     const times = this.#latestFirst(peers);
-    const reachedMs = times.find((_, at) => isMajority(at + 1));
+    const certain = this.#latestFirst(peers.filter((peer) => !this.#doubted.has(peer)));
+    const reachedMs =
+      certain.find((_, at) => isMajority(at + 1)) ?? (isMajority(times.length) ? times.at(-1) : undefined);
     const reading = {
       ms: times[0] as number,
       verdict: isDisputed ? 'disputed' : 'pending',
@@ -168,6 +182,7 @@ export class ClockComparison {
   #aheadMsOf(peer: string, ownMs = this.#clock.wallMs()): number | undefined {
     const difference = this.#differences.get(peer);
     if (!difference?.isExact) return undefined;
+    if (Math.abs(difference.aheadMs) > wallSkewMsMax && this.#doubted.has(peer)) return undefined;
     const jumpMs = ownMs - this.#clock.nowMs() - difference.ownOffsetMs;
     return Math.abs(jumpMs) <= jumpMsMax ? difference.aheadMs : undefined;
   }
