@@ -50,6 +50,10 @@ describe('seeds that have found a fault', patient, () => {
     expect((await passing(20505)).story).toContain('swap multi-paxos: done');
   });
 
+  test('a member that is wiped and at once lists only itself founds no second cluster', async () => {
+    expect((await passing(30030)).story).toMatch(/c starts blank, and its file lists c\n/);
+  });
+
   test.each([2017, 2049, 2060, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

@@ -211,6 +211,7 @@ test('a founder that has not heard every member founds nothing, whatever it is s
     return { close: () => undefined };
   };
   const founded = foundOrJoin({
+    silenceMs: 0,
     ...{
       runtime,
       transport: { connect: unreachable, listen },

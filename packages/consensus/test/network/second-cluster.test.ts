@@ -76,6 +76,7 @@ class Site {
         network: { addresses: addressesOf(nodes), here: namesOf(node), listen: undefined },
         terms: termsOf(nodes),
         newDiskId: () => 'blank',
+        silenceMs: 2_000,
         timeoutMs: 10_000,
         stopped: new AbortController().signal,
         warn: () => undefined,
@@ -115,6 +116,12 @@ test('a wiped founder that lists only itself founds nothing, even later, and joi
   expect(await site.startBlank('a', 'a')).toMatchObject({ members: ['a'], joining: [] });
   site.member('b', 'grown', 'abc');
   expect(await site.startBlank('a', 'abc', disk)).toMatchObject({ clusterId: 'grown', joining: ['a'] });
+});
+
+test('a wiped founder waits for members that first have to give up their link to its predecessor', async () => {
+  const site = new Site();
+  site.clock.after(2_500, () => site.member('b', 'grown', 'abc'));
+  expect(await site.startBlank('a', 'a')).toMatchObject(foreign(/b at b.test:1 expects this process/));
 });
 
 describe.each([

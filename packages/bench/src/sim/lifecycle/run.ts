@@ -1,5 +1,6 @@
 /** What the parts of one seed share: the simulated world, the record of writes, and the story for a failure report. */
 import { type Clock, CodedError, messageOf, type Random } from '@quorate/core';
+import { backoffMs } from '@quorate/core/internal';
 import { type Process, World } from '@quorate/simulation/internal';
 import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
 import { Ledger } from './ledger.ts';
@@ -58,7 +59,7 @@ export class Run {
       this.world.violated(`${what} is stuck: ${last}`),
     );
     try {
-      for (let pauseMs = 100; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
+      for (let earlier = 0; ; earlier++) {
         try {
           return await attempt();
         } catch (error) {
@@ -67,7 +68,7 @@ export class Run {
           if (withoutNumbers(line) !== withoutNumbers(last)) this.tell(`  ${what}: ${line}`);
           last = line;
         }
-        await this.world.sleep(pauseMs);
+        await this.world.sleep(backoffMs([100, 1_000, 1.5], earlier));
       }
     } finally {
       deadline.cancel();

@@ -15,6 +15,7 @@ import {
   openClusterDirectory,
   withdrawIdentity,
 } from '../../membership/cluster-directory.ts';
+import { silenceMsOf } from '../../network/greeting.ts';
 import type { CheckedNetwork } from '../../options/network-options.ts';
 import type { CheckedOptions } from '../../options/options.ts';
 import { platformOf } from '../../platform/platform.ts';
@@ -112,7 +113,7 @@ function founderOf(options: CheckedOptions, network: CheckedNetwork, { runtime, 
   const files = network.tls && new CertificateFiles(network.tls, { signal: stopped, warn });
   const { members, algorithm, acceptQuorum, groups, stateMachine } = options;
   return {
-    ...{ runtime, network, timeoutMs: options.startTimeoutMs },
+    ...{ runtime, network, timeoutMs: options.startTimeoutMs, silenceMs: silenceMsOf(options.tuning) },
     transport: platform.transport(network.secrets, files),
     terms: { members, algorithm, acceptQuorum, groups },
     loadVersions: async () =>

@@ -38,6 +38,8 @@ export interface FounderParts {
   /** Loads `FoundingView.versions`. It is called only for a directory that is not part of a cluster yet. */
   readonly loadVersions?: () => Promise<readonly number[]>;
   readonly newDiskId: () => string;
+  /** How long members keep their link to a machine that has vanished without closing it. They do not dial meanwhile. */
+  readonly silenceMs: number;
   readonly timeoutMs: number;
   readonly stopped: AbortSignal;
   readonly warn: (message: string) => void;
@@ -49,8 +51,8 @@ type Waiting = FoundingStep & { readonly type: 'wait' };
 const progressMs = 3_000;
 /** A founder that has failed answers a little longer, so that the others can fail for the same reason. */
 const lingerMs = 300;
-/** Members dial a missing member at least once a second, so a cluster that expects this process calls within this time. */
-const listenMs = 2_000;
+/** Members dial at least once a second, so they call within this time after they have missed this member. */
+const callMs = 2_000;
 
 /**
  * @throws CodedError ERR_NO_QUORUM at the deadline; ERR_FOREIGN_DATA if the directory is not this member's, the
@@ -102,9 +104,9 @@ export class Founder {
       if (loadVersions !== undefined) this.#versions = await loadVersions();
       await this.#listen();
       this.#dial();
+      const listenMs = Math.min(this.#parts.silenceMs + callMs, timeoutMs / 2);
       // With nobody to ask, only a call can show that the cluster has grown, and this directory was emptied since.
-      if (this.#diallers.length === 0)
-        await this.#changes.until(() => this.#caller !== undefined, Math.min(listenMs, timeoutMs / 2));
+      if (this.#diallers.length === 0) await this.#changes.until(() => this.#caller !== undefined, listenMs);
       const identity = await this.#decide(deadlineMs);
       await writeIdentity(fileSystem, directory, identity);
       return identity;
