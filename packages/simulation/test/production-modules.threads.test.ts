@@ -39,6 +39,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/node/disk-trace.js',
     'storage/disk/disk-thread.js',
     'storage/disk/disk-thread-entry.js',
+    'storage/disk/gathered-writes.js',
     'storage/disk/gradual-removal.js',
     'storage/disk/node-file-system.js',
     'storage/disk/shared-write.js',
@@ -200,8 +201,9 @@ function partsOf(path: string): { module: string; offset: number; code: string }
 function productionModules(): string[] {
   return ['consensus', 'core', 'storage'].flatMap((name) =>
     readdirSync(join(packages, name, 'dist'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.js') && !besideProduction.some((folder) => file.startsWith(folder)))
+      .filter((file) => file.endsWith('.js'))
       .flatMap((file) => partsOf(join(packages, name, 'dist', file)))
+      .filter(({ module }) => !besideProduction.some((folder) => module.startsWith(`${name}/${folder}`)))
       // The helpers of the bundler have no source here.
       .filter(({ module }) => existsSync(sourceOf(module)))
       .filter(({ code }) => /\bfunction\b|=>|\bclass\b/.test(code))
