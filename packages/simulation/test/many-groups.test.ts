@@ -119,7 +119,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       const runner = new ScenarioRunner(algorithm, groups);
       await runner.start();
       await runner.write(1);
-      await runner.run(3_000);
+      await runner.run(2_000);
       const before = runner.frames;
       await runner.run(restMs);
       return runner.frames - before;

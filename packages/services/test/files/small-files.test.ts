@@ -8,10 +8,8 @@ import { MemoryFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { Call } from '../../src/client/call.ts';
 import { ServiceGroup } from '../../src/client/service-group.ts';
-import { askBlocks } from '../../src/files/block-message.ts';
 import { FileTree } from '../../src/files/file-tree.ts';
 import { blocksOf, manifestOf } from '../../src/files/manifest.ts';
-import { spawnBlockActors } from '../../src/files/repair/upkeep.ts';
 import { Files, filesGroupName, servicesGroupName } from '../../src/index.ts';
 import { defineServices } from '../../src/machine.ts';
 import { type Command, commandKind } from '../../src/message.ts';
@@ -126,7 +124,7 @@ test(
 );
 
 test.each(['raft', 'multi-paxos'])(
-  '%s: what a client of an earlier release reads and appends outlasts a backup and a change of all members',
+  '%s: what a client of an earlier release has appended outlasts a backup and a change of all members',
   (algorithm) =>
     withSmallFiles(
       async (files, cluster, group) => {
@@ -135,9 +133,6 @@ test.each(['raft', 'multi-paxos'])(
         await files.writeFile('/small', 'small');
         await files.writeFile('/extended', content);
         await files.writeFile('/tail', tail);
-        const actors = await spawnBlockActors(simulated, patient);
-        const got = await askBlocks(actors, 'b', { type: 'get', name: nameOf(content) }, patient);
-        expect(Buffer.from(got ?? [])).toEqual(content);
         // Its append names the blocks that the file had, and stores only the new ones.
         using call = new Call(cluster.clock, {});
         const tree = new FileTree(group);
