@@ -49,14 +49,19 @@ export class BlockHandOver {
     for (;;) {
       const call = new Call(group.clock, {}).endsWith(signal).endsWith(group.stopped);
       whenAborted(call.signal, () => group.clock.defer(() => call[Symbol.dispose]()));
+      let release: (() => Promise<unknown>) | undefined;
       try {
         const turn = await lock.hold(settings.ttlMs, call);
         // The caller may exit as soon as the fill has ended, and its lock would then block all repair until it expired.
-        return await (phase === 'fill' ? this.#fill(turn).finally(turn.release) : this.#drain(turn));
+        if (phase === 'fill') release = turn.release;
+        return await (phase === 'fill' ? this.#fill(turn) : this.#drain(turn));
       } catch (error) {
         call.throwIfAborted();
         if (!isInterrupted(error)) throw error;
         call.abort(error);
+      } finally {
+        // The release ends the call, which would hide the cause of a failure if it came first.
+        await release?.();
       }
     }
   }
