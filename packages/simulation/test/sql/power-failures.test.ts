@@ -68,12 +68,15 @@ const plants = {
 };
 
 test.each(Object.entries(plants))('the seeds find %s', async (_, plant) => {
+  let seed = 1;
   const search = async (): Promise<void> => {
-    for (let seed = 1; seed <= 60; seed++) {
+    for (; seed <= 60; seed++) {
       const site = siteOf(seed);
       plant(site);
       await site.play(strikeRepeatedly);
     }
   };
   await expect(search()).rejects.toThrow(/is damaged|does not belong|is missing|malformed/);
+  vi.restoreAllMocks();
+  await siteOf(seed).play(strikeRepeatedly);
 });

@@ -132,7 +132,8 @@ export class Site {
     // This settles the commands whose outcome was unknown.
     await this.write(first, 2);
     const ids = new Set((await ask(first, 'select id from entries')).map(({ id }) => Number(id)));
-    expect(this.acknowledged.filter((id) => !ids.has(id))).toEqual([]);
+    const lost = this.acknowledged.filter((id) => !ids.has(id));
+    expect(lost, 'an acknowledged write is missing').toEqual([]);
     expect([...ids].filter((id) => id % 7 === 0)).toEqual([]);
     const expected = { ...(await ask(first, audit))[0], count: ids.size, total: ids.size, health: 'ok' };
     for (const node of which) expect(await ask(node, audit)).toEqual([expected]);
