@@ -64,7 +64,7 @@ interface Best {
   restarts: number;
 }
 
-/** So many times, a transfer that begins anew counts as progress, because a large one takes long to get as far again. */
+/** So many times, a transfer that restarts counts as progress, because a large one takes long to get as far again. */
 const restartsMax = 3;
 
 class JoinerWatch implements Disposable {

@@ -40,7 +40,7 @@ export class DiskDrive {
     this.#options = options;
   }
 
-  /** Runs `strike` while the next sync of a file is under way, or just after everything that waited for it has run. */
+  /** Runs `strike` while the next sync of a file is in progress, or just after everything that waited for it has run. */
   strikeAtNextSync(moment: 'during' | 'after', strike: () => void): void {
     this.#atNextSync = { moment, strike };
   }
