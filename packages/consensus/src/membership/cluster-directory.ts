@@ -28,6 +28,8 @@ export interface ClusterIdentity {
    * voters. A member is listed here while it is replaced, or while the members of the groups differ.
    */
   readonly joining: readonly NodeId[];
+  /** Those of `joining` that a replacement has wiped, as opposed to new members. Its retry keeps their disks. */
+  readonly replacing?: readonly NodeId[] | undefined;
   /**
    * Disk ids of the members that have started before, by name. Pass it through {@link withSafeDisks} before a lookup.
    */
@@ -67,6 +69,15 @@ export function withSafeDisks(identity: ClusterIdentity): ClusterIdentity {
 /** All nodes that have to run, voters and learners. */
 export function nodesOf({ members, joining }: ClusterIdentity): readonly NodeId[] {
   return [...new Set([...members, ...joining])];
+}
+
+/** The identity with these joining nodes. Only they can still count as being replaced. */
+export function withJoining(
+  { replacing: before = [], ...identity }: ClusterIdentity,
+  joining: readonly NodeId[],
+): ClusterIdentity {
+  const replacing = joining.filter((node) => before.includes(node));
+  return { ...identity, joining, ...(replacing.length > 0 && { replacing }) };
 }
 
 /** The nodes that run in the process with this directory. */
@@ -197,6 +208,9 @@ function identityOf(saved: Readonly<Record<string, unknown>>, path: string): Clu
       groups: integer(1, groupsMax)(saved['groups'], 'groups'),
       members: list(text<NodeId>(128), nodesMax)(saved['members'], 'members'),
       joining: list(text<NodeId>(128), nodesMax)(saved['joining'], 'joining'),
+      ...(saved['replacing'] !== undefined && {
+        replacing: list(text<NodeId>(128), nodesMax)(saved['replacing'], 'replacing'),
+      }),
       ...(saved['disks'] === undefined ? {} : { disks: readDisks(saved['disks']) }),
       ...(saved['countFrom'] === undefined ? {} : { countFrom: integer(1)(saved['countFrom'], 'countFrom') }),
       ...(saved['firstVersion'] !== undefined && {

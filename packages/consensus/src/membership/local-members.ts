@@ -2,7 +2,7 @@
 import { type Clock, type CodedError, invariant, type NodeId } from '@quorate/core';
 import type { AdminOperation } from '../groups/admin-operation.ts';
 import { mayVote } from '../groups/epoch-order.ts';
-import { inEpoch, nodesOf } from './cluster-directory.ts';
+import { inEpoch, nodesOf, withJoining } from './cluster-directory.ts';
 import { type ClusterRecord, withoutKeys } from './cluster-record.ts';
 import { changesAtOnce, type GroupFollower, type Replaced } from './group-follower.ts';
 import type { MemberChangeParts, NodeSteps } from './member-change.ts';
@@ -54,7 +54,7 @@ export class LocalMembers implements NodeSteps {
 
   /** Wipes the member, unless that would destroy what an interrupted change has given it. */
   async blank(node: NodeId): Promise<Replaced> {
-    const { lifecycle, client, handOvers } = this.#parts;
+    const { lifecycle, client, handOvers, record } = this.#parts;
     const operation = this.#operation;
     this.#granted = [node];
     const all = [0, ...(await this.#groups.others())];
@@ -65,7 +65,12 @@ export class LocalMembers implements NodeSteps {
     const isUnfinished =
       handOvers.unfilled.has(node) || own.some((group) => !this.#membersOf(group).includes(node));
     if (isUnfinished && lifecycle.isOpen(node) && !hasFailed()) return { node };
-    if (await lifecycle.resumeBlank(node, operation, hasFailed)) return { node };
+    // After an interrupted growth a new member stays listed as joining, even when it has all its votes.
+    const isResumed =
+      isUnfinished ||
+      record.identity.replacing?.includes(node) ||
+      own.some((group) => !mayVote(node, client(group)));
+    if (isResumed && (await lifecycle.resumeBlank(node, operation, hasFailed))) return { node };
     await this.#giveVotes(node, own);
     this.#requireOthersKnown(node, own);
     const wipedIn = new Map(own.map((group) => [group, client(group).epoch?.epoch]));
@@ -100,13 +105,15 @@ export class LocalMembers implements NodeSteps {
       this.#granted.includes(node) ||
       (lifecycle.isOpen(node) &&
         this.#groupsOf(node, groups).every((group) => isKnownToVote(node, client(group))));
-    await record.change((identity) => ({
-      ...inEpoch(identity, first),
-      joining: nodesOf(identity).filter((node) =>
+    await record.change((identity) => {
+      const joining = nodesOf(identity).filter((node) =>
         first.members.includes(node) ? identity.joining.includes(node) && !votes(node) : needed.has(node),
-      ),
-      ...(identity.disks === undefined ? {} : { disks: withoutKeys(identity.disks, leavers) }),
-    }));
+      );
+      return {
+        ...withJoining(inEpoch(identity, first), joining),
+        ...(identity.disks === undefined ? {} : { disks: withoutKeys(identity.disks, leavers) }),
+      };
+    });
     // The change is made, so a disk that hangs on a leaving node must not hold it up beyond the deadline.
     await this.#operation.waitIfTime(lifecycle.remove(leavers));
   }

@@ -323,12 +323,13 @@ export class NodeLifecycle implements Nodes {
   /** Renames the node's folder. If that fails, the record is restored. */
   async #setAside(node: NodeId): Promise<void> {
     const { storage, record, warn } = this.#parts;
-    const { members, joining, disks } = record.identity;
+    const { members, joining, replacing, disks } = record.identity;
     await record.change((identity) => ({
       ...identity,
       disks: withoutKeys(identity.disks ?? {}, [node]),
       members: identity.members.filter((other) => other !== node),
       joining: [...identity.joining.filter((other) => other !== node), node],
+      replacing: [...new Set(replacing).add(node)],
     }));
     if (storage === undefined) return;
     try {
@@ -340,6 +341,7 @@ export class NodeLifecycle implements Nodes {
         ...identity,
         members,
         joining,
+        replacing,
         disks: { ...identity.disks, ...(diskId === undefined ? {} : { [node]: diskId }) },
       }));
       throw error;
