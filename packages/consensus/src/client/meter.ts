@@ -71,7 +71,8 @@ function durationAt(rank: number, seconds: readonly Second[]): number {
   let below = 0;
   for (let bucket = 0; bucket < bucketCount - 1; bucket++) {
     for (const { buckets } of seconds) below += buckets[bucket] as number;
-    if (below >= rank) return shortestMs * 2 ** (bucket / bucketsPerDoubling);
+    // The last bit of a power differs between versions of Node, and would show in the trace of a simulation.
+    if (below >= rank) return Math.round(1e6 * shortestMs * 2 ** (bucket / bucketsPerDoubling)) / 1e6;
   }
   return Number.POSITIVE_INFINITY;
 }
