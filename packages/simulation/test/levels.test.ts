@@ -16,13 +16,14 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     expect(levelsOf(run)).toEqual([3, 3, undefined]);
   });
 
-  test('members of different releases found a group at a level that all of them have', async () => {
+  test('founders of different releases agree although they begin at different levels', async () => {
     const run = restartableCluster(algorithm);
-    await run.start({ hasRemoteMembers: true }, [a, b]);
+    await run.start({ levelMax: 2 }, [c]);
+    run.kill([c]);
+    await run.start({ hasRemoteMembers: true });
     await run.add(1, 1);
-    await run.start({ hasRemoteMembers: true, levelMax: 2 }, [c]);
     await run.pass(2_000);
-    expect([run.failures.size, levelsOf(run), run.sums()]).toEqual([0, [2, 2, 2], [1, 1, 1]]);
+    expect([run.failures.size, levelsOf(run), run.sums()]).toEqual([0, [3, 3, 3], [1, 1, 1]]);
   });
 
   test('replicas stop at an entry of an unknown kind, also after a restart, and apply nothing behind it', async () => {

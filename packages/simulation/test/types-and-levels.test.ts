@@ -20,8 +20,9 @@ const rich = { at: new Date(5), ids: new Set([1n]), bytes: Buffer.from('hi') };
 
 async function rollingUpgrade(algorithm: string): Promise<void> {
   const run = restartableCluster(algorithm);
+  await run.start(earlier);
+  run.kill([a, b]);
   await run.start(release, [a, b]);
-  await run.start(earlier, [c]);
   const session = (await run.cluster.addClient('client' as NodeId, 0)).session();
   const commands = [
     1,
@@ -73,6 +74,8 @@ describe.each(both)('%s', (algorithm) => {
     ['result', 'date'],
   ])('the first %s of a group that is founded at level 2 keeps its types', async (_, command) => {
     const run = restartableCluster(algorithm);
+    await run.start(earlier);
+    run.kill();
     await run.start(release);
     expect(names.map((node) => run.cluster.node(node).opened?.replica.level)).toEqual([2, 2, 2]);
     const session = (await run.cluster.addClient('client' as NodeId, 0)).session();

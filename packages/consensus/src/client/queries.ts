@@ -220,7 +220,7 @@ export class Queries {
       answered: (answer: Answer) => {
         invariant(answer.type === 'answers', 'a read is answered by answers');
         this.saw(answer.index);
-        const count = settleFirst(asked, answer.answers, { tooLarge: answerTooLarge });
+        const count = settleFirst(asked, answer.answers, { tooLarge: answerTooLarge, areQueries: true });
         noteAnswered?.(count);
         this.#averageAnswerBytes = answer.answers.byteLength / Math.max(1, count);
         this.#ask(route, waiting);

@@ -27,7 +27,13 @@ import {
   withTypes,
 } from '@quorate/core/internal';
 import { isShortage, lackingResource } from '../format/memory-shortage.ts';
-import { type Carried, type CarriedByPlace, lostGroupMessage, type Outcomes } from '../format/outcomes.ts';
+import {
+  type Carried,
+  type CarriedByPlace,
+  lostGroupMessage,
+  type Outcomes,
+  unencodableMessage,
+} from '../format/outcomes.ts';
 import { unknownDateMessage } from '../format/payload.ts';
 import type { RequestProgress } from './client-requests.ts';
 
@@ -176,6 +182,7 @@ export interface BesideOutcomes {
   readonly tooLarge: () => CodedError;
   /** An encoded `CarriedByPlace` of `format/outcomes.ts`: codes and details of failures that came as messages only. */
   readonly carried?: Uint8Array | undefined;
+  readonly areQueries?: boolean;
 }
 
 /**
@@ -185,7 +192,7 @@ export interface BesideOutcomes {
 export function settleFirst(
   calls: readonly WaitingCall[],
   encoded: Uint8Array,
-  { tooLarge, carried }: BesideOutcomes,
+  { tooLarge, carried, areQueries = false }: BesideOutcomes,
 ): number {
   const [values, failures] = decodeValue(encoded, typedLimits) as
     | Outcomes
@@ -199,7 +206,7 @@ export function settleFirst(
     const carriedAt = new Map(apart.map(([at, ...said]) => [at, said]));
     for (const [at, message, ...said] of failures) {
       const call = calls[at];
-      if (call !== undefined) fail(call, commandFailed(message, carriedAt.get(at) ?? said));
+      if (call !== undefined) fail(call, commandFailed(message, carriedAt.get(at) ?? said, areQueries));
     }
   }
   const count = Math.min(calls.length, values.length);
@@ -208,8 +215,14 @@ export function settleFirst(
 }
 
 /** The error for what the state machine threw; its `code` and `details`, if it had any, are in `details`. */
-function commandFailed(message: string, [code = null, details = null]: Carried | []): CodedError {
+function commandFailed(
+  message: string,
+  [code = null, details = null]: Carried | [],
+  isQuery: boolean,
+): CodedError {
   if (message === lostGroupMessage) return new CodedError('ERR_DATA_LOST', message);
+  if (!isQuery && code === null && details === null && message.startsWith(unencodableMessage))
+    return new CodedError('ERR_COMMAND_FAILED', `it took effect, but ${message}`, { tookEffect: true });
   return new CodedError('ERR_COMMAND_FAILED', message, {
     ...(code === null ? {} : { code }),
     ...(details === null ? {} : { details: decodeValue(details) }),

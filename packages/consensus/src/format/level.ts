@@ -15,10 +15,10 @@ export const firstLevel = 1;
 /** The highest level that this release knows. */
 export const newestLevel = 3;
 /**
- * The level at which a cluster with addresses begins. Members of different releases may found it together, so this stays
- * the level that all releases with addresses know, and the leader raises it from there. Any other begins at the newest.
+ * The level at which a cluster with addresses begins. Members of different releases may found it together, so this is the
+ * level of the oldest release that can be a peer, and the leader raises it from there. Any other begins at the newest.
  */
-export const foundingLevel = 2;
+export const foundingLevel = 3;
 
 /** The wording of an error can change with the version of Node, which must not change the state hash. */
 export function hashesErrorMessages(level: number): boolean {

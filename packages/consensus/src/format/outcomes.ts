@@ -25,6 +25,9 @@ export type Carried = readonly [code: string | number | null, details: Uint8Arra
 export const lostGroupMessage =
   'the data of this group was lost with its members, and `quorate recover` could not bring it back. To start the group empty, remove it with removeGroup';
 
+/** How the failure for a result that cannot be encoded begins. Clients recognize it, and level 1 hashes it. */
+export const unencodableMessage = 'the result is no MessagePack value: ';
+
 const codeLengthMax = 256;
 /** Of the details of one error. */
 const detailsBytesMax = 16 * 2 ** 10;
@@ -335,7 +338,7 @@ function withoutUnencodable([values, failures]: Outcomes, { types }: ValueLimits
       checkEncodable(value, { ...valueLimits, types });
       return value;
     } catch (error) {
-      allFailures.push([at, `the result is no MessagePack value: ${shortMessageOf(error)}`]);
+      allFailures.push([at, `${unencodableMessage}${shortMessageOf(error)}`]);
       return null;
     }
   });

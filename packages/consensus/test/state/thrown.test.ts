@@ -9,7 +9,7 @@ import { CodedError, decodeValue } from '@quorate/core';
 import { nodeFileSystem, SnapshotStore } from '@quorate/storage';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { settleFirst, waitFor } from '../../src/client/waiting-call.ts';
-import type { Applied, CarriedByPlace } from '../../src/format/outcomes.ts';
+import { type Applied, applyAll, type CarriedByPlace } from '../../src/format/outcomes.ts';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
 import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
@@ -67,6 +67,15 @@ const noFunds = (balance: number): Error =>
 const refused = (details: object) => ({
   status: 'rejected',
   reason: { code: 'ERR_COMMAND_FAILED', message: 'no funds', details },
+});
+
+test('the error for a result that cannot be encoded says that the command took effect', async () => {
+  const header = { session: 1, batch: 1, acknowledgedBelow: 1 };
+  const { encoded } = applyAll([null], () => Symbol());
+  const message = expect.stringMatching(/^it took effect, but the result is no MessagePack value/);
+  expect(await told({ type: 'batch', header, results: encoded }, 1)).toMatchObject([
+    { reason: { code: 'ERR_COMMAND_FAILED', message, details: { tookEffect: true } } },
+  ]);
 });
 
 describe('code and details', () => {
