@@ -9,7 +9,7 @@ import { CodedError, type NodeId } from '@quorate/core';
 import { eachOf, failureIn } from '@quorate/core/internal';
 import type { EpochChange } from '../format/message.ts';
 import type { AdminOperation } from '../groups/admin-operation.ts';
-import { changeEpoch } from '../groups/catch-up.ts';
+import { afterDecision, changeEpoch } from '../groups/catch-up.ts';
 import {
   type ChangedGroup,
   confirmedEpoch,
@@ -129,11 +129,28 @@ export class GroupFollower {
         awaited: [node],
       } = this.#plan(group, { present, next, replaced });
       const epoch = node === undefined ? await this.#request(group, change) : undefined;
-      if (epoch !== undefined) return epoch;
+      if (epoch !== undefined && !(replaced && (await this.#isLeftOut(replaced.node, group, epoch))))
+        return epoch;
       const late =
         node && (() => new CodedError('ERR_NO_QUORUM', `${node} did not catch up in time`, { node }));
       await this.#operation.wait(() => this.#operation.pause(lookAgainMs), late);
     }
+  }
+
+  /**
+   * Whether a member still has no vote after the change to `epoch`. A leader also reports success if another change has
+   * ended the epoch with the same members, so only the member's own report can tell.
+   */
+  async #isLeftOut(node: NodeId, group: number, epoch: number): Promise<boolean> {
+    const client = this.#parts.client(group);
+    const isMember = (): boolean =>
+      client.isRemoved !== true && client.epoch?.members.includes(node) === true;
+    const hasFailed = (): boolean => client.statuses.get(node)?.role === 'failed';
+    await afterDecision(epoch, async () => {
+      while (isMember() && !hasFailed() && client.statuses.get(node)?.epoch !== client.epoch?.epoch)
+        await this.#operation.pause(learnersPollMs);
+    });
+    return isMember() && client.statuses.get(node)?.role === 'learner';
   }
 
   /** Moves the placed groups off the nodes that `target` lacks, for as long as group 0 has `members`. */
@@ -225,9 +242,11 @@ export class GroupFollower {
     const renewed = staying.filter((node) => node === wiped || blank.includes(node));
     const change = changeTo(next, present, renewed);
     const kept = staying.filter((node) => !renewed.includes(node));
-    const awaited = kept.filter(
-      (node) => node === replaced?.node && client.statuses.get(node)?.epoch !== present.epoch,
-    );
+    // A learner that is out of reach cannot be renewed now, and must not pass for a member that has its vote.
+    const awaited = kept.filter((node) => {
+      const status = client.statuses.get(node);
+      return node === replaced?.node && (status?.epoch !== present.epoch || status.role === 'learner');
+    });
     const hasSameRules = next.algorithm === present.algorithm && next.acceptQuorum === present.acceptQuorum;
     if (hasSameRules && areSame(next.members, present.members)) return { change, awaited };
     const absent = kept.filter((node) => !isOpen(node) || !mayVote(node, client));

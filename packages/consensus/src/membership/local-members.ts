@@ -139,8 +139,7 @@ export class LocalMembers implements NodeSteps {
   async #giveVotes(node: NodeId, groups: readonly number[]): Promise<void> {
     const { lifecycle, record } = this.#parts;
     for (const other of record.identity.joining) {
-      const isMember = groups.some((group) => this.#membersOf(group).includes(other));
-      if (other === node || !isMember || !lifecycle.isOpen(other)) continue;
+      if (other === node || !this.#membersOf(0).includes(other) || !lifecycle.isOpen(other)) continue;
       const giveVote = (group: number) => this.#groups.change(group, (present) => present, { node: other });
       await giveVote(0);
       await this.#groups.each(groups.slice(1), giveVote);
