@@ -83,7 +83,7 @@ export class QueueClient {
     this.#orders = new Batcher<JobOrder, JobOrder>({
       clock: root.clock,
       outstandingMax: defaultSessionLimitsOfClient.outstandingMax,
-      mayWait: () => false,
+      waitsFrom: () => Number.POSITIVE_INFINITY,
       write(order, orders) {
         const terms = order[5] as QueueTerms;
         const isRepeated = orders.length > 0 && haveSameTerms(terms, lastTerms);
