@@ -50,3 +50,14 @@ test.each([
     warnings: warnings.map((pattern) => expect.stringMatching(pattern)),
   });
 });
+
+test.each([
+  [3_600_000, true],
+  [-1_000, undefined],
+])('the only peer is silent, and its last time was %i ms ahead: in doubt is %s', (aheadMs, isInDoubt) => {
+  const comparison = new ClockComparison({ nowMs: () => 0, wallMs: () => trueMs }, () => undefined);
+  comparison.passed('b', trueMs + aheadMs);
+  expect(comparison.read(['b']).mayBeOutvoted).toBe(isInDoubt);
+  comparison.answered('b', 0, trueMs + aheadMs);
+  expect(comparison.read(['b']).mayBeOutvoted).toBeUndefined();
+});

@@ -130,10 +130,9 @@ export class ClockComparison {
       verdict: isDisputed ? 'disputed' : 'pending',
       reachedMs,
     } as const;
-    // Neither of two clocks can outvote the other.
-    return peers.length >= 2 && measured.length <= peers.length
-      ? { ...reading, mayBeOutvoted: true }
-      : reading;
+    // Neither of two clocks can outvote the other. But a silent peer may have ended, and then its later time is void.
+    const isContested = peers.length >= 2 || reading.ms - ownMs > wallSkewMsMax;
+    return isContested && measured.length <= peers.length ? { ...reading, mayBeOutvoted: true } : reading;
   }
 
   /** How far the clock of a peer is ahead of the agreed time; 0 if that is within the skew, or unknown. */
