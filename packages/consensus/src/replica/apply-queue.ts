@@ -5,7 +5,7 @@
  * snapshot is being restored, or the state migrated to another version, it may not be read. The same holds for a state
  * that is in doubt after a start, and for SQL that has paused within an entry.
  */
-import { type Clock, invariant } from '@quorate/core';
+import { type Clock, invariant, type Timer } from '@quorate/core';
 import { type Epoch, isLastOfEpoch } from '../format/epoch.ts';
 import type { Applied } from '../format/outcomes.ts';
 import { weightOf } from '../format/payload.ts';
@@ -19,6 +19,10 @@ import type { SnapshotPlace } from './snapshots/state-file.ts';
 
 /** How long one slice may hold the thread. */
 const sliceMs = 5;
+/** Fewer bytes are applied so quickly that they need not wait for an acknowledgement. */
+const yieldingBytesMin = 4_096;
+/** On a slow disk, applying overlaps with the write anyway, and reads must not wait for it. */
+const yieldMsMax = 3;
 
 type Work<Snapshot> =
   | { readonly type: 'entries'; readonly entries: readonly Entry[]; readonly epoch: number }
@@ -51,6 +55,8 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
   #waitingBytes = 0;
   #activity: 'idle' | 'scheduled' | 'restoring' | 'suspended' | 'stopped';
   #holds = 0;
+  /** Set while applying waits for an acknowledgement. */
+  #yielding: Timer | undefined;
   /** The start has applied the log up to here, and a protocol may commit those entries once more. */
   #replayedIndex: number;
 
@@ -69,13 +75,28 @@ export class ApplyQueue<Snapshot = SnapshotPlace> {
     return this.#waitingBytes;
   }
 
-  /** These entries of `epoch` are committed. */
-  entries(committed: readonly Entry[], epoch: number): void {
+  /**
+   * These entries of `epoch` are committed.
+   * @param yieldsToWrite a follower usually learns of a commit together with new entries. The leader waits until those are
+   * acknowledged, whereas no writer waits for this replica's state, so applying comes second.
+   */
+  entries(committed: readonly Entry[], epoch: number, yieldsToWrite = false): void {
     const isNew = ({ index }: Entry): boolean => index > this.#replayedIndex;
     const entries = committed[0] === undefined || isNew(committed[0]) ? committed : committed.filter(isNew);
     for (const { payload } of entries) this.#waitingBytes += payload.byteLength;
     this.#work.push({ type: 'entries', entries, epoch });
-    this.#slice();
+    if (!yieldsToWrite || this.#activity !== 'idle' || this.#waitingBytes < yieldingBytesMin)
+      return this.#slice();
+    this.#activity = 'scheduled';
+    this.#yielding = this.#parts.clock.after(yieldMsMax, () => this.acknowledged());
+  }
+
+  /** A write has been acknowledged. The message leaves at the end of this turn, and applying continues after that. */
+  acknowledged(): void {
+    if (this.#yielding === undefined) return;
+    this.#yielding.cancel();
+    this.#yielding = undefined;
+    this.#parts.clock.defer(() => this.#resumeFrom('scheduled'));
   }
 
   /**

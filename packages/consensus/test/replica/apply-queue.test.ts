@@ -38,7 +38,12 @@ function setUp(msPerLook = 0) {
   const readableAt: number[] = [];
   const failures: unknown[] = [];
   const state = new ReplicatedState(machine, firstEpoch);
-  const clock: Pick<Clock, 'nowMs' | 'defer'> = {
+  const timers = new Set<() => void>();
+  const clock: Pick<Clock, 'nowMs' | 'defer' | 'after'> = {
+    after(_, run) {
+      timers.add(run);
+      return { cancel: () => void timers.delete(run) };
+    },
     nowMs: () => (nowMs += msPerLook),
     defer: (run) => void deferred.push(run),
   };
@@ -66,7 +71,7 @@ function setUp(msPerLook = 0) {
   const settle = async (): Promise<void> => {
     for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
-  return { queue, state, deferred, restores, applied, readableAt, failures, settle };
+  return { queue, state, timers, deferred, restores, applied, readableAt, failures, settle };
 }
 
 const place = (index: number) => ({ epoch: 1, index: index as LogIndex, reign: 1 as Reign });
@@ -79,6 +84,19 @@ test('much at once is applied in slices, readable between them, and all of it in
   queue.entries(entries(6, 6), 1);
   for (let run = deferred.shift(); run !== undefined; run = deferred.shift()) run();
   expect(applied).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+test.each(['is acknowledged', 'takes long'])('many entries wait for a write until it %s', (how) => {
+  const { queue, timers, deferred, applied } = setUp();
+  queue.entries(entries(1, 1), 1, true);
+  queue.entries(entries(2, 1_000), 1, true);
+  queue.entries(entries(1_001, 1_001), 1);
+  expect([applied, deferred, queue.isReadable]).toEqual([[1], [], true]);
+  if (how === 'is acknowledged') queue.acknowledged();
+  else for (const run of timers) run();
+  expect([applied, timers.size]).toEqual([[1], 0]);
+  deferred.shift()?.();
+  expect(applied).toEqual(entries(1, 1_001).map(({ index }) => index));
 });
 
 test('while a snapshot is being restored the state is not readable, and what is committed waits', async () => {

@@ -94,7 +94,7 @@ function setUp({ epoch = firstEpoch, votingRole = 'voter', previousEpochs = [] }
     fail: (error) => {
       throw error;
     },
-    applyQueue: { entries: unused },
+    applyQueue: { entries: unused, acknowledged: () => undefined },
     reads: { ready: unused, refused: unused },
     roleChanged: unused,
     transferFailed: unused,
