@@ -108,8 +108,8 @@ test('a replaced member keeps its old folder, and a stop frees the directory', (
     expect(await (await start()).query(null)).toEqual(['one']);
   }));
 
-test.each([1, 3])('a member is wiped by replace after an interrupted growth, with groups: %i', (groups) =>
-  play('one process', async (world) => {
+test.each([1, 3])('a member is wiped by replace after an interrupted growth, with groups: %i', async (groups) => {
+  await play('one process', async (world) => {
     const machine = world.machine('a');
     const start = () => machine.spawn({ modules }).start({ storage: { directory }, stateMachine, groups });
     const first = await start();
@@ -122,8 +122,8 @@ test.each([1, 3])('a member is wiped by replace after an interrupted growth, wit
     expect(await second.health()).toMatchObject({ status: 'ok' });
     await second.replace('d');
     expect(await machine.disk.content.list(directory)).toContain('d.replaced-1');
-  }),
-);
+  });
+});
 
 test('a result keeps its types while a founder of the cluster is paused', () =>
   play('several machines', async (world) => {
