@@ -108,22 +108,25 @@ test('a replaced member keeps its old folder, and a stop frees the directory', (
     expect(await (await start()).query(null)).toEqual(['one']);
   }));
 
-test.each([1, 3])('a member is wiped by replace after an interrupted growth, with groups: %i', async (groups) => {
-  await play('one process', async (world) => {
-    const machine = world.machine('a');
-    const start = () => machine.spawn({ modules }).start({ storage: { directory }, stateMachine, groups });
-    const first = await start();
-    world.check = () => void (first.status().members.includes('d') && machine.killAll());
-    first.reconfigure({ members: ['a', 'b', 'c', 'd'] }).catch(() => undefined);
-    while (machine.processes.length > 0) await world.sleep(100);
-    world.check = () => undefined;
-    const second = await start();
-    await world.sleep(15_000);
-    expect(await second.health()).toMatchObject({ status: 'ok' });
-    await second.replace('d');
-    expect(await machine.disk.content.list(directory)).toContain('d.replaced-1');
-  });
-});
+test.each([1, 3])(
+  'a member is wiped by replace after an interrupted growth, with groups: %i',
+  async (groups) => {
+    await play('one process', async (world) => {
+      const machine = world.machine('a');
+      const start = () => machine.spawn({ modules }).start({ storage: { directory }, stateMachine, groups });
+      const first = await start();
+      world.check = () => void (first.status().members.includes('d') && machine.killAll());
+      first.reconfigure({ members: ['a', 'b', 'c', 'd'] }).catch(() => undefined);
+      while (machine.processes.length > 0) await world.sleep(100);
+      world.check = () => undefined;
+      const second = await start();
+      await world.sleep(15_000);
+      expect(await second.health()).toMatchObject({ status: 'ok' });
+      await second.replace('d');
+      expect(await machine.disk.content.list(directory)).toContain('d.replaced-1');
+    });
+  },
+);
 
 test('a result keeps its types while a founder of the cluster is paused', () =>
   play('several machines', async (world) => {

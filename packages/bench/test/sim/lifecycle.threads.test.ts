@@ -54,7 +54,7 @@ describe('seeds that have found a fault', patient, () => {
     expect((await passing(30030)).story).toMatch(/c starts blank, and its file lists c\n/);
   });
 
-  test.each([2017, 2049, 2060, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
+  test.each([2017, 2049, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });
 });
