@@ -14,6 +14,9 @@ import { ProgressLine } from '../progress.ts';
 
 const runHelp = `
 The database is created if it does not exist. The word "run" may be left out.
+--work and --memory are limits.work and limits.memoryMiB of a statement that
+writes. Each billion blocks the nodes for about a quarter of a second, and each
+node needs up to twice the memory.
 
 Examples:
   quorate sql shop "select * from users where name = ?" Ann
@@ -45,6 +48,8 @@ export function addSql(program: Command): void {
     .argument('<statement>', 'its text, or - for the standard input')
     .argument('[values...]', 'a string for each ? in the statement')
     .option('--typed', 'read the values as JSON')
+    .option('--work <billions>', 'raise the limit of instructions, from 1 to 100', Number)
+    .option('--memory <MiB>', 'raise the limit of memory, from 128 to 2000', Number)
     .addHelpText('after', runHelp)
     .action(runStatement);
   clientCommand(sql, 'import')
@@ -72,7 +77,7 @@ async function runStatement(
   name: string,
   given: string,
   words: string[],
-  flags: ClientFlags & { readonly typed?: true },
+  flags: ClientFlags & { readonly typed?: true; readonly work?: number; readonly memory?: number },
 ) {
   const { Database } = await import('@quorate/consensus/sql');
   const values = flags.typed
@@ -81,8 +86,13 @@ async function runStatement(
   let text = '';
   for await (const part of given === '-' ? textOf('-') : [given]) text += part;
   const limits = limitsOf(flags);
+  const { work = 1, memory: memoryMiB = 128 } = flags;
+  const raised = (flags.work ?? flags.memory) === undefined ? {} : { limits: { work, memoryMiB } };
   const result = await withData(flags, 'running', async (cluster) =>
-    (await Database.open(cluster, name, limits())).execute(text, values as SqlParameter[], limits()),
+    (await Database.open(cluster, name, limits())).execute(text, values as SqlParameter[], {
+      ...limits(),
+      ...raised,
+    }),
   );
   await printEach(flags.json ? [typedJson(result)] : linesOf(result), (line) => line);
 }

@@ -75,6 +75,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     expect(await quorate('shop', 'select id, ? note from parent where id = ?', "';\u001b", '7')).toMatch(
       /^id {2}note\n7 {3}';\\/,
     );
+    await expect(quorate('shop', 'delete from pairs', '--memory=1')).rejects.toThrow(/limits.memoryMiB/);
     await expect(quorate('import', 'shop', 'in.db', '--restart')).rejects.toThrow(/not empty/);
     await quorate('export', 'shop', 'out.db');
     expect(sqlite3('out.db', audit)).toBe(sqlite3('in.db', audit));

@@ -45,7 +45,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-const callTimeoutMsDefault = 5_000;
+export const callTimeoutMsDefault = 5_000;
 
 export const callTimeoutMsMax = 2 ** 31;
 

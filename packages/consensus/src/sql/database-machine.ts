@@ -1,5 +1,5 @@
 /** The state machine of `Database`: a command holds statements that take effect together, and a query holds one. */
-import { limitExceeded, resultBytesMax } from './engine/limits.ts';
+import { limitExceeded, resultBytesMax, type SqlLimits } from './engine/limits.ts';
 import { SqlError } from './engine/sql-error.ts';
 import { bytesOfRow, type SqlParameter, type SqlResult } from './engine/values.ts';
 import { defineSqlMachine } from './sql-machine.ts';
@@ -7,37 +7,42 @@ import { defineSqlMachine } from './sql-machine.ts';
 /** The text of a statement, followed by a value for each `?` in it. */
 export type SqlStatement = readonly [text: string, ...values: SqlParameter[]];
 
+type Command =
+  | readonly SqlStatement[]
+  | { readonly statements: readonly SqlStatement[]; readonly limits: SqlLimits };
+
 /** SQLite's own limit. It is checked first, because the length at which spreading overflows the stack is not fixed. */
 const valuesMax = 32_766;
 
-export default defineSqlMachine<readonly SqlStatement[], SqlStatement, SqlResult[], SqlResult>(
-  { version: 1 },
-  (sql) => {
-    let resultBytes = 0;
-    const run = (statement: SqlStatement): SqlResult => {
-      if (statement.length - 1 > valuesMax)
-        throw new SqlError('SQLITE_RANGE', `a statement takes at most ${valuesMax} values`);
-      const result = sql.run(...statement);
-      // Otherwise a batch could commit with a result that is too large to send.
-      resultBytes = result.rows.reduce(
-        (sum, row) => sum + bytesOfRow(row),
-        resultBytes + bytesOfRow(result.columns),
-      );
-      if (resultBytes > resultBytesMax) throw limitExceeded('result');
-      return result;
-    };
-    const runAll = (statements: readonly SqlStatement[]): SqlResult[] =>
-      statements.map((statement, at) => {
-        try {
-          return run(statement);
-        } catch (error) {
-          if (!(error instanceof SqlError)) throw error;
-          if (statements.length > 1) error.message = `statement ${at + 1} of the batch: ${error.message}`;
-          // This is an ordinary answer. With a stack, the node would log it as a fault of the state machine.
-          error.stack = '';
-          throw error;
-        }
-      });
-    return { apply: runAll, query: (statement) => runAll([statement])[0] as SqlResult };
-  },
-);
+export default defineSqlMachine<Command, SqlStatement, SqlResult[], SqlResult>({ version: 1 }, (sql) => {
+  let resultBytes = 0;
+  const run = (statement: SqlStatement): SqlResult => {
+    if (statement.length - 1 > valuesMax)
+      throw new SqlError('SQLITE_RANGE', `a statement takes at most ${valuesMax} values`);
+    const result = sql.run(...statement);
+    // Otherwise a batch could commit with a result that is too large to send.
+    resultBytes = result.rows.reduce(
+      (sum, row) => sum + bytesOfRow(row),
+      resultBytes + bytesOfRow(result.columns),
+    );
+    if (resultBytes > resultBytesMax) throw limitExceeded('result');
+    return result;
+  };
+  const runAll = (statements: readonly SqlStatement[]): SqlResult[] =>
+    statements.map((statement, at) => {
+      try {
+        return run(statement);
+      } catch (error) {
+        if (!(error instanceof SqlError)) throw error;
+        if (statements.length > 1) error.message = `statement ${at + 1} of the batch: ${error.message}`;
+        // This is an ordinary answer. With a stack, the node would log it as a fault of the state machine.
+        error.stack = '';
+        throw error;
+      }
+    });
+  return {
+    limitsOf: (command) => ('limits' in command ? command.limits : undefined),
+    apply: (command) => runAll('limits' in command ? command.statements : command),
+    query: (statement) => runAll([statement])[0] as SqlResult,
+  };
+});

@@ -2,13 +2,14 @@
 import { CodedError, optionInvalid } from '@quorate/core';
 import { registerStateMachine } from '../app/app-modules.ts';
 import type { QueryOptions } from '../client/queries.ts';
-import type { CallOptions } from '../client/waiting-call.ts';
+import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
 import type { Group } from '../groups/group.ts';
 import type { GroupSource } from '../groups/group-source.ts';
 import type { OpenGroupOptions } from '../groups/named-groups.ts';
 import type machine from './database-machine.ts';
 import type { SqlStatement } from './database-machine.ts';
 import { firstKeywordOf } from './engine/allowed.ts';
+import { budgetOf, type SqlLimits } from './engine/limits.ts';
 import { objectsOf, type SqlParameter, type SqlResult, type SqlRow } from './engine/values.ts';
 
 const machineKey = 'quorate-sql';
@@ -18,6 +19,12 @@ registerStateMachine(machineKey, new URL('./database-machine.js', import.meta.ur
 
 /** The options of {@link Database.open}. */
 export type DatabaseOptions = Omit<OpenGroupOptions, 'stateMachine' | 'version'>;
+
+/** The options of a call that may write. */
+export interface SqlCallOptions extends CallOptions {
+  /** Raises the limits of a command, but never those of a query. The default of `timeoutMs` is multiplied by `work`. */
+  readonly limits?: SqlLimits;
+}
 
 type Calls = Pick<Group<typeof machine>, 'propose' | 'query'>;
 
@@ -49,16 +56,20 @@ export class Database {
   }
 
   /** Runs a statement on all replicas, and resolves once it is durable. */
-  async run(text: string, values: readonly SqlParameter[] = [], options?: CallOptions): Promise<SqlResult> {
-    const [result] = await this.#group.propose([statementOf(text, values)], options);
+  async run(
+    text: string,
+    values: readonly SqlParameter[] = [],
+    options?: SqlCallOptions,
+  ): Promise<SqlResult> {
+    const [result] = await this.#propose([statementOf(text, values)], options);
     return result as SqlResult;
   }
 
   /** Runs the statements in one transaction: if one of them fails, none takes effect. */
-  async batch(statements: readonly SqlStatement[], options?: CallOptions): Promise<SqlResult[]> {
+  async batch(statements: readonly SqlStatement[], options?: SqlCallOptions): Promise<SqlResult[]> {
     if (!Array.isArray(statements) || !statements.every(Array.isArray))
       throw optionInvalid('statements', statements, 'an array of arrays, each with a text and its values');
-    return this.#group.propose(
+    return this.#propose(
       statements.map(([text, ...values]) => statementOf(text, values)),
       options,
     );
@@ -68,12 +79,12 @@ export class Database {
   async execute(
     text: string,
     values: readonly SqlParameter[] = [],
-    options?: CallOptions,
+    options?: SqlCallOptions,
   ): Promise<SqlResult> {
     const statement = statementOf(text, values);
     if (['select', 'values', 'with', 'explain'].includes(firstKeywordOf(text))) {
       try {
-        return await this.#group.query(statement, options);
+        return await this.#group.query(statement, withoutLimits(options));
       } catch (error) {
         // Only SQLite can tell whether a statement that begins with WITH writes.
         if (sqlCodeOf(error) !== 'SQLITE_READONLY') throw error;
@@ -81,6 +92,19 @@ export class Database {
     }
     return this.run(text, values, options);
   }
+
+  #propose(statements: readonly SqlStatement[], options: SqlCallOptions | undefined): Promise<SqlResult[]> {
+    if (options?.limits === undefined) return this.#group.propose(statements, withoutLimits(options));
+    const { limits, timeoutMs, ...rest } = options;
+    const defaultMs = (callTimeoutMsDefault * budgetOf(limits).work) / 1e9;
+    return this.#group.propose({ statements, limits }, { ...rest, timeoutMs: timeoutMs ?? defaultMs });
+  }
+}
+
+function withoutLimits(options: SqlCallOptions | undefined): CallOptions | undefined {
+  if (!('limits' in Object(options))) return options;
+  const { limits: _, ...rest } = options as SqlCallOptions;
+  return rest;
 }
 
 /** SQLite's code, if this is the error of a statement. */

@@ -12,7 +12,7 @@ import {
   type StateMachineDefinition,
   type StateMachineOptions,
 } from '../state-machine.ts';
-import { type Budget, budgets } from './engine/limits.ts';
+import { type Budget, budgetOf, budgets, type SqlLimits } from './engine/limits.ts';
 import { EntryBudget } from './entry-budget.ts';
 import { requireSynchronous, type Sql, SqlState } from './sql-state.ts';
 
@@ -26,7 +26,10 @@ export interface SqlMachineOptions extends Omit<StateMachineOptions, 'migrate'> 
 export type SqlMachine<Command, Query, Result, Answer> = Pick<
   StateMachine<Command, Query, Result, Answer, CommandContext>,
   'apply' | 'query' | 'wakeAtMs' | 'wake' | 'countFrom'
->;
+> & {
+  /** Raises the limits for this command. It must depend on the command alone, and cannot use `sql`. */
+  limitsOf?(command: Command): SqlLimits | undefined;
+};
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;
 type Version = SqlMachineOptions & { create(sql: Sql): SqlMachine<unknown, unknown, unknown, unknown> };
@@ -104,11 +107,18 @@ class VersionedState extends SqlState implements Paged {
     };
     // This checks the app's own methods, which the wrappers below would hide.
     const sample = createMachine({ create: () => withSaving(create(sql), saving) });
+    const hasLimits = 'limitsOf' in sample;
     const machine: Machine = {
       ...saving,
       apply: (command, context: CommandContext) => {
-        const { budget = new EntryBudget() } = this.pages;
-        return this.write(() => budget.admit(() => create(sql).apply(command, context)), context);
+        const { budget: entry = new EntryBudget() } = this.pages;
+        const { position, timeMs } = context;
+        const budget = budgetOf(hasLimits ? create(sql).limitsOf?.(command) : undefined);
+        return this.write(() => entry.admit(() => create(sql).apply(command, context)), {
+          position,
+          timeMs,
+          budget,
+        });
       },
       query: (query) => this.query(() => create(sql).query(query)),
     };

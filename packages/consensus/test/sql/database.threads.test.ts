@@ -59,6 +59,26 @@ test('a batch is atomic, an endless statement fails alone, and the data survives
     ]);
 });
 
+test('Kysely adds an index to a table that is too large for the usual limits', async () => {
+  const db = await Database.open(cluster, 'large', patient);
+  const fill = `create table t as with recursive n(x) as (select 1 union all select x + 1 from n limit 300000)
+    select hex(randomblob(8)) v from n`;
+  const options = { ...patient, limits: { work: 10 } };
+  await expect(db.run(fill, [], { limits: { work: 101 } })).rejects.toMatchObject({
+    code: 'ERR_OPTION_INVALID',
+  });
+  await db.run(fill, [], options);
+  await expect(db.run('create index i on t (v)', [], patient)).rejects.toThrow(/limits\.work/);
+  const up = ({ schema }: kysely.Kysely<unknown>) => schema.createIndex('i').on('t').column('v').execute();
+  const migrator = new kysely.Migrator({
+    db: new kysely.Kysely({ dialect: kyselyDialect(db, kysely, options) }),
+    provider: { getMigrations: async () => ({ index: { up } }) },
+  });
+  expect(await migrator.migrateToLatest()).toMatchObject({ results: [{ status: 'Success' }] });
+  for (const node of 'abc')
+    expect(await db.query("select v from t indexed by i where v = ''", [], { ...patient, node })).toEqual([]);
+});
+
 test('Kysely migrates once from two instances, reads, writes, and rejects a transaction', async () => {
   const db = await Database.open(cluster, 'kysely', patient);
   type Tables = { users: { id: kysely.Generated<number>; name: string } };
@@ -129,7 +149,8 @@ test('Drizzle migrates once from two instances, reads, writes, and rejects a tra
       'PRAGMA foreign_keys=ON',
     ],
   ];
-  const run = (all: string[][]) => migrate(orm, drizzleMigrator(db, patient), writeMigrations(all));
+  const run = (all: string[][]) =>
+    migrate(orm, drizzleMigrator(db, { ...patient, limits: { work: 2 } }), writeMigrations(all));
   await Promise.all([run(migrations), run(migrations)]);
   await expect(run([...migrations, ['DELETE FROM posts', 'DROP TABLE absent']])).rejects.toThrow(
     /no such table/,

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import type { Sql } from '../../src/sql/index.ts';
+import type { Sql, SqlLimits } from '../../src/sql/index.ts';
 import { replicaWith, withRows } from './replica.ts';
 
 const doubling = Array.from(
@@ -84,4 +84,21 @@ test('views that only one replica has resolved do not change the outcome of a co
   expect(() => run('select absent from v40')).toThrow(/work limit/);
   await machine.restore(machine.snapshot());
   expect(() => run('select absent from v40')).toThrow(/work limit/);
+});
+
+test('a command carries its own limits, and the next one has the usual ones', () => {
+  const { apply, rows } = replicaWith('create table t (v)');
+  const runWith =
+    (text: string, limits: unknown = {}) =>
+    () =>
+      apply(Object.assign((sql: Sql) => sql.run(text).changes, { limits: limits as SqlLimits }));
+  const count = `${withRows(1e6)} insert into t select count(*) from n`;
+  const sort = `${withRows(150)} select x, zeroblob(1e6) from n order by -x limit 1 offset 149`;
+  expect(runWith(count, { work: 3 })()).toBe(1);
+  expect(runWith(count)).toThrow(/work limit of 1 billion .* limits\.work, up to 100/);
+  expect(runWith(sort, { work: 9, memoryMiB: 256 })()).toBe(0);
+  expect(runWith(sort, { work: 9 })).toThrow(/memory limit of 128 MiB.* limits\.memoryMiB, up to 2000/);
+  for (const limits of [{ work: 0 }, { work: 101 }, { work: 1.5 }, { memoryMiB: 64 }, { stack: 1 }, 7, null])
+    expect(runWith('delete from t', limits)).toThrow(expect.objectContaining({ code: 'ERR_OPTION_INVALID' }));
+  expect(rows('select v from t')).toEqual([[1e6]]);
 });

@@ -1,11 +1,12 @@
 /** One instance of an SQL state machine whose commands and queries are functions. */
-import { defineSqlMachine, type Sql, type SqlParameter } from '../../src/sql/index.ts';
+import { defineSqlMachine, type Sql, type SqlLimits, type SqlParameter } from '../../src/sql/index.ts';
 import type { SqlState } from '../../src/sql/sql-state.ts';
 import { pagedKey } from '../../src/state/paged.ts';
 
-type Call = (sql: Sql) => unknown;
+type Call = ((sql: Sql) => unknown) & { readonly limits?: SqlLimits };
 
 const definition = defineSqlMachine<Call, Call, unknown>({ version: 1 }, (sql) => ({
+  limitsOf: (call) => call.limits,
   apply: (call) => call(sql),
   query: (call) => call(sql),
 }));

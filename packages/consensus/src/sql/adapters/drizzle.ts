@@ -1,6 +1,5 @@
 /** Drizzle on a `Database`, through the callbacks of its driver `drizzle-orm/sqlite-proxy`. */
-import type { CallOptions } from '../../client/waiting-call.ts';
-import type { Database } from '../database.ts';
+import type { Database, SqlCallOptions } from '../database.ts';
 import type { SqlStatement } from '../database-machine.ts';
 import { withoutLeadingComments } from '../engine/allowed.ts';
 import { quotedName, type SqlParameter, type SqlResult } from '../engine/values.ts';
@@ -10,7 +9,7 @@ import { quotedName, type SqlParameter, type SqlResult } from '../engine/values.
  *
  * @param options apply to each statement or batch
  */
-export function drizzleCallbacks(database: Database, options?: CallOptions) {
+export function drizzleCallbacks(database: Database, options?: SqlCallOptions) {
   return [
     async (text: string, values: SqlParameter[], method: string) =>
       shaped(await database.execute(text, values, options), method),
@@ -35,10 +34,12 @@ const recordOfMigration = /^INSERT INTO `(.+)` \("hash", "created_at"\) VALUES\(
 /**
  * Returns the second argument of Drizzle's `migrate`. Each migration is atomic, and runs once even if several processes
  * start at the same time.
+ *
+ * @param options apply to each migration; one that indexes or rebuilds a large table needs `limits`
  */
 export function drizzleMigrator(
   database: Database,
-  options?: CallOptions,
+  options?: SqlCallOptions,
 ): (texts: string[]) => Promise<void> {
   return async (texts) => {
     const pending: SqlStatement[] = [];
@@ -49,12 +50,12 @@ export function drizzleMigrator(
       const table = quotedName(name);
       const once = `create unique index if not exists ${quotedName(`${name}_once`)} on ${table} (hash, created_at)`;
       await database.batch([...pending.splice(0), [once]], options).catch(async (error: unknown) => {
-        const recorded = await database.query(
+        const recorded = await database.execute(
           `select 1 from ${table} where hash = ? and created_at = ?`,
           record,
           options,
         );
-        if (recorded.length === 0) throw error;
+        if (recorded.rows.length === 0) throw error;
       });
     }
     if (pending.length > 0) await database.batch(pending, options);

@@ -1,7 +1,6 @@
 /** Kysely on a `Database`. The app passes the library in, so that Quorate does not depend on it. */
 import { CodedError } from '@quorate/core';
-import type { CallOptions } from '../../client/waiting-call.ts';
-import type { Database } from '../database.ts';
+import type { Database, SqlCallOptions } from '../database.ts';
 import { noTransactions } from '../engine/allowed.ts';
 import { objectsOf, type SqlParameter } from '../engine/values.ts';
 import { type LockRow, lockMigrations } from './migration-lock.ts';
@@ -17,12 +16,12 @@ export interface KyselyModule<Adapter, Compiler, Introspector, Kysely> {
  * Returns a dialect for Kysely. Its migrations take turns between processes. `transaction()` and `stream()` are rejected.
  *
  * @param kysely what `import * as kysely from 'kysely'` gives
- * @param options apply to each statement
+ * @param options apply to each statement, so set `limits` only on an instance that does nothing but migrate
  */
 export function kyselyDialect<Adapter extends object, Compiler, Introspector, Kysely>(
   database: Database,
   kysely: KyselyModule<Adapter, Compiler, Introspector, Kysely>,
-  options?: CallOptions,
+  options?: SqlCallOptions,
 ) {
   const connection = {
     async executeQuery<Row>(query: { readonly sql: string; readonly parameters: readonly unknown[] }) {

@@ -2,6 +2,7 @@
  * What one command or query may use. These numbers decide which commands fail, so they are part of the stored format: with
  * others, an old log would replay to another state.
  */
+import { optionInvalid } from '@quorate/core';
 import { SqlError } from './sql-error.ts';
 
 const mebibyte = 2 ** 20;
@@ -25,6 +26,38 @@ export const budgets = {
   /** For what must not fail, such as a rollback, or an upgrade that has passed its trial. */
   ample: { work: 2 ** 52, memoryBytes: 2_047 * mebibyte, stackBytes: 1.2 * stackBytes },
 } as const satisfies Record<string, Budget>;
+
+/** Higher limits for one command, such as a migration. The command carries them, so all replicas use the same. */
+export interface SqlLimits {
+  /**
+   * Billions of instructions, from 1 (the default) to 100. Each billion blocks every node of the group for about a quarter
+   * of a second, so a long command causes elections and can end leases.
+   */
+  readonly work?: number;
+  /** For sorts and changed pages, from 128 (the default) to 2,000. Every node needs up to twice as much free memory. */
+  readonly memoryMiB?: number;
+}
+
+/** No limit can be lowered, because the first attempt of a call relies on its margin. */
+const ranges = { work: [1, 100], memoryMiB: [128, 2_000] } as const;
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function budgetOf(limits: SqlLimits | undefined): Budget {
+  if (limits === undefined) return budgets.call;
+  if (
+    typeof limits !== 'object' ||
+    limits === null ||
+    Object.keys(limits).some((name) => !Object.hasOwn(ranges, name))
+  )
+    throw optionInvalid('limits', limits, 'an object with work, memoryMiB or both');
+  const checked = (name: keyof SqlLimits): number => {
+    const [min, max] = ranges[name];
+    const { [name]: value = min } = limits;
+    if (Number.isInteger(value) && value >= min && value <= max) return value;
+    throw optionInvalid(`limits.${name}`, value, `a whole number from ${min} to ${max}`);
+  };
+  return { work: 1e9 * checked('work'), memoryBytes: mebibyte * checked('memoryMiB'), stackBytes };
+}
 
 /** The work that is charged for what happens outside WebAssembly. */
 export const costs = {
@@ -55,10 +88,12 @@ export const entryLimits = {
 export type Limit = 'concurrency' | 'work' | 'memory' | 'nesting' | 'result' | 'schema';
 
 export function limitExceeded(limit: Limit, { work, memoryBytes }: Budget = budgets.call): SqlError {
+  const raise = (name: keyof SqlLimits): string =>
+    `A command, such as a migration, can raise it with limits.${name}, up to ${ranges[name][1]}`;
   const lines: Record<Limit, string> = {
     concurrency: `of ${entryLimits.changedBytes / mebibyte} MiB of changes and ${entryLimits.resultBytes / mebibyte} MiB of results for commands that are sent together: retry it, and await each large command before the next`,
-    work: `of ${work / 1e6} million instructions: use an index, or handle fewer rows in each call`,
-    memory: `of ${memoryBytes / mebibyte} MiB: sort or change fewer rows in each call`,
+    work: `of ${work / 1e9} billion instructions: use an index, or handle fewer rows in each call. ${raise('work')}`,
+    memory: `of ${memoryBytes / mebibyte} MiB: sort or change fewer rows in each call. ${raise('memoryMiB')}`,
     nesting: 'for expressions, views and triggers: simplify the statement',
     result: `of ${resultBytesMax / mebibyte} MiB: return fewer rows in each call`,
     schema: `of ${schemaBytesMax / mebibyte} MiB of definitions: drop tables, indexes, views or triggers`,
