@@ -177,7 +177,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
         'peers',
         'sharing',
         'sim',
-        'sql-size',
+        'sql',
         'study',
         'swap',
       ],

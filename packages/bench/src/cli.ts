@@ -25,7 +25,7 @@ import { peersCommand } from './peers/command.ts';
 import { runCommand } from './run/command.ts';
 import { sharedCommand } from './sharing/command.ts';
 import { simCommand } from './sim/command.ts';
-import { sqlSizeCommand } from './sql-size/command.ts';
+import { sqlCommand } from './sql/command.ts';
 import { studyCommand } from './study/command.ts';
 import { swapCommand } from './swap/command.ts';
 import { printError, terminalWidth } from './terminal/lines.ts';
@@ -57,7 +57,7 @@ const commandsByHeading = {
     sharedCommand(),
     linkCommand(),
     keysCommand(),
-    sqlSizeCommand(),
+    sqlCommand(),
     costCommand(),
   ],
   'Compare with other systems:': [actorsCommand(), peersCommand(), limitCommand()],

@@ -13,7 +13,7 @@ import type { OnProgress } from '../progress.ts';
 import { quietLog } from '../quiet-log.ts';
 import type { Marked, MemberRequests } from './member.ts';
 
-export const smallBytes = 100e6;
+const smallBytesMax = 100e6;
 export const cutOffMs = 10_000;
 export const starts = 5;
 /** Each row fills one page. */
@@ -59,7 +59,7 @@ export class SizeMeasurement {
     this.#addresses = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
     const fill = (name: string, from: number, to: number) =>
       this.#alone(name, () => this.#fill({ from, to, sizeBytes }));
-    await fill('small', 0, smallBytes);
+    await fill('small', 0, Math.min(smallBytesMax, sizeBytes));
     await fill('large', 0, catchUpBytes);
     this.#onProgress((0.9 * catchUpBytes) / sizeBytes, 'adding a member');
     const catchUp = await this.#with('large', (member) => this.#catchUp(member, catchUpBytes));

@@ -1,4 +1,4 @@
-/** The process of one member in `sql-size`, which also makes the random writes. */
+/** The process of one member of the large database, which also makes the random writes. */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
