@@ -46,6 +46,7 @@ export { type DirectoryLock, type DirectoryLockOptions, lockDirectory } from './
 export { readSealed, writeSealed } from './sealed-file.ts';
 export type { SnapshotPosition } from './snapshot-file.ts';
 export {
+  type ResumableWriter,
   type SnapshotMeta,
   type SnapshotReader,
   SnapshotStore,

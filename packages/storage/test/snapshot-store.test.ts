@@ -317,3 +317,35 @@ describe('a crash', () => {
     expect(store.latest(1)).toBeUndefined();
   });
 });
+
+describe('a transfer', () => {
+  const bytes = Buffer.alloc(12 * 2 ** 20, content(1_001));
+
+  test.each([1, 2, 3])('continues after a power failure with seed %i', async (seed) => {
+    const memory = new MemoryFileSystem();
+    const first = await (await open(memory)).resume(at(9), 77);
+    await memory.mount().syncDirectory('/snapshots');
+    await first.append(bytes.subarray(0, bytes.length - 100_000));
+    memory.crash(seededRandom(seed));
+    const store = await open(memory);
+    const second = await store.resume(at(9), 77);
+    expect(second.resumedBytes).toBeGreaterThan(3 * 2 ** 20);
+    await second.append(bytes.subarray(second.resumedBytes));
+    expect(bytes.equals(await readAll(store, await second.commit()))).toBe(true);
+  });
+
+  test('leaves a file only until another transfer or a later snapshot', async () => {
+    const memory = new MemoryFileSystem();
+    const store = await open(memory);
+    const first = await store.resume(at(9), 77);
+    await first.append(bytes);
+    await first.suspend();
+    const second = await store.resume(at(9), 78);
+    expect(second.resumedBytes).toBe(0);
+    await second.suspend();
+    await store.prune(at(8));
+    expect(await memory.list('/snapshots')).toEqual(['1-1-9-4.qsnap.of-78.tmp']);
+    await store.prune(at(10));
+    expect(await memory.list('/snapshots')).toEqual([]);
+  });
+});

@@ -20,6 +20,8 @@ export interface NodeStoreOptions {
   /** The id for a blank disk. Default: a random one. */
   readonly firstDiskId?: string | undefined;
   readonly segmentBytes: number;
+  /** So much of the log is kept for peers, if the node has a state on disk. */
+  readonly keptBytes?: number;
   readonly clock: Clock;
   readonly random: Random;
   /** The log has failed permanently: nothing that waits for it will ever be durable. */
@@ -52,12 +54,14 @@ export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStor
   const drawn = firstDiskId === undefined ? { random } : { diskId: firstDiskId };
   const disk = await openNodeDirectory({ fileSystem, directory, clusterId, node, ...drawn });
   requireDisk(directory, disk.diskId, diskId ?? firstDiskId ?? disk.diskId);
+  const pages = new PageFolders(fileSystem, directory);
   const log = await WriteAheadLog.open({
     fileSystem,
     directory: `${directory}/log`,
     diskId: disk.diskId,
     mustExist: disk.isEstablished,
     omitSnapshotted: true,
+    keptBytes: async () => ((await pages.exist()) ? (options.keptBytes ?? 0) : 0),
     clock,
     segmentBytes,
     onFailure,
@@ -66,7 +70,6 @@ export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStor
   });
   try {
     const snapshots = await SnapshotStore.open({ fileSystem, directory: `${directory}/snapshots` });
-    const pages = new PageFolders(fileSystem, directory);
     return {
       diskId: disk.diskId,
       log,

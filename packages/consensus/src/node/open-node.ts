@@ -128,6 +128,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     diskId,
     firstDiskId: options.firstDiskId,
     segmentBytes: tuning.segmentBytes,
+    keptBytes: tuning.snapshotEveryBytes,
     clock,
     random,
     onSynced: options.onSynced,

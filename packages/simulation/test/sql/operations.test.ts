@@ -132,6 +132,47 @@ describe.each([
     }),
   );
 
+  test('a follower that has missed 1 MB of commands gets no image after two restarts of the others', () =>
+    new Site(seed, names, 2 ** 21).play(async (site) => {
+      await fill(site, 15);
+      await site.stop(['c']);
+      // These pages make several snapshots due.
+      for (let round = 0; round < 12; round++) {
+        await site.write('a', 8, { bytes: 30_000, ballastBytes: 11_000 });
+        await site.world.sleep(100);
+      }
+      await site.stop(['a', 'b']);
+      await site.start(['a', 'b']);
+      await site.write('a', 2);
+      for (const name of 'ab') site.world.machine(name).losePower();
+      await site.start();
+      await site.audit();
+      expect(site.files('c')).toEqual(['/data/c/state/0/1.db']);
+    }));
+
+  test(
+    'a transfer continues after the receiver has restarted',
+    play(async (site) => {
+      await site.stop(['c']);
+      await site.write('a', 6, { bytes: 2_000_000 });
+      await fill(site, 2);
+      const machine = site.world.machine('c');
+      let written = 0;
+      machine.disk.plugInto((call) => {
+        if (call.kind === 'write' && call.path.includes('.of-')) written += call.bytes;
+        return machine.drive.settle(call);
+      });
+      site.world.routes.limit('c', 50);
+      await site.start();
+      await site.until(() => written > 11e6);
+      if (seed === 1) machine.killAll();
+      else await site.stop(['c']);
+      await site.start();
+      await site.audit();
+      expect(written).toBeLessThan(19e6);
+    }),
+  );
+
   test(
     'an interrupted transfer continues while merges go on, and leaves no copies behind',
     play(async (site) => {

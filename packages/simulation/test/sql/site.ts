@@ -51,7 +51,7 @@ export class Site {
   readonly #options: ClusterOptions;
   #lastId = 0;
 
-  constructor(seed: number, members = names) {
+  constructor(seed: number, members = names, snapshotEveryBytes = 65_536) {
     this.members = members;
     this.world = new World({ seed });
     this.#options = {
@@ -60,7 +60,7 @@ export class Site {
       secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79',
       algorithm: seed % 2 === 1 ? 'raft' : 'multi-paxos',
       ...machines,
-      snapshotEveryBytes: 65_536,
+      snapshotEveryBytes,
       segmentBytes: 131_072,
     };
   }

@@ -203,6 +203,8 @@ export interface WantedEntries {
   readonly group?: number;
   /** Entries above the newest snapshot, or also those since the previous one. */
   readonly above: keyof SnapshotEnds;
+  /** From this segment on, also the entries that only the node's own snapshots have made obsolete. */
+  readonly allFrom?: number;
 }
 
 /**
@@ -220,8 +222,13 @@ export async function recoverEntries(
   const replay = new Replay();
   for (const log of logs) replay.want(log, log[wanted.above].index);
   for (const segment of segments) {
+    const isFirstOfAll = segment.sequence === wanted.allFrom;
+    if (isFirstOfAll) for (const log of logs) replay.alsoWant(log, 0);
     const { end, stop } = await scanFile(place, segment, (frame) => {
       if (frame.kind === 'record') replay.apply(frame.record);
+      // What lies below may have been replaced by a snapshot whose record is in an earlier segment.
+      else if (frame.kind === 'checkpoint' && isFirstOfAll)
+        replay.alsoWant(frame.checkpoint, frame.checkpoint.heldAbove.index);
     });
     if (end === segment.end) continue;
     throw corrupt(

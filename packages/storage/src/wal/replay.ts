@@ -22,6 +22,12 @@ export class Replay {
     this.#logs.set(log.group, epochs.set(log.epoch, new EntryList(index)));
   }
 
+  /** From the next record on, also keeps the entries between `index` and the index of `want`. */
+  alsoWant({ group, epoch }: LogName, index: number): void {
+    const log = this.#logs.get(group)?.get(epoch);
+    if (log !== undefined) log.above = Math.min(log.neededAbove, index);
+  }
+
   /** Copies what it keeps of the record. */
   apply(record: LogRecord): void {
     const epochs = this.#logs.get(record.group);
@@ -43,6 +49,7 @@ export class Replay {
         return;
       case 'snapshot':
         if (record.replaces === 'log') log.truncate(0);
+        if (record.replaces !== 'earlier-snapshot') log.discardUpTo(record.index);
         return;
       case 'hard-state':
       case 'state-hash':
@@ -62,10 +69,12 @@ export class Replay {
 
 /** Entries by index. Most are added in that order; others replace an earlier one or fill a gap. */
 class EntryList {
-  readonly above: number;
+  readonly neededAbove: number;
+  above: number;
   readonly entries: LogEntry[] = [];
 
   constructor(above: number) {
+    this.neededAbove = above;
     this.above = above;
   }
 
@@ -80,6 +89,12 @@ class EntryList {
 
   truncate(after: number): void {
     this.entries.length = this.#firstAbove(after);
+  }
+
+  /** A group may have been dropped and begun again since `index`, so this never affects the entries that are needed. */
+  discardUpTo(index: number): void {
+    this.above = Math.max(this.above, Math.min(index, this.neededAbove));
+    this.entries.splice(0, this.#firstAbove(this.above));
   }
 
   #firstAbove(index: number): number {

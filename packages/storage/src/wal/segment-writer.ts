@@ -74,6 +74,9 @@ export class SegmentWriter {
   /** Whether another segment may have to be copied, because one was begun or copied since the last check. */
   #mayCopy = true;
 
+  /** See `WriteAheadLog.keepLast`. */
+  keptBytes = 0;
+
   /** Continues where recovery ended. The first commit of a new log makes its first segment. */
   constructor(place: SegmentPlace, sizes: SegmentSizes, room: DiskRoom, recovery: RecoveryResult) {
     this.#place = place;
@@ -108,6 +111,19 @@ export class SegmentWriter {
     return [...ends].map(([sequence, end]) => ({ sequence, end })).sort((a, b) => a.sequence - b.sequence);
   }
 
+  get hasObsoleteSegments(): boolean {
+    return this.#oldestOnDisk < this.#oldestNeeded;
+  }
+
+  /** The segment in which the last `keptBytes` begin; infinite if none are kept. */
+  get oldestKept(): number {
+    if (this.keptBytes === 0) return Number.POSITIVE_INFINITY;
+    let sequence = this.#active?.sequence ?? 1;
+    for (let bytes = this.#position; bytes < this.keptBytes && sequence > this.#oldestOnDisk; )
+      bytes += this.#ends.get(--sequence) ?? 0;
+    return sequence;
+  }
+
   /** The log that keeps the oldest segment, if there is one. */
   get pinnedBy(): Pinning | undefined {
     return this.#active && this.#catalog.pinning(this.#active.sequence);
@@ -131,7 +147,8 @@ export class SegmentWriter {
     if (copies !== undefined) this.#copiedBytes += await this.#write(copies);
     const bytes = await this.#write(commit);
     // Only after this commit, which records that the segments before `oldestNeeded` may be missing.
-    while (this.#oldestOnDisk < oldestNeeded) this.#removeLater(this.#oldestOnDisk++);
+    while (this.#oldestOnDisk < oldestNeeded && this.#oldestOnDisk < this.oldestKept)
+      this.#removeLater(this.#oldestOnDisk++);
     this.#lookAhead(bytes);
     return bytes;
   }

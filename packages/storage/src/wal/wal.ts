@@ -61,6 +61,11 @@ export interface WriteAheadLogOptions {
    * Whether to reject with `ERR_LOG_CORRUPT` if the directory has no log, instead of creating one. Default: `false`.
    */
   readonly mustExist?: boolean;
+  /**
+   * Called if the log has obsolete segments when it opens, before it removes them. Returns the first argument for
+   * {@link WriteAheadLog.keepLast}.
+   */
+  readonly keptBytes?: () => Promise<number>;
   /** Called once if a write or a sync fails. The log has then stopped, and no further `onDurable` is called. */
   readonly onFailure: (error: CodedError) => void;
   /**
@@ -223,13 +228,18 @@ export class WriteAheadLog {
     const writer = new SegmentWriter(place, { segmentBytes, pinnedSegmentsMax }, room, recovery);
     const { catalog } = recovery;
     const recoverHeld = (group: number): Promise<readonly RecoveredLog[]> =>
-      recoverEntries(place, catalog, writer.segmentEnds, { group, above: 'heldAbove' });
+      recoverEntries(place, catalog, writer.segmentEnds, {
+        group,
+        above: 'heldAbove',
+        allFrom: writer.oldestKept,
+      });
     let recovered: readonly RecoveredLog[];
     try {
       const above = options.omitSnapshotted === true ? 'snapshot' : 'heldAbove';
       const oldest = catalog.oldestAbove(above);
       const segments = recovery.segments.filter(({ sequence }) => sequence >= oldest);
       recovered = await recoverEntries(place, catalog, segments, { above });
+      if (writer.hasObsoleteSegments && options.keptBytes) writer.keptBytes = await options.keptBytes();
       await writer.commit(newBatch());
     } catch (error) {
       await writer.close().catch(() => undefined);
@@ -277,6 +287,14 @@ export class WriteAheadLog {
     });
     this.#reading = reading;
     return read;
+  }
+
+  /**
+   * Keeps the segments with the last `bytes` of the log, even if they are obsolete. {@link WriteAheadLog.recoverHeld} then
+   * also returns their entries up to `heldAbove`, unless a snapshot from another node has replaced them. Those may have gaps.
+   */
+  keepLast(bytes: number): void {
+    this.#writer.keptBytes = bytes;
   }
 
   /**

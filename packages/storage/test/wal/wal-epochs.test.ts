@@ -11,12 +11,13 @@ beforeEach(() => {
   memory = new MemoryFileSystem();
 });
 
-function open(segmentBytes = 8 * 1024): Promise<WriteAheadLog> {
+function open(segmentBytes = 8 * 1024, keptBytes = async () => 0): Promise<WriteAheadLog> {
   return WriteAheadLog.open({
     fileSystem: memory.mount(),
     directory: '/log',
     clock: promiseClock,
     segmentBytes,
+    keptBytes,
     onFailure: (error) => {
       throw error;
     },
@@ -195,4 +196,44 @@ test('no segment is removed while the entries of a group are read again', async 
   // The next commit removes the segments of group 1.
   const [held] = await Promise.all([log.recoverHeld(0), append(log, stateOf(1))]);
   expect(held).toMatchObject([{ entries: [{ index: 1 }] }]);
+});
+
+describe('the obsolete entries that keepLast retains', () => {
+  const snapshot = (index: number, replaces: 'earlier-snapshot' | 'prefix' = 'earlier-snapshot') =>
+    ({ type: 'snapshot', group: 0, epoch: 1, index, reign: 1, replaces }) as const;
+  const firstHeld = async (log: WriteAheadLog) => (await log.recoverHeld(0))[0]?.entries[0]?.index;
+  async function write(log: WriteAheadLog, from: number, to: number): Promise<void> {
+    for (let index = from; index <= to; index++)
+      await append(log, entriesRecord(index, new Uint8Array(900)), snapshot(index));
+  }
+
+  test('are bounded, and survive a restart', async () => {
+    const log = await open();
+    log.keepLast(20_000);
+    await write(log, 1, 100);
+    await log.close();
+    const again = await open(undefined, async () => 20_000);
+    expect(await firstHeld(again)).toSatisfy((index: number) => index > 70 && index < 83);
+    expect(again.status.segments).toBeLessThan(5);
+  });
+
+  test('never include those that a snapshot from a peer has replaced, even if they are written later', async () => {
+    const log = await open();
+    log.keepLast(20_000);
+    await write(log, 1, 3);
+    await append(log, snapshot(10, 'prefix'));
+    for (let index = 11; index <= 50; index++) {
+      await write(log, index, index);
+      await append(log, entriesRecord(10, new Uint8Array(1)));
+      expect(await firstHeld(log)).toBeGreaterThan(10);
+    }
+  });
+
+  test('do not depend on a snapshot from before the group was dropped', async () => {
+    const log = await open();
+    log.keepLast(20_000);
+    await append(log, snapshot(10, 'prefix'), { type: 'drop', group: 0, epoch: 0 });
+    await write(log, 1, 3);
+    expect(await firstHeld(log)).toBeLessThanOrEqual(3);
+  });
 });

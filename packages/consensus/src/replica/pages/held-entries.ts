@@ -14,24 +14,35 @@ export async function withHeldEntries(
   log: WriteAheadLog,
   group: number,
   { epoch, votingRole }: EpochRecord,
+  keptBytes: number,
 ): Promise<RecoveredState> {
   // Another protocol may ignore `appliedIndex`, and would then accept a snapshot that is older than the state.
   const isKnown = votingRole === 'voter' && isBuiltInAlgorithm(epoch.algorithm);
   if (!isKnown || epoch.members.length === 1 || recovered.snapshot.reign === 0) return recovered;
+  log.keepLast(keptBytes);
   const count = counts.get(log) ?? { small: 0, large: 0 };
   counts.set(log, count);
   if (++count[(state.pages?.count ?? 0) < largePagesMin ? 'small' : 'large'] > groupsMax) return recovered;
   // The replica works without these entries, so damage to them must not fail the start.
   const held = (await log.recoverHeld(group).catch(() => [])).find((one) => one.epoch === epoch.number);
   if (held === undefined) return recovered;
-  const [from, to] = [held.heldAbove.index, recovered.snapshot.index];
-  const earlier = held.entries.filter(({ index }) => index > from && index <= to);
-  if (earlier.length !== to - from) return recovered;
-  const entries = [...(earlier as Entry[]), ...recovered.entries];
+  const to = recovered.snapshot.index;
+  const earlier: Entry[] = [];
+  let bytes = 0;
+  for (const entry of (held.entries as Entry[]).toReversed()) {
+    if (entry.index > to) continue;
+    if (entry.index !== to - earlier.length || (bytes > keptBytes && entry.index <= held.heldAbove.index))
+      break;
+    earlier.push(entry);
+    bytes += entry.payload.byteLength;
+  }
+  // The protocol needs the reign of the entry before its first one.
+  const before = to - earlier.length === held.heldAbove.index ? held.heldAbove : earlier.pop();
+  if (before === undefined) return recovered;
   return {
     ...recovered,
-    snapshot: held.heldAbove as RecoveredState['snapshot'],
-    entries,
+    snapshot: { index: before.index, reign: before.reign } as RecoveredState['snapshot'],
+    entries: [...earlier.reverse(), ...recovered.entries],
     appliedIndex: recovered.appliedIndex ?? to,
   };
 }

@@ -255,6 +255,7 @@ export class PagedKeeper implements PagedGroup {
 
   #keepEntries(end: SnapshotPlace, bytes: number, previous: SnapshotPlace | undefined): void {
     const hasPeers = this.#options.state.epoch.members.length > 1 || this.images.latest() !== undefined;
+    if (hasPeers) this.#options.log.keepLast(this.#options.everyBytes);
     if (hasPeers && !this.#isStopped) this.#node.keepEntries({ group: this, end, bytes }, this.#entryBytes);
     else if (previous !== undefined) this.compact(previous);
     if (!hasPeers) this.#options.replica.releaseEntries(end);

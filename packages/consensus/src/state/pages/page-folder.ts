@@ -1,4 +1,4 @@
-/** The files in which a node keeps pages: `state/GROUP/N.db`. A node without such a state never touches the folder. */
+/** The files in which a node keeps pages: `state/GROUP/N.db`. A node without such a state never creates the folder. */
 import { CodedError } from '@quorate/core';
 import type { File, FileSystem, SnapshotStore } from '@quorate/storage';
 import { knownSpace } from '@quorate/storage/internal';
@@ -28,6 +28,10 @@ export class PageFolders {
     const folder = this.#folders.get(group) ?? new PageFolder(this.#fileSystem, this.#directory, group);
     this.#folders.set(group, folder);
     return folder;
+  }
+
+  async exist(): Promise<boolean> {
+    return (await this.#fileSystem.list(`${this.#directory}/state`)).length > 0;
   }
 
   /** Removes a group's pages and snapshots. The snapshots go last, so that a start after a crash looks for pages again. */
@@ -105,12 +109,12 @@ export class PageFolder {
   }
 
   /** An image is stored and then unpacked, beside the file that it replaces. @throws CodedError ERR_DISK_FULL */
-  async requireRoomForImage(sizeBytes: number): Promise<void> {
+  async requireRoomForImage(sizeBytes: number, storedBytes: number): Promise<void> {
     await this.#removeLeftovers();
     const path = this.#nodeDirectory;
     const freeBytes = (await knownSpace(this.#fileSystem, path))?.freeBytes ?? Number.POSITIVE_INFINITY;
-    if (freeBytes >= 2 * sizeBytes) return;
-    const line = `receiving the database needs ${2 * sizeBytes} free bytes in ${path}, twice its size, but only ${freeBytes} are free`;
+    if (freeBytes + storedBytes >= 2 * sizeBytes) return;
+    const line = `receiving the database needs ${2 * sizeBytes} free bytes in ${path}, twice its size, but only ${freeBytes + storedBytes} are free`;
     throw new CodedError('ERR_DISK_FULL', line, { path, freeBytes });
   }
 
