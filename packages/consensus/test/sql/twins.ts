@@ -68,16 +68,22 @@ const grammar: Readonly<Record<string, string>> = {
   READ: `select TERM, TERM from SOURCE where TERM limit 9¦select distinct COLUMN from SOURCE limit 9¦
     select COLUMN, AGGREGATE(TERM) from SOURCE group by 1 limit 9¦select * from SOURCE order by TERM limit 3¦
     select * from TABLE x left join TABLE y using (COLUMN) limit 9¦select a from t union select b from u limit 9¦
-    select AGGREGATE(COLUMN) over (order by COLUMN) from SOURCE limit 9`,
+    select AGGREGATE(COLUMN) over (order by COLUMN) from SOURCE limit 9¦select * from (WIDE) limit 2`,
+  // SQLite gives random names to columns that repeat more than five times.
+  WIDE: 'select a, a, a, a, a, a, a, b, c from TABLE¦select * from TABLE, TABLE x, t y, u z, t p, u q, t o',
   // These recur, so the running replica has them cached.
   COMMON: `select * from SOURCE limit 3¦select a from TABLE where b like ? limit 9¦select a from TABLE where c > ? limit 9¦
-    insert into TABLE (b, c) values (?, ?)¦update TABLE set c = ? where a = ?¦select random(), unixepoch('subsec')`,
+    insert into TABLE (b, c) values (?, ?)¦update TABLE set c = ? where a = ?¦select random(), unixepoch('subsec')¦
+    select * from (select 1 a, 2 a, 3 a, 4 a, 5 a, 6 a, 7 a)`,
   VIRTUAL: `insert into f values (VALUE), ('ab cd')¦select rowid, rank from f('ab') order by rank limit 5¦
     delete from f where rowid % 5 = VALUE¦insert into f (f) values ('optimize')¦select * from words limit 5¦
     insert into f (f, rank) values ('rank', 'bm25(' || abs(random() % 9) || ')')¦select * from f_data limit 3¦
     insert CONFLICT into f (rowid, a) values (random() % 9, 'ab'), (VALUE, 'cd')¦
     insert CONFLICT into r values (VALUE, 1, VALUE)¦select * from r where high > VALUE limit 5¦
-    select key, value from json_each(json_array(1, VALUE))`,
+    select key, value from json_each(json_array(1, VALUE))¦HIDDEN¦HIDDEN`,
+  HIDDEN: 'select CURSOR from SEARCH limit 2',
+  CURSOR: `f¦f¦rank¦bm25(f)¦bm25(a)¦highlight(f, 0, '<', '>')¦snippet(f, 0, '<', '>', '', 2)`,
+  SEARCH: `f¦f('ab')¦f('*reads')¦f('*id')`,
   DEFINITION: `(a integer primary key, b unique, c)¦(a integer primary key autoincrement, b text collate nocase, c)¦
     (a default (random()), b, c, primary key (a)) without rowid¦(a unique, b check (b is not 2), c)¦
     (a primary key, b, c references t (a) on delete cascade deferrable initially deferred)`,
@@ -88,6 +94,7 @@ const grammar: Readonly<Record<string, string>> = {
     create trigger NAME after insert on TABLE begin update TABLE set c = random() % 5 where a = new.a; end`,
   DROP: 'drop table TABLE¦drop view v¦drop table f¦drop table r¦alter table u rename to w',
   CREATE: `create table TABLE DEFINITION¦create table TABLE DEFINITION¦create view v as select * from TABLE¦
+    create view v as WIDE¦
     create virtual table f using fts5(a)¦create virtual table r using rtree(id, low, high)¦
     create virtual table words using fts5vocab(f, row)`,
   PRAGMA: `data_version¦page_count¦database_list¦module_list¦table_list¦schema_version¦user_version¦foreign_keys¦
@@ -95,8 +102,11 @@ const grammar: Readonly<Record<string, string>> = {
   UNUSUAL: `pragma PRAGMA¦select * from pragma_PRAGMA¦pragma PRAGMA = 1¦pragma foreign_keys = off¦explain READ¦
     explain query plan READ¦select * from sqlite_schema¦select * from temp.sqlite_schema¦select count(*) from sqlite_stmt¦
     select * from sqlite_dbpage¦select changes()¦select total_changes()¦create table temp.t (a)¦analyze¦savepoint s¦
-    select datetime(0, 'unixepoch', 'localtime')¦alter table TABLE add d default (total_changes())¦
+    select datetime(0, 'unixepoch', 'localtime')¦alter table TABLE add d default (HISTORY)¦ALTER¦ALTER¦
     pragma case_sensitive_like = 1¦create virtual table j using json_each¦select 1; select 2`,
+  ALTER:
+    'alter table TABLE add d check (HISTORY % 2 or 1 = random() % 2)¦alter table TABLE add check (HISTORY % 2)',
+  HISTORY: 'total_changes()¦changes()',
 };
 
 const values = [null, 0, 1, 2, 3, -1.5, 1e300, 2n ** 63n - 1n, '', 'ab', 'a%', '%b', 'ä\0😀', '{"a":1}'];
@@ -125,7 +135,9 @@ export async function runTwins(
       const statements = Array.from({ length }, () => statementOf(symbol, random));
       count += length;
       const end = count >= 1_000 ? 'exhaust' : position % 9 === 0 ? 'throw' : 'commit';
-      outcomeOf(() => running.query(statementOf('STATEMENT', random)));
+      // A statement is most likely to notice what it has itself left in the connection.
+      const asked = random.chance(0.5) ? statementOf('STATEMENT', random) : (statements[0] as Statement);
+      outcomeOf(() => running.query(asked));
       await restored.restore(restored.snapshot());
       const context = { position, timeMs: 1e12 + 777 * position, random: () => 0 };
       const [budget, otherBudget] = [running, restored].map((machine) => {
