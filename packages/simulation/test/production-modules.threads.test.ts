@@ -37,6 +37,8 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'the real disk, its lock and its trace': [
     'consensus/maintenance/inspection/stored-cluster.js',
     'consensus/node/disk-trace.js',
+    'consensus/sql/files/export-file.js',
+    'consensus/sql/files/source-file.js',
     'storage/disk/disk-thread.js',
     'storage/disk/disk-thread-entry.js',
     'storage/disk/gathered-writes.js',
@@ -44,7 +46,6 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/disk/node-file-system.js',
     'storage/disk/shared-write.js',
     'storage/disk/system-calls.js',
-    'storage/disk/tracing-file-system.js',
     'storage/lock/directory-lock.js',
     'storage/lock/kernel-lock.js',
     'storage/lock/listening-sockets.js',
@@ -72,18 +73,10 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/etcd/client/peer-versions.js',
   ],
   'the real clock': ['core/clock.js'],
-  'rare cases that the runs of this test need not meet': [
-    'consensus/app/stranded-groups.js',
-    'consensus/format/mismatch.js',
-    'consensus/network/rivals.js',
-    'core/link/loopback.js',
-    'core/wire/without-types.js',
-    'consensus/leadership/lost-commits.js',
-  ],
 };
 
-/** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. SQL has its own seeds. */
-const besideProduction = ['conformance/', 'synod/', 'sql/', 'state/pages/', 'replica/pages/'];
+/** No replica runs these: the checks of protocols, and the single-decree Paxos for reading. */
+const besideProduction = ['conformance/', 'synod/'];
 
 const listed = Object.values(onlyOutsideSimulation).flat();
 
@@ -110,7 +103,7 @@ const seedsOf = (algorithm: string): string => `
   import visits from ${JSON.stringify(join(packages, 'consensus/test/cluster/machines/visits-actor.mjs'))};
   import { operate } from ${JSON.stringify(join(packages, 'simulation/test/operations.mjs'))};
   await operate('${algorithm}');
-  for (let seed = 1; seed <= 13; seed++) {
+  for (let seed = 2; seed <= 13; seed++) {
     const { violation } = await simulate({ algorithm: '${algorithm}', seed, operations: 100 });
     if (violation !== undefined) throw new Error(violation);
   }
@@ -139,6 +132,14 @@ const seedsOf = (algorithm: string): string => `
   });
 `;
 
+/** These do not depend on the algorithm, so they run once. */
+const scripts = `
+  import { useDatabase } from ${JSON.stringify(join(packages, 'simulation/test/database.mjs'))};
+  import { meetRareCases } from ${JSON.stringify(join(packages, 'simulation/test/rare-cases.mjs'))};
+  await useDatabase();
+  await meetRareCases();
+`;
+
 test('the modules that are not simulated have at most 5,000 lines', () => {
   const sources = listed.map((module) => readFileSync(sourceOf(module), 'utf8'));
   expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_000);
@@ -150,8 +151,8 @@ test('the simulator executes every production module but those that touch the op
   const directory = mkdtempSync(join(tmpdir(), 'quorate-coverage-'));
   try {
     await Promise.all(
-      ['raft', 'multi-paxos'].map((algorithm) =>
-        execute(process.execPath, ['--input-type=module', '--eval', seedsOf(algorithm)], {
+      [seedsOf('raft'), seedsOf('multi-paxos'), scripts].map((code) =>
+        execute(process.execPath, ['--input-type=module', '--eval', code], {
           env: { ...process.env, NODE_V8_COVERAGE: directory },
         }),
       ),

@@ -1,0 +1,142 @@
+/** Short scripts for what a few random seeds do not meet. */
+import assert from 'node:assert/strict';
+import { defineStateMachine } from '@quorate/consensus';
+import { loopbackLink } from '@quorate/core';
+import { simulateCluster } from '@quorate/simulation';
+import { World } from '@quorate/simulation/internal';
+import { MemoryFileSystem, tracingFileSystem } from '@quorate/storage';
+import { SimulatedNode } from '../dist/cluster/simulated-node.js';
+import { strike } from '../dist/machines/machine-strikes.js';
+import { MachinesRun } from '../dist/machines/machines-run.js';
+
+const adding = (factor) =>
+  defineStateMachine({ version: 1 }, () => {
+    let sum = 0;
+    return {
+      apply(amount) {
+        sum += factor * amount;
+        return sum;
+      },
+      query: () => sum,
+      snapshot: () => sum,
+      restore(saved) {
+        sum = saved;
+      },
+    };
+  });
+
+const stateMachine = new URL('simulated:sum');
+const nodes = { a: 'a:7400', b: 'b:7400', c: 'c:7400' };
+const common = { stateMachine, stateMachines: { sum: stateMachine }, storage: { directory: '/data' } };
+const patient = { timeoutMs: 30_000 };
+
+function spawn(world, name, { factor = 1, onEvent } = {}) {
+  return world.machine(name).spawn({ modules: { [stateMachine]: adding(factor) }, onEvent });
+}
+
+function startMembers(world, names, onEvent) {
+  const options = { ...common, nodes, secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79' };
+  return Promise.all(names.map((here) => spawn(world, here, { onEvent }).start({ ...options, here })));
+}
+
+async function strandGroup(world) {
+  const [a] = await startMembers(world, ['a', 'b', 'c']);
+  const group = await a.openGroup('lonely', { stateMachine: 'sum', members: ['c'], ...patient });
+  await group.propose(1, patient);
+  world.machine('c').killAll();
+  await assert.rejects(group.query(null, { timeoutMs: 3_000 }), /group lonely has no majority/);
+  await startMembers(world, ['c']);
+  assert.equal(await group.query(null, patient), 1);
+}
+
+async function putBackOldCopies(world) {
+  const machines = [world.machine('a'), world.machine('b')];
+  const [a] = await startMembers(world, ['a', 'b', 'c']);
+  await a.propose(1, patient);
+  const copies = await Promise.all(machines.map(({ disk }) => disk.copy()));
+  for (let count = 0; count < 10; count++) await a.propose(1, patient);
+  await world.sleep(1_100);
+  world.end();
+  for (const [at, machine] of machines.entries()) machine.insertDisk(copies[at]);
+  const events = [];
+  const onEvent = (_, message) => events.push(message);
+  await (await startMembers(world, ['a', 'b'], onEvent))[0].query(null, patient);
+  startMembers(world, ['c'], onEvent).catch(({ message }) => events.push(message));
+  await world.sleep(3_000);
+  assert.match(events.join('\n'), /put back to an old copy/);
+}
+
+async function changeApply(world) {
+  const first = await spawn(world, 'a').start(common);
+  for (let count = 0; count < 10; count++) await first.propose(1, patient);
+  await world.sleep(1_100);
+  world.end();
+  await assert.rejects(spawn(world, 'a', { factor: 10 }).start(common), { code: 'ERR_STATE_DIVERGED' });
+  world.end();
+  const accepting = await spawn(world, 'a', { factor: 10 }).start({ ...common, acceptReplayedState: true });
+  assert.equal(await accepting.query(null, patient), 100);
+}
+
+/** No host uses this link, but it is public. */
+async function loopBack(world) {
+  const delivered = [];
+  const link = loopbackLink(spawn(world, 'a').clock, ([byte]) => delivered.push(byte));
+  for (const byte of [1, 2]) link.send(Uint8Array.of(byte));
+  assert.deepEqual(delivered, []);
+  await world.sleep(10);
+  link.send(Uint8Array.of(3));
+  link.close();
+  await world.sleep(10);
+  assert.deepEqual(delivered, [1, 2]);
+}
+
+async function startTwin(run) {
+  await run.heal();
+  strike(run, { kind: 'twin' });
+  await run.runFor(500);
+  await run.finish();
+}
+
+async function sendTypesToEarlierRelease() {
+  const echo = defineStateMachine({ version: 1 }, () => ({
+    apply: (command) => command,
+    query: () => null,
+    snapshot: () => null,
+    restore: () => undefined,
+  }));
+  const { open } = SimulatedNode.prototype;
+  // No option of the product holds a node at an earlier level.
+  SimulatedNode.prototype.open = function (told) {
+    return open.call(this, { ...told, levelMax: 2, hasRemoteMembers: true });
+  };
+  try {
+    await simulateCluster({ seed: 1, faults: false, stateMachine: echo }, async (cluster) => {
+      assert.deepEqual(await cluster.propose(Buffer.of(1, 2), patient), Uint8Array.of(1, 2));
+      await assert.rejects(cluster.propose(new Date(0), patient), { code: 'ERR_UPGRADE_PENDING' });
+    });
+  } finally {
+    SimulatedNode.prototype.open = open;
+  }
+}
+
+async function traceBackup(cluster) {
+  const unsynced = new Map();
+  const note = ({ kind, path }) => {
+    if (kind === 'write' || kind === 'datasync') unsynced.set(path, kind === 'write');
+  };
+  const disk = tracingFileSystem(new MemoryFileSystem(), note, { nowMs: () => cluster.clock.nowMs() });
+  await cluster.propose(1, patient);
+  await cluster.backup(disk, '/backup');
+  assert.deepEqual(new Set(unsynced.values()), new Set([false]));
+}
+
+export async function meetRareCases() {
+  for (const script of [strandGroup, putBackOldCopies, changeApply, loopBack]) {
+    const world = new World({ seed: 1 });
+    await world.complete(script.name, script(world));
+    world.end();
+  }
+  await new MachinesRun({ algorithm: 'raft', seed: 1 }).play(startTwin);
+  await sendTypesToEarlierRelease();
+  await simulateCluster({ seed: 1, faults: false, stateMachine: adding(1) }, traceBackup);
+}
