@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Random seeds of `sim --lifecycle` find bugs that Quorate once had. */
+/** Random seeds of `sim --lifecycle` find the planted bugs. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { prepare, putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';

@@ -1,4 +1,7 @@
-/** Bugs that Quorate once had. Each is planted by taking out its fix, and has a seed in `planted-seeds.json`. */
+/**
+ * Bugs that Quorate once had, each planted by taking out its fix, and one for each check of the app's data. Each has a
+ * seed in `planted-seeds.json`.
+ */
 import { method, type Removal, rule } from '../../../simulation/test/guards/removal.ts';
 import type { Way } from '../../src/sim/lifecycle/site.ts';
 
@@ -109,5 +112,39 @@ export const plantedBugs: readonly PlantedBug[] = [
     ],
     way: 'shared-directory',
     red: /exits with .*an upgrade cannot be rolled back/,
+  },
+  {
+    bug: 'a snapshot restores only the keys that expire',
+    removals: [
+      method('services/src/state/store.ts#Store#add', (add) => (self, row) => {
+        const [, , , , expiresAtMs] = row;
+        if (expiresAtMs !== undefined) add.call(self, row);
+      }),
+    ],
+    way: 'one-process',
+    red: /acknowledged at [\d.]+ s, is lost/,
+  },
+  {
+    bug: 'an exclusive lock is granted like a shared one',
+    removals: [
+      rule(
+        'services/src/state/grant-rule.ts#mayJoinHolders',
+        () => (wanted, held) => held === undefined || wanted.mode === held.mode,
+      ),
+    ],
+    way: 'shared-directory',
+    red: /the lock had TWO HOLDERS/,
+  },
+  {
+    bug: 'a time to live is stored in seconds and read as milliseconds',
+    removals: ['put', 'putAll'].map((name) =>
+      method(
+        `services/src/state/keys/key-commands.ts#KeyCommands#${name}`,
+        (put) => (self, keys, values, ttlMs) =>
+          put.call(self, keys, values, ttlMs && Math.ceil(ttlMs / 1_000)),
+      ),
+    ),
+    way: 'shared-directory',
+    red: /expiring-\d+, .* has expired early/,
   },
 ];
