@@ -130,7 +130,7 @@ export function simCommand(): Command {
     )
     .option('--keep-going', 'continue after a seed fails', false)
     .option('--no-shrink', 'do not shrink the first failure')
-    .option('--trace <file>', 'write the full trace to this file; requires --seeds 1')
+    .option('--trace <file>', 'write the full trace of the last seed to finish to this file')
     .option(
       '--scenario <name>',
       'run a scenario instead of seeds; "all" runs every one, and "list" shows them',
