@@ -13,7 +13,10 @@ import { blockBytesMax } from './node/block-disk.ts';
 export interface FilesOptions extends CallOptions {
   /** The number of copies of each block, from 1 to 16, for the files that this object writes. Default: 3. */
   readonly replicas?: number;
-  /** The block size, from 1 KiB to 8 MiB. A file can have up to 25,000 blocks. Default: 1 MiB. */
+  /**
+   * The block size, from 1 KiB to 8 MiB. A file can have up to 25,000 blocks. Default: 1 MiB, and 2 MiB after the first
+   * 16 MiB of a write.
+   */
   readonly blockBytes?: number;
   /**
    * Files up to this size are kept in the replicated state of every member instead of in blocks on the disks,
@@ -106,7 +109,9 @@ export interface CheckOptions extends CallOptions {
   readonly onProgress?: (progress: CheckProgress) => void;
 }
 
-export type FilesSettings = Required<Omit<FilesOptions, keyof CallOptions>>;
+export type FilesSettings = Required<Omit<FilesOptions, keyof CallOptions>> & {
+  readonly laterBlockBytes: number;
+};
 
 const weekMs = 7 * 24 * 3_600_000;
 
@@ -126,6 +131,7 @@ export function settingsOf(options: FilesOptions): FilesSettings {
   return {
     replicas,
     blockBytes,
+    laterBlockBytes: options.blockBytes ?? 2 * blockBytes,
     smallFileBytes,
     smallFilesBudgetBytes,
     lostAfterMs,

@@ -11,12 +11,16 @@ import { UploadHold, type UploadHoldParts } from './upload-hold.ts';
 
 /** Of one upload or reader. It bounds their memory. */
 export const blocksUnderWayMax = 4;
+/** Each block costs a file and two syncs on every node. Small blocks keep appends and reads of a range cheap. */
+const firstBlocks = 16;
 
 export interface UploadParts extends UploadHoldParts, StoredBlocksParts {
   readonly clock: Clock;
   readonly tree: FileTree;
   readonly smallFiles: SmallFiles;
   readonly blockBytes: number;
+  /** The size of the blocks that follow the first ones of a write. */
+  readonly laterBlockBytes: number;
   readonly smallFileBytes: number;
   readonly smallFilesBudgetBytes: number;
 }
@@ -47,9 +51,9 @@ export class Upload implements Disposable {
 
   /** Resolves when the bytes are copied and there is room for more. */
   async write(bytes: Uint8Array): Promise<void> {
-    const { blockBytes } = this.#parts;
     this.#call.throwIfAborted();
     for (let at = 0; at < bytes.length; ) {
+      const blockBytes = this.#nextBlockBytes;
       const part = bytes.subarray(at, at + blockBytes - this.#filled);
       this.#makeRoom(this.#filled + part.length);
       this.#buffer.set(part, this.#filled);
@@ -171,13 +175,19 @@ export class Upload implements Disposable {
     return written?.info;
   }
 
+  get #nextBlockBytes(): number {
+    const { blockBytes, laterBlockBytes } = this.#parts;
+    return this.#stored.length + this.#underWay.length < firstBlocks ? blockBytes : laterBlockBytes;
+  }
+
   /** The buffer grows with the file, so that a small file takes little memory. */
   #makeRoom(bytes: number): void {
     if (bytes <= this.#buffer.length) return;
-    const { blockBytes } = this.#parts;
+    const blockBytes = this.#nextBlockBytes;
     const isLarge = this.#stored.length + this.#underWay.length > 0;
     const size = isLarge ? blockBytes : Math.min(blockBytes, Math.max(bytes, 2 * this.#buffer.length));
-    const grown = this.#spare.pop() ?? new Uint8Array(size);
+    const spare = this.#spare.pop();
+    const grown = spare !== undefined && spare.length >= size ? spare : new Uint8Array(size);
     grown.set(this.#buffer.subarray(0, this.#filled));
     this.#buffer = grown;
   }

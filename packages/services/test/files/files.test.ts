@@ -1,5 +1,6 @@
 // @module-tag slow
 /** What each call of `Files` does, on a simulated cluster without faults. */
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
@@ -310,4 +311,19 @@ test('a file of one block costs one command to write and one query to read, and 
     sent.length = 0;
     await cluster.simulated.sleep(60_000);
     expect(new Set(sent)).toEqual(new Set(['poll']));
+  }));
+
+test('by default the blocks of a large file double after the first 16', () =>
+  runInSimulation({}, async ({ simulated }) => {
+    const sizes = new Map<string, number>();
+    const client = observed(simulated, {
+      beforeAsk(message) {
+        if (message.type === 'put') sizes.set(message.name, message.bytes.length / 2 ** 20);
+      },
+    });
+    await using files = await Files.open(client);
+    const large = randomBytes(21 * 2 ** 20);
+    await files.writeFile('/large', large);
+    expect([...sizes.values()].sort()).toEqual([...Array(17).fill(1), 2, 2]);
+    expect(large.equals(await files.readFile('/large'))).toBe(true);
   }));
