@@ -1,3 +1,5 @@
+import { Outcome, type Receiver } from './outcome.ts';
+
 /**
  * Counts the reads in flight that some code is waiting for.
  *
@@ -14,7 +16,12 @@ export class AwaitedReads {
 
   /** As `answer.then(convert)`. The read counts from the moment that code awaits the result until it is answered. */
   track<Answer, T>(answer: Promise<Answer>, convert: (answer: Answer) => T): Promise<T> {
-    return Read.after(answer, convert, this);
+    const read = new AwaitedRead(this, convert);
+    answer.then(
+      (value) => read.resolve(value),
+      (error: unknown) => read.reject(error),
+    );
+    return read.promise;
   }
 
   add(): void {
@@ -33,6 +40,32 @@ export class AwaitedReads {
   }
 }
 
+/** As `AwaitedReads.track`, for an answer that is given to a receiver. */
+export class AwaitedRead<Answer, T> implements Receiver<Answer> {
+  readonly #outcome = new Outcome<T>(Read);
+  readonly promise = this.#outcome.promise as Read<T>;
+  readonly #convert: (answer: Answer) => T;
+
+  constructor(reads: AwaitedReads, convert: (answer: Answer) => T) {
+    this.#convert = convert;
+    this.promise.countIn(reads);
+  }
+
+  resolve(answer: Answer): void {
+    this.promise.noteAnswered();
+    try {
+      this.#outcome.resolve(this.#convert(answer));
+    } catch (error) {
+      this.#outcome.reject(error);
+    }
+  }
+
+  reject(error: unknown): void {
+    this.promise.noteAnswered();
+    this.#outcome.reject(error);
+  }
+}
+
 /** `await` calls `then` on a subclass of `Promise`, but not on a plain one. */
 class Read<T> extends Promise<T> {
   /** Undefined once it is answered. */
@@ -43,29 +76,8 @@ class Read<T> extends Promise<T> {
     return Promise;
   }
 
-  static after<Answer, T>(
-    answer: Promise<Answer>,
-    convert: (answer: Answer) => T,
-    reads: AwaitedReads,
-  ): Read<T> {
-    const read: Read<T> = new Read<T>((resolve, reject) => {
-      answer.then(
-        (value) => {
-          read.#noteAnswered();
-          try {
-            resolve(convert(value));
-          } catch (error) {
-            reject(error);
-          }
-        },
-        (error: unknown) => {
-          read.#noteAnswered();
-          reject(error);
-        },
-      );
-    });
-    read.#reads = reads;
-    return read;
+  countIn(reads: AwaitedReads): void {
+    this.#reads = reads;
   }
 
   // biome-ignore lint/suspicious/noThenProperty: it is a promise
@@ -82,7 +94,7 @@ class Read<T> extends Promise<T> {
     return next;
   }
 
-  #noteAnswered(): void {
+  noteAnswered(): void {
     if (this.#isAwaited) this.#reads?.remove();
     this.#reads = undefined;
   }

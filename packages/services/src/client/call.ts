@@ -28,7 +28,7 @@ interface Ending {
 /** All calls that end with a signal share one listener, which stays as long as the signal. */
 const callsBySignal = new WeakMap<AbortSignal, LinkedList<Call>>();
 
-type Abortable = Pick<Receiver<unknown>, 'reject'>;
+export type Abortable = Pick<Receiver<unknown>, 'reject'>;
 
 /** What a call waits for. Its owner settles it, unless the call is aborted first. */
 export class Step<T> extends Outcome<T> {
@@ -157,6 +157,17 @@ export class Call implements Disposable, Expiring {
   beginStep<T>(): Step<T> {
     this.throwIfAborted();
     return new Step(this.#steps);
+  }
+
+  /** As `beginStep`, for a step that needs no promise. @throws the error of a call that is aborted */
+  addStep(step: Abortable): Link<Abortable> {
+    this.throwIfAborted();
+    return this.#steps.add(step);
+  }
+
+  /** @returns false if it had ended before */
+  endStep(link: Link<Abortable>): boolean {
+    return this.#steps.remove(link);
   }
 
   /** Waits for work that the call can do without, until it ends, the time is over or the call is aborted. */

@@ -19,9 +19,15 @@ function takeSettling(resolve: (value: never) => void, reject: (error: unknown) 
 
 /** A promise, and the receiver that settles it. */
 export class Outcome<T> implements Receiver<T> {
-  readonly promise = new Promise<T>(takeSettling);
-  readonly #resolve = resolveLast as (value: T) => void;
-  readonly #reject = rejectLast;
+  readonly promise: Promise<T>;
+  readonly #resolve: (value: T) => void;
+  readonly #reject: (error: unknown) => void;
+
+  constructor(Subclass?: new (executor: typeof takeSettling) => Promise<T>) {
+    this.promise = Subclass === undefined ? new Promise<T>(takeSettling) : new Subclass(takeSettling);
+    this.#resolve = resolveLast as (value: T) => void;
+    this.#reject = rejectLast;
+  }
 
   resolve(value: T): void {
     this.#resolve(value);
