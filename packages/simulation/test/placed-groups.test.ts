@@ -33,6 +33,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     await playInside({ algorithm, seed: 1, nodes }, workload);
   };
 
+  // With Raft, seed 3 loses the status subscription of the member that it replaces.
   test.each(upTo(Number(process.env['GROUP_SEEDS'] ?? 3)))(
     'seed %i: nothing is lost, and nothing left behind',
     async (seed) => {

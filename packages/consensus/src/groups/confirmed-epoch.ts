@@ -10,7 +10,7 @@ export type GroupClient = Pick<
   Client,
   'epoch' | 'statuses' | 'leaderIn' | 'outages' | 'establishedIn' | 'reconfigure' | 'barrier'
 > &
-  Partial<Pick<Client, 'isRemoved' | 'leader'>>;
+  Partial<Pick<Client, 'isRemoved' | 'leader' | 'watch'>>;
 
 /** A group on which an admin operation works. */
 export interface ChangedGroup {

@@ -62,6 +62,7 @@ export const changesAtOnce = 16;
 const noMember = 'no~member' as NodeId;
 const learnersMsMax = 2_000;
 const learnersPollMs = 10;
+const watchAgainMs = 2_000;
 
 export function areSame(one: readonly NodeId[], other: readonly NodeId[]): boolean {
   return one.join() === other.join();
@@ -120,6 +121,7 @@ export class GroupFollower {
     nextAfter: (present: PresentForm) => EpochForm | Promise<EpochForm>,
     replaced?: Replaced,
   ): Promise<number> {
+    const watchAgain = this.#watcherOf(group);
     for (;;) {
       const present = await this.reported(group);
       const next = await nextAfter(present);
@@ -131,6 +133,7 @@ export class GroupFollower {
       const epoch = node === undefined ? await this.#request(group, change) : undefined;
       if (epoch !== undefined && !(replaced && (await this.#isLeftOut(replaced.node, group, epoch))))
         return epoch;
+      if (node !== undefined) watchAgain(node);
       const late =
         node && (() => new CodedError('ERR_NO_QUORUM', `${node} did not catch up in time`, { node }));
       await this.#operation.wait(() => this.#operation.pause(lookAgainMs), late);
@@ -146,11 +149,25 @@ export class GroupFollower {
     const isMember = (): boolean =>
       client.isRemoved !== true && client.epoch?.members.includes(node) === true;
     const hasFailed = (): boolean => client.statuses.get(node)?.role === 'failed';
+    const watchAgain = this.#watcherOf(group);
     await afterDecision(epoch, async () => {
-      while (isMember() && !hasFailed() && client.statuses.get(node)?.epoch !== client.epoch?.epoch)
+      while (isMember() && !hasFailed() && client.statuses.get(node)?.epoch !== client.epoch?.epoch) {
+        watchAgain(node);
         await this.#operation.pause(learnersPollMs);
+      }
     });
     return isMember() && client.statuses.get(node)?.role === 'learner';
+  }
+
+  /** For a wait on a member's report. A report or a subscription may be lost, and an idle client does not renew it. */
+  #watcherOf(group: number): (node: NodeId) => void {
+    const { clock } = this.#operation;
+    let dueMs = clock.nowMs() + watchAgainMs;
+    return (node) => {
+      if (clock.nowMs() < dueMs) return;
+      dueMs = clock.nowMs() + watchAgainMs;
+      this.#parts.client(group).watch?.(node);
+    };
   }
 
   /** Moves the placed groups off the nodes that `target` lacks, for as long as group 0 has `members`. */
