@@ -43,7 +43,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     execFileSync('sqlite3', [file, text], { cwd, encoding: 'utf8' });
   const quorate = async (...words: string[]) => {
     const line = [
-      `${import.meta.dirname}/../../bin/quorate.js`,
+      `${import.meta.dirname}/quorate-sql.mjs`,
       'sql',
       ...words,
       '--directory=data',
