@@ -1,11 +1,11 @@
-import { Outcome, type Receiver } from './outcome.ts';
-
 /**
  * Counts the reads in flight that some code is waiting for.
  *
  * If a transaction or a task returns while there is one, it has probably forgotten an `await`, and its remaining writes
  * would be lost. A read that was started ahead of time and then not needed is harmless, because no code follows it.
  */
+import { Outcome, type Receiver } from './outcome.ts';
+
 export class AwaitedReads {
   #count = 0;
   #onNone: (() => void) | undefined;
