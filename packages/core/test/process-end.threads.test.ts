@@ -26,7 +26,7 @@ interface End {
 function run(what: string, launcher: readonly string[] = []): Promise<End> {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-end-'));
   const pipe = join(directory, 'pipe');
-  execFileSync('mkfifo', [pipe]);
+  execFileSync('mkfifo', [pipe, `${pipe}.gate`]);
   const [command, ...args] = [...launcher, process.execPath, program, what, pipe];
   // In that directory, so that a core dump is removed with it.
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], cwd: directory });

@@ -2,8 +2,8 @@
 /** The actor system on real threads, with nodes that work, die, hang and are cut off. */
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { constants, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { constants, mkdtempSync, rmSync } from 'node:fs';
+import { open, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -403,11 +403,11 @@ describe('a thread that the kernel holds', () => {
   async function hold(system: ActorSystem, node: string): Promise<{ asked: Promise<unknown> }> {
     const asked = (await probeAt(system, `${node}/probe`)).ask({ do: 'hold', pipe }, { timeoutMs });
     asked.catch(() => undefined);
-    await eventually(async () => existsSync(`${pipe}.held`), Boolean);
+    await writeFile(`${pipe}.gate`, '');
     return { asked };
   }
 
-  /** Releases the threads that are opening the pipe for reading. */
+  /** Releases the threads that are opening the pipe. */
   async function letGo(): Promise<void> {
     const end = await open(pipe, constants.O_RDWR | constants.O_NONBLOCK);
     await end.close();
@@ -415,7 +415,7 @@ describe('a thread that the kernel holds', () => {
 
   beforeEach(() => {
     pipe = join(mkdtempSync(join(tmpdir(), 'quorate-held-')), 'pipe');
-    execFileSync('mkfifo', [pipe]);
+    execFileSync('mkfifo', [pipe, `${pipe}.gate`]);
     return () => rmSync(dirname(pipe), { recursive: true });
   });
 
@@ -457,7 +457,6 @@ describe('a thread that the kernel holds', () => {
       log: { ...silentLog, warn: (line, fields) => warnings.push(`${fields?.['node']}: ${line}`) },
     });
     await hold(system, 'a');
-    rmSync(`${pipe}.held`);
     await hold(system, 'b');
     const pausing = system.pause('b');
     await Promise.all([

@@ -3,6 +3,7 @@
  */
 import { pbkdf2 } from 'node:crypto';
 import { appendFile, existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { Worker } from 'node:worker_threads';
 import { ActorSystem } from '@quorate/core';
 
@@ -20,7 +21,8 @@ if (what === 'spinHere') {
   probe
     .ask({ do: what, pipe, forMs: Number.POSITIVE_INFINITY }, { timeoutMs: 600_000 })
     .catch(() => undefined);
-  while (what !== 'spin' && !existsSync(`${pipe}.held`))
+  if (what === 'hold') await writeFile(`${pipe}.gate`, '');
+  while (what === 'holdInPool' && !existsSync(`${pipe}.held`))
     await new Promise((resolve) => setImmediate(resolve));
 }
 process.exit(3);

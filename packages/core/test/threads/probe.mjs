@@ -1,5 +1,5 @@
 /** An actor that does what it is told, for tests with real threads. */
-import { closeSync, open, openSync, stat, writeFileSync } from 'node:fs';
+import { copyFileSync, open, stat, writeFileSync } from 'node:fs';
 import { threadId } from 'node:worker_threads';
 import { defineActor } from '@quorate/core';
 
@@ -33,9 +33,14 @@ export default defineActor((context) => {
       const hoard = [];
       while (true) hoard.push(Array.from({ length: 10_000 }, () => ({})));
     },
+    // One native call opens the gate and then the pipe. Once a test has passed the gate, the thread can therefore
+    // no longer be terminated before it blocks.
     hold: ({ pipe }) => {
-      writeFileSync(`${pipe}.held`, '');
-      closeSync(openSync(pipe, 'r'));
+      try {
+        copyFileSync(`${pipe}.gate`, pipe);
+      } catch {
+        // Only the blocking matters, not whether a pipe can be copied.
+      }
     },
     holdInPool: ({ pipe }) => {
       open(pipe, 'r', () => undefined);
