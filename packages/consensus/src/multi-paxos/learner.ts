@@ -18,6 +18,9 @@ import type { CatchUp, CatchUpRequest, MultiPaxosMessage } from './message.ts';
 import { firstUnderWay, type PeerProgress } from './peer-progress.ts';
 import { type MultiPaxosState, writeEntry } from './state.ts';
 
+/** The longest wait for a page, in heartbeats, before it is requested again. */
+const catchUpHeartbeatsMax = 32;
+
 /** Tells the state machine that every slot up to `upTo` is chosen, as this node holds it. */
 export function advanceChosen(state: MultiPaxosState, upTo: Slot): void {
   if (upTo <= state.chosenUpTo) return;
@@ -43,9 +46,12 @@ export function learnFromLeader(state: MultiPaxosState, watermark: Slot): void {
  */
 export function askForMissing(state: MultiPaxosState): void {
   if (state.leader === undefined || state.leader === state.options.self) return;
-  if (state.leaderWatermark <= state.chosenUpTo || state.nowMs < state.catchUpAtMs) return;
-  if (!state.outbox.isDurable(state.catchUpMark)) return;
-  state.catchUpAtMs = state.nowMs + state.options.heartbeatMs;
+  if (state.leaderWatermark <= state.chosenUpTo) {
+    state.catchUpHeartbeats = 1;
+    return;
+  }
+  if (state.nowMs < state.catchUpAtMs || !state.outbox.isDurable(state.catchUpMark)) return;
+  state.catchUpAtMs = state.nowMs + state.catchUpHeartbeats * state.options.heartbeatMs;
   state.outbox.send(state.leader, { type: 'catch-up-request', fromSlot: nextSlot(state.chosenUpTo) });
 }
 
@@ -104,7 +110,13 @@ export function onCatchUp(state: MultiPaxosState, message: CatchUp): void {
   if (state.proposer.phase === 'leading') return;
   const before = state.chosenUpTo;
   learnChosen(state, message.entries);
-  if (state.chosenUpTo === before) return;
+  if (state.chosenUpTo === before) {
+    // The page came twice, so the link is slow rather than lossy. Each further repetition would delay the next page,
+    // and thereby cause more repetitions.
+    state.catchUpHeartbeats = Math.min(2 * state.catchUpHeartbeats, catchUpHeartbeatsMax);
+    return;
+  }
+  state.catchUpHeartbeats = Math.max(1, 0.95 * state.catchUpHeartbeats);
   // Asks for the next page when this one is durable, and does not wait for the next heartbeat.
   state.catchUpAtMs = state.nowMs;
   if (state.outbox.writesEntries) state.catchUpMark = state.outbox.markOfThisStep;

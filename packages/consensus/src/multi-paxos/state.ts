@@ -127,6 +127,8 @@ export interface MultiPaxosState {
   leaderWatermark: Slot;
   /** When a learner that is behind the watermark asks for what it lacks. */
   catchUpAtMs: number;
+  /** How many heartbeats it waits for a page before it asks again. More than one on a slow link. */
+  catchUpHeartbeats: number;
   /** The write of the last page of it: the next one is not asked for before that is durable. */
   catchUpMark: number;
   /** Peers that are being sent a snapshot, and when they may be offered the next one. */
@@ -185,6 +187,7 @@ export function startState(
     recoveredChosenUpTo: chosenUpTo,
     leaderWatermark: noSlot,
     catchUpAtMs: nowMs,
+    catchUpHeartbeats: 1,
     catchUpMark: 0,
     snapshotOffers: new Map(),
     leader: undefined,

@@ -204,6 +204,28 @@ describe('a node that comes back under load', () => {
     expect(member.take('catch-up-request')).toMatchObject([{ fromSlot: 3 }]);
   });
 
+  test('does not flood a slow link with requests, though its leader answers each of them', () => {
+    const member = new Member();
+    const reign = ballot(5, 0);
+    const pages = 40;
+    const requested: number[] = [];
+    let answered = 0;
+    // The link carries one page in four heartbeats.
+    for (let beat = 1; member.chosen.length < pages && answered < 10 * pages; beat++) {
+      member.receive('a', heartbeat(reign, pages));
+      member.pass(member.options.heartbeatMs);
+      const next = requested[answered];
+      if (beat % 4 === 0 && next !== undefined) {
+        answered += 1;
+        member.receive('a', { type: 'catch-up', entries: [entry(next, reign, 'x')] });
+      }
+      member.sync();
+      requested.push(...member.take('catch-up-request').map(({ fromSlot }) => fromSlot));
+    }
+    expect(member.chosen).toHaveLength(pages);
+    expect(answered).toBeLessThan(1.5 * pages);
+  });
+
   test('is not taught what is on its way to it', () => {
     const member = new Member();
     const mine = member.leads();
