@@ -127,7 +127,7 @@ export function onAccepted(state: MultiPaxosState, from: NodeId, message: Accept
   const found = progressOf(state, from, message);
   if (found === undefined || message.last > found.leading.lastProposed) return;
   const { leading, peer } = found;
-  noteAccepted(peer, message);
+  noteAccepted(peer, message, state.nowMs);
   leading.tally.accepted(peer.ordinal, message);
   choose(state, leading);
   pump(state, leading, peer);

@@ -226,6 +226,30 @@ describe('a node that comes back under load', () => {
     expect(answered).toBeLessThan(1.5 * pages);
   });
 
+  test('is not sent copies of large accepts faster than its link carries them', () => {
+    const member = new Member('b', ['a', 'b', 'c'], {
+      appendBytesMax: 1 << 20,
+      uncommittedBytesMax: 1 << 30,
+    });
+    const mine = member.leads();
+    const copies: number[] = [];
+    for (let index = 1; index <= 4; index++) {
+      member.propose('x'.repeat(512 << 10));
+      member.sync();
+      member.receive('a', accepted(mine, index, index));
+      // Heartbeats overtake the accept, which takes eight of them.
+      for (let beat = 0; beat < 8; beat++) {
+        member.pass(member.options.heartbeatMs);
+        const round = Math.max(...member.take('heartbeat').map(({ round }) => round));
+        for (const from of ['a', 'c'])
+          member.receive(from, { type: 'heartbeat-reply', ballot: mine, round, chosenUpTo: slot(index - 1) });
+      }
+      member.receive('c', accepted(mine, index, index));
+      copies.push(member.take('accept').filter(({ to }) => to === 'c').length - 1);
+    }
+    expect(copies).toEqual([3, 0, 0, 0]);
+  });
+
   test('is not taught what is on its way to it', () => {
     const member = new Member();
     const mine = member.leads();
