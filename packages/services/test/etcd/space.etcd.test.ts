@@ -34,7 +34,15 @@ test.each([
     onTestFinished(() => etcd.stop());
     const storage = etcd.newPrefix();
     const earlier = await startInstance(storage, { stateMachine, snapshotEveryBytes: 2 ** 30 });
-    for (let at = 0; at < size; at += 0.125) await earlier.propose(new Uint8Array(2 ** 17), patient);
+    for (let at = 0; at < size; at += 0.125) {
+      // This instance does not know the quota, and the file of a busy etcd grows by more than its data.
+      await eventually(() =>
+        earlier.propose(new Uint8Array(2 ** 17), patient).catch(async (error: unknown) => {
+          await etcd.freeSpace(quotaBytes);
+          throw error;
+        }),
+      );
+    }
     await earlier.stop();
     // A compaction copies the pages that it changes, so a late one would itself exceed this small quota.
     await etcd.freeSpace(quotaBytes);
