@@ -10,12 +10,12 @@ export default defineStateMachine({ version: 1 }, () => {
   let count = 0;
   return {
     apply: () => ++count,
-    query() {
+    query(scope) {
       // Buffers are released one collection after the objects that refer to them.
       collect();
       collect();
       const { heapUsed, external } = process.memoryUsage();
-      return heapUsed + external;
+      return scope === 'heap' ? heapUsed : heapUsed + external;
     },
     digest: () => count,
     snapshot: () => count,
