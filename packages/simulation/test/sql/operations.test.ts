@@ -112,6 +112,21 @@ describe.each([
     }),
   );
 
+  test('commands that wait for room continue as soon as a merge has freed some pages', () =>
+    new Site(seed, ['a'], 2 ** 22).play(async (site) => {
+      const { disk, drive } = site.world.machine('a');
+      let syncs = 0;
+      // The merge of four pieces never gets beyond its third.
+      disk.plugInto((call) =>
+        call.kind === 'datasync' && call.path.includes('/state/') && ++syncs > 3
+          ? new Promise(() => undefined)
+          : drive.settle(call),
+      );
+      await site.write('a', 1, { bytes: 4e6 });
+      await site.write('a', 1);
+      expect([site.acknowledged.length, syncs > 1]).toEqual([2, true]);
+    }));
+
   test(
     'a follower that has missed some merges, or a restart of the others, gets no image',
     play(async (site) => {

@@ -250,7 +250,11 @@ export class PagedKeeper implements PagedGroup {
     state.unsavedMs = Math.max(0, state.unsavedMs - unsavedMs);
     if (!isObsolete() && place.index !== previous?.index) this.#keepEntries(place, bytes, previous);
     await snapshots.prune({ group, ...place });
-    await changes.merge((merged) => pace?.appended(merged, { sync: async () => undefined }));
+    await changes.merge((merged) => {
+      // Each piece makes room, so commands wait for the whole merge only if the disk has just failed.
+      if (this.#release !== undefined && this.failure === undefined) this.takeIfDue();
+      return pace?.appended(merged, { sync: async () => undefined });
+    });
   }
 
   #keepEntries(end: SnapshotPlace, bytes: number, previous: SnapshotPlace | undefined): void {
