@@ -203,3 +203,8 @@ test.each(['run', 'all', 'get'] as const)("an error of sql.%s names the app's li
   }));
   expect(() => definition.create()).toThrow(/no such column: absent \(.*sql-machine\.test\.ts/);
 });
+
+test('a column named __proto__ becomes an own property of the row', () => {
+  const row = replicaWith().apply((sql) => sql.get('select null __proto__, 1 a'));
+  expect(JSON.stringify(row)).toBe('{"__proto__":null,"a":1}');
+});

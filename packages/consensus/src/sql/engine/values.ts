@@ -24,7 +24,16 @@ export interface SqlResult {
 }
 
 export function objectsOf<Row = SqlRow>({ columns, rows }: SqlResult): Row[] {
-  return rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])) as Row);
+  return rows.map((row) => objectOf<Row>(columns, row));
+}
+
+function objectOf<Row>(columns: readonly string[], row: readonly SqlValue[]): Row {
+  // Assignments are much faster, but an inherited name such as `__proto__` may have a setter or be frozen.
+  if (columns.some((name) => name in Object.prototype))
+    return Object.fromEntries(columns.map((name, at) => [name, row[at]])) as Row;
+  const object: Record<string, unknown> = {};
+  for (let at = 0; at < columns.length; at++) object[columns[at] as string] = row[at];
+  return object as Row;
 }
 
 /** Bytes are copied, because the statement may run again after the app has changed them. @throws SqlError */
