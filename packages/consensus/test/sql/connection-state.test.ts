@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Connection } from '../../src/sql/engine/connection.ts';
 import { Engine } from '../../src/sql/engine/engine.ts';
 import { replicaWith, withRows } from './replica.ts';
@@ -71,4 +71,11 @@ test('an error does not keep its engine in memory', async () => {
 test('small blobs count towards the result limit with the memory that they take', () => {
   const text = `${withRows(1_000)} select ${Array(100).fill("x'01'")} from n`;
   expect(() => void replicaWith().rows(text)).toThrow(/result limit/);
+});
+
+test('a row that repeats a large value fails before all copies are in the heap', () => {
+  const { rows } = replicaWith();
+  using copies = vi.spyOn(Buffer.prototype, 'toString');
+  expect(() => void rows(`select ${Array(100).fill('?1')}`, 'x'.repeat(2 ** 20))).toThrow(/result limit/);
+  expect(copies.mock.results.filter(({ value }) => value.length === 2 ** 20).length).toBe(17);
 });

@@ -149,7 +149,7 @@ export class Connection {
         );
       for (let at = 0; at < parameters; at++) this.#check(this.#bind(pointer, at + 1, values[at] ?? null));
       for (let total = 0; this.#check(c.sqlite3_step(pointer)) === hasRow; ) {
-        const row = columns.map((_, at) => this.#column(pointer, at));
+        const row = this.#row(pointer, columns);
         const bytes = bytesOfRow(row);
         engine.workLeft -= costs.value * row.length + costs.byte * bytes;
         total += bytes;
@@ -334,6 +334,17 @@ export class Connection {
     else engine.heap.set(value, at);
     const bind = typeof value === 'string' ? c.sqlite3_bind_text : c.sqlite3_bind_blob;
     return bind(statement, place, at, bytes, engine.pointers.free);
+  }
+
+  /** SQLite shares a value between the columns that repeat it, so its memory limit does not bound the copies. */
+  #row(statement: number, columns: readonly string[]): SqlValue[] {
+    let length = 0;
+    return columns.map((_, at) => {
+      const value = this.#column(statement, at);
+      if (typeof value === 'string' || value instanceof Uint8Array) length += value.length;
+      if (length > resultBytesMax) throw limitExceeded('result');
+      return value;
+    });
   }
 
   #storedColumn(statement: number, place: number): StoredValue {
