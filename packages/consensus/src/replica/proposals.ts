@@ -123,6 +123,9 @@ export class Proposals {
 
   /** Proposes an entry that holds only the lease time; this replica leads. */
   proposeWake(): void {
+    const { state, applyQueue } = this.#parts;
+    // A wake() that fails at its limit stays due, and takes longer than the interval between these entries.
+    if (state.isSql && applyQueue.waitingBytes > 0) return;
     if (!this.#isEnding && this.#pauses === 0)
       this.proposeOwn(this.#parts.leaseClock.stamped(new Uint8Array(0)));
   }

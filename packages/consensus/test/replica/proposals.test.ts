@@ -94,10 +94,18 @@ function setUp() {
   const accept = (ahead = 1): void => proposals.accepted((index + ahead) as LogIndex);
   const receive = (request: number, payload: Uint8Array): void =>
     proposals.receive(client.asks(request), payload);
-  return { proposals, log, is, client, apply, accept, receive, stopsRefused: () => stopsRefused };
+  return { proposals, state, log, is, client, apply, accept, receive, stopsRefused: () => stopsRefused };
 }
 
 describe('a leader', () => {
+  test('wakes no SQL state machine that has entries left to apply', () => {
+    const { proposals, state, log } = setUp();
+    proposals.proposeWake();
+    Object.defineProperty(state, 'isSql', { value: true });
+    proposals.proposeWake();
+    expect(log).toHaveLength(1);
+  });
+
   test('whose state is too far behind appends nothing new, and says to come again', () => {
     const { log, is, client, apply, accept, receive } = setUp();
     receive(1, batch(1));
