@@ -58,6 +58,7 @@ describe('statements', () => {
     ['pragma journal_mode = off', /pragma journal_mode is not allowed/],
     ['explain query plan pragma case_sensitive_like = 1', /not allowed/],
     ['select count(*) from pragma_data_version', /not allowed/],
+    ['select 1 from (select 2 data_version) natural join pragma_data_version', /not allowed/],
     ['select * from sqlite_dbpage', /no such table/],
     ['select sqlite_offset(v) from t', /not allowed/],
     ['create table d (a default (total_changes()))', /not allowed/],
@@ -86,7 +87,8 @@ describe('statements', () => {
       'insert into t values (1, 1)',
       'insert into c values (1)',
     );
-    expect(() => run('pragma foreign_keys = off')).toThrow(/only within one command/);
+    for (const text of ['pragma foreign_keys = off', '\ufeffpragma foreign_keys /* for now */ = off'])
+      expect(() => run(text)).toThrow(/only within one command/);
     apply((sql) =>
       ['PRAGMA foreign_keys=OFF', 'drop table t', table, 'PRAGMA foreign_keys=ON'].map((text) =>
         sql.run(text),

@@ -26,7 +26,7 @@ export const modules = setOf('fts5 fts5vocab rtree rtree_i32');
 const pragmas = setOf(`
   table_info table_xinfo index_list index_info index_xinfo foreign_key_list foreign_key_check integrity_check
   quick_check user_version application_id foreign_keys defer_foreign_keys legacy_alter_table`);
-/** The modules ask for these themselves. */
+/** The modules ask for these themselves, and name the database. A join with `pragma_data_version` names none. */
 const pragmasOfModules = setOf('data_version page_size');
 
 /** Statements that leave nothing behind in the connection. */
@@ -37,7 +37,8 @@ const transactionKeywords = setOf('begin commit end rollback savepoint release')
 export const noTransactions =
   'interactive transactions are not supported, because the log cannot wait for a client. Use batch(), which is atomic, or put the logic into apply() of defineSqlMachine, where each command is one transaction';
 
-const blanks = /^(?:[ \t\r\n\f;]+|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$))*/;
+const comments = /--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)/g;
+const blanks = new RegExp(`^(?:[ \t\r\n\f\ufeff;]+|${comments.source})*`);
 
 export function withoutLeadingComments(text: string): string {
   return text.replace(blanks, '');
@@ -51,7 +52,8 @@ export function firstKeywordOf(text: string): string {
 /** In lower case. The name is empty for any other statement. */
 export function pragmaOf(text: string): { readonly name: string; readonly value: string | undefined } {
   const pragma = /^pragma\s+(?:main\.)?(\w+)\s*(?:[=(]\s*['"]?(\w*))?/;
-  const [, name = '', value] = pragma.exec(withoutLeadingComments(text).toLowerCase()) ?? [];
+  const [, name = '', value] =
+    pragma.exec(withoutLeadingComments(text).replace(comments, ' ').toLowerCase()) ?? [];
   return { name, value };
 }
 
@@ -85,7 +87,9 @@ export function refusalOf({ keyword, action, first, second, database }: Request)
         ? 'temporary objects are not allowed, because a restart would lose them'
         : undefined;
     case actions.pragma:
-      return pragmasOfModules.has(first) && second === '' ? undefined : unlisted('pragma', first, pragmas);
+      return pragmasOfModules.has(first) && second === '' && database !== ''
+        ? undefined
+        : unlisted('pragma', first, pragmas);
     case actions.read: {
       const pragma = first.slice('pragma_'.length);
       return first.startsWith('pragma_') && pragmasOfModules.has(pragma)
