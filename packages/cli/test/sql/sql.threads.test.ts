@@ -96,6 +96,12 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
   test.each([
     ['fts4', 'create virtual table t using fts4(v)', /table t: the module fts4 is not allowed/],
     ['contentless', "create virtual table t using fts5(v, content='')", /contentless FTS5/],
+    ['using', `create virtual table "a using b" using fts5(v, content='')`, /contentless FTS5/],
+    [
+      'shadow',
+      'create table t_content (v); create virtual table t using fts5(v, content = t_content)',
+      /table t_content: .* Rename/,
+    ],
     ['utf16', "pragma encoding = 'utf-16'; create table t (v)", /UTF-16/],
     ['text', "select writefile('text', 'hello')", /not an SQLite database/],
   ])('a file with %s is rejected before a database is created', async (name, text, message) => {
@@ -115,6 +121,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     const options = { group: 'saved', backup, signal: cluster.stopped, onProgress() {} };
     await exportFile(`${cwd}/saved.db`, options);
     await expect(exportFile(`${cwd}/saved.db`, options)).rejects.toThrow(/exists already/);
+    await expect(exportFile(`${cwd}/0.db`, { ...options, group: '0' })).rejects.toThrow(/no SQL database/);
     for (const file of readdirSync(`${backup}/data`).map((name) => `${backup}/data/${name}`))
       writeFileSync(file, readFileSync(file, 'latin1').replace('needle', 'noodle'), 'latin1');
     await expect(exportFile(`${cwd}/damaged.db`, options)).rejects.toThrow(/checksum|damaged:/);

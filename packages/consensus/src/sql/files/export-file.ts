@@ -40,6 +40,10 @@ export async function exportFile(path: string, options: ExportOptions): Promise<
         onProgress(bytes);
       });
       await file.datasync();
+    } catch (error) {
+      // The state of another kind of group may be shorter than the head of an image.
+      if (bytes > 0 || !(error instanceof CodedError) || error.code !== 'ERR_FRAME_INVALID') throw error;
+      throw new CodedError('ERR_FOREIGN_DATA', `group ${group} holds no SQL database`, { name: group });
     } finally {
       await file.close();
     }

@@ -27,6 +27,8 @@ const schemaQuery = `select s.type, s.name, s.sql, l.wr from sqlite_schema s lef
   on l.name = s.name and s.type = 'table' where s.name not glob 'sqlite_*' and l.type is not 'shadow'
   order by s.type <> 'table', s.type = 'trigger', s.rowid`;
 
+const moduleName = /^CREATE VIRTUAL TABLE (?:"[^"]*"|'[^']*'|`[^`]*`|\[[^\]]*\])*.*?\busing\W+(\w+)/is;
+
 /** Tries the schema in memory, so that what the cluster would reject is found before anything is written. */
 export function planImport(file: SourceFile): ImportPlan {
   const plan = { before: [] as SqlStatement[], tables: [] as TableCopy[], after: [] as SqlStatement[] };
@@ -35,7 +37,7 @@ export function planImport(file: SourceFile): ImportPlan {
     try {
       trial.write(() => trial.sql.run(text));
       plan[type === 'trigger' ? 'after' : 'before'].push([text]);
-      const module = /^CREATE VIRTUAL TABLE .*?\busing\W+(\w+)/is.exec(text)?.[1]?.toLowerCase();
+      const module = moduleName.exec(text)?.[1]?.toLowerCase();
       if (type !== 'table' || module === 'fts5vocab') continue;
       if (module === 'fts5') plan.before.push(...settingsOfIndex(file, name, text));
       plan.tables.push(copyOf(file, name, withoutRowid === 0 && !module?.startsWith('rtree')));
@@ -43,7 +45,17 @@ export function planImport(file: SourceFile): ImportPlan {
       throw notImportable(file.path, `${type} ${name}: ${messageOf(error)}`);
     }
   }
-  if (trial.read(() => trial.sql.get("select 1 from sqlite_schema where name = 'sqlite_sequence'"))) {
+  const has = (name: string): boolean =>
+    trial.read(() => trial.sql.get('select 1 from sqlite_schema where name = ? collate nocase', name)) !==
+    undefined;
+  // SQLite recognizes a shadow table by its name alone, so it may be one of the user's. The cluster could not write to it.
+  for (const [name] of file.rows<[string]>("select name from pragma_table_list where type = 'shadow'"))
+    if (!has(name))
+      throw notImportable(
+        file.path,
+        `table ${name}: its name is reserved for a part of a virtual table. Rename it`,
+      );
+  if (has('sqlite_sequence')) {
     plan.after.push(['delete from sqlite_sequence']);
     for (const row of file.rows<[string, number | bigint]>('select name, seq from sqlite_sequence'))
       plan.after.push(['insert into sqlite_sequence values (?, ?)', ...row]);
