@@ -64,5 +64,8 @@ export function problemOf(lacking: readonly LackingBlock[]): string | null {
   const counted =
     lacking.length === 1 ? '1 file block is missing' : `${lacking.length} file blocks are missing`;
   const gone = new Set(lacking.flatMap(({ copies, paths }) => (copies === 0 ? paths : [])));
-  return `${counted} copies${gone.size === 0 ? '' : `; these files cannot be read from the reachable members: ${namedPaths([...gone])}`}`;
+  if (gone.size === 0) return `${counted} copies`;
+  const advice =
+    'Bring back the members that had them. If those are lost, write the files again or remove them';
+  return `${counted} copies; these files cannot be read from the reachable members: ${namedPaths([...gone])}. ${advice}`;
 }
