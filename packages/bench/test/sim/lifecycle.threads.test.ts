@@ -54,6 +54,14 @@ describe('seeds that have found a fault', patient, () => {
     expect((await passing(30030)).story).toMatch(/c starts blank, and its file lists c\n/);
   });
 
+  test('the health says how to get rid of a file that a recovery has lost', async () => {
+    expect((await passing(200836)).story).toMatch(/quorate files rm \S+ as the health suggests/);
+  });
+
+  test('a key may expire late if one of only two running instances has a wrong clock', async () => {
+    expect((await passing(200867)).story).toMatch(/clock of app3 is off by 24 h.*app2 restarts/s);
+  });
+
   test.each([2017, 2049, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

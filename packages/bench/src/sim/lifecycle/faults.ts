@@ -158,6 +158,12 @@ export class Faults {
     )?.[0].what;
   }
 
+  isClockAheadBesides(server: Server): boolean {
+    return (
+      this.#wrongClock !== undefined && this.#wrongClock.server !== server && this.#wrongClock.offsetMs > 0
+    );
+  }
+
   /** It has to be called before a step after which the wrong clock could be more than a minority. */
   correctClock(): void {
     if (this.#wrongClock === undefined) return;

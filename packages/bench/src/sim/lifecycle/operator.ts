@@ -69,10 +69,15 @@ export class Operator<AnySite extends Site = Site> {
   }
 
   async restart(server: Server, release: number): Promise<void> {
+    const { run, site, faults } = this;
+    // On etcd only running instances compare their clocks, so a wrong one is one of two until this instance is back.
+    const areClocksTied = site.way === 'etcd' && faults.isClockAheadBesides(server);
+    const stoppedMs = run.nowMs;
     await this.startWith(server, release);
-    await this.run.persist(`the readiness of ${server.name}`, () =>
+    await run.persist(`the readiness of ${server.name}`, () =>
       server.withCluster((cluster) => cluster.ready({ timeoutMs: 10_000 })),
     );
+    if (areClocksTied) for (const write of run.ledger.since(stoppedMs)) write.mayExpireLate = true;
   }
 
   audit(): Promise<void> {

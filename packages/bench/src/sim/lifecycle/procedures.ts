@@ -1,6 +1,6 @@
 /** The procedures of the manual. Each begins when the health is `ok`. */
 import { CodedError, type Random } from '@quorate/core';
-import { Kv } from '@quorate/services';
+import { Files, Kv } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { App } from './app.ts';
 import type { MachinesSite } from './machines-site.ts';
@@ -227,7 +227,9 @@ export async function loseMajority(operator: Operator<MemberSite>): Promise<void
   await run.world.sleep(run.random.below(1_000));
   await site.stopAll();
   run.tell(`quorate recover, from ${survivors}`);
+  let announced: readonly string[] = [];
   await site.recover(survivors, ({ groups, lostGroups, lostFiles }) => {
+    announced = lostFiles;
     if (lostGroups.length > 0) throw new Error(`recover finds no replica of ${lostGroups}`);
     const incomplete = groups.filter(({ isComplete }) => !isComplete);
     for (const write of run.ledger.since(safeMs)) {
@@ -240,6 +242,18 @@ export async function loseMajority(operator: Operator<MemberSite>): Promise<void
   });
   faults.strike();
   await changeMembers(operator, members);
+  if (announced.length > 0) await operator.awaitHealth(operator.anyServer, removing(announced));
+}
+
+function removing(paths: readonly string[]): Remedy {
+  return {
+    what: `files rm ${paths}`,
+    isNamedIn: (problem) => paths.some((path) => problem.includes(`"${path}"`)) && /remove/.test(problem),
+    async work(cluster) {
+      const files = await Files.open(cluster);
+      for (const path of paths) await files.rm(path, { force: true });
+    },
+  };
 }
 
 export async function swapAlgorithm(operator: Operator<MemberSite>): Promise<void> {

@@ -59,7 +59,9 @@ export const writeKinds = {
     find: async (services, write) =>
       (await hasKey(services, write)) || services.run.nowMs + 1 >= write.startedMs + ttlOf(write),
     isFinished: async (services, write) =>
-      services.run.nowMs < write.startedMs + ttlOf(write) || !(await hasKey(services, write)),
+      write.mayExpireLate ||
+      services.run.nowMs < write.startedMs + ttlOf(write) ||
+      !(await hasKey(services, write)),
   },
   transaction: {
     make: ({ kv }, { id }) =>
