@@ -21,6 +21,9 @@ const schema = [
   'create virtual table f using fts5(a, n)',
   "insert into f values ('x y', 1)",
   'create virtual table of_view using fts5(id, content = v, content_rowid = id)',
+  `create table numbers as ${withRows(20)} select x f, x id from n`,
+  'create view joined as select id from f left join numbers using (f)',
+  'create virtual table of_cursor using fts5(f, content = f)',
 ];
 
 test.each([
@@ -29,12 +32,19 @@ test.each([
   ['select * from v', 'select * from of_view'],
   ["select name from pragma_table_info('v')", undefined],
   ['select f from f', undefined],
-  ["select f from f('*reads')", "select * from f('x')"],
   ["select bm25(n) from f('x')", undefined],
+  ['select id from f left join numbers using (f)', undefined],
+  ["select f from f('*id')", undefined],
+  ['select * from joined', undefined],
+  ['select * from of_cursor', undefined],
 ])('%s does not depend on a query that only one replica has answered (%#)', (text, query) => {
   const [asked, other] = [replicaWith(...schema), replicaWith(...schema)];
   outcomeOf(() => asked.rows(query ?? text));
   expect(asked.run(text)).toEqual(other.run(text));
+});
+
+test('FTS5 does not tell how often it has read its index', () => {
+  expect(() => replicaWith(...schema).run("select f from f('*reads')")).toThrow(/unknown special query/);
 });
 
 test.each(['total_changes()', 'changes()', "fts5_locale('en', 'x')"])(

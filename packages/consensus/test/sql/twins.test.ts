@@ -6,8 +6,8 @@ test('a running replica and one that is restored before every command agree, wit
   // If this changes, so have results, digests or the point at which a limit is reached, and old logs replay differently.
   expect(await runTwins(1, 5)).toMatchInlineSnapshot(`
     {
-      "checksum": "9a4b4b7ad9aaad26",
-      "succeeded": 3057,
+      "checksum": "7ac25b90be46a3f5",
+      "succeeded": 2767,
     }
   `);
 });

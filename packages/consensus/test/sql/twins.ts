@@ -81,7 +81,8 @@ const grammar: Readonly<Record<string, string>> = {
     insert CONFLICT into f (rowid, a) values (random() % 9, 'ab'), (VALUE, 'cd')¦
     insert CONFLICT into r values (VALUE, 1, VALUE)¦select * from r where high > VALUE limit 5¦
     select key, value from json_each(json_array(1, VALUE))¦HIDDEN¦HIDDEN`,
-  HIDDEN: 'select CURSOR from SEARCH limit 2',
+  HIDDEN: `select CURSOR from SEARCH limit 2¦select CURSOR from SEARCH limit 2¦
+    select n.f from SEARCH left join (select key f from json_each('[0, 0, 0]')) n using (f) limit 2`,
   CURSOR: `f¦f¦rank¦bm25(f)¦bm25(a)¦highlight(f, 0, '<', '>')¦snippet(f, 0, '<', '>', '', 2)`,
   SEARCH: `f¦f('ab')¦f('*reads')¦f('*id')`,
   DEFINITION: `(a integer primary key, b unique, c)¦(a integer primary key autoincrement, b text collate nocase, c)¦

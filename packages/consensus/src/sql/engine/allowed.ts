@@ -115,12 +115,6 @@ export function mayExpandView({ action, second, isNested }: Request): boolean {
   return isNested || (action === actions.pragma && second !== '');
 }
 
-/** The column of an FTS5 table that has the table's name counts the connection's cursors, and these functions take it. */
-export function usesCursorId({ action, first, second }: Request): boolean {
-  if (action === actions.function) return ['bm25', 'highlight', 'snippet'].includes(second);
-  return action === actions.read && first === second;
-}
-
 function unlisted(kind: string, name: string, allowed: ReadonlySet<string>): string | undefined {
   return allowed.has(name)
     ? undefined

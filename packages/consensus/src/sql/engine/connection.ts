@@ -1,4 +1,5 @@
 /** One SQLite connection to a `PageStore`: prepares statements, binds their values and reads their rows. */
+import { invariant } from '@quorate/core';
 import {
   allowedKeywordOf,
   dataKeywords,
@@ -28,12 +29,13 @@ const messageBytesMax = 1_000;
 const connectedTablesMax = 100;
 /** The stack of the shared engine allows no deeper nesting of views. */
 const viewDepthMax = 64;
+/** Offsets in the struct `Fts5Global` of fts5_main.c. */
+const fts5Fields = { db: 24, iNextId: 32 } as const;
 
 interface Prepared {
   readonly pointer: number;
   readonly keyword: string | undefined;
   readonly writes: boolean;
-  readonly usesCursorId: boolean;
   readonly parameters: number;
   readonly columns: readonly string[];
   /** What it took to prepare. Each call pays that once, so that the cache cannot hide an expensive statement. */
@@ -49,10 +51,10 @@ export class Connection {
   readonly #own = new Map<string, Prepared>();
   readonly #hasVirtualTables: boolean;
   readonly #views: number;
+  readonly #cursorCounterAt: number;
   /** C strings that have to live as long as the connection. */
   readonly #refusedNames: number[] = [];
   #surcharge = 0;
-  #mustHideHistory = false;
   #calls = 0;
   #checksForeignKeys = true;
   #isSpent = false;
@@ -71,6 +73,7 @@ export class Connection {
     }
     for (const setting of settings.split(' ')) this.#control(`pragma ${setting}`);
     if (store.count === 0) this.#control('pragma user_version=0');
+    this.#cursorCounterAt = this.#findCursorCounter();
     this.#restrict();
     const countOf = (type: string): number =>
       Number(this.#control(`select count(*) from sqlite_schema where type = '${type}' and rootpage = 0`));
@@ -90,12 +93,8 @@ export class Connection {
     return this.engine.c.sqlite3_get_autocommit(this.#db) === 0;
   }
 
-  /**
-   * @param isFirstAttempt see `Transaction`
-   * @param isReplicated whether other replicas have to get the same results
-   */
-  beginCall(mayWrite: boolean, isFirstAttempt: boolean, isReplicated: boolean): void {
-    this.#mustHideHistory = isFirstAttempt && isReplicated && this.#hasVirtualTables;
+  /** @param isFirstAttempt see `Transaction` */
+  beginCall(mayWrite: boolean, isFirstAttempt: boolean): void {
     // SQLite caches the columns of views. Without them, it expands a view again for each view that is built on it.
     this.#surcharge = isFirstAttempt ? Math.min(this.#views, viewDepthMax) >> 2 : 0;
     this.#calls += 1;
@@ -131,6 +130,7 @@ export class Connection {
     // This makes SQLite ask for the seed again.
     c.sqlite3_randomness(0, 0);
     engine.seen.randomness = false;
+    engine.heap.writeBigInt64LE(0n, this.#cursorCounterAt);
     const { pointer, keyword = '', writes, parameters, columns } = this.#statementFor(source);
     engine.seen.view = false;
     const isData = dataKeywords.has(keyword);
@@ -190,6 +190,22 @@ export class Connection {
     this.#forget(this.#own);
     this.engine.c.sqlite3_close_v2(this.#db);
     for (const at of this.#refusedNames) this.engine.c.sqlite3_free(at);
+  }
+
+  /**
+   * FTS5 numbers the cursors of a connection, and a hidden column shows the number. The authorizer is not told of every
+   * read of that column, so each statement begins the count again.
+   */
+  #findCursorCounter(): number {
+    const { c, out, pointers } = this.engine;
+    const { pointer } = this.#prepare('select fts5(?)', undefined);
+    c.sqlite3_bind_pointer(pointer, 1, out, pointers.fts5Type, 0);
+    c.sqlite3_step(pointer);
+    this.#check(c.sqlite3_finalize(pointer));
+    const { heap } = this.engine;
+    const at = heap.readInt32LE(out);
+    invariant(heap.readInt32LE(at + fts5Fields.db) === this.#db, 'Fts5Global has the known layout');
+    return at + fts5Fields.iNextId;
   }
 
   #restrict(): void {
@@ -255,8 +271,6 @@ export class Connection {
     }
     if (statement.paidInCall !== this.#calls) this.engine.workLeft -= statement.work;
     statement.paidInCall = this.#calls;
-    // Without work left, the call is repeated on a new engine.
-    if (statement.usesCursorId && this.#mustHideHistory) this.engine.workLeft = -1;
     this.#authorizeAs(statement.keyword);
     return statement;
   }
@@ -293,7 +307,6 @@ export class Connection {
     if (source.includes('\0')) throw new SqlError('SQLITE_MISUSE', 'the statement contains a NUL character');
     this.#authorizeAs(keyword);
     const at = engine.textIn(source);
-    engine.seen.cursorId = false;
     const code = c.sqlite3_prepare_v2(this.#db, at, -1, out, out + 4);
     // SQLite appends a random number to the sixth column of the same name, which no later call may find in a cache.
     this.#isSpent ||= keyword !== undefined && engine.seen.randomness;
@@ -311,7 +324,6 @@ export class Connection {
       pointer,
       keyword,
       writes: keyword !== 'explain' && c.sqlite3_stmt_readonly(pointer) === 0,
-      usesCursorId: engine.seen.cursorId,
       parameters: c.sqlite3_bind_parameter_count(pointer),
       columns: Array.from({ length }, (_, place) => engine.textAt(c.sqlite3_column_name(pointer, place))),
       work: workLeft - engine.workLeft,

@@ -3,7 +3,7 @@
  *
  * An exception that passes through SQLite's code, such as that of a budget, leaves the instance unusable.
  */
-import { mayExpandView, refusalOf, refusalOfFunction, usesCursorId } from './allowed.ts';
+import { mayExpandView, refusalOf, refusalOfFunction } from './allowed.ts';
 import {
   asWasmFunction,
   type Callback,
@@ -29,7 +29,7 @@ export class Engine {
   /** Eight bytes for the output parameters of a call. */
   readonly out: number;
   /** C pointers to what connections install. */
-  readonly pointers: Readonly<Record<'name' | 'authorize' | 'refuse' | 'free', number>>;
+  readonly pointers: Readonly<Record<'name' | 'fts5Type' | 'authorize' | 'refuse' | 'free', number>>;
 
   // Calls are synchronous, so these fields describe the one connection that is running.
   store!: PageStore;
@@ -40,7 +40,7 @@ export class Engine {
   /** Why the authorizer has rejected the running statement. */
   refusal: string | undefined;
   /** What SQLite has done since the connection cleared these flags. */
-  readonly seen = { randomness: false, view: false, cursorId: false };
+  readonly seen = { randomness: false, view: false };
   /** Whether the store was written to since `allow`. */
   hasWritten = false;
 
@@ -59,11 +59,14 @@ export class Engine {
       emscripten_get_heap_max: () => 2 ** 31,
       emscripten_resize_heap: (bytes: number) => this.#grow(bytes >>> 0),
     });
+    // The FTS5 query '*reads' counts reads, which depend on caches. No query matches its name once that has a space.
+    this.heap.write(' ', this.heap.indexOf('reads\0'));
     this.c.__wasm_call_ctors();
     this.c.sqlite3_initialize();
     this.out = this.c.sqlite3_malloc(8);
     this.pointers = {
       name: this.textIn('quorate'),
+      fts5Type: this.textIn('fts5_api_ptr'),
       authorize: this.#pointerTo('iiiiii:i', (_, ...request) => this.#authorize(...request)),
       refuse: this.#pointerTo('iii:', (context) => this.#refuse(context)),
       free: this.c.__indirect_function_table.grow(1, this.c.sqlite3_free),
@@ -134,7 +137,6 @@ export class Engine {
     this.workLeft -= 4 * costs.callback + costs.byte * (first.length + second.length);
     const request = { keyword: this.keyword, action, first, second, database, isNested: texts[3] !== 0 };
     this.seen.view ||= mayExpandView(request);
-    this.seen.cursorId ||= usesCursorId(request);
     const refusal = refusalOf(request);
     this.refusal ??= refusal;
     return refusal === undefined ? ok : denied;

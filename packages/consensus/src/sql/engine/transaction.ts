@@ -122,7 +122,7 @@ export class Transaction {
     engine.seed[0] = timeMs;
     engine.seed[1] = position;
     engine.seed[2] = digest;
-    connection.beginCall(mayWrite, this.#steps !== undefined, position >= 0);
+    connection.beginCall(mayWrite, this.#steps !== undefined);
     return connection;
   }
 }
