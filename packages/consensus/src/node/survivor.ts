@@ -299,7 +299,13 @@ async function lostState(
   const machineVersion = versionsOf(machine).includes(inForce) ? inForce : machine.version;
   const epoch = { ...last, base: 0 as LogIndex, machineVersion: undefined };
   const record = firstEpochRecord(epoch, 'voter', machineVersion);
-  const state = new ReplicatedState(machine, record.epoch, defaultSessionLimits, record.machineVersion);
+  const state = new ReplicatedState(
+    machine,
+    record.epoch,
+    defaultSessionLimits,
+    record.machineVersion,
+    group,
+  );
   state.countFrom(countFrom);
   state.markLost();
   // Only a snapshot carries the mark, and a state that has applied nothing gets none.

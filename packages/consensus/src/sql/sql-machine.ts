@@ -53,11 +53,16 @@ export function defineSqlMachine<Command, Query = never, Result = void, Answer =
   if (schema !== undefined && typeof schema !== 'function')
     throw optionInvalid('schema', schema, 'a function');
   if ('migrate' in options) throw optionInvalid('migrate', options.migrate, 'none; use the option schema');
-  const definition: StateMachineDefinition = defineStateMachine(options, () =>
-    new VersionedState().upgrade(
-      { steps: chainOf(definition), countFrom: 0, remedy: 'Nothing was changed' },
-      budgets.upgradeTrial,
-    ),
+  const createBlank = (group = 0): Machine => {
+    const state = new VersionedState();
+    // The digest seeds random(), so groups with the same history get different values.
+    state.pages.marks = { digest: group, timeMs: 0 };
+    const upgrade = { steps: chainOf(definition), countFrom: 0, remedy: 'Nothing was changed' };
+    return state.upgrade(upgrade, budgets.upgradeTrial);
+  };
+  const definition: StateMachineDefinition = defineStateMachine(
+    options,
+    Object.assign(createBlank, { [pagedKey]: true }),
   );
   versions.set(definition.create, { ...options, create });
   return definition as StateMachineDefinition<Command, Query, Result, Answer>;

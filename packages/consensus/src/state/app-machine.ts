@@ -5,6 +5,7 @@
 import { type Clock, CodedError, encodableText, InvariantError, messageOf, placeOf } from '@quorate/core';
 import { codeFoldersOf, placeUrlOf } from '@quorate/core/internal';
 import type { Digest, StateMachine, StateMachineDefinition } from '../state-machine.ts';
+import { isPaged } from './paged.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;
 
@@ -12,8 +13,8 @@ type Machine = StateMachine<unknown, unknown, unknown, unknown>;
  * Creates the state machine, and refuses one that could not work, before the first command or snapshot shows it.
  * @throws CodedError ERR_MODULE_INVALID, with the method in `details`
  */
-export function createMachine(definition: Pick<StateMachineDefinition, 'create'>): Machine {
-  const machine = created(definition);
+export function createMachine(definition: Pick<StateMachineDefinition, 'create'>, group = 0): Machine {
+  const machine = created(definition, group);
   if (machine instanceof Promise) {
     machine.catch(() => undefined);
     throw machineInvalid(
@@ -44,9 +45,9 @@ export function createMachine(definition: Pick<StateMachineDefinition, 'create'>
   return machine;
 }
 
-function created(definition: Pick<StateMachineDefinition, 'create'>): Machine {
+function created(definition: Pick<StateMachineDefinition, 'create'>, group: number): Machine {
   try {
-    return definition.create();
+    return isPaged(definition.create) ? definition.create(group) : definition.create();
   } catch (error) {
     throw thrownBy('create', error);
   }

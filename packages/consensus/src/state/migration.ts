@@ -25,6 +25,7 @@ type Machine = StateMachine<unknown, unknown, unknown, unknown>;
 export interface Migration {
   /** What the module exports. */
   readonly definition: StateMachineDefinition;
+  readonly group: number;
   readonly from: number;
   readonly to: number;
   /** In a restored cluster, the number above which every version has to count; else 0. */
@@ -75,7 +76,7 @@ async function snapshotAfter(
 async function migratedOnce(
   take: () => StateSnapshot,
   next: StateMachineDefinition,
-  { countFrom, level, clock, remedy }: Migration,
+  { group, countFrom, level, clock, remedy }: Migration,
 ): Promise<Machine> {
   const { version, previous = noMachine, migrate = (saved) => saved } = next;
   let step = `snapshot() of version ${previous.version}`;
@@ -84,7 +85,7 @@ async function migratedOnce(
     const saved = await savedIn(take(), clock);
     const isFirst = previous === noMachine;
     step = isFirst ? 'snapshot() of the blank state' : 'migrate()';
-    const result: unknown = await (isFirst ? createMachine(next).snapshot() : migrate(saved));
+    const result: unknown = await (isFirst ? createMachine(next, group).snapshot() : migrate(saved));
     step = `the result of ${step}, which must be a valid snapshot`;
     const body = takeSnapshotOf({ snapshot: () => result }, () => true, level);
     return body.asBytes ? body : buffered(body, clock);

@@ -33,6 +33,7 @@ export function firstDefinitionOf(newest: StateMachineDefinition, version: numbe
 
 export class RunningMachine {
   readonly #definition: StateMachineDefinition;
+  readonly #group: number;
   #machine: Machine;
   #version: number;
   #migratesTo: number | undefined;
@@ -47,9 +48,10 @@ export class RunningMachine {
   readonly #home: PagedHome = {};
 
   /** @param definition what the module exports */
-  constructor(definition: StateMachineDefinition, version: number) {
+  constructor(definition: StateMachineDefinition, version: number, group: number) {
     this.#definition = definition;
-    this.#machine = createMachine(firstDefinitionOf(definition, version));
+    this.#group = group;
+    this.#machine = createMachine(firstDefinitionOf(definition, version), group);
     this.#version = version;
   }
 
@@ -221,7 +223,7 @@ export class RunningMachine {
   /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
   recreate(version: number): void {
     void this.paged?.pages.close();
-    this.#machine = createMachine(definitionOf(this.#definition, version));
+    this.#machine = createMachine(definitionOf(this.#definition, version), this.#group);
     this.settle();
     this.#version = version;
   }
@@ -257,6 +259,7 @@ export class RunningMachine {
     return migrated(this.#machine, {
       ...migration,
       definition: this.#definition,
+      group: this.#group,
       from: this.#version,
       isUnchanged: this.#watchChanges(),
     });

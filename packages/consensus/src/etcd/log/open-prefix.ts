@@ -89,7 +89,7 @@ export async function openGroup(
   if (!found.has(keys.snapshot) && !canRun(machine, firstVersion))
     throw versionMissing(machine, firstVersion);
   const epoch = entry === undefined ? foundingEpoch : { ...entry.firstEpoch, base: 0 as LogIndex };
-  const state = new ReplicatedState(machine, epoch, undefined, firstVersion);
+  const state = new ReplicatedState(machine, epoch, undefined, firstVersion, entry?.number);
   state.countFrom(identity.countFrom);
   return { state, firstVersion };
 }

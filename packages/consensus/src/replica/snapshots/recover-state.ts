@@ -308,7 +308,7 @@ async function restored(
 ): Promise<ReplicatedState> {
   const { node, group, epochRecord, snapshots, machine, sessionLimits } = found;
   const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
-  const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion);
+  const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion, group);
   state.settle({ folder: found.folder });
   if (base === undefined && isRetry) await state.trials.resetSharedState();
   if (found.countFrom !== undefined) state.countFrom(found.countFrom);
