@@ -26,7 +26,7 @@ export function threadMemory(): MemoryGauge {
 }
 
 /** V8 reports only the sum of both generations, and a flag overrides the size that the thread was given. */
-function oldGenerationLimit(): number {
+export function oldGenerationLimit(): number {
   const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
   const semiSpaceMiB = Number(/.*--max[-_]semi[-_]space[-_]size=(\d+)/.exec(flags)?.[1]);
   const youngMiB = 3 * semiSpaceMiB || (resourceLimits.maxYoungGenerationSizeMb ?? 0);

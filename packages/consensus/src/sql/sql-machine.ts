@@ -14,6 +14,7 @@ import {
 } from '../state-machine.ts';
 import { type Budget, budgetOf, budgets, type SqlLimits } from './engine/limits.ts';
 import { EntryBudget } from './entry-budget.ts';
+import { requireHeap } from './heap.ts';
 import { requireSynchronous, type Sql, SqlState } from './sql-state.ts';
 
 /** The options of {@link defineSqlMachine}. */
@@ -54,6 +55,7 @@ export function defineSqlMachine<Command, Query = never, Result = void, Answer =
     throw optionInvalid('schema', schema, 'a function');
   if ('migrate' in options) throw optionInvalid('migrate', options.migrate, 'none; use the option schema');
   const createBlank = (group = 0): Machine => {
+    requireHeap();
     const state = new VersionedState();
     // The digest seeds random(), so groups with the same history get different values.
     state.pages.marks = { digest: group, timeMs: 0 };
