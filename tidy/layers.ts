@@ -102,6 +102,8 @@ export const layersIn: Readonly<Record<string, Layers>> = {
     exceptions: [
       // This is the URL that a thread is told to load, not an import.
       'etcd/host/etcd-backup.ts -> etcd/node/replay-actor.ts',
+      // This is the URL that a thread is told to load, not an import.
+      'app/app-modules.ts -> sql/database-machine.ts',
       // A restore writes the first snapshot of each node, before any node runs.
       'maintenance/backup/restore.ts -> replica/snapshots/state-file.ts',
       // An inspection replays the log of a node that does not run.

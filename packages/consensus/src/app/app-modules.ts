@@ -11,6 +11,12 @@ import { servedVersionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 import type { Host } from './host.ts';
 
+/** The state machine of `Database`. It is loaded only where a database exists. */
+export const databaseMachine = {
+  key: 'quorate-sql',
+  module: new URL('../sql/database-machine.js', import.meta.url),
+} as const;
+
 /**
  * For libraries: makes the state machine in `module` known under `key` to every cluster of this process. The option
  * `stateMachines` of a cluster takes precedence.
@@ -70,8 +76,9 @@ export class AppModules implements GroupMachines {
     }
     // Another process may have supplied it. This one does not adopt it, because it may bring its own later.
     const other = this.#host().modules.get(key);
-    if (other === undefined) return undefined;
-    return this.#machine(other, () => undefined);
+    if (other !== undefined) return this.#machine(other, () => undefined);
+    // Another process may have created a database, without which no backup or change of this app would succeed.
+    return key === databaseMachine.key ? this.resolve(key, databaseMachine.module) : undefined;
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Replicated SQLite, in a named group. */
 import { CodedError, optionInvalid } from '@quorate/core';
-import { registerStateMachine } from '../app/app-modules.ts';
+import { databaseMachine, registerStateMachine } from '../app/app-modules.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
 import type { Group } from '../groups/group.ts';
@@ -12,10 +12,8 @@ import { firstKeywordOf } from './engine/allowed.ts';
 import { budgetOf, type SqlLimits } from './engine/limits.ts';
 import { objectsOf, type SqlParameter, type SqlResult, type SqlRow } from './engine/values.ts';
 
-const machineKey = 'quorate-sql';
-
 // A member has to run its replicas even if its own process never opens the database.
-registerStateMachine(machineKey, new URL('./database-machine.js', import.meta.url));
+registerStateMachine(databaseMachine.key, databaseMachine.module);
 
 /** The options of {@link Database.open}. */
 export type DatabaseOptions = Omit<OpenGroupOptions, 'stateMachine' | 'version'>;
@@ -38,7 +36,7 @@ export class Database {
   /** Opens the database in the group of this name, and creates it if there is none. */
   static async open(cluster: GroupSource, name: string, options: DatabaseOptions = {}): Promise<Database> {
     return new Database(
-      await cluster.openGroup<typeof machine>(name, { ...options, stateMachine: machineKey }),
+      await cluster.openGroup<typeof machine>(name, { ...options, stateMachine: databaseMachine.key }),
     );
   }
 
