@@ -5,6 +5,7 @@ import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
 import { type Platform, realPlatform } from '../platform/platform.ts';
 import { createMachine } from '../state/app-machine.ts';
 import { limitUpgrades, servedVersionsOf, upgradeHolds, versionsOf } from '../state/machine-versions.ts';
+import { isPaged } from '../state/paged.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
@@ -27,6 +28,7 @@ export class NodeMachines {
   readonly #platform: Platform;
   /** The keys under which each module runs here, by URL. */
   readonly #keysOf = new Map<string, Set<string>>();
+  readonly #trials = new WeakMap<StateMachineDefinition, Promise<unknown>>();
   #guests: GuestsMessage | undefined;
 
   constructor(
@@ -82,7 +84,7 @@ export class NodeMachines {
   async receive(message: MachineMessage): Promise<readonly number[] | undefined> {
     if (message.type === 'try-machine') {
       const definition = await loadMachine(message.module, {}, this.#platform);
-      createMachine(definition);
+      await this.#try(definition);
       return servedVersionsOf(definition);
     }
     const { key, module } = message;
@@ -94,6 +96,16 @@ export class NodeMachines {
 
   noteGuests(message: GuestsMessage): void {
     if (message.number > (this.#guests?.number ?? 0)) this.#guests = message;
+  }
+
+  /**
+   * An SQL schema may run for longer than the app waits before it asks again. If each question ran it, they would pile
+   * up, and no answer would ever be in time.
+   */
+  #try(definition: StateMachineDefinition): Promise<unknown> {
+    const trial = this.#trials.get(definition) ?? (async () => void createMachine(definition))();
+    if (isPaged(definition.create)) this.#trials.set(definition, trial);
+    return trial;
   }
 
   /** A guest that already lacks the version in force has nothing to lose. */
