@@ -3,9 +3,8 @@ import type { LoadOptions } from '@quorate/core';
 import type { GuestsMessage } from '../format/guest-versions.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
 import { type Platform, realPlatform } from '../platform/platform.ts';
-import { createMachine } from '../state/app-machine.ts';
+import { createMachine, createsSql } from '../state/app-machine.ts';
 import { limitUpgrades, servedVersionsOf, upgradeHolds, versionsOf } from '../state/machine-versions.ts';
-import { isPaged } from '../state/paged.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
@@ -104,7 +103,7 @@ export class NodeMachines {
    */
   #try(definition: StateMachineDefinition): Promise<unknown> {
     const trial = this.#trials.get(definition) ?? (async () => void createMachine(definition))();
-    if (isPaged(definition.create)) this.#trials.set(definition, trial);
+    if (createsSql(definition.create)) this.#trials.set(definition, trial);
     return trial;
   }
 

@@ -1,6 +1,6 @@
 /** State machines whose state is an SQLite database. */
 import { CodedError, optionInvalid } from '@quorate/core';
-import { createMachine, thrownBy } from '../state/app-machine.ts';
+import { createMachine, sqlCreateKey, thrownBy } from '../state/app-machine.ts';
 import { chainOf } from '../state/machine-versions.ts';
 import { type Paged, type PagedUpgrade, pagedKey } from '../state/paged.ts';
 import { drained, fixed } from '../state/state-bytes.ts';
@@ -64,7 +64,7 @@ export function defineSqlMachine<Command, Query = never, Result = void, Answer =
   };
   const definition: StateMachineDefinition = defineStateMachine(
     options,
-    Object.assign(createBlank, { [pagedKey]: true }),
+    Object.assign(createBlank, { [sqlCreateKey]: true }),
   );
   versions.set(definition.create, { ...options, create });
   return definition as StateMachineDefinition<Command, Query, Result, Answer>;

@@ -5,9 +5,15 @@
 import { type Clock, CodedError, encodableText, InvariantError, messageOf, placeOf } from '@quorate/core';
 import { codeFoldersOf, placeUrlOf } from '@quorate/core/internal';
 import type { Digest, StateMachine, StateMachineDefinition } from '../state-machine.ts';
-import { isPaged } from './paged.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;
+
+/** Marks the `create` of an SQL state machine. It gets the number of the group, which that of an app must not get. */
+export const sqlCreateKey: unique symbol = Symbol.for('quorate.sqlCreate');
+
+export function createsSql(create: () => Machine): boolean {
+  return sqlCreateKey in create;
+}
 
 /**
  * Creates the state machine, and refuses one that could not work, before the first command or snapshot shows it.
@@ -47,7 +53,8 @@ export function createMachine(definition: Pick<StateMachineDefinition, 'create'>
 
 function created(definition: Pick<StateMachineDefinition, 'create'>, group: number): Machine {
   try {
-    return isPaged(definition.create) ? definition.create(group) : definition.create();
+    const create: (group?: number) => Machine = definition.create;
+    return createsSql(create) ? create(group) : definition.create();
   } catch (error) {
     throw thrownBy('create', error);
   }

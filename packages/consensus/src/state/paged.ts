@@ -8,15 +8,6 @@ import type { PageFolder } from './pages/page-folder.ts';
 /** The property under which a state machine has its `Paged`. It is a symbol, because it is not offered to apps. */
 export const pagedKey: unique symbol = Symbol.for('quorate.paged');
 
-/** The `create` of such a state machine. It gets the number of the group, which must not reach that of an app. */
-export type PagedCreate = ((group?: number) => StateMachine<unknown, unknown, unknown, unknown>) & {
-  readonly [pagedKey]: true;
-};
-
-export function isPaged(create: StateMachineDefinition['create']): create is PagedCreate {
-  return pagedKey in create;
-}
-
 /** What the node provides. A machine in a unit test has none of it. */
 export interface PagedHome {
   /** The time that a query sees. */
