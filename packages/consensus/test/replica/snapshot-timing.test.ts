@@ -60,7 +60,10 @@ async function keptState(stateBytes: number, everyBytes: number, hasDigest = fal
     }
     return saved;
   };
-  return { machine, state, keeper, snapshots, seen, pauses, apply, savesAfter, savesAmong };
+  const pass = (durationMs: number): void => {
+    nowMs += durationMs;
+  };
+  return { machine, state, keeper, snapshots, seen, pauses, pass, apply, savesAfter, savesAmong };
 }
 
 test('a small state is saved after half a million commands, which count from the restored snapshot', async () => {
@@ -146,4 +149,21 @@ test.each([
   await keeper.written;
   expect(pauses).toHaveLength(doesPause ? 4 : 0);
   expect(snapshots.latest(0)?.sizeBytes).toBeGreaterThan(mebibyte);
+});
+
+test.each([
+  ['the entries are as large as the state', undefined, 0, [13, 15]],
+  ['four memory budgets are used', 2 * mebibyte, 0, [8, 10, 12, 14, 16]],
+  ['a minute has passed', undefined, 60_000, [2, 4, 6, 8, 10, 12, 14, 16]],
+])('after a received snapshot, the next waits until %s', async (_, budgetBytes, passedMs, expected) => {
+  const { state, keeper, pass, savesAmong } = await keptState(
+    12 * mebibyte,
+    2 * mebibyte,
+    false,
+    budgetBytes,
+  );
+  expect(await savesAmong(2)).toEqual([2]);
+  keeper.countsFrom({ epoch: 1, index: state.appliedIndex, reign: 1 as Reign });
+  pass(passedMs);
+  expect(await savesAmong(16)).toEqual(expected);
 });
