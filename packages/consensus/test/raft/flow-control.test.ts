@@ -64,7 +64,19 @@ describe('one more append may go out', () => {
     { state: 'snapshot', count: 0, bytes: 0, behind: false, may: false },
   ] as const)('$state, $count under way with $bytes bytes, far behind: $behind → $may', (given) => {
     const inFlight = { count: given.count, bytes: given.bytes } as InFlight;
-    expect(hasRoom({ state: given.state, inFlight }, given.behind, limits)).toBe(given.may);
+    expect(hasRoom({ state: given.state, inFlight }, given.behind ? 128 << 10 : undefined, limits)).toBe(
+      given.may,
+    );
+  });
+
+  test.each([
+    [1, 2],
+    [2, 4],
+    [50, 6],
+  ])('to a follower that could take pieces of %i MiB, until %i are in flight', (mebibytes, count) => {
+    const may = (count: number): boolean =>
+      hasRoom({ state: 'replicate', inFlight: { count, bytes: 0 } as InFlight }, mebibytes << 20, limits);
+    expect([may(count - 1), may(count)]).toEqual([true, false]);
   });
 
   test('and holds less for one who lacks what is committed', () => {
