@@ -13,6 +13,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { rolldown } from 'rolldown';
 import { Visitor } from 'rolldown/utils';
+import { sharedShapes } from './shared-shapes.js';
 import { workspacePackages } from './workspace.js';
 
 export async function writeBundles() {
@@ -52,6 +53,7 @@ async function bundlePackage(folder, bundles) {
     },
     plugins: [
       keepModuleUrls(src),
+      sharedShapes,
       {
         name: 'assign-bundles',
         buildEnd(error) {

@@ -35,6 +35,15 @@ test('a stack names the bundle, in which a comment names the source', async () =
   expect(above.findLast((text) => text.startsWith('// src/'))).toBe('// src/random.ts');
 });
 
+test('objects that extend a spread share their hidden class', async () => {
+  const code = `
+    import { epochAfter } from './packages/consensus/dist/format/epoch.js';
+    const epochs = Array.from({ length: 100 }, (_, at) => epochAfter({ level: 1 }, { level: 1 }, at));
+    console.log(%HaveSameMap(epochs[98], epochs[99]));`;
+  const flags = ['--allow-natives-syntax', '--input-type=module', '--eval'];
+  expect(await new App(root).node(...flags, code)).toEqual(['true']);
+});
+
 test('with source maps it names the line of the source', async () => {
   const place = await placeWith('--enable-source-maps');
   const [, path = '', line] = place.match(/^(?:file:\/\/)?(.*\/core\/src\/random\.ts):(\d+):\d+$/) ?? [];
