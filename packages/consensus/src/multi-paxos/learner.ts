@@ -15,11 +15,12 @@ import { earlierSlot, higherBallot, nextSlot, previousSlot, type Slot } from './
 import { knownChosenUpTo } from './chosen-rule.ts';
 import { raisePromise, resetStandTimer } from './following.ts';
 import type { CatchUp, CatchUpRequest, MultiPaxosMessage } from './message.ts';
-import { firstUnderWay, type PeerProgress } from './peer-progress.ts';
+import { firstUnderWay, type PageWindow, type PeerProgress } from './peer-progress.ts';
 import { type MultiPaxosState, writeEntry } from './state.ts';
 
 /** The longest wait for a page, in heartbeats, before it is requested again. */
 const catchUpHeartbeatsMax = 32;
+const pagesInFlightMax = 4;
 
 /** Tells the state machine that every slot up to `upTo` is chosen, as this node holds it. */
 export function advanceChosen(state: MultiPaxosState, upTo: Slot): void {
@@ -80,19 +81,37 @@ export function onCatchUpRequest(state: MultiPaxosState, from: NodeId, request: 
   const progress = state.proposer.phase === 'leading' ? state.proposer.peers.get(from) : undefined;
   const taughtUpTo = progress === undefined ? state.chosenUpTo : previousSlot(firstUnderWay(progress));
   const last = earlierSlot(taughtUpTo, state.chosenUpTo);
-  const limits = nextPage(state, progress, request.fromSlot);
-  const entries = takeBatch(state.log, { first: request.fromSlot, last }, limits);
-  if (entries.length > 0) state.outbox.send(from, { type: 'catch-up', entries });
+  const { bytesMax, ends } = nextWindow(state, progress, request.fromSlot);
+  while (ends.length < Math.max(1, Math.floor(bytesMax / fullPageBytes(state)))) {
+    const first = nextSlot(ends.at(-1) ?? previousSlot(request.fromSlot));
+    const entries = takeBatch(state.log, { first, last }, pieceLimits(state, bytesMax));
+    const end = entries.at(-1);
+    if (end === undefined) return;
+    ends.push(end.index);
+    state.outbox.send(from, { type: 'catch-up', entries });
+  }
 }
 
-/** Notes a request, and returns the limits of its page. A repeated request shows that the page was too slow, or lost. */
-function nextPage(state: MultiPaxosState, peer: PeerProgress | undefined, first: Slot): PageLimits {
-  if (peer === undefined) return pieceLimits(state, pieceBytesMin);
+/**
+ * Notes a request. One page is in flight until it has grown to its full size, and then several. A repeated request shows
+ * that a page was too slow or was lost, so the window starts again with one small page.
+ */
+function nextWindow(state: MultiPaxosState, peer: PeerProgress | undefined, first: Slot): PageWindow {
   const { nowMs, options } = state;
-  const tookMs = first > peer.page.first ? nowMs - peer.page.askedAtMs : Number.POSITIVE_INFINITY;
-  const limits = pieceLimits(state, pageBytes(peer.page.bytesMax, tookMs, options.heartbeatMs));
-  peer.page = { first, bytesMax: limits.bytesMax, askedAtMs: nowMs };
-  return limits;
+  const smallest = { first, bytesMax: pieceBytesMin, askedAtMs: nowMs, ends: [] };
+  if (peer === undefined) return smallest;
+  const { pages } = peer;
+  const bytes = pageBytes(pages.bytesMax, nowMs - pages.askedAtMs, options.heartbeatMs);
+  const full = fullPageBytes(state);
+  // The pages after a lost or overtaken one are sent again, so the window opens slowly beyond the first.
+  const bytesMax = Math.min(bytes, Math.max(full, pages.bytesMax + full / 4), pagesInFlightMax * full);
+  const ends = pages.ends.filter((end) => end >= first);
+  peer.pages = first > pages.first ? { first, bytesMax, askedAtMs: nowMs, ends } : smallest;
+  return peer.pages;
+}
+
+function fullPageBytes({ options }: MultiPaxosState): number {
+  return Math.max(options.appendBytesMax, pieceBytesMin);
 }
 
 /** Chosen values from `from` on, without a gap; undefined where some of them are forgotten. */

@@ -250,6 +250,26 @@ describe('a node that comes back under load', () => {
     expect(copies).toEqual([3, 0, 0, 0]);
   });
 
+  test('gets several pages at a time while it keeps up, and a single one after a repeated request', () => {
+    const member = new Member('b', ['a', 'b', 'c'], {
+      appendBytesMax: 128 << 10,
+      uncommittedBytesMax: 1 << 30,
+    });
+    const mine = member.leads();
+    for (let index = 1; index <= 30; index++) {
+      member.propose('x'.repeat(100_000));
+      member.sync();
+      for (const from of ['a', 'c']) member.receive(from, accepted(mine, index, index));
+    }
+    const pagesAfter = (first: number) => {
+      member.receive('c', { type: 'catch-up-request', fromSlot: slot(first) });
+      return member.take('catch-up').map(({ entries }) => entries[0]?.index);
+    };
+    expect([1, 2, 3, 4, 5, 6].map(pagesAfter)).toEqual([[1], [2], [3], [4], [5, 6], [7]]);
+    for (let first = 7; first < 20; first++) pagesAfter(first);
+    expect([20, 22, 22].map(pagesAfter)).toEqual([[23], [24, 25], [22]]);
+  });
+
   test('is not taught what is on its way to it', () => {
     const member = new Member();
     const mine = member.leads();
