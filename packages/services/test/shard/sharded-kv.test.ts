@@ -1,5 +1,6 @@
 // @module-tag slow
 /** What each call does on a store of several shards. */
+import { pause } from '@quorate/core/internal';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServiceGroup } from '../../src/client/service-group.ts';
@@ -271,6 +272,26 @@ test(
     const begun: number[] = [];
     await kv.rebalance({ onProgress: () => begun.push(move.mock.calls.length) });
     expect(begun).toEqual([0, 1, 2, 3, 4]);
+  }),
+);
+
+test(
+  'a rebalance rests between its moves while the cluster answers slowly',
+  onShards(async (_, cluster) => {
+    const { clock } = cluster;
+    let delayMs = 0;
+    const members = () => pause(clock, delayMs).then(() => cluster.members());
+    const kv = await Kv.open({ ...intercepted(cluster, () => undefined), members });
+    await cluster.reconfigure({ members: [...'abcde'] });
+    const times: number[] = [];
+    await kv.rebalance({
+      onProgress({ moved }) {
+        times.push(clock.nowMs());
+        delayMs = moved < 2 ? 0 : 40;
+      },
+    });
+    const hasRested = times.slice(1).map((ms, at) => ms - (times[at] as number) > 1_000);
+    expect(hasRested).toEqual([false, false, true, true]);
   }),
 );
 
