@@ -13,7 +13,7 @@ test('every figure is measured, no write is lost, and nothing is left behind', {
   const positive = expect.toSatisfy((value: number) => value > 0);
   const state = { longestWriteMs: positive, writeCpuUs: positive, readCpuUs: positive };
   expect(result).toMatchObject({
-    comparison: { sortedMap: state, sql: state },
+    comparison: { baseline: state, sortedMap: state, sql: state },
     size: { peakBytes: positive, largeStartMs: positive, catchUpWrites: positive, lostWrites: 0 },
   });
   expect(stdout).toContain('SQL/SortedMap');

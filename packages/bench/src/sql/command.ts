@@ -5,15 +5,16 @@ import { count, list, oneOf, option, time } from '../options.ts';
 import type { OnProgress } from '../progress.ts';
 import { showCount } from '../report/figures.ts';
 import { type Column, figure, label, renderTable } from '../terminal/table.ts';
-import { compareWithMap, type StateFigures } from './compare-with-map.ts';
+import { callsInFlight, compareWithMap, type StateFigures } from './compare-with-map.ts';
 import { cutOffMs, type SizeFigures, SizeMeasurement, starts } from './measure-size.ts';
 
 const notes = `
 compare  Three nodes hold rows of 1 kB, in a SortedMap and then in SQLite.
          Random writes arrive at --rate for --duration, and until the map's
          first snapshot has ended. Then the CPU time of random writes and reads
-         is measured, for all nodes and their client together. The default
-         needs 10 GB of memory.
+         is measured, for all nodes and their client together, with ${callsInFlight} calls in
+         flight, and for single reads. The baseline is a SortedMap of 1 MB, and
+         shows the machine's own stalls. The default needs 10 GB of memory.
 size     A client fills one member with rows of 4 kB. At --catch-up, a second
          one joins under random writes. It is killed after a tenth of the
          transfer, and cut off for ${cutOffMs / 1_000} s after half of it. At --megabytes, the
@@ -47,17 +48,23 @@ const catchUpColumns: readonly Column<SizeFigures>[] = [
   figure('longest ms', (row) => showCount(row.longestWriteMs)),
 ];
 
-function comparisonTable({ sortedMap, sql }: Readonly<Record<'sortedMap' | 'sql', StateFigures>>): string {
+function comparisonTable({
+  baseline,
+  sortedMap,
+  sql,
+}: Readonly<Record<'baseline' | 'sortedMap' | 'sql', StateFigures>>): string {
   type Row = readonly [string, keyof StateFigures];
   return renderTable<Row>(
     [label('', ([name]) => name)],
     [
+      figure('baseline', ([, key]) => showCount(baseline[key])),
       figure('SortedMap', ([, key]) => showCount(sortedMap[key])),
       figure('SQL', ([, key]) => showCount(sql[key])),
       figure('SQL/SortedMap', ([, key]) => (sql[key] / sortedMap[key]).toFixed(2)),
     ],
     [
       ['random read, CPU µs', 'readCpuUs'],
+      ['single read, CPU µs', 'singleReadCpuUs'],
       ['random write, CPU µs', 'writeCpuUs'],
       ['longest steady write, ms', 'longestWriteMs'],
     ],

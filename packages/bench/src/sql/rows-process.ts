@@ -13,7 +13,12 @@ const modules = {
   sql: new URL('./rows-in-sql.js', import.meta.url),
 };
 const nodes = ['a', 'b', 'c'];
-const [rowsPerFill, callsInFlight] = [1_000, 256];
+const rowsPerFill = 1_000;
+/** Too few to cause the first snapshot of a `SortedMap`. */
+const warmUpWrites = 2_000;
+/** The steady writes are due in rounds. */
+const roundMs = 10;
+const idle = { shareMax: 0.1, sampleMs: 500, samplesMax: 240 };
 
 let cluster: Cluster<typeof machine>;
 let directory: string;
@@ -39,6 +44,16 @@ async function callMany(
   for (const node of nodes) await cluster.query(0, { ...patient, node });
 }
 
+/** A snapshot that the last phase has begun would otherwise count towards the next. */
+async function untilIdle(): Promise<void> {
+  for (let samples = 0; samples < idle.samplesMax; samples++) {
+    const before = process.cpuUsage();
+    await sleep(idle.sampleMs);
+    const { user, system } = process.cpuUsage(before);
+    if ((user + system) / 1_000 < idle.shareMax * idle.sampleMs) return;
+  }
+}
+
 const requests = {
   /** The commands are small, so that the first snapshot of a `SortedMap` comes later and holds all rows. */
   async fill(kind: keyof typeof modules, folder: string, count: number): Promise<void> {
@@ -46,6 +61,8 @@ const requests = {
     const stateMachine = modules[kind];
     cluster = await Cluster.start({ nodes, stateMachine, storage: { directory }, log: quietLog });
     await callMany(rows / rowsPerFill, 2, (at) => cluster.propose([at * rowsPerFill, rowsPerFill], patient));
+    await callMany(warmUpWrites, 1, calls.write);
+    await untilIdle();
   },
   /** Continues until every node has a snapshot. A write counts from when it was due, even if it was sent late. */
   async writeSteadily(perSecond: number, durationMsMin: number) {
@@ -53,12 +70,12 @@ const requests = {
       readdirSync(`${directory}/${node}/snapshots`).some((name) => name.endsWith('.qsnap'));
     const [beganMs, writes] = [performance.now(), [] as Promise<number>[]];
     const elapsedMs = (): number => performance.now() - beganMs;
+    let rounds = 0;
     while (elapsedMs() < durationMsMin || !nodes.every(hasSnapshot)) {
-      while (writes.length < (perSecond * elapsedMs()) / 1_000) {
-        const dueMs = (1_000 * writes.length) / perSecond;
+      const dueMs = roundMs * ++rounds;
+      if (dueMs > elapsedMs()) await sleep(dueMs - elapsedMs());
+      while (writes.length < (perSecond * dueMs) / 1_000)
         writes.push(calls.write().then(() => elapsedMs() - dueMs));
-      }
-      await sleep(10);
     }
     const steadyMs = elapsedMs();
     return {
@@ -67,7 +84,8 @@ const requests = {
     };
   },
   /** The first half of the calls only warms up. */
-  async cpuMicroseconds(kind: keyof typeof calls, count: number): Promise<number> {
+  async cpuMicroseconds(kind: keyof typeof calls, count: number, callsInFlight: number): Promise<number> {
+    await untilIdle();
     await callMany(count, callsInFlight, calls[kind]);
     const before = process.cpuUsage();
     await callMany(count, callsInFlight, calls[kind]);
