@@ -38,7 +38,7 @@ test('a stack names the bundle, in which a comment names the source', async () =
 test('objects that extend a spread share their hidden class', async () => {
   const code = `
     import { epochAfter } from './packages/consensus/dist/format/epoch.js';
-    const epochs = Array.from({ length: 100 }, (_, at) => epochAfter({ level: 1 }, { level: 1 }, at));
+    const epochs = Array.from({ length: 100 }, (_, at) => epochAfter({ number: 1, level: 1 }, { number: 2, level: 1 }, at));
     console.log(%HaveSameMap(epochs[98], epochs[99]));`;
   const flags = ['--allow-natives-syntax', '--input-type=module', '--eval'];
   expect(await new App(root).node(...flags, code)).toEqual(['true']);
