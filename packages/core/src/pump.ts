@@ -36,6 +36,10 @@ export interface EventLoop {
 
 /** Timers and I/O wait this long for the pump at most, plus the duration of one deferred call. */
 const sliceMs = 3;
+/** The pump polls only after so many short waits in a row, so work that waits for a disk or a socket never makes it. */
+const shortWaitsMin = 32;
+/** Reading the clock costs far more than looking at an inbox. */
+const looksPerReading = 2_000;
 
 export class Pump {
   readonly #loop: EventLoop;
@@ -50,9 +54,14 @@ export class Pump {
   #isResumeDue = false;
   /** Only a turn of the event loop starts a new slice, because a port delivers up to 1,000 knocks without one. */
   #sliceEndsMs = -Infinity;
+  readonly #pollMs: number;
+  #asleepSinceMs = Number.NaN;
+  #shortWaits = 0;
 
-  constructor(loop: EventLoop) {
+  /** @param pollMs A wait below this is short. Waking a thread takes about as long as a small request does. */
+  constructor(loop: EventLoop, pollMs = 0) {
     this.#loop = loop;
+    this.#pollMs = pollMs;
   }
 
   add(inbox: Inbox): void {
@@ -94,7 +103,12 @@ export class Pump {
   }
 
   readonly #step = (): void => {
-    if (this.#loop.nowMs() >= this.#sliceEndsMs) {
+    const nowMs = this.#loop.nowMs();
+    if (!Number.isNaN(this.#asleepSinceMs)) {
+      this.#shortWaits = nowMs - this.#asleepSinceMs < this.#pollMs ? this.#shortWaits + 1 : 0;
+      this.#asleepSinceMs = Number.NaN;
+    }
+    if (nowMs >= this.#sliceEndsMs) {
       this.#endSlice();
       return;
     }
@@ -104,9 +118,23 @@ export class Pump {
       this.#loop.afterPromises(this.#step);
       run();
     } else if (this.#deferred.length > 0) this.#beginRound();
+    else if (this.#shortWaits >= shortWaitsMin && this.#inLoop === 0 && this.#poll(nowMs + this.#pollMs))
+      this.#beginRound();
     else if (this.#takeAll(asleep)) this.#loop.afterPromises(this.#nextRound);
-    else this.#isRunning = false;
+    else {
+      this.#isRunning = false;
+      this.#asleepSinceMs = nowMs;
+    }
   };
+
+  /** Waits without sleeping, so that the sender need not knock. @returns whether an inbox was filled in time */
+  #poll(untilMs: number): boolean {
+    const inboxes = this.#inboxes;
+    while (inboxes.length > 0 && this.#loop.nowMs() < untilMs)
+      for (let look = 0; look < looksPerReading; look++)
+        if (Atomics.load((inboxes[look % inboxes.length] as Inbox).state, 0) === filled) return true;
+    return false;
+  }
 
   readonly #nextRound = (): void => this.#beginRound();
 

@@ -4,15 +4,21 @@ import { expect, test } from 'vitest';
 import { markFilled, Pump } from '../src/pump.ts';
 
 /** A pump on an event loop that the test runs by hand. Its first slice has just begun. */
-function setUp() {
-  const time = { nowMs: 0 };
+function setUp(pollMs = 0) {
+  const time = { nowMs: 0, onRead: (): unknown => undefined };
   const ticks: (() => void)[] = [];
   const immediates: (() => void)[] = [];
-  const pump = new Pump({
-    nowMs: () => time.nowMs,
-    afterPromises: (run) => void ticks.push(run),
-    afterIo: (run) => void immediates.push(run),
-  });
+  const pump = new Pump(
+    {
+      nowMs() {
+        time.onRead();
+        return time.nowMs;
+      },
+      afterPromises: (run) => void ticks.push(run),
+      afterIo: (run) => void immediates.push(run),
+    },
+    pollMs,
+  );
   const runTicks = (): void => {
     while (ticks.length > 0) ticks.shift()?.();
   };
@@ -43,6 +49,29 @@ function setUp() {
   turn();
   return { pump, time, ticks, immediates, runTicks, knock, turn, addSender };
 }
+
+test('it polls after many short waits, and stops after one that was in vain', () => {
+  const { time, knock, addSender } = setUp(0.2);
+  const send = addSender();
+  const exchange = (): number => {
+    const beganMs = time.nowMs;
+    expect(send(() => undefined)).toBe(true);
+    knock();
+    return time.nowMs - beganMs;
+  };
+  let [lateAtMs, lateTaken] = [Number.POSITIVE_INFINITY, 0];
+  time.onRead = () => {
+    time.nowMs += 0.001;
+    if (time.nowMs < lateAtMs) return;
+    lateAtMs = Number.POSITIVE_INFINITY;
+    expect(send(() => lateTaken++)).toBe(false);
+  };
+  for (let count = 1; count < 32; count++) expect(exchange()).toBeLessThan(0.01);
+  lateAtMs = time.nowMs + 0.1;
+  expect(exchange()).toBeCloseTo(0.3, 1);
+  expect(lateTaken).toBe(1);
+  expect(exchange()).toBeLessThan(0.01);
+});
 
 test('a message, what it defers and what arrives meanwhile need one knock and no turn of the loop', () => {
   const { pump, immediates, knock, addSender } = setUp();
