@@ -166,7 +166,9 @@ export async function loseMembers(operator: Operator<MemberSite>): Promise<void>
 function replacing(member: string): Remedy {
   return {
     what: `replace ${member}`,
-    isNamedIn: (problem) => new RegExp(`^node ${member} (has no vote|has failed|is down)`).test(problem),
+    // A thread that the operator has killed is not restarted, so the cluster cannot know that its folder is gone.
+    isNamedIn: (problem) =>
+      problem.includes(`, replace ${member}.`) || problem === `node ${member} is down (killed)`,
     work: (cluster) => cluster.replace(member),
   };
 }

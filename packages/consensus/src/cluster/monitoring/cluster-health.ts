@@ -80,7 +80,8 @@ function judgeNodes(findings: HealthFindings) {
   const working = new Map<string, NodeRoles>();
   for (const [node, roles] of findings.nodes) {
     if (typeof roles === 'string') {
-      problems.push(`node ${node} ${roles}`);
+      const step = roles.includes('ERR_LOG_CORRUPT') ? stepToReplace(node, findings) : '';
+      problems.push(`node ${node} ${roles}${step}`);
       continue;
     }
     const { voting, learning, failed } = roles;
@@ -90,7 +91,9 @@ function judgeNodes(findings: HealthFindings) {
     else problems.push(`node ${node} ${hindrance}`);
     const failure = roles.failure ?? findings.failureOf(node);
     const where = failed.length > 0 ? ` in ${listed(failed, findings)}` : '';
-    if (failure) problems.push(`node ${node} has failed${where} (${failure.code}: ${failure.message})`);
+    const step = failure?.code === 'ERR_LOG_CORRUPT' ? stepToReplace(node, findings) : '';
+    if (failure)
+      problems.push(`node ${node} has failed${where} (${failure.code}: ${failure.message})${step}`);
     if (learning.length > 0)
       problems.push(`node ${node} has no vote in ${listed(learning, findings)}${stepToVote(node, findings)}`);
     for (const problem of roles.problems ?? []) problems.push(`node ${node} ${problem}`);
@@ -100,9 +103,16 @@ function judgeNodes(findings: HealthFindings) {
 }
 
 /** The cluster neither adds nor stops a node that waits for a vote, so the operator has to be told what to do. */
-function stepToVote(node: string, { members }: HealthFindings): string {
-  if (members.length === 0 || members.some(({ name }) => name === node)) return '';
+function stepToVote(node: string, findings: HealthFindings): string {
+  const { members } = findings;
+  if (members.length === 0 || members.some(({ name }) => name === node)) return stepToReplace(node, findings);
   return ': it is not a member. Run or repeat the change of members, and stop the node if that succeeds without it';
+}
+
+/** The members are known only while group 0 has a leader, and a sole member has nobody to copy from. */
+function stepToReplace(node: string, { members }: HealthFindings): string {
+  if (members.length < 2) return '';
+  return `: if its data is lost or damaged, replace ${node}. See "A lost machine" in the runbook`;
 }
 
 /** `replace` needs a quorum in every group, so it cannot help one that has lost the disks of its majority. */
