@@ -125,9 +125,9 @@ Your own state machine:
   applied exactly once.
 
 Faults:
-  The run is divided equally among the faults, and each is injected halfway
-  through its part. With --storage memory, a killed node loses its data and its
-  vote and cannot rejoin, so the kills must leave a majority running.
+  The run is divided equally among the faults, and each is injected a third of
+  the way into its part. With --storage memory, a killed node loses its data and
+  its vote and cannot rejoin, so the kills must leave a majority running.
 
 Latency:
   --latency delays each message between nodes, in one direction, so a round

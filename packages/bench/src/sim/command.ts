@@ -1,7 +1,7 @@
 /** `quorate-bench sim`: simulates clusters, one for each seed, or plays scenarios. */
 
 import { availableParallelism } from 'node:os';
-import { printableLines } from '@quorate/core';
+import { optionInvalid, printableLines } from '@quorate/core';
 import {
   calmable,
   type PlantedBug,
@@ -68,7 +68,16 @@ interface SimFlags {
   readonly lifecycle: boolean;
 }
 
-const protocolFlags = ['operations', 'nodes', 'strikes', 'calm', 'leaderChanges', 'plant', 'scenario'];
+const protocolFlags = [
+  'operations',
+  'nodes',
+  'strikes',
+  'calm',
+  'leaderChanges',
+  'plant',
+  'scenario',
+  'rewrite',
+];
 
 export function simCommand(): Command {
   return new Command('sim')
@@ -151,6 +160,9 @@ function given<Name extends keyof SimulationOptions>(
 
 async function runSim(flags: SimFlags): Promise<void> {
   if (flags.scenario === 'list') return listScenarios();
+  const seedsMax = seedMax - flags.seed + 1;
+  if (flags.seeds > seedsMax)
+    throw optionInvalid('--seeds', flags.seeds, `at most ${seedsMax} from this --seed on`);
   const context = describeContext(process.argv.slice(2));
   if (flags.json !== undefined) requireWritable('--json', flags.json);
   if (flags.trace !== undefined) requireWritable('--trace', flags.trace, [flags.json]);
