@@ -80,6 +80,25 @@ test('its command serves a directory with the services, and stops at SIGTERM', a
   expect(events).toContain('ready');
 });
 
+test('it holds SQLite, which runs without its package', async () => {
+  app.write('sql.json', { nodes: 1, storage: { directory: './sql' } });
+  const server = spawn(process.execPath, [
+    join(installed, 'packages/cli/bin/quorate.js'),
+    'serve',
+    join(app.folder, 'sql.json'),
+  ]);
+  onTestFinished(() => void server.kill('SIGKILL'));
+  for await (const line of createInterface(server.stdout)) if (JSON.parse(line).event === 'ready') break;
+  const source = `
+    import { Cluster } from 'quorate';
+    import { Database } from 'quorate/sql';
+    const cluster = await Cluster.connect({ directory: './sql' });
+    const db = await Database.open(cluster, 'shop', { timeoutMs: 60_000 });
+    console.log((await db.run('select 6 * 7', [], { timeoutMs: 60_000 })).rows.join());
+    await cluster.stop();`;
+  expect(await app.node('--input-type=module', '--eval', source)).toEqual(['42']);
+});
+
 test('its types need no DOM, and an app that is compiled to CommonJS runs', async () => {
   await runsMain(app, [await compile(app, { compiler: tsc, type: 'commonjs', module: 'nodenext' })]);
 });

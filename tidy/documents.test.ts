@@ -289,7 +289,7 @@ function declaredIn(file: string): string[] {
 
 test('everything that a package exports says what it is', () => {
   const entries = paths.filter((path) =>
-    /^packages\/\w+\/src\/((conformance|synod)\/)?index\.ts$/.test(path),
+    /^packages\/\w+\/src\/((conformance|sql|synod)\/)?index\.ts$/.test(path),
   );
   const all = entries.flatMap(exported);
   expect(all.length).toBeGreaterThan(150);

@@ -52,9 +52,8 @@ function filesImportedBy({ path, imports }: Source): string[] {
 function entryPoints(name: string): string[] {
   const { exports } = JSON.parse(readFileSync(join(root, `packages/${name}/package.json`), 'utf8'));
   const entries = Object.values<{ readonly 'quorate-source': string }>(exports);
-  // The program does not offer `quorate sql` yet.
-  return [...entries.map((entry) => entry['quorate-source']), 'src/cli.ts', 'src/sql/command.ts'].map(
-    (path) => join('packages', name, path),
+  return [...entries.map((entry) => entry['quorate-source']), 'src/cli.ts'].map((path) =>
+    join('packages', name, path),
   );
 }
 

@@ -25,6 +25,7 @@ import { addLocks } from './data/locks.ts';
 import { columns } from './layout.ts';
 import { errorText } from './output.ts';
 import { exitDespiteOutput, handleOutputErrors } from './output-limits.ts';
+import { addSql } from './sql/command.ts';
 import { stderr } from './standard-streams.ts';
 
 /** Each imports the library only when it runs, so that `--help` and `secret` answer quickly. */
@@ -32,7 +33,7 @@ const commandsByHeading = {
   'Run and monitor a cluster:': [addServe, addSecret, addStatus, addConsole],
   'Change a running cluster:': [addSwap, addMembers, addReplace, addRebalance, addTransfer],
   'Back up, move and repair data:': [addBackup, addRestore, addSplit, addRecover, addInspect],
-  'Use keys, locks, jobs and files:': [addKeys, addExport, addLocks, addJobs, addFiles],
+  'Use keys, locks, jobs, files and SQL:': [addKeys, addExport, addLocks, addJobs, addFiles, addSql],
 };
 
 const description =

@@ -51,6 +51,8 @@ test('two members are founded and operated, and lose their quorum', async () => 
   expect(JSON.parse((await folder.run('restore friday restored --json')).stdout)).toMatchObject({
     backup: { members: ['a', 'b'], missingNodes: [] },
   });
+  // A client cannot give the members the state machine of a database.
+  expect(await folder.run('sql shop reindex --timeout 60000')).toMatchObject({ code: 0, stderr: '' });
 
   await second.end('SIGKILL');
   const down = await folder.run('status --json');

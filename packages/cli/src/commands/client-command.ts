@@ -64,6 +64,8 @@ export async function withCluster<Result>(
   const { Cluster } = await import('@quorate/consensus');
   const limits = limitsOf(flags);
   if ('etcd' in options) {
+    // There, this process runs the state machines itself.
+    await import('@quorate/consensus/sql');
     if (onEtcd !== undefined) return onEtcd(options, limits());
     throw fileError(
       flags.config,

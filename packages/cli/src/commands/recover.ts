@@ -67,6 +67,7 @@ export function addRecover(program: Command): void {
       const { from, with: others, again, countFrom, assumeStopped = false } = flags;
       // The services register their state machine, and the blocks that their files need.
       await import('@quorate/services');
+      await import('@quorate/consensus/sql');
       const { recover } = await import('@quorate/consensus/internal');
       const signal = endingSignal();
       const summary = await recover(directory, out, {

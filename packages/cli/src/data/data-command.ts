@@ -53,7 +53,10 @@ export async function withData<Result>(
     return use(services, limits()).finally(() => services.stop());
   }
   await import('@quorate/services');
-  if ('storage' in target) (await import('@quorate/consensus/internal')).runAsTool();
+  if ('storage' in target) {
+    (await import('@quorate/consensus/internal')).runAsTool();
+    await import('@quorate/consensus/sql');
+  }
   const { signal } = limits();
   const cluster = await ('storage' in target
     ? Cluster.start({ ...target, ...logging, signal })

@@ -1,6 +1,8 @@
 /** The life of a `quorate serve` process: it starts its members, waits for the others, serves, and stops. */
 
 import { Cluster, type ClusterLogger, type ClusterOptions, CodedError, hasCode } from '@quorate/consensus';
+// This registers the state machine of databases, which clients cannot supply.
+import '@quorate/consensus/sql';
 import { messageOf, onAbort, systemClock } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import { Files, Jobs } from '@quorate/services';

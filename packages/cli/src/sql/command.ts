@@ -41,7 +41,10 @@ const importStepMs = 60_000;
 const paddedLengthMax = 40;
 
 export function addSql(program: Command): void {
-  const sql = program.command('sql').description('Run a statement, or import or export an SQLite file.');
+  const sql = program
+    .command('sql')
+    .description('Run a statement, or import or export an SQLite file.')
+    .addHelpText('after', '\nExample:\n  quorate sql shop "select count(*) from users"');
   clientCommand(sql, 'run', { isDefault: true })
     .description('Run one statement, and print its result.')
     .argument('<database>', 'the name of the database')
@@ -80,6 +83,7 @@ async function runStatement(
   flags: ClientFlags & { readonly typed?: true; readonly work?: number; readonly memory?: number },
 ) {
   const { Database } = await import('@quorate/consensus/sql');
+  const { hasUnfinishedImport } = await import('@quorate/consensus/sql/internal');
   const values = flags.typed
     ? words.map((word) => parseValue(word, ': put a string in double quotes'))
     : words;
@@ -88,12 +92,15 @@ async function runStatement(
   const limits = limitsOf(flags);
   const { work = 1, memory: memoryMiB = 128 } = flags;
   const raised = (flags.work ?? flags.memory) === undefined ? {} : { limits: { work, memoryMiB } };
-  const result = await withData(flags, 'running', async (cluster) =>
-    (await Database.open(cluster, name, limits())).execute(text, values as SqlParameter[], {
-      ...limits(),
-      ...raised,
-    }),
-  );
+  const result = await withData(flags, 'running', async (cluster) => {
+    const database = await Database.open(cluster, name, limits());
+    const note = (what: string) => process.stderr.write(`The database ${printable(name)} ${what}.\n`);
+    if (await hasUnfinishedImport(database, limits()))
+      note('is incomplete, because its import has not finished');
+    else if ((await database.query('select 1 from sqlite_schema limit 1', [], limits())).length === 0)
+      note('is new or empty');
+    return database.execute(text, values as SqlParameter[], { ...limits(), ...raised });
+  });
   await printEach(flags.json ? [typedJson(result)] : linesOf(result), (line) => line);
 }
 

@@ -43,7 +43,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     execFileSync('sqlite3', [file, text], { cwd, encoding: 'utf8' });
   const quorate = async (...words: string[]) => {
     const line = [
-      `${import.meta.dirname}/quorate-sql.mjs`,
+      `${import.meta.dirname}/../../bin/quorate.js`,
       'sql',
       ...words,
       '--directory=data',
@@ -87,10 +87,19 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     const change = () => sqlite3('busy.db', 'insert into t values (2)');
     await expect(importInto('again', 'busy.db', change)).rejects.toThrow(/in use.*--restart/);
     await expect(importInto('again', 'busy.db')).rejects.toThrow(/has not finished/);
+    await expect(quorate('export', 'again', 'partial.db')).rejects.toThrow(/has not finished/);
+    expect(readdirSync(cwd).filter((name) => name.startsWith('partial'))).toEqual([]);
+    await expect(quorate('again', 'select * from other')).rejects.toThrow(/again is incomplete/);
     expect(JSON.parse(await quorate('import', 'again', 'busy.db', '--restart', '--json'))).toEqual({
       tables: 1,
       rows: 2,
     });
+  });
+
+  test('a statement says that its database is empty, and such a database can be exported', async () => {
+    await expect(quorate('shpo', 'select * from users')).rejects.toThrow(/shpo is new or empty/);
+    await quorate('export', 'shpo', 'empty.db');
+    expect(sqlite3('empty.db', 'pragma integrity_check')).toBe('ok\n');
   });
 
   test.each([

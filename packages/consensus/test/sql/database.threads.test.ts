@@ -170,3 +170,23 @@ test('Drizzle migrates once from two instances, reads, writes, and rejects a tra
   });
   expect(await orm.select({ name: users.name }).from(users)).toEqual([{ name: 'Ann' }, { name: 'Bob' }]);
 });
+
+test('the code of the guide migrates with both libraries', async () => {
+  const db = await Database.open(cluster, 'guide', patient);
+  type Tables = { notes: { body: string } };
+  const { migrationsFolder } = writeMigrations([['CREATE TABLE notes (body text)']]);
+  const up = ({ schema }: kysely.Kysely<unknown>) =>
+    schema.createIndex('i').on('notes').column('body').execute();
+  const provider = { getMigrations: async () => ({ index: { up } }) };
+
+  const orm = drizzle(...drizzleCallbacks(db));
+  await migrate(orm, drizzleMigrator(db, { limits: { work: 20 } }), { migrationsFolder });
+
+  const queries = new kysely.Kysely<Tables>({ dialect: kyselyDialect(db, kysely) });
+  const migrator = new kysely.Migrator({
+    db: new kysely.Kysely({ dialect: kyselyDialect(db, kysely, { limits: { work: 20 } }) }),
+    provider,
+  });
+  expect(await migrator.migrateToLatest()).toMatchObject({ results: [{ status: 'Success' }] });
+  expect(await queries.selectFrom('notes').selectAll().execute()).toEqual([]);
+});

@@ -9,6 +9,8 @@ import { checkedChunks, pathOf } from '../../app/content.ts';
 import { readManifest } from '../../maintenance/backup/manifest.ts';
 import { withoutHeader } from '../../maintenance/backup/needed-files.ts';
 import { readImage } from '../pages.ts';
+import { markerQuery } from './import-file.ts';
+import { SourceFile } from './source-file.ts';
 
 export interface ExportOptions {
   /** The name of the group, or the number of one without a name. */
@@ -47,6 +49,7 @@ export async function exportFile(path: string, options: ExportOptions): Promise<
     } finally {
       await file.close();
     }
+    requireComplete(`${scratch}/database`, group);
     requireFree(path);
     await fileSystem.rename(`${scratch}/database`, path);
     await fileSystem.syncDirectory(dirname(resolve(path)));
@@ -54,6 +57,13 @@ export async function exportFile(path: string, options: ExportOptions): Promise<
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
+}
+
+function requireComplete(path: string, name: string): void {
+  using file = new SourceFile(path);
+  if ([...file.rows(markerQuery)].length === 0) return;
+  const line = `the import into ${name} has not finished. Wait for it, repeat it with --restart, or drop the table quorate_unfinished_import to keep the partial copy`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { name });
 }
 
 /** SQLite would apply a leftover journal to the new file. */

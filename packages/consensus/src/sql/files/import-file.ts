@@ -8,6 +8,7 @@ import { notImportable, SourceFile } from './source-file.ts';
 
 /** This table exists from the first command of an import to its last, so a partial copy cannot pass for a whole one. */
 const marker = 'quorate_unfinished_import';
+export const markerQuery = `select 1 from sqlite_schema where name = '${marker}'`;
 /** It fits into a command on etcd, and has fewer values than a statement may take. */
 const batchBytes = 256 * 1024;
 
@@ -19,7 +20,7 @@ export interface ImportOptions {
 }
 
 export async function hasUnfinishedImport(database: Database, options: CallOptions): Promise<boolean> {
-  return (await database.query('select 1 from sqlite_schema where name = ?', [marker], options)).length > 0;
+  return (await database.query(markerQuery, [], options)).length > 0;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA if the file or the database is not suitable */

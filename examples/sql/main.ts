@@ -1,0 +1,26 @@
+/** The code of the guide on SQL. Run it with an empty folder as its argument. */
+import { Cluster } from 'quorate';
+import { Database } from 'quorate/sql';
+import type seats from './seats.ts';
+
+await using cluster = await Cluster.start({
+  nodes: 3,
+  storage: { directory: process.argv[2] ?? './data' },
+  stateMachines: { seats: new URL('./seats.js', import.meta.url) },
+});
+
+const db = await Database.open(cluster, 'shop');
+await db.run('create table if not exists users (id integer primary key, name text, credit integer)');
+const { lastId } = await db.run('insert into users (name, credit) values (?, ?)', ['Ann', 10]);
+await db.batch([
+  ['update users set credit = credit - ? where id = ?', 3, lastId],
+  ['insert into users (name, credit) values (?, ?)', 'Bob', 3],
+]);
+console.log(await db.query('select credit from users where id = ?', [lastId])); // [ { credit: 7 } ]
+
+await db.run('create index if not exists by_name on users (name)', [], {
+  limits: { work: 20, memoryMiB: 256 },
+});
+
+const hall = await cluster.openGroup<typeof seats>('hall', { stateMachine: 'seats' });
+console.log(await hall.propose({ seat: 7, name: 'Ann' }), await hall.query(7)); // true Ann
