@@ -52,7 +52,10 @@ test('two members are founded and operated, and lose their quorum', async () => 
     backup: { members: ['a', 'b'], missingNodes: [] },
   });
   // A client cannot give the members the state machine of a database.
-  expect(await folder.run('sql shop reindex --timeout 60000')).toMatchObject({ code: 0, stderr: '' });
+  expect(await folder.run('sql shop reindex --timeout 60000')).toMatchObject({
+    code: 0,
+    stderr: 'The database shop is new or empty.\n',
+  });
 
   await second.end('SIGKILL');
   const down = await folder.run('status --json');

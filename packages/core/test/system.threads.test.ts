@@ -401,6 +401,9 @@ describe('a thread that the kernel holds', () => {
 
   /** Makes the thread of `node` open the pipe, which blocks it. @returns the unanswered ask */
   async function hold(system: ActorSystem, node: string): Promise<{ asked: Promise<unknown> }> {
+    // A held thread keeps its gate open, so each needs a new one for the write below to wait.
+    rmSync(`${pipe}.gate`);
+    execFileSync('mkfifo', [`${pipe}.gate`]);
     const asked = (await probeAt(system, `${node}/probe`)).ask({ do: 'hold', pipe }, { timeoutMs });
     asked.catch(() => undefined);
     await writeFile(`${pipe}.gate`, '');
