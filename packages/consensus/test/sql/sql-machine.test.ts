@@ -51,6 +51,7 @@ describe('statements', () => {
   test.each([
     ["attach 'other.db' as other", /cannot begin with "attach"/],
     ["/* */ vacuum into 'copy.db'", /cannot begin with "vacuum"/],
+    ['.tables', /must begin with a keyword/],
     ["select load_extension('x')", /no such function/],
     ['; commit', /Use batch/],
     ['create temp view w as select 1', /temporary/],

@@ -68,7 +68,8 @@ export function allowedKeywordOf(text: string): string {
   if (refusal !== undefined) throw new SqlError('SQLITE_AUTH', refusal);
   if (dataKeywords.has(keyword) || otherKeywords.has(keyword)) return keyword;
   const allowed = [...dataKeywords, ...otherKeywords].join(', ');
-  throw new SqlError('SQLITE_AUTH', `a statement cannot begin with "${keyword}"; allowed: ${allowed}`);
+  const problem = keyword === '' ? 'must begin with a keyword' : `cannot begin with "${keyword}"`;
+  throw new SqlError('SQLITE_AUTH', `a statement ${problem}; allowed: ${allowed}`);
 }
 
 /** The arguments of `sqlite3_set_authorizer`'s callback, in lower case. */
