@@ -10,12 +10,12 @@ import { invariant, type NodeId } from '@quorate/core';
 import { pageBytes, pieceBytesMin } from '../leadership/flow-control.ts';
 import { lostCommits } from '../leadership/lost-commits.ts';
 import type { Entry, Input, PageLimits } from '../protocol.ts';
-import { pieceLimits, takeBatch } from './accept-pipeline.ts';
+import { entryBytes, pieceLimits, takeBatch } from './accept-pipeline.ts';
 import { earlierSlot, higherBallot, nextSlot, previousSlot, type Slot } from './ballot.ts';
 import { knownChosenUpTo } from './chosen-rule.ts';
 import { raisePromise, resetStandTimer } from './following.ts';
 import type { CatchUp, CatchUpRequest, MultiPaxosMessage } from './message.ts';
-import { firstUnderWay, type PageWindow, type PeerProgress } from './peer-progress.ts';
+import { firstUnderWay, type PageWindow, type PeerProgress, slowBytesAHeartbeat } from './peer-progress.ts';
 import { type MultiPaxosState, writeEntry } from './state.ts';
 
 /** The longest wait for a page, in heartbeats, before it is requested again. */
@@ -81,6 +81,7 @@ export function onCatchUpRequest(state: MultiPaxosState, from: NodeId, request: 
   const progress = state.proposer.phase === 'leading' ? state.proposer.peers.get(from) : undefined;
   const taughtUpTo = progress === undefined ? state.chosenUpTo : previousSlot(firstUnderWay(progress));
   const last = earlierSlot(taughtUpTo, state.chosenUpTo);
+  if (progress?.pages.first === request.fromSlot && mayBeInFlight(state, progress.pages)) return;
   const { bytesMax, ends } = nextWindow(state, progress, request.fromSlot);
   while (ends.length < Math.max(1, Math.floor(bytesMax / fullPageBytes(state)))) {
     const first = nextSlot(ends.at(-1) ?? previousSlot(request.fromSlot));
@@ -93,20 +94,36 @@ export function onCatchUpRequest(state: MultiPaxosState, from: NodeId, request: 
 }
 
 /**
+ * A follower of 0.1.0 repeats its request on every heartbeat, and the answers would fill a slow link. So a page gets twice
+ * the time that the last one took, but no more than the slowest link needs for it.
+ */
+function mayBeInFlight({ log, nowMs, options }: MultiPaxosState, pages: PageWindow): boolean {
+  const [end] = pages.ends;
+  if (end === undefined) return false;
+  const bytes = log.range(pages.first, end).reduce((sum, entry) => sum + entryBytes(entry), 0);
+  const longestMs = options.heartbeatMs * Math.floor(bytes / slowBytesAHeartbeat);
+  return nowMs - pages.answeredAtMs < Math.min(2 * pages.tookMs, longestMs);
+}
+
+/**
  * Notes a request. One page is in flight until it has grown to its full size, and then several. A repeated request shows
  * that a page was too slow or was lost, so the window starts again with one small page.
  */
 function nextWindow(state: MultiPaxosState, peer: PeerProgress | undefined, first: Slot): PageWindow {
   const { nowMs, options } = state;
-  const smallest = { first, bytesMax: pieceBytesMin, askedAtMs: nowMs, ends: [] };
-  if (peer === undefined) return smallest;
+  const smallest = { first, bytesMax: pieceBytesMin, answeredAtMs: nowMs, ends: [] };
+  if (peer === undefined) return { ...smallest, askedAtMs: nowMs, tookMs: 0 };
   const { pages } = peer;
-  const bytes = pageBytes(pages.bytesMax, nowMs - pages.askedAtMs, options.heartbeatMs);
+  const tookMs = nowMs - pages.askedAtMs;
+  const bytes = pageBytes(pages.bytesMax, tookMs, options.heartbeatMs);
   const full = fullPageBytes(state);
   // The pages after a lost or overtaken one are sent again, so the window opens slowly beyond the first.
   const bytesMax = Math.min(bytes, Math.max(full, pages.bytesMax + full / 4), pagesInFlightMax * full);
   const ends = pages.ends.filter((end) => end >= first);
-  peer.pages = first > pages.first ? { first, bytesMax, askedAtMs: nowMs, ends } : smallest;
+  peer.pages =
+    first > pages.first
+      ? { ...smallest, bytesMax, askedAtMs: nowMs, tookMs, ends }
+      : { ...pages, ...smallest };
   return peer.pages;
 }
 

@@ -270,6 +270,26 @@ describe('a node that comes back under load', () => {
     expect([20, 22, 22].map(pagesAfter)).toEqual([[23], [24, 25], [22]]);
   });
 
+  test('is not sent copies of a page while it is in flight, but gets a lost one again', () => {
+    const member = new Member('b', ['a', 'b', 'c'], { uncommittedBytesMax: 1 << 30 });
+    const mine = member.leads();
+    for (let index = 1; index <= 4; index++) {
+      member.propose('x'.repeat(256 << 10));
+      member.sync();
+      for (const from of ['a', 'c']) member.receive(from, accepted(mine, index, index));
+    }
+    const answers = [4, 4, 4, 9].map((beats, page) => {
+      for (let beat = 0; beat < beats; beat++) {
+        member.receive('c', { type: 'catch-up-request', fromSlot: slot(page + 1) });
+        member.pass(member.options.heartbeatMs);
+        const round = Math.max(...member.take('heartbeat').map(({ round }) => round));
+        member.receive('a', { type: 'heartbeat-reply', ballot: mine, round, chosenUpTo: slot(4) });
+      }
+      return member.take('catch-up').length;
+    });
+    expect(answers).toEqual([4, 1, 1, 2]);
+  });
+
   test('is not taught what is on its way to it', () => {
     const member = new Member();
     const mine = member.leads();
