@@ -73,7 +73,10 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
     async () => (await demo.perform({ name: 'swap', target: 'multi-paxos' })).startsWith('200'),
     patient,
   );
-  await textOf(page.locator('#messages'), /raft in group 0, before the swap.*multi-paxos.*Phase 2a/);
+  await textOf(
+    page.locator('#messages'),
+    /raft in the default group, before the swap.*multi-paxos.*Phase 2a/,
+  );
   await textOf(figure('leader', 1), /in ballot \d/);
   await textOf(card, /Ballot/);
   await textOf(page.locator('#events'), /in ballot \d.*in term \d/);

@@ -36,7 +36,7 @@ export interface EpochChange {
   readonly leader?: NodeId | undefined;
 }
 
-/** A member of the cluster, as the leader of group 0 sees it. */
+/** A member of the cluster, as the leader of the default group sees it. */
 export interface MemberStatus {
   readonly name: string;
   /**

@@ -22,11 +22,11 @@ export interface NodeStatus {
   readonly mailboxDepth: number;
   /** Why the replica stopped, if it did. */
   readonly failure: { readonly code: ErrorCode; readonly message: string } | undefined;
-  /** The node's `host:port`, in a cluster with addresses. */
+  /** The node's `host:port`, in a networked cluster. */
   readonly address?: string;
 }
 
-/** The status of one group; a cluster's own status is that of group 0. */
+/** The status of one group; a cluster's own status is that of the default group. */
 export interface ClusterStatus {
   /** `raft`, `multi-paxos`, or the URL of a module. */
   readonly algorithm: string;

@@ -27,7 +27,7 @@ export interface ServiceActors<M = unknown, R = unknown> {
 /** The context that a service actor receives each time it starts. */
 export interface ServiceContext<M = unknown, R = unknown> extends ActorContext {
   /**
-   * The disk of this node, which its log uses too. With `storage: 'memory'` it is blank after a restart. On etcd there is
+   * The disk of this node, which its log uses too. With `storage: 'memory'` it is empty after a restart. On etcd there is
    * no disk, and every call fails with `ERR_OPTION_INVALID`.
    */
   readonly fileSystem: FileSystem;

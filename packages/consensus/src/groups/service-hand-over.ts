@@ -7,7 +7,7 @@ export interface HandOver {
    *   rejection cancels the change. `replace` has no such phase.
    * - `leave`: the `leaving` nodes are about to be stopped or wiped. From when this phase resolves until `signal` aborts,
    *   nothing that was acknowledged may exist only on them. After a rejection they keep running.
-   * - `fill`: the change is committed. Give new or blank members their share, and resolve when all data has its copies.
+   * - `fill`: the change is committed. Give new or empty members their share, and resolve when all data has its copies.
    *   After a rejection the call fails with `ERR_OUTCOME_UNKNOWN`, and repeating it runs this phase again.
    */
   readonly phase: 'copy' | 'leave' | 'fill';
@@ -22,7 +22,7 @@ export interface HandOver {
   /** Call it as the work advances: by default a change fails after 30 s without progress. */
   onProgress(done: number, total: number): void;
   /**
-   * Only in `leave`, in a cluster with addresses. It rejects if another process has changed the members again. A service
+   * Only in `leave`, in a networked cluster. It rejects if another process has changed the members again. A service
    * that directs writes to `members` calls it once it holds its own lock, because those nodes may be gone by then.
    */
   readonly confirm?: () => Promise<void>;

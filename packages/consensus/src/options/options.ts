@@ -81,10 +81,13 @@ export interface ClusterOptions extends NetworkOptions {
   readonly storage: 'memory' | ClusterStorage | EtcdStorage;
   /**
    * A follower that hears no leader for a random time in [min, max) starts an election; 10 <= min < max <= 600,000.
-   * Default [150, 300], and [500, 1000] with addresses.
+   * Default [150, 300], and [500, 1000] in a networked cluster.
    */
   readonly electionTimeoutMs?: readonly [min: number, max: number];
-  /** The interval of a leader's heartbeats; 1 to half of the shortest election timeout. Default 50, and 100 with addresses. */
+  /**
+   * The interval of a leader's heartbeats; 1 to half of the shortest election timeout. Default 50, and 100 in a networked
+   * cluster.
+   */
   readonly heartbeatMs?: number;
   /**
    * Whether the other nodes and the clients are notified immediately when a node's thread ends, so that an election
@@ -116,7 +119,7 @@ export interface ClusterOptions extends NetworkOptions {
   /** A logger, such as pino, that receives one line per event. Default: only warnings without a listener are printed. */
   readonly log?: ClusterLogger;
   /**
-   * Cancels the start, which then fails with `ERR_ABORTED` and releases the directory. A blank member stops waiting for
+   * Cancels the start, which then fails with `ERR_ABORTED` and releases the directory. An empty member stops waiting for
    * the others at once; nodes that are recovering their data finish that first. It has no effect after the start.
    */
   readonly signal?: AbortSignal;

@@ -199,7 +199,7 @@ test('a client uses transactions, locks, names and AvailableKv, and is warned of
   await (await Locks.open(client, { ...patient, ttlMs: 4_999 })).close(patient);
   await expect
     .poll(() => warnings.filter((line) => line.includes('ttlMs')), polling)
-    .toEqual([expect.stringMatching(/ttlMs of 4999 .* at least 5000/)]);
+    .toEqual([expect.stringMatching(/ttlMs of 4999 .* at least 6000/)]);
 });
 
 test('a backup by a client includes the keys of AvailableKv', async () => {

@@ -54,7 +54,7 @@ function renderFigures({
   figure(
     'leader',
     leader ?? 'None',
-    leader === undefined ? 'of group 0' : `in ${reignName(algorithm).toLowerCase()} ${whole(term)}`,
+    leader === undefined ? 'of the default group' : `in ${reignName(algorithm).toLowerCase()} ${whole(term)}`,
   );
   figure('algorithm', algorithm, `in epoch ${whole(epoch)}`);
   const isCut = groupCount > groups.rows.length;
@@ -74,7 +74,7 @@ function renderMessages({ messages, algorithm: running }: Overview): void {
   const shown = messages.filter(({ kinds }) => kinds.length > 0);
   renderEach(byId('messages'), shown, createTable, (panel, { algorithm, kinds }) =>
     renderTable(panel, {
-      title: `Messages of ${algorithm} in group 0${algorithm === running ? '' : ', before the swap'}`,
+      title: `Messages of ${algorithm} in the default group${algorithm === running ? '' : ', before the swap'}`,
       columns: [
         { name: 'Kind', kind: 'code' },
         { name: 'Per second', kind: 'number' },

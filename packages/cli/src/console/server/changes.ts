@@ -29,7 +29,7 @@ export function changesOf(cluster: Cluster): Actions {
     remove: ofJob('remove'),
     async transfer(node) {
       await cluster.transferLeadership(node, limits);
-      return `Node ${node} has taken over group 0.`;
+      return `Node ${node} has taken over the default group.`;
     },
   };
 }
