@@ -29,7 +29,7 @@ async function keptState(stateBytes: number, everyBytes: number, hasDigest = fal
     return { cancel: () => undefined };
   };
   const clock = { nowMs: () => nowMs++, after, defer: setImmediate };
-  const { keeper, snapshots, seen } = await keeperOf(state, { everyBytes, budgetBytes, clock });
+  const { keeper, log, snapshots, seen } = await keeperOf(state, { everyBytes, budgetBytes, clock });
   const applyPayload = (payload: Uint8Array, weight = payload.byteLength) => {
     const place = { index: (state.appliedIndex + 1) as LogIndex, reign: 1 as Reign };
     const applied = state.apply({ ...place, timeMs: 0, payload });
@@ -63,7 +63,7 @@ async function keptState(stateBytes: number, everyBytes: number, hasDigest = fal
   const pass = (durationMs: number): void => {
     nowMs += durationMs;
   };
-  return { machine, state, keeper, snapshots, seen, pauses, pass, apply, savesAfter, savesAmong };
+  return { log, machine, state, keeper, snapshots, seen, pauses, pass, apply, savesAfter, savesAmong };
 }
 
 test('a small state is saved after half a million commands, which count from the restored snapshot', async () => {
@@ -113,7 +113,7 @@ test.each([
 test.each([
   { stateMiB: 1, isOnTrial: false, released: ['releases up to 5'] },
   { stateMiB: 1, isOnTrial: true, released: [] },
-  { stateMiB: 9, isOnTrial: false, released: [] },
+  { stateMiB: 5, isOnTrial: false, released: [] },
 ])('entries leave memory 4 MiB after the newest snapshot: %j', async ({ stateMiB, isOnTrial, released }) => {
   const { state, seen, savesAmong } = await keptState(stateMiB * mebibyte, 8 * mebibyte, true);
   await savesAmong(4);
@@ -124,6 +124,18 @@ test.each([
   expect(seen).toHaveLength(1);
   await savesAmong(2);
   expect(seen.slice(1)).toEqual(released);
+});
+
+test('beyond the budget, a group with a quarter of the entries releases them early', async () => {
+  const { state, log, seen, savesAmong } = await keptState(3 * mebibyte, 64 * mebibyte, true, 8 * mebibyte);
+  const other = await keeperOf(state, { group: 1, log });
+  other.keeper.applied({ epoch: 1, index: 1 as LogIndex, reign: 1 as Reign }, 6.5 * mebibyte);
+  await savesAmong(2);
+  await vi.waitFor(() => expect(seen).toEqual(['taken 3']));
+  await savesAmong(1);
+  state.trials.conclude();
+  await savesAmong(1);
+  expect(seen).toContain('releases up to 3');
 });
 
 test('without a digest, early snapshots wait for the whole trial of the first', async () => {
