@@ -205,7 +205,7 @@ describe("Yarn 4 with Plug'n'Play, its default", () => {
   test('tasks are named relative to the project, and not to the cache', async () => {
     const app = await appOn(20, name, managers['Yarn 4'].from);
     app.write(
-      'missing.js',
+      'missing.mjs',
       `import { Cluster } from 'quorate';
       import { Jobs } from 'quorate/services';
       const cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
@@ -213,7 +213,7 @@ describe("Yarn 4 with Plug'n'Play, its default", () => {
       await jobs.run(new URL('./app/none.js', import.meta.url), 0).catch(({ details }) => console.log(details.module));
       await cluster.stop();`,
     );
-    expect((await app.run('yarn', 'node', 'missing.js')).stdout).toBe('app/none.js\n');
+    expect((await app.run('yarn', 'node', 'missing.mjs')).stdout).toBe('app/none.js\n');
   });
 });
 

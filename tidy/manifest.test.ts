@@ -24,6 +24,10 @@ test('members tell each other the version of the root', () => {
   expect(release).toBe(manifest.version);
 });
 
+test('no pattern of files is negated, because Yarn 1 would then pack the whole repository', () => {
+  expect(manifest.files.filter((pattern: string) => pattern.startsWith('!'))).toEqual([]);
+});
+
 test('the root has the commands of all packages', () => {
   const commands = packages.flatMap((one) => Object.entries(fromRoot(one.name, one.manifest.bin)));
   expect(manifest.bin).toEqual(Object.fromEntries(commands));
