@@ -87,3 +87,12 @@ test('a round lists and removes while uploads keep slow disks busy', () =>
     await Promise.all(uploads);
     expect(blockNamesOf(large).filter((name) => copies.has(name))).toHaveLength(0);
   }));
+
+test('a disk whose listing takes longer than a request may is listed in several pages', () =>
+  runInSimulation({ nodes: 3 }, async ({ simulated }) => {
+    await using files = await Files.open(simulated, { blockBytes });
+    await files.writeFile('/file', contentOf('large', 400 * blockBytes));
+    const before = await files.check();
+    await simulated.faults.disk('c', { delayMs: 100 });
+    expect(await files.check({ timeoutMs: 300_000 })).toEqual(before);
+  }));

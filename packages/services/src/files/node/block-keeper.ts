@@ -17,6 +17,8 @@ import { Scrubber } from './scrubber.ts';
 import { SlowUploads } from './slow-uploads.ts';
 
 const pageNamesMin = 4_096;
+/** A page ends early on a slow disk. Otherwise every request for it would time out, and the listing would never advance. */
+const pageMsMax = 500;
 const foldersAtOnce = 16;
 const fetchTimeoutMs = 3_000;
 const receivedNamesMax = 64;
@@ -128,7 +130,9 @@ export class BlockKeeper {
   async list(from: string): Promise<BlockPage> {
     const names: string[] = [];
     const folders = (await this.#disk.folders()).filter((folder) => folder >= from);
-    while (folders.length > 0 && names.length < pageNamesMin) {
+    const { clock } = this.#context;
+    const endMs = clock.nowMs() + pageMsMax;
+    while (folders.length > 0 && names.length < pageNamesMin && clock.nowMs() < endMs) {
       await this.#inFewTurns(folders.splice(0, foldersAtOnce), async (lane, folder) => {
         for (const name of await lane.list(folder)) names.push(name);
       });
