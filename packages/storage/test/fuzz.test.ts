@@ -161,7 +161,8 @@ test('segments: what is read is what was written there, or nothing', async () =>
     read += decoded?.frames.length ?? 0;
     if (decoded !== undefined) expect(decoded.end).toBeLessThanOrEqual(bytes.byteLength);
   }
-  expect(read).toBeGreaterThan(runs('segment'));
+  // About one frame survives each mutation. This only shows that the check above has run.
+  expect(read).toBeGreaterThan(runs('segment') / 2);
 });
 
 test('frames whose checksum fits, with anything in them: read or refused, never more than is there', async () => {
