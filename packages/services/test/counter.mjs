@@ -1,6 +1,6 @@
 import { defineStateMachine } from '@quorate/consensus';
 
-/** The bare state machine of `measure-calls.ts`. */
+/** A bare state machine. */
 export default defineStateMachine({ version: 1 }, () => {
   let count = 0;
   return {
