@@ -38,6 +38,17 @@ describe('a cluster on disk runs in an app that is started by', () => {
   });
 });
 
+test.each([
+  [256, 12],
+  [1_024, 24],
+])('with a heap of %i MiB, a node has a young generation of %i MiB', async (heapMiB, youngMiB) => {
+  const source = `
+    process.once('worker', (worker) => console.log('young ' + worker.resourceLimits.maxYoungGenerationSizeMb));
+    import(${JSON.stringify(useAndStop)});`;
+  const { said } = await run([`--max-old-space-size=${heapMiB}`, '--eval', source, '', temporaryDirectory()]);
+  expect(said).toContain(`young ${youngMiB}\n`);
+});
+
 test.each(['strict', 'throw', 'warn-with-error-code'])(
   'under --unhandled-rejections=%s a promise that the state machine leaves behind is told of, and ends no node',
   async (mode) => {

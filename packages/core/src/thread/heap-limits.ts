@@ -7,8 +7,15 @@ import type { ResourceLimits } from 'node:worker_threads';
  */
 const youngMiBMax = 48;
 
-/** Under load the young generation grows to its limit in every node of a process. A smaller one costs throughput. */
-export const nodeYoungMiB = 24;
+const smallHeapBytes = 512 * 2 ** 20;
+
+/**
+ * Under load the young generation grows to its limit in every node of a process. A smaller one can cost throughput, so
+ * it is halved only if the process has little memory.
+ */
+export function nodeYoungMiB(processHeapBytes: number): number {
+  return processHeapBytes <= smallHeapBytes ? 12 : 24;
+}
 
 /** @param heapMiB Default: that of Node. */
 export function heapLimitsOf(heapMiB: number | undefined, youngMiB = youngMiBMax): ResourceLimits {

@@ -1,5 +1,6 @@
 /** Runs nodes in the worker threads of Node, and connects them by message ports. */
 import { randomInt } from 'node:crypto';
+import { getHeapStatistics } from 'node:v8';
 import { MessageChannel, SHARE_ENV } from 'node:worker_threads';
 import * as comlink from 'comlink';
 import { systemClock } from '../clock.ts';
@@ -49,7 +50,7 @@ export const workerThreads: ThreadPlatform = {
       name: `node ${settings.node}`,
       workerData: { ...settings, pauseFlags, threadNumber, reports: port2 } satisfies WorkerSettings,
       transferList: [port2],
-      resourceLimits: heapLimitsOf(heapMiB, nodeYoungMiB),
+      resourceLimits: heapLimitsOf(heapMiB, nodeYoungMiB(getHeapStatistics().heap_size_limit)),
       // The threads that a node starts later, such as those of tasks, copy the environment that the app has by then.
       env: SHARE_ENV,
     });
