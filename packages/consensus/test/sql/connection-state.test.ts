@@ -73,8 +73,12 @@ test('an error does not keep its engine in memory', async () => {
   const [error, engine] = fail();
   await setImmediate();
   setFlagsFromString('--expose-gc');
-  runInNewContext('gc')();
-  expect(engine.deref() === undefined).toBe(true);
+  const isCollected = (): boolean => {
+    runInNewContext('gc')();
+    return engine.deref() === undefined;
+  };
+  // V8 keeps a closure alive while it optimizes it in the background, so one collection may be too early.
+  await expect.poll(isCollected, { timeout: 20_000 }).toBe(true);
   expect(error).toMatchObject({ code: 'SQLITE_ERROR' });
 });
 
