@@ -40,6 +40,7 @@ export class NodeConnections {
   #mesh: MemberMesh | undefined;
   #listening: Promise<void> | undefined;
   #listener: { close(): void } | undefined;
+  #savingVerdict: Promise<void> | undefined;
 
   constructor(options: NodeNetworkOptions, node: NetworkedNode) {
     this.#options = options;
@@ -90,11 +91,12 @@ export class NodeConnections {
   }
 
   /** Closes all connections at once. Resolves when what they have told is saved, and never rejects. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#closing.abort();
     this.#listener?.close();
     this.#mesh?.close();
-    return this.#peers.close();
+    // Without the verdict, the node would serve again after a restart, until it meets a member that knows better.
+    await Promise.all([this.#peers.close(), this.#savingVerdict]);
   }
 
   async #start(withinMs: number): Promise<void> {
@@ -156,12 +158,13 @@ export class NodeConnections {
     const { fileSystem, directory, opened } = this.#node;
     const { log } = this.#options.runtime;
     const error = this.#errorOf(verdict);
+    const place = { directory, name: rolledBackName };
+    this.#savingVerdict ??= writeSealed(fileSystem, place, { ...verdict }).catch((cause: unknown) =>
+      log.error(`${rolledBackName} was not written`, { error: cause }),
+    );
     void this.close();
     opened.fail(error);
     log.error(error.message);
-    writeSealed(fileSystem, { directory, name: rolledBackName }, { ...verdict }).catch((cause: unknown) =>
-      log.error(`${rolledBackName} was not written`, { error: cause }),
-    );
   }
 
   #errorOf({ reason, isReplaced }: Verdict): CodedError {
