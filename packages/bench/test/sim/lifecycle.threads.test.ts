@@ -62,6 +62,10 @@ describe('seeds that have found a fault', patient, () => {
     expect((await passing(200867)).story).toMatch(/clock of app3 is off by 24 h.*app2 restarts/s);
   });
 
+  test('a process that is paused during its start still joins the shared directory', async () => {
+    expect((await passing(400065)).story).toMatch(/ 0\.\d+ s +fault: app3 is paused for 5000 ms/);
+  });
+
   test.each([2017, 2049, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

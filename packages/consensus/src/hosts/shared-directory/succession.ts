@@ -85,13 +85,13 @@ export class Succession {
     const { clock } = app;
     const deadlineMs = clock.nowMs() + timeoutMs;
     let inUse: CodedError | undefined;
-    let listenedAtMs = clock.nowMs();
+    let notListeningMs = 0;
     for (let round = 0; ; round++) {
       if (claim !== undefined && this.ownerLink?.isLinked !== true) {
         const holder = inUse?.details['pid'];
         inUse = await this.#tryToOwn(() => claim(false));
         if (inUse === undefined) break;
-        if (inUse.details['pid'] !== holder) listenedAtMs = clock.nowMs();
+        if (inUse.details['pid'] !== holder) notListeningMs = 0;
       }
       const link = this.#beGuest();
       const refusal = (): CodedError | undefined => refusalOf(link.failure, directory);
@@ -104,8 +104,9 @@ export class Succession {
       const isListening = !['ENOENT', 'ECONNREFUSED'].includes(
         (link.failure as NodeJS.ErrnoException)?.code ?? '',
       );
-      if (isListening || this.#parts.mayFound === true) listenedAtMs = clock.nowMs();
-      const isNotShared = inUse !== undefined && clock.nowMs() >= listenedAtMs + notSharedMs;
+      // Only the planned wait counts, because this process does not try to connect while it is blocked or paused.
+      notListeningMs = isListening || this.#parts.mayFound === true ? 0 : notListeningMs + withinMs;
+      const isNotShared = inUse !== undefined && notListeningMs >= notSharedMs;
       if (isNotShared || clock.nowMs() >= deadlineMs)
         throw joinError({
           directory,
