@@ -13,5 +13,5 @@ const rolesWithoutVote: readonly NodeStatus['role'][] = [
 export function lostMajorityAdvice({ members, nodes }: ClusterStatus): string | undefined {
   const missing = members.filter((name) => rolesWithoutVote.includes(nodes[name]?.role ?? 'unreachable'));
   if (members.length - missing.length >= majoritySize(members.length)) return undefined;
-  return `Start ${missing.join(', ')} with their data, or check the network. Only if that data is permanently lost, see \`quorate recover --help\``;
+  return `Start ${missing.join(', ')} with their data, or check the network. If they were removed, ask a current member instead. Only if they are still members and their data is permanently lost, see \`quorate recover --help\``;
 }

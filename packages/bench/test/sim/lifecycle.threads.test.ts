@@ -66,6 +66,10 @@ describe('seeds that have found a fault', patient, () => {
     expect((await passing(400065)).story).toMatch(/ 0\.\d+ s +fault: app3 is paused for 5000 ms/);
   });
 
+  test.each([400270, 400750])('a client that knows no running member says what to do: %i', async (seed) => {
+    expect((await passing(seed)).story).toContain('client gets the current nodes, as it suggests');
+  });
+
   test.each([2017, 2049, 10010])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

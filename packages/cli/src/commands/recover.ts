@@ -148,7 +148,8 @@ function planLines({
       'Risks',
       'A group that is not known to be complete loses the acknowledged writes that had reached no survivor. The keys of AvailableKv are lost. ' +
         'Writes that were never acknowledged may take effect. Each group ends at its own moment, so a recent transaction across shards may be incomplete. ' +
-        'The dropped members must stay stopped: a majority of them would be a second cluster.',
+        'The dropped members must stay stopped: a majority of them would be a second cluster. ' +
+        'A survivor that was removed while it was down does not know that: if the cluster has other members by now, do not confirm.',
     ),
   ];
 }

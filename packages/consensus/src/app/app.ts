@@ -194,7 +194,7 @@ export class App {
         batches,
         traffic,
         outageOf: (node) => host().nodes.outageOf(node) ?? this.#lackOf(node, group),
-        outageNote: () => strandedNote(group, this.#groupsView),
+        outageNote: () => host().isolationNote ?? strandedNote(group, this.#groupsView),
         onStatus: (status) => {
           onStatus(group, status);
           if (group === 0) host().firstGroupReported?.(status);

@@ -64,6 +64,8 @@ export interface HostView {
   readonly role?: ProcessRole | undefined;
   /** With addresses: what an unfinished change of members has left, in sentences for `health()`. */
   problems?(): readonly string[];
+  /** What to do, while this process is only a client and reaches no member. */
+  readonly isolationNote?: string | undefined;
 }
 
 export interface Host extends HostView, HostCalls {

@@ -62,6 +62,7 @@ export class NetworkServices {
       ...role,
       electionTimeoutMs: host().tuning.electionTimeoutMs[1],
       membersRunning: (actor) => this.#membersRunning(actor),
+      isolationNote: () => host().isolationNote,
     });
     onAbort(app.stopped, () => this.#catalogPause?.cancel());
   }

@@ -13,6 +13,8 @@ export interface Environment extends Capabilities {
   /** The members that run in this process, or in the owner of its shared directory. A client has none. */
   readonly ownMembers?: readonly string[];
   readonly hasClientSecret?: boolean;
+  /** What to do, while this process is only a client and reaches no member. */
+  isolationNote?(): string | undefined;
   /** The longest one. */
   readonly electionTimeoutMs?: number;
   /** For each member that has ever answered, whether it ran this service actor. They are asked again unless one did. */

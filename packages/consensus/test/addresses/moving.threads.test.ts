@@ -64,3 +64,42 @@ test(
     expect(client.status().nodes).toMatchObject({ a: { address: site.nodes['a'] }, b: { address: seed } });
   },
 );
+
+test('a client that knows no current address says to restart it, not to recover', long, async (context) => {
+  const site = await Site.of(names, context);
+  const stateMachines = { ledger: new URL('../cluster/machines/ledger.mjs', import.meta.url) };
+  const startAll = () => Promise.all(names.map((here) => site.start(here, { stateMachines })));
+  const [first, ...others] = await startAll();
+  const client = await site.connect();
+  const placed = await client.openGroup('placed', { stateMachine: 'ledger', members: names, ...patient });
+  await client.propose('before', patient);
+  const advice = /this client reaches no member \(.*restart it with the current `nodes`\)$/;
+  const problems = async () => (await client.health()).problems.join('; ');
+
+  await Promise.all(others.map((member) => member.stop()));
+  expect(await problems()).not.toMatch(/reaches no member/);
+  await first?.stop();
+  for (const name of names) site.nodes[name] = await spareAddress();
+  await startAll();
+
+  await until('the health has the advice', async () => advice.test(await problems()));
+  const brief = { timeoutMs: 300 };
+  await expect(client.propose('lost', brief)).rejects.toThrow(advice);
+  await expect(placed.propose('lost', brief)).rejects.toThrow(advice);
+  await expect(client.members(brief)).rejects.toThrow(advice);
+  await expect(client.ready(brief)).rejects.toThrow(advice);
+  const restarted = await site.connect();
+  expect(await restarted.propose('after', patient)).toMatchObject({ position: 2 });
+});
+
+test('a link to a removed node does not count as reaching a member', long, async (context) => {
+  const site = await Site.of(['a'], context);
+  await site.start('a');
+  site.nodes['b'] = await spareAddress();
+  const successor = await site.start('b');
+  const client = await site.connect();
+  await client.reconfigure({ members: ['b'] }, patient);
+  await successor.stop();
+  await until('the link has ended', () => client.status().nodes['b']?.role === 'unreachable');
+  expect((await client.health()).problems).toContainEqual(expect.stringContaining('reaches no member'));
+});

@@ -1,6 +1,7 @@
 /** A call of several steps under one deadline: its signal aborts with the error that the caller is to get. */
 
-import type { CallOptions } from '@quorate/consensus';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
+import { environmentOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
 import { abortedBy, whenAborted } from '@quorate/core/internal';
 import { type Link, LinkedList } from '../collections/linked-list.ts';
@@ -57,6 +58,7 @@ export class Call implements Disposable, Expiring {
   readonly deadlineMs: number;
   readonly callersSignal: AbortSignal | undefined;
   readonly #clock: Clock;
+  readonly #cluster: Pick<GroupSource, 'stopped'> | undefined;
   /** Made when a step needs it, because a signal costs more than a command. */
   #controller: AbortController | undefined;
   #aborted: { readonly error: unknown } | undefined;
@@ -67,8 +69,10 @@ export class Call implements Disposable, Expiring {
   readonly #stopListening: (() => void) | undefined;
   #latestEnding: Ending | undefined;
 
-  constructor(clock: Clock, { timeoutMs, signal }: CallLimits) {
+  /** @param cluster lets the error at the deadline say that this process reaches no member */
+  constructor(clock: Clock, { timeoutMs, signal }: CallLimits, cluster?: Pick<GroupSource, 'stopped'>) {
     this.#clock = clock;
+    this.#cluster = cluster;
     this.callersSignal = signal;
     this.deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nowMs() + timeoutMs;
     if (timeoutMs !== undefined) this.#timer = new SharedDeadline(clock, this.deadlineMs, this);
@@ -115,7 +119,11 @@ export class Call implements Disposable, Expiring {
 
   /** Called at the deadline. */
   expire(): void {
-    this.abort(this.#heldUpBy?.values().next().value ?? this.lateError());
+    const error = this.#heldUpBy?.values().next().value ?? this.lateError();
+    const note = this.#cluster && environmentOf(this.#cluster).isolationNote?.();
+    this.abort(
+      note === undefined ? error : new CodedError(error.code, `${error.message}: ${note}`, error.details),
+    );
   }
 
   throwIfAborted(): void {

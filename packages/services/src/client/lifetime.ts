@@ -11,7 +11,7 @@ export function openingCall(cluster: GroupSource, options: CallOptions, names: r
   const timeoutMs = timeoutMsOf(options, names);
   if (typeof cluster?.openGroup !== 'function')
     throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
-  return new Call(cluster.clock, { ...options, timeoutMs }).endsWith(cluster.stopped);
+  return new Call(cluster.clock, { ...options, timeoutMs }, cluster).endsWith(cluster.stopped);
 }
 
 export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = ServiceGroup> {
@@ -50,7 +50,9 @@ export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = Se
 
   /** A call that ends with this lifetime at the latest. */
   call(limits: CallLimits): Call {
-    return new Call(this.group.clock, limits).endsWith(this.#closing.signal).endsWith(this.group.stopped);
+    return new Call(this.group.clock, limits, this.group)
+      .endsWith(this.#closing.signal)
+      .endsWith(this.group.stopped);
   }
 
   /** As {@link close}, for `await using`: the errors of later calls name this cause. */

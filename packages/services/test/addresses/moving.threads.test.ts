@@ -128,3 +128,27 @@ test(
     expect(await tokenOf(client, lost[0] as string)).toBeGreaterThan(token);
   },
 );
+
+test('each service of a client that reaches no member says so at its deadline', long, async (context) => {
+  const site = await Site.of(['a'], context);
+  const member = await site.start('a');
+  const client = await site.connect();
+  const kv = await Kv.open(client, patient);
+  const locks = await Locks.open(client, patient);
+  const files = await Files.open(client, patient);
+  const available = await AvailableKv.open(client, patient);
+  await member.stop();
+  await until('the link has ended', () => client.status().nodes['a']?.role === 'unreachable');
+
+  const brief = { timeoutMs: 200 };
+  for (const call of [
+    () => kv.get('key', brief),
+    () => kv.put('key', 1, brief),
+    () => kv.transact((t) => t.get('key'), brief),
+    () => locks.acquire('lock', brief),
+    () => files.readFile('/file', brief),
+    () => files.writeFile('/file', 'text', brief),
+    () => available.get('key', brief),
+  ])
+    await expect.soft(call(), String(call)).rejects.toThrow('this client reaches no member');
+});

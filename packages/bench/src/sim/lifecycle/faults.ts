@@ -1,6 +1,6 @@
 /** What goes wrong while the operator works. No fault destroys data. */
 import type { Random } from '@quorate/core';
-import { noEtcdFaults, oneOf, usualEtcdFaults } from '@quorate/simulation/internal';
+import { noEtcdFaults, oneOf, type Process, usualEtcdFaults } from '@quorate/simulation/internal';
 import type { Run } from './run.ts';
 import type { Server } from './server.ts';
 import { MemberSite, type Site, type Way } from './site.ts';
@@ -20,6 +20,8 @@ export interface Fault {
   readonly weakens?: () => boolean;
   /** The servers besides the target whose writes may fail for as long as it lasts. */
   readonly hinders?: readonly Server[];
+  /** The servers that may miss a change of members because of it. */
+  readonly cutsOff?: readonly Server[];
 }
 
 export const strikes = {
@@ -31,10 +33,11 @@ export const strikes = {
     machine.losePower();
     return { what: `the machine ${machine.name} loses power` };
   },
-  pause({ target: { name, process } }) {
+  pause({ target }) {
+    const { name, process } = target;
     if (process?.clock.isPaused !== false) return undefined;
     process.pause();
-    return { what: `${name} is paused`, end: () => process.resume() };
+    return { what: `${name} is paused`, end: () => process.resume(), cutsOff: [target] };
   },
   thread({ random, target }) {
     const { process } = target;
@@ -67,6 +70,7 @@ export const strikes = {
       end: () => undefined,
       weakens: () => isMember(site, target) && isMember(site, other),
       hinders: [other],
+      cutsOff: [target, other],
     };
   },
   isolation({ run: { world }, site, target, durationMs }) {
@@ -74,7 +78,12 @@ export const strikes = {
       world.routes.cut(target.machine.name, machine.name, durationMs);
       world.routes.cut(machine.name, target.machine.name, durationMs);
     }
-    return { what: `${target.name} is cut off`, end: () => undefined, weakens: () => isMember(site, target) };
+    return {
+      what: `${target.name} is cut off`,
+      end: () => undefined,
+      weakens: () => isMember(site, target),
+      cutsOff: [target],
+    };
   },
   blockedPort({ run: { world }, site, target: { name, machine }, durationMs }) {
     for (const { name: from } of [site.terminal, ...site.servers.map((server) => server.machine)])
@@ -124,6 +133,7 @@ export class Faults {
   /** With the times at which they began. */
   readonly #active = new Map<Fault, number>();
   readonly #slowMachines = new Set<string>();
+  readonly #cutOff = new Set<Process>();
   #rounds = 0;
   #pending = 0;
   #wrongClock: { readonly server: Server; readonly offsetMs: number } | undefined;
@@ -156,6 +166,11 @@ export class Faults {
     return [...this.#active].find(
       ([fault, sinceMs]) => askedMs - sinceMs > noticeMs && fault.weakens?.(),
     )?.[0].what;
+  }
+
+  /** Whether the server's current process has ever been paused or cut off. */
+  hasCutOff({ process }: Server): boolean {
+    return process !== undefined && this.#cutOff.has(process);
   }
 
   isClockAheadBesides(server: Server): boolean {
@@ -208,6 +223,7 @@ export class Faults {
     const fault: Fault | undefined =
       site.servers.length === 0 ? undefined : strikes[oneOf(random, kindsByWay[site.way])](strike);
     if (fault !== undefined) run.tell(`fault: ${fault.what}${fault.end ? ` for ${durationMs} ms` : ''}`);
+    for (const { process } of fault?.cutsOff ?? []) if (process !== undefined) this.#cutOff.add(process);
     if (fault?.end !== undefined) {
       this.#active.set(fault, run.nowMs);
       await world.sleep(durationMs);

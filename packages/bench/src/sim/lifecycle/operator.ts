@@ -2,7 +2,7 @@
  * The operator believes what the product says. It repeats a command until that succeeds, and takes its next step as soon
  * as it has, or as soon as the health is `ok`.
  */
-import type { Random } from '@quorate/core';
+import { messageOf, type Random } from '@quorate/core';
 import { oneOf } from '@quorate/simulation/internal';
 import { Faults } from './faults.ts';
 import { NotYet, type Run } from './run.ts';
@@ -45,7 +45,7 @@ export class Operator<AnySite extends Site = Site> {
 
   async awaitHealth(server = this.anyServer, remedy?: Remedy): Promise<void> {
     const { run, site, faults } = this;
-    await run.persist(`the health at ${server.name}`, async () => {
+    await this.#persist(`the health at ${server.name}`, async () => {
       const askedMs = run.nowMs;
       const { status, problems } = await server.withCluster((cluster) => cluster.health());
       if (remedy !== undefined && problems.some(remedy.isNamedIn)) {
@@ -74,18 +74,18 @@ export class Operator<AnySite extends Site = Site> {
     const areClocksTied = site.way === 'etcd' && faults.isClockAheadBesides(server);
     const stoppedMs = run.nowMs;
     await this.startWith(server, release);
-    await run.persist(`the readiness of ${server.name}`, () =>
+    await this.#persist(`the readiness of ${server.name}`, () =>
       server.withCluster((cluster) => cluster.ready({ timeoutMs: 10_000 })),
     );
     if (areClocksTied) for (const write of run.ledger.since(stoppedMs)) write.mayExpireLate = true;
   }
 
   audit(): Promise<void> {
-    return this.run.persist('reading all data', () => this.anyServer.withApp((app) => app.audit()));
+    return this.#persist('reading all data', () => this.anyServer.withApp((app) => app.audit()));
   }
 
   requireWrites(server = this.anyServer): Promise<void> {
-    return this.run.persist(`writing at ${server.name}`, () => server.withApp((app) => app.writeEachKind()));
+    return this.#persist(`writing at ${server.name}`, () => server.withApp((app) => app.writeEachKind()));
   }
 
   /** Once the faults have ended, every process is healthy and serves, and the work in the background gets done. */
@@ -102,5 +102,27 @@ export class Operator<AnySite extends Site = Site> {
     const metrics = await this.anyServer.withCluster((cluster) => cluster.prometheus());
     const invalid = /^.* (NaN|undefined)$/m.exec(metrics);
     if (invalid !== null) throw new Error(`a metric has no value: ${invalid[0]}`);
+  }
+
+  /** Like `Run.persist`, for calls at a server, which may be a client that has missed a change of members. */
+  #persist(what: string, attempt: () => Promise<void>): Promise<void> {
+    return this.run.persist(what, () =>
+      attempt().catch(async (error: unknown) => {
+        await this.#restartIsolatedClient(messageOf(error));
+        throw error;
+      }),
+    );
+  }
+
+  async #restartIsolatedClient(message: string): Promise<void> {
+    const { servers, configuration } = this.site;
+    const client = servers.find(({ name }) => name === 'client');
+    if (client === undefined || !message.includes('restart it with the current `nodes`')) return;
+    // A client that was always connected, or knows the address of a running member, has to recover by itself.
+    if (!this.faults.hasCutOff(client)) return;
+    if (servers.some(({ name }) => message.includes(`at ${configuration.nodes[name]} `))) return;
+    this.run.tell('client gets the current nodes, as it suggests');
+    client.configuration = { ...client.configuration, nodes: configuration.nodes };
+    await this.startWith(client, client.configuration.release);
   }
 }

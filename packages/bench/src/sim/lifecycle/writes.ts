@@ -102,7 +102,7 @@ export const writeKinds = {
     make: async ({ files }, write) =>
       files?.writeFile(`/${write.id}`, contentOf(write), { timeoutMs: 20_000 }),
     async find({ files }, write) {
-      const found = await files?.readFile(`/${write.id}`).catch((error: unknown) => {
+      const found = await files?.readFile(`/${write.id}`, { timeoutMs: 40_000 }).catch((error: unknown) => {
         if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
       });
       return isIntact(write, found, contentOf(write));

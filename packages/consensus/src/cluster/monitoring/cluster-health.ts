@@ -40,6 +40,8 @@ export interface HealthFindings {
   readonly memberCount: number;
   /** A sentence for each module that a member lacks. */
   readonly missingModules: readonly string[];
+  /** See `HostView.isolationNote`. */
+  readonly isolationNote?: string | undefined;
   /** Null if the controller was not found. */
   readonly services: ServiceFindings | null;
   /** A write that takes longer counts as hung. */
@@ -52,6 +54,7 @@ const tolerantMembersMin = 3;
 
 export function judgeHealth(findings: HealthFindings): ClusterHealth {
   const { problems, warnings, groups, working } = judgeNodes(findings);
+  if (findings.isolationNote !== undefined) problems.push(findings.isolationNote);
   const broken = brokenLinks(working);
   for (const [one, other] of broken) problems.push(`the link between nodes ${one} and ${other} is broken`);
   problems.push(...findings.missingModules, ...(findings.services?.problems ?? []));

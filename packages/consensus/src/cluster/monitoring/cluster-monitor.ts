@@ -164,7 +164,8 @@ export class ClusterMonitor {
       if (timeoutMs >= pauseMs || Object.keys(reasons).length === 0) reasons = found;
       await this.#unlessEnded(options, (ended) => inTime(clock, pauseMs, ended, () => undefined));
     } while (clock.nowMs() < deadlineMs);
-    const line = `the cluster was not ready within ${options.timeoutMs} ms: ${Object.values(reasons).join('; ')}`;
+    const causes = Object.values(reasons).concat(host().isolationNote ?? []);
+    const line = `the cluster was not ready within ${options.timeoutMs} ms: ${causes.join('; ')}`;
     throw new CodedError('ERR_NO_QUORUM', line, { reasons });
   }
 
@@ -214,6 +215,7 @@ export class ClusterMonitor {
       members,
       memberCount: host().identity.members.length,
       missingModules: missingModules(reports ?? new Map(), catalog ?? []),
+      isolationNote: host().isolationNote,
       services,
       usedGroups: [...clients.groups(), ...(catalog ?? []).map(({ number }) => number)],
       failureOf: (node) => clients.failureOf(node as NodeId) ?? reports?.get(node as NodeId)?.failure,

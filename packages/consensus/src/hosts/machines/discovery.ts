@@ -55,6 +55,8 @@ export async function discover(parts: DiscoveryParts): Promise<Discovered> {
   });
   const [rejection] = rejections();
   const what = rejection === undefined ? `no member has answered within ${timeoutMs} ms` : 'cannot connect';
-  const line = `${what}: ${reasons.map(([, reason]) => reason).join('; ')}`;
+  const advice =
+    rejection === undefined ? '. Check that the members run, and that these are their current addresses' : '';
+  const line = `${what}: ${reasons.map(([, reason]) => reason).join('; ')}${advice}`;
   throw new CodedError(rejection?.code ?? 'ERR_NO_QUORUM', line, { reasons: Object.fromEntries(reasons) });
 }

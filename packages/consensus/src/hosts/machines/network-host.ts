@@ -102,6 +102,14 @@ export class NetworkHost implements Host {
     return this.#own === undefined;
   }
 
+  /** Members never dial a client, so one that has missed a change cannot learn the new addresses. */
+  get isolationNote(): string | undefined {
+    // A link to a removed node does not count, because that node may have missed the change too.
+    if (!this.isOnlyClient || this.#identity.members.some((node) => this.#links.isLinked(node)))
+      return undefined;
+    return 'this client reaches no member (if the members or their addresses have changed, restart it with the current `nodes`)';
+  }
+
   get modules(): HostView['modules'] {
     return this.#own?.modules ?? new Map();
   }
