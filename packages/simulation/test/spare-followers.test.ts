@@ -7,6 +7,7 @@ const url = new URL('simulated:counter');
 const writes = 10;
 
 interface Scene {
+  readonly world: World;
   readonly cluster: Cluster;
   /** The last follower. */
   readonly node: string;
@@ -48,7 +49,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       for (let done = 0; done < writes; done++) await cluster.propose(null, { timeoutMs: 60_000 });
       const { members, leader } = cluster.status();
       const node = members.findLast((member) => member !== leader) as string;
-      await check({ cluster, node, applied: () => applied });
+      await check({ world, cluster, node, applied: () => applied });
     };
     await world.complete('the test', play(), 200_000).finally(() => world.end());
   }
@@ -88,4 +89,20 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       await cluster.stop();
       expect(applied()).toBe(3 * writes);
     }));
+
+  test('a stop waits for a spare follower whose snapshot holds all of its own log', () =>
+    afterWrites(
+      async ({ world, cluster, node, applied }) => {
+        await cluster.propose('x'.repeat(20_000));
+        await cluster.query(null, { node });
+        await world.sleep(1_000);
+        await cluster.faults.link({ from: String(cluster.status().leader), to: node, delayMs: [400, 400] });
+        const before = applied();
+        await cluster.propose(null);
+        await cluster.stop();
+        // Each replica applies the command a second time in the trial of its last snapshot.
+        expect(applied() - before).toBe(3 * 2);
+      },
+      { snapshotEveryBytes: 4_096 },
+    ));
 });
