@@ -113,7 +113,7 @@ test('members are shown, rebalanced, exchanged and replaced', async () => {
   expect(await folder.run('members b,c', env)).toEqual({
     code: 0,
     stdout: 'Members    b, c\nRemoved    a: can be stopped now\n',
-    stderr: expect.stringMatching(/^Catching up in group 0: \d+ of \d+$/m),
+    stderr: expect.stringMatching(/^Catching up in the default group: \d+ of \d+$/m),
   });
   await first.end('SIGKILL');
   expect(await folder.run('replace b', env)).toMatchObject({ code: 0, stdout: 'b votes again.\n' });

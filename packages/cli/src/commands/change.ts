@@ -25,7 +25,13 @@ export async function change(
     process.stderr.write(errorText(`warning: ${message}`));
   });
   const onProgress = ({ phase, name, done, total }: ChangeProgress): void =>
-    progress.show(`${phaseNames[phase]} ${name}`, done, total);
+    progress.show(
+      phase === 'catch-up' && name === '0'
+        ? 'Catching up in the default group'
+        : `${phaseNames[phase]} ${name}`,
+      done,
+      total,
+    );
   return await run({ ...limits, force, onProgress }).catch((error: unknown) => {
     if (!(error instanceof CodedError)) throw error;
     const line = error.message.replaceAll('force: true', '--force').replaceAll('call replace()', 'run this');

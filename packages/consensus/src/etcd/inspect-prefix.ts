@@ -1,5 +1,6 @@
 /** Describes the data under a prefix for `quorate status` and `quorate inspect`. It changes nothing and loads no module. */
 import { type Clock, CodedError, hasCode } from '@quorate/core';
+import { describeGroup } from '../format/names.ts';
 import type { LogIndex } from '../protocol.ts';
 import { type Keys, keysOf } from './format/keys.ts';
 import { decodeGate, decodePresence, decodeRecord, decodeSnapshots, type Identity } from './format/values.ts';
@@ -78,7 +79,9 @@ export async function inspectPrefix(parts: InspectParts): Promise<PrefixReport> 
       if (!verifies) return;
       for (const info of saved)
         if ((await readChunks(store, own, info)) === undefined)
-          problems.push(`the snapshot of group ${number} after record ${info.place.count} is damaged`);
+          problems.push(
+            `the snapshot of ${describeGroup(number)} after record ${info.place.count} is damaged`,
+          );
       await verifyRecords(store, own, opened.id);
     });
   }

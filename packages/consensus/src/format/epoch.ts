@@ -24,6 +24,7 @@ import {
 import type { LogRecord, RecoveredLog } from '@quorate/storage';
 import type { LogIndex, Protocol, ProtocolStatus, RecoveredState, Reign } from '../protocol.ts';
 import { firstLevel, foundingLevel } from './level.ts';
+import { describeGroup } from './names.ts';
 
 export interface Epoch {
   /** 1 for the first; each STOP adds one. */
@@ -262,7 +263,7 @@ export function recoverEpochRecord(
   } catch (error) {
     throw new CodedError(
       'ERR_LOG_CORRUPT',
-      `the epoch record of group ${group} cannot be read`,
+      `the epoch record of ${describeGroup(group)} cannot be read`,
       { group },
       { cause: error },
     );

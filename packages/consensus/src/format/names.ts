@@ -1,4 +1,4 @@
-/** The names of nodes and of their actors, and the checks of a list of members. */
+/** The names of nodes, their actors and groups, and the checks of a list of members. */
 import { isName, type NodeId, optionInvalid } from '@quorate/core';
 
 /** The name of the app's own thread among the nodes. */
@@ -8,6 +8,11 @@ export const clientNodeName = 'app' as NodeId;
 export const controllerActorName = 'controller';
 
 const membersMax = 31;
+
+/** How a message to the user refers to a group, given its name or its number. */
+export function describeGroup(group: string | number): string {
+  return group === 0 ? 'the default group' : `group ${group}`;
+}
 
 /** How many nodes, or their names; sorted. @throws CodedError ERR_OPTION_INVALID */
 export function checkNodes(option: string, nodes: unknown): NodeId[] {

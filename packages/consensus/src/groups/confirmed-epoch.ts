@@ -2,6 +2,7 @@
 import { CodedError, invariant } from '@quorate/core';
 import type { Client } from '../client/client.ts';
 import { unanswered } from '../client/waiting-call.ts';
+import { describeGroup } from '../format/names.ts';
 import type { AdminOperation } from './admin-operation.ts';
 import { changeTo, type PresentForm } from './epoch-order.ts';
 
@@ -36,7 +37,15 @@ export async function reportedEpoch({ group, name, client, operation }: ChangedG
   await operation.wait(
     () => client.leaderIn(0, Number.POSITIVE_INFINITY, operation.signal).catch(unlessGivenUp(operation)),
     () =>
-      unanswered('ERR_NO_QUORUM', `no leader of group ${name} is known`, client.outages(), { group, name }),
+      unanswered(
+        'ERR_NO_QUORUM',
+        `no leader of ${describeGroup(group === 0 ? 0 : name)} is known`,
+        client.outages(),
+        {
+          group,
+          name,
+        },
+      ),
   );
   invariant(client.epoch !== undefined, 'an epoch that has a leader is known');
   return client.epoch;
@@ -48,7 +57,7 @@ export async function reportedEpoch({ group, name, client, operation }: ChangedG
  */
 export async function confirmedEpoch(changed: ChangedGroup): Promise<PresentForm> {
   const { group, name, client, operation } = changed;
-  const line = `group ${name} has no quorum, or another change of it is in progress`;
+  const line = `${describeGroup(group === 0 ? 0 : name)} has no quorum, or another change of it is in progress`;
   for (;;) {
     const present = await reportedEpoch(changed);
     const epoch = await operation.wait(

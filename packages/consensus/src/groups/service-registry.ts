@@ -112,8 +112,8 @@ export class ServiceRegistry {
 export const processServices = new ServiceRegistry();
 
 /**
- * For libraries: every cluster of this process calls `start` as soon as it has a named group called `group`. A cluster
- * with addresses does so only while a member of this process leads group 0.
+ * For libraries: every cluster of this process calls `start` as soon as it has a named group called `group`. A networked
+ * cluster does so only while a member of this process leads the default group.
  */
 export function registerService(group: string, start: StartService): void {
   processServices.add({ name: group, start });

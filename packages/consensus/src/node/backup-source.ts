@@ -22,6 +22,7 @@ import {
   holdMsMax,
   tryAgain,
 } from '../format/backup-message.ts';
+import { describeGroup } from '../format/names.ts';
 import type { LogIndex } from '../protocol.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
 import { SnapshotAhead } from '../replica/snapshots/snapshot-ahead.ts';
@@ -142,7 +143,8 @@ class Attempt {
 
   stream(name: number | 'files'): PartStream {
     const stream = this.#streams.get(name);
-    if (stream === undefined) throw tryAgain(`${this.#parts.node} has taken no snapshot of group ${name}`);
+    if (stream === undefined)
+      throw tryAgain(`${this.#parts.node} has taken no snapshot of ${describeGroup(name)}`);
     return stream;
   }
 
@@ -159,7 +161,7 @@ class Attempt {
     for (let busy = held.filter(isBusy); busy[0] !== undefined; busy = busy.filter(isBusy)) {
       const { group } = this.#leading(busy[0].group);
       if (this.#resumes.length === 0)
-        throw tryAgain(`${node} did not apply all entries of group ${group} in time`);
+        throw tryAgain(`${node} did not apply all entries of ${describeGroup(group)} in time`);
       await new Promise<void>((resolve) => timers.after(lookEveryMs, resolve));
     }
     this.#noted = held.map((opened) => ({ opened, index: opened.state.appliedIndex }));
@@ -169,13 +171,13 @@ class Attempt {
   #leading(group: number): OpenedReplica {
     const opened = this.#parts.replicas.get(group);
     if (opened?.replica.status().role === 'leader') return opened;
-    throw tryAgain(`${this.#parts.node} does not lead group ${group}`);
+    throw tryAgain(`${this.#parts.node} does not lead ${describeGroup(group)}`);
   }
 
   #take({ group, replica, state, foundingVersion }: OpenedReplica, index: LogIndex): unknown {
     const { clock, waitMsMax } = this.#parts;
     if (state.appliedIndex !== index || !replica.applyQueue.isReadable)
-      throw tryAgain(`group ${group} resumed before its snapshot was taken`);
+      throw tryAgain(`${describeGroup(group)} resumed before its snapshot was taken`);
     const image = state.pages && state.image();
     if (image !== undefined) this.#images.push(image);
     const chunks = image

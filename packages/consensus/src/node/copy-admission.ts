@@ -3,7 +3,7 @@
  * which may be long before the caller of a change asks it.
  */
 import type { ActorContext, NodeId } from '@quorate/core';
-import { nodeActorName } from '../format/names.ts';
+import { describeGroup, nodeActorName } from '../format/names.ts';
 import type { Lack, RoomAnswer, RoomMessage } from '../format/room-message.ts';
 import type { ReplicaRoom } from './replica-room.ts';
 
@@ -61,6 +61,8 @@ export class CopyAdmission {
     const isNew = answer.resource !== this.#wait?.lack.resource;
     this.#wait = { group, lack: answer, atMs: this.#context.clock.nowMs() };
     if (isNew)
-      this.#context.log.warn(`this node waits for room to copy group ${group}: ${answer.description}`);
+      this.#context.log.warn(
+        `this node waits for room to copy ${describeGroup(group)}: ${answer.description}`,
+      );
   }
 }

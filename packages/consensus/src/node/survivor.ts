@@ -25,6 +25,7 @@ import {
 } from '../format/epoch.ts';
 import type { CatalogEntry } from '../format/group-catalog.ts';
 import { requireKnownLevel } from '../format/level.ts';
+import { describeGroup } from '../format/names.ts';
 import { encodeStop } from '../format/payload.ts';
 import { defaultTuning } from '../format/tuning.ts';
 import type { LogIndex, Reign } from '../protocol.ts';
@@ -217,7 +218,7 @@ async function stateOf(
       return { state, record, isLost: false, isComplete };
     } catch (error) {
       if (!isDamage(error) || at === replicas.length - 1) throw error;
-      onDamaged?.(`group ${entry?.name ?? group} on ${replica.parts.node}: ${messageOf(error)}`);
+      onDamaged?.(`${describeGroup(entry?.name ?? group)} on ${replica.parts.node}: ${messageOf(error)}`);
     }
   }
   return undefined;
@@ -289,7 +290,7 @@ async function lostState(
 ): Promise<RebuiltGroup> {
   const { node, countFrom = 0 } = parts;
   if (entry === undefined) {
-    const line = `${node} has no data of group ${group}, because it had not caught up: recover from another member, or restore a backup`;
+    const line = `${node} has no data of ${describeGroup(group)}, because it had not caught up: recover from another member, or restore a backup`;
     throw new CodedError('ERR_DATA_LOST', line, { node, group });
   }
   const { placement, firstEpoch, version } = entry;

@@ -126,7 +126,7 @@ function checkPaths(tls: unknown, hosts: readonly string[]): CertificatePaths {
 export function checkAddresses(nodes: Readonly<Record<string, unknown>>): Addresses {
   const seen = new Set<string>();
   return checkNodes('nodes', Object.keys(nodes)).map((node) => {
-    if (!isMemberName(node)) throw optionInvalid('nodes', node, 'with addresses, names without a ~');
+    if (!isMemberName(node)) throw optionInvalid('nodes', node, 'in a networked cluster, names without a ~');
     const address = checkAddress(`nodes.${node}`, nodes[node]);
     if (seen.has(address.toLowerCase()))
       throw optionInvalid(`nodes.${node}`, address, 'an address that no other member has');

@@ -205,7 +205,7 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
     throw optionInvalid(
       'storage',
       storage,
-      'with addresses, a directory: a member has to remember its votes',
+      'in a networked cluster, a directory: a member has to remember its votes',
     );
   const tuning = checkTuning(options, (etcd && etcdTuning) ?? (network && networkTuning) ?? defaultTuning);
   const protocols = checkProtocols(options.protocols);

@@ -7,6 +7,7 @@
  */
 import { type Clock, CodedError, type NodeId } from '@quorate/core';
 import type { LateRecord, RecoveredLog, StateHashRecord, WriteAheadLog } from '@quorate/storage';
+import { describeGroup } from '../format/names.ts';
 import { holdsBatch } from '../format/payload.ts';
 import { acceptOption } from '../format/recognized-texts.ts';
 import { applierOf, hasChanged, startOverAdvice } from '../state/app-code.ts';
@@ -136,8 +137,8 @@ export function requireMarkedState(
       : ['the state machine', 'another digest()', ', or restore() does not bring back all of the state'];
   throw new CodedError(
     'ERR_STATE_DIVERGED',
-    `${changed} has changed, and its version has not: on ${node}, entries ${from + 1} to ${index} of group ` +
-      `${groupName ?? group} give other results or ${compared} than when they were first applied. The data is untouched. ` +
+    `${changed} has changed, and its version has not: on ${node}, entries ${from + 1} to ${index} of ` +
+      `${describeGroup(groupName ?? group)} give other results or ${compared} than when they were first applied. The data is untouched. ` +
       `${ofNode}Start the old code again, or raise the version and give the old definition as \`previous\`. If the code is ` +
       `the same, ${applierOf(state.appCode)} is not deterministic${ofRestore}${ofUnknownNode}. ${startOverAdvice}. ` +
       `To continue with the state that the log gives now, start once with ${acceptOption}: true`,

@@ -115,8 +115,10 @@ test('one node that mismatches does not block the start, and is repaired', async
   const cluster = await start(directory, `factor=10&only=${join(temporaryDirectory(), 'first')}`);
   const warnings: string[] = [];
   cluster.on('warning', ({ message }) => warnings.push(message));
-  await eventually('the repair', () => warnings.some((line) => line.includes('group 0 was repaired')));
-  expect(warnings.filter((line) => line.includes('group 0 is unavailable'))).toHaveLength(1);
+  await eventually('the repair', () =>
+    warnings.some((line) => line.includes('the default group was repaired')),
+  );
+  expect(warnings.filter((line) => line.includes('the default group is unavailable'))).toHaveLength(1);
   await eventually('all nodes serve', async () => (await cluster.health()).status === 'ok');
   expect(await balancesOf(cluster)).toEqual([150, 150, 150]);
 });

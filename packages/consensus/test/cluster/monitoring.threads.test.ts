@@ -62,7 +62,12 @@ test('health names what is wrong, and is unavailable when some group cannot comm
   const leader = await leaderOf(cluster);
   for (const node of ['a', 'b', 'c']) if (node !== leader) faults.disk(node, { hang: true });
   const held = cluster.propose('held', patient);
-  await becomes('unavailable', /^no leader with a quorum in group 0$/, /for its disk/, /for its disk/);
+  await becomes(
+    'unavailable',
+    /^no leader with a quorum in the default group$/,
+    /for its disk/,
+    /for its disk/,
+  );
   await faults.heal();
   await held;
 
@@ -71,7 +76,11 @@ test('health names what is wrong, and is unavailable when some group cannot comm
   faults.disk('c', { fail: { errno: 'EIO' } });
   await cluster.propose('fails on c', patient);
   const lonely = /^no leader with a quorum in group lonely$/;
-  await becomes('unavailable', lonely, /^node c has failed in groups 0, lonely \(ERR_DISK_FAILED/);
+  await becomes(
+    'unavailable',
+    lonely,
+    /^node c has failed in the default group and group lonely \(ERR_DISK_FAILED/,
+  );
   await faults.kill('c');
   await becomes('unavailable', lonely, /^node c is down \(killed\)$/);
   await cluster.removeGroup('lonely', patient);

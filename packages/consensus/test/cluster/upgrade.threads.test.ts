@@ -127,12 +127,16 @@ test('numbered groups outlast a missing previous, a failed trial and a migration
       /migrate\(\): not thought of \(.*ledger-upgraded\.mjs.*Nothing was changed/,
     ),
   );
-  await eventually('a warning', () => warnings.some((line) => line.includes('group 0 was not upgraded')));
+  await eventually('a warning', () =>
+    warnings.some((line) => line.includes('the default group was not upgraded')),
+  );
   await expect
     .poll(() => tried.health(), { timeout: patient.timeoutMs })
     .toMatchObject({
       status: 'unavailable',
-      problems: ['version 1 of the state machine is in force in groups 0, 1, and this app has version 2'],
+      problems: [
+        'version 1 of the state machine is in force in the default group and group 1, and this app has version 2',
+      ],
     });
   await tried.stop();
   const again = await start(ledgerUrl);

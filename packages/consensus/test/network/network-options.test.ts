@@ -43,7 +43,7 @@ test.each([
   [{ nodes: { a: ':7400' } }, 'host:port'],
   [{ nodes: { a: 'x'.repeat(5_000) } }, 'x... (5002 characters)'],
   [{ listen: '7400' }, 'option listen'],
-  [{ storage: 'memory' }, 'with addresses, a directory'],
+  [{ storage: 'memory' }, 'in a networked cluster, a directory'],
   [{ secret: undefined }, 'option secret is missing'],
   [{ secret: 'enough characters' }, 'option secret is too short'],
   [{ secret: [secret, Buffer.from(secret)] }, 'option secret is not a string'],

@@ -88,7 +88,7 @@ async function listsIn(run: Run): Promise<(readonly string[])[]> {
   return Promise.all((await groupsOf(run)).map((group) => group.query(null, patient)));
 }
 
-/** Two instances write each id to group 0, and once that is acknowledged to a named group. */
+/** Two instances write each id to the default group, and once that is acknowledged to a named group. */
 async function startWriters(run: Run) {
   const acknowledged = { causes: [] as string[], effects: [] as string[], position: 0 };
   for (const name of ['a', 'b']) {
@@ -270,7 +270,7 @@ test('an inspection lists the groups and instances, and finds damage and a full 
     );
     data.hasAlarm = true;
     expect((await inspect()).problems).toEqual(
-      ['space exceeded', 'snapshot of group 0', 'records are missing'].map((text) =>
+      ['space exceeded', 'snapshot of the default group', 'records are missing'].map((text) =>
         expect.stringContaining(text),
       ),
     );

@@ -33,7 +33,11 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         await run.complete('a write', cluster.group(1).propose(new Uint8Array(50_000)));
       expect(await healthOf(run)).toEqual({
         status: 'degraded',
-        problems: [expect.stringMatching(`^node ${slow.name} is \\d+ entries behind in groups? (0, )?1$`)],
+        problems: [
+          expect.stringMatching(
+            `^node ${slow.name} is \\d+ entries behind in (the default group and )?group 1$`,
+          ),
+        ],
         failuresTolerated: 0,
         entriesBehind: { [slow.name]: expect.any(Number) },
       });

@@ -27,7 +27,7 @@ test('without etcd, calls fail with its endpoint, weak reads work, and the insta
       expect(await group.query(null, { consistency })).toEqual(['a0']);
     expect(await cluster.health({})).toEqual({
       status: 'unavailable',
-      problems: ['no leader with a quorum in group 0', expect.stringContaining('simulated:etcd')],
+      problems: ['no leader with a quorum in the default group', expect.stringContaining('simulated:etcd')],
     });
     expect(instance.warnings).toEqual([expect.stringContaining('simulated:etcd')]);
     run.etcd.isDown = false;

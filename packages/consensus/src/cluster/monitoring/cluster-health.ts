@@ -1,5 +1,6 @@
 /** Judges the health of a cluster from what its nodes have answered. */
 import type { MemberStatus } from '../../format/message.ts';
+import { describeGroup } from '../../format/names.ts';
 import type { NodeRoles, ServiceFindings } from '../../format/node-message.ts';
 import { describeSkew } from '../../state/wall-time.ts';
 import { brokenLinks, type GroupTolerance, toleranceOfGroups } from './failure-tolerance.ts';
@@ -247,7 +248,10 @@ function hindranceOf(node: string, roles: NodeRoles, findings: HealthFindings): 
 }
 
 function listed(groups: readonly number[], { nameOf }: HealthFindings): string {
-  const names = groups.slice(0, groupsNamedMax).map((group) => nameOf(group) ?? group);
-  const more = groups.length > names.length ? ` and ${groups.length - names.length} more` : '';
-  return `${groups.length === 1 ? 'group' : 'groups'} ${names.join(', ')}${more}`;
+  const others = groups.filter((group) => group !== 0);
+  if (others.length === 0) return describeGroup(0);
+  const names = others.slice(0, groupsNamedMax).map((group) => nameOf(group) ?? group);
+  const more = others.length > names.length ? ` and ${others.length - names.length} more` : '';
+  const list = `${others.length === 1 ? 'group' : 'groups'} ${names.join(', ')}${more}`;
+  return groups.includes(0) ? `${describeGroup(0)} and ${list}` : list;
 }

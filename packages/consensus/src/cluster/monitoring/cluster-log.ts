@@ -1,6 +1,7 @@
 /** Writes the events of a cluster to the app's logger. */
 import { callApart } from '@quorate/core';
 import type { ClusterEvents } from '../../app/cluster-events.ts';
+import { describeGroup } from '../../format/names.ts';
 import type { ClusterLogger } from '../../options/log-option.ts';
 
 type Level = keyof ClusterLogger;
@@ -40,8 +41,4 @@ export function logEvent<Name extends keyof ClusterEvents>(
 ): void {
   const [level, fields, message] = lines[name](...event);
   callApart(() => logger[level]({ event: name, ...fields }, message));
-}
-
-function describeGroup(group: string | number): string {
-  return group === 0 ? 'the default group' : `group ${group}`;
 }

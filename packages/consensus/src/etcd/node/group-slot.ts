@@ -10,6 +10,7 @@ import {
 import type { CatalogEntry } from '../../format/group-catalog.ts';
 import { isClientRequest, type ReplicaStatus } from '../../format/message.ts';
 import { decodeReplicaMessage } from '../../format/message-codec.ts';
+import { describeGroup } from '../../format/names.ts';
 import { localNodeName } from '../../format/on-etcd.ts';
 import type { LogIndex, Reign } from '../../protocol.ts';
 import { answerAsStopped, HandledRequests, StatusWatchers } from '../../replica/clients.ts';
@@ -137,7 +138,7 @@ export class GroupSlot {
       clock,
       random,
       watchers: this.#watchers,
-      warn: (message) => this.#context.log.warn(`group ${entry?.name ?? group}: ${message}`),
+      warn: (message) => this.#context.log.warn(`${describeGroup(entry?.name ?? group)}: ${message}`),
       onCurrent: () => onCurrent?.(replica),
       onFailure: (error) => this.#fail(error),
     });

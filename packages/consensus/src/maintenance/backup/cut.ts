@@ -16,6 +16,7 @@ import {
   type TakenGroup,
   tryAgain,
 } from '../../format/backup-message.ts';
+import { describeGroup } from '../../format/names.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { NamedGroups } from '../../groups/named-groups.ts';
 import { type Attempt, type AttemptParts, slowAnswerMsMax } from './attempt.ts';
@@ -72,7 +73,7 @@ export async function takeCut(parts: CutParts, attempt: Attempt, operation: Admi
     noted.flat().map(async ({ group, index }) => {
       if ((await indexOf(group, holdMsMax + numbers.length)) !== index)
         throw tryAgain(
-          `group ${parts.named.nameOf(group) ?? group} advanced after its position was recorded`,
+          `${describeGroup(parts.named.nameOf(group) ?? group)} advanced after its position was recorded`,
         );
     }),
   );
@@ -94,7 +95,7 @@ export async function takeCut(parts: CutParts, attempt: Attempt, operation: Admi
 /** A restore loads the protocol that a backup names. */
 function requireNoUrl({ node, number, epoch }: CutGroup): void {
   if (isKey(epoch.algorithm)) return;
-  const line = `${node} names a URL as the algorithm of group ${number}, which a cluster on several machines never has`;
+  const line = `${node} names a URL as the algorithm of ${describeGroup(number)}, which a cluster on several machines never has`;
   throw new CodedError('ERR_NOT_ALLOWED', line, { node, group: number });
 }
 
@@ -120,7 +121,7 @@ function byLeader({ client }: CutParts, groups: readonly number[]): ReadonlyMap<
   const led = new Map<NodeId, number[]>();
   for (const group of groups) {
     const { leader } = client(group);
-    if (leader === undefined) throw tryAgain(`group ${group} has no leader`);
+    if (leader === undefined) throw tryAgain(`${describeGroup(group)} has no leader`);
     if (!led.has(leader)) led.set(leader, []);
     led.get(leader)?.push(group);
   }
@@ -129,5 +130,7 @@ function byLeader({ client }: CutParts, groups: readonly number[]): ReadonlyMap<
 
 function inGroup(group: string | number, error: unknown): unknown {
   if (!(error instanceof CodedError)) return error;
-  return new CodedError(error.code, `group ${group}: ${error.message}`, error.details, { cause: error });
+  return new CodedError(error.code, `${describeGroup(group)}: ${error.message}`, error.details, {
+    cause: error,
+  });
 }

@@ -12,6 +12,7 @@ import {
 } from '@quorate/storage';
 import { recoverEpochRecord } from '../../format/epoch.ts';
 import { newestLevel } from '../../format/level.ts';
+import { describeGroup } from '../../format/names.ts';
 import { groupsMax } from '../../format/tuning.ts';
 import { type ClusterIdentity, nodesOf } from '../../membership/cluster-directory.ts';
 import type { Platform } from '../../platform/platform.ts';
@@ -125,11 +126,12 @@ async function replicasIn(
     const newest = logs.findLast(({ snapshot }) => snapshot.reign > 0);
     const file = byPlace.get(`${number} ${newest?.epoch} ${newest?.snapshot.index}`);
     if (newest !== undefined && file === undefined)
-      problem(`the newest snapshot of group ${number} is missing`);
+      problem(`the newest snapshot of ${describeGroup(number)} is missing`);
     // Damage to the snapshot is reported where it is checked.
     else if (number === 0) names = await groupNames(log, file).catch(() => undefined);
     const { epoch, votingRole, machineVersion } = record;
-    if (epoch.level > newestLevel) problem(`group ${number} is at level ${epoch.level}, of a later release`);
+    if (epoch.level > newestLevel)
+      problem(`${describeGroup(number)} is at level ${epoch.level}, of a later release`);
     const present = logs.find((one) => one.epoch === epoch.number);
     replicas.push({
       number,

@@ -65,7 +65,7 @@ async function checkedDiskOf({ platform, directory, identity }: Move, node: Node
   if (!isMemberName(node as string))
     throw rejected(
       'ERR_OPTION_INVALID',
-      `with addresses a name has no ~, so first replace ${node} by reconfigure`,
+      `in a networked cluster a name has no ~, so first replace ${node} by reconfigure`,
     );
   const { report, problems } = await inspectNode(platform, `${directory}/${node}`, identity);
   if (report.diskId === undefined || problems.length > 0) {
