@@ -51,7 +51,8 @@ export function createEffectMachine(
       stored = [];
       if (bytes === undefined) return;
       const decoded = decodeEffects(bytes);
-      stored = decoded[2].map((change) => storeChange(scheduler.state, change, decoded[1], context));
+      const { 1: tag, 2: changes } = decoded;
+      stored = changes.map((change) => storeChange(scheduler.state, change, tag, context));
       source.noteApplied(decoded, stored, isWake);
     },
   };

@@ -76,7 +76,17 @@ export function rowOf({
 }
 
 export function messageFrom(from: string, row: MessageRow): Message {
-  const { 0: fromId, 1: to, 2: toId, 3: kind, 4: handler, 6: reply = null, 8: request } = row;
+  const {
+    0: fromId,
+    1: to,
+    2: toId,
+    3: kind,
+    4: handler,
+    5: body,
+    6: reply = null,
+    7: context,
+    8: request,
+  } = row;
   return {
     from,
     fromId,
@@ -84,9 +94,9 @@ export function messageFrom(from: string, row: MessageRow): Message {
     toId,
     kind,
     handler,
-    body: ownCopyOf(row[5]),
+    body: ownCopyOf(body),
     reply,
-    context: ownCopyOf(row[7]),
+    context: ownCopyOf(context),
     request,
   };
 }

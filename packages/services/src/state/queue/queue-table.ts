@@ -27,6 +27,7 @@ import {
   type CheckedOrder,
   failureSchema,
   isFinished,
+  jobAt,
   jobOfRow,
   noProgress,
   type QueuedJob,
@@ -358,7 +359,7 @@ export class QueueTable {
   }
 
   addJob(row: QueuedJobRow): void {
-    this.#restoredTerms = this.index.shared(row[3] ?? (this.#restoredTerms as QueueTerms));
+    this.#restoredTerms = this.index.shared(row[jobAt.terms] ?? (this.#restoredTerms as QueueTerms));
     this.index.set(jobOfRow(row, this.#restoredTerms));
   }
 
@@ -479,8 +480,8 @@ export class QueueTable {
   }
 }
 
-function backOffMsOf({ 4: backOffMs, 5: backOffMsMax }: QueueTerms, earlierFailures: number): number {
-  return Math.min(backOffMs * 2 ** Math.min(earlierFailures, 60), backOffMsMax);
+function backOffMsOf(terms: QueueTerms, earlierFailures: number): number {
+  return Math.min(terms[termAt.backOffMs] * 2 ** Math.min(earlierFailures, 60), terms[termAt.backOffMsMax]);
 }
 
 export function openTopicOf(queue: string): string {

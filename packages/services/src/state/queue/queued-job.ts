@@ -51,6 +51,22 @@ export type QueuedJobRow = readonly [
   failure: FinalFailure | null,
 ];
 
+export const jobAt = {
+  number: 0,
+  id: 1,
+  hash: 2,
+  terms: 3,
+  state: 4,
+  value: 5,
+  enqueuedAtMs: 6,
+  atMs: 7,
+  attempts: 8,
+  failures: 9,
+  losses: 10,
+  progress: 11,
+  failure: 12,
+} as const;
+
 export const noProgress = [] as const;
 
 export const nameSchema = text(2_048);
@@ -147,19 +163,20 @@ export function* rowsOf(jobs: Iterable<readonly [number, QueuedJob]>): Generator
 }
 
 export function jobOfRow(row: QueuedJobRow, terms: QueueTerms): QueuedJob {
+  const progress = row[jobAt.progress];
   return {
-    number: row[0],
-    id: row[1],
-    hash: row[2],
+    number: row[jobAt.number],
+    id: row[jobAt.id],
+    hash: row[jobAt.hash],
     terms,
-    state: jobStates[row[4]] as JobState,
-    value: ownCopyOf(row[5]),
-    enqueuedAtMs: row[6],
-    atMs: row[7],
-    attempts: row[8],
-    failures: row[9],
-    losses: row[10],
-    progress: row[11].length === 0 ? noProgress : [ownCopyOf(row[11][0])],
-    failure: row[12],
+    state: jobStates[row[jobAt.state]] as JobState,
+    value: ownCopyOf(row[jobAt.value]),
+    enqueuedAtMs: row[jobAt.enqueuedAtMs],
+    atMs: row[jobAt.atMs],
+    attempts: row[jobAt.attempts],
+    failures: row[jobAt.failures],
+    losses: row[jobAt.losses],
+    progress: progress.length === 0 ? noProgress : [ownCopyOf(progress[0])],
+    failure: row[jobAt.failure],
   };
 }
