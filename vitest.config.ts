@@ -23,7 +23,7 @@
  * Files named `*.network.test.ts` take many minutes, and some need network namespaces. Only `npm run test:network` runs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 const sources = ['quorate-source', 'node', 'import', 'default'];
@@ -31,7 +31,9 @@ const sources = ['quorate-source', 'node', 'import', 'default'];
 const root = import.meta.dirname;
 const testFiles = ['packages', 'examples', 'install', 'tidy']
   .flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`),
+    readdirSync(join(root, folder), { recursive: true }).map((file) =>
+      `${folder}/${file}`.replaceAll(sep, '/'),
+    ),
   )
   .filter((file) => file.endsWith('.test.ts') && !file.includes('/node_modules/'));
 

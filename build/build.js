@@ -7,6 +7,10 @@ import { copySqliteBinary } from './sqlite-binary.js';
 import { removeStaleOutputs } from './stale-outputs.js';
 import { root } from './workspace.js';
 
+// npm 10 runs `prepare` despite --ignore-scripts. A test that packs would rewrite `dist/` while others load it.
+if (process.env['npm_command'] === 'pack' && process.env['npm_config_ignore_scripts'] === 'true')
+  process.exit();
+
 const turbo = createRequire(import.meta.url).resolve('turbo/bin/turbo');
 const tasks = ['run', 'build', 'build:examples', '--output-logs=errors-only', '--log-prefix=none'];
 const { status, stdout, stderr } = spawnSync(process.execPath, ['--env-file=turbo.env', turbo, ...tasks], {

@@ -1,6 +1,6 @@
 // @module-tag slow
 /** The build scripts, with the real turbo, compiler and bundler, on a workspace of a few lines. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -57,6 +57,13 @@ async function buildWithSourcesIn(name: string): Promise<string[][]> {
     readdirSync(join(folder, project, 'dist'), { recursive: true, encoding: 'utf8' }).sort(),
   );
 }
+
+test('the prepare script builds nothing for npm pack --ignore-scripts', async () => {
+  await new App(folder, [], { npm_command: 'pack', npm_config_ignore_scripts: 'true' }).node(
+    'build/build.js',
+  );
+  expect(existsSync(join(folder, '.turbo'))).toBe(false);
+});
 
 test('after a source has moved, dist/ holds only its new output, whether compiled or restored', async () => {
   const outputsIn = (name: string) => projects.map(() => [name, `${name}/one.d.ts`, `${name}/one.js`]);

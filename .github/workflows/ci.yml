@@ -34,6 +34,8 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Use the npm that package.json names
+        run: npm install --global "$(node -p 'require("./package.json").packageManager')"
       - run: .ci/run
 
   quick:
@@ -65,6 +67,9 @@ jobs:
         script: ['test:install', 'test:network', 'soak']
     runs-on: ubuntu-latest
     timeout-minutes: 180
+    env:
+      # Otherwise the network tests would skip themselves on a host that refuses namespaces.
+      QUORATE_REQUIRE_NAMESPACES: '1'
     steps:
       - uses: actions/checkout@v5
         with:
@@ -73,6 +78,8 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
+      - name: Use the npm that package.json names
+        run: npm install --global "$(node -p 'require("./package.json").packageManager')"
       - name: Allow the user namespaces that the network tests create
         if: matrix.script == 'test:network'
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

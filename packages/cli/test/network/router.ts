@@ -29,7 +29,9 @@ export function whyNoNamespaces(): string | undefined {
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: Buffer };
     const cause = stderr?.toString().trim() || message;
-    return `this test needs Linux with unshare, iproute2 and unprivileged user namespaces (${cause})`;
+    const obstacle = `this test needs Linux with unshare, iproute2 and unprivileged user namespaces (${cause})`;
+    if (process.env['QUORATE_REQUIRE_NAMESPACES']) throw new Error(obstacle);
+    return obstacle;
   }
 }
 
