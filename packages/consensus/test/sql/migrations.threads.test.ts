@@ -86,6 +86,15 @@ test.each([1, 2])('%i migration(s) of drizzle-kit in one run keep every row', as
   expect(await values(db, 'select * from posts, comments')).toEqual([2, 1, 'a', 2]);
 });
 
+test('a failed migration of Drizzle quotes its statement', async () => {
+  const db = await open(...blog);
+  await expect(withDrizzle(db, [...rebuild(), '\nselect absent', on])).rejects.toMatchObject({
+    code: 'ERR_COMMAND_FAILED',
+    message: expect.stringMatching(/no such column: absent\n.*rolled back.*: select absent$/),
+    details: { code: 'SQLITE_ERROR' },
+  });
+});
+
 describe.each([
   ['a batch', batch],
   ['Drizzle', withDrizzle],

@@ -1,4 +1,5 @@
 /** Drizzle on a `Database`, through the callbacks of its driver `drizzle-orm/sqlite-proxy`. */
+import { CodedError } from '@quorate/core';
 import type { Database, SqlCallOptions } from '../database.ts';
 import { withoutLeadingComments } from '../engine/allowed.ts';
 import { quotedName, type SqlParameter, type SqlResult, type SqlStatement } from '../engine/values.ts';
@@ -83,7 +84,9 @@ export function drizzleMigrator(
   options?: SqlCallOptions,
 ): (texts: string[]) => Promise<void> {
   const migrate = (statements: readonly SqlStatement[]) =>
-    sendMigration(statements, (guarded) => database.batch(guarded, options));
+    sendMigration(statements, (guarded) => database.batch(guarded, options)).catch((error: unknown) => {
+      throw withFailedStatement(error, statements);
+    });
   return async (texts) => {
     const pending: SqlStatement[] = [];
     for (const text of texts.filter((one) => withoutLeadingComments(one) !== '')) {
@@ -103,4 +106,14 @@ export function drizzleMigrator(
     }
     if (pending.length > 0) await migrate(pending);
   };
+}
+
+/** Drizzle does not pass the names of its files, so only the statement shows which migration failed. */
+function withFailedStatement(error: unknown, statements: readonly SqlStatement[]): unknown {
+  if (!(error instanceof CodedError)) return error;
+  const [, number] = /^statement (\d+) of the batch/.exec(error.message) ?? [];
+  const start = statements[Number(number) - 1]?.[0].trim().slice(0, 200);
+  if (start === undefined) return error;
+  const message = `${error.message}\nThe migration was rolled back. The statement begins: ${start}`;
+  return new CodedError(error.code, message, error.details);
 }
