@@ -107,7 +107,7 @@ export class EntryTurns implements TurnHost {
       if (code !== timeNotAgreed && code !== timersBehind)
         this.#parts.warn(
           `message ${handler}`,
-          `${describeMessage(number, message)} failed, and is retried: ${text}`,
+          `${describeMessage(number, message)} failed, and is retried until it succeeds or is dropped with \`quorate actors\`: ${text}`,
           error,
         );
     }
