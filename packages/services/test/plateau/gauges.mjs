@@ -35,7 +35,7 @@ session.on('NodeWorker.detachedFromWorker', ({ params: { sessionId } }) => {
 await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
 
 /** Sizes are in MiB. Where threads have the same job, the largest counts. */
-export async function measure(directory) {
+export async function measureProcess() {
   const figures = {};
   const note = (title, { result }) => {
     const { heapUsed: heap, external, pool } = result.value ?? {};
@@ -54,15 +54,17 @@ export async function measure(directory) {
     const [answer] = await answered;
     if (answer !== undefined) note(thread, answer);
   }
-  const files = readdirSync(directory, { recursive: true })
-    .map((name) => statSync(join(directory, name), { throwIfNoEntry: false }))
-    .filter((file) => file?.isFile());
   return {
     ...figures,
     resident: process.memoryUsage.rss() / 2 ** 20,
-    disk: files.reduce((sum, { size }) => sum + size, 0) / 2 ** 20,
-    files: files.length,
     descriptors: readdirSync('/dev/fd').length,
     threads: threads.size + 1,
   };
+}
+
+export function measureDirectory(directory) {
+  const files = readdirSync(directory, { recursive: true })
+    .map((name) => statSync(join(directory, name), { throwIfNoEntry: false }))
+    .filter((file) => file?.isFile());
+  return { disk: files.reduce((sum, { size }) => sum + size, 0) / 2 ** 20, files: files.length };
 }

@@ -33,6 +33,7 @@ export async function startLoad(directory, isLeaking) {
   const hosts = await DurableActors.open(cluster, 'hosts', visitor, { ...patient, jobs });
   const db = await Database.open(cluster, 'notes', patient);
   await db.run('create table notes (id integer primary key, note text)', [], patient);
+  await db.run('create table archive (content blob)', [], patient);
   await all(100, (at) => files.writeFile(`/folder/0/${at}`, `${at}`, patient));
   const leaked = [];
   let folder = 0;
@@ -42,8 +43,8 @@ export async function startLoad(directory, isLeaking) {
     all(count, (at) => kv.put(`expiring/${1e8 + keys++}`, { at }, { ...patient, ttlMs: 1_000 }));
   const moveFolder = () => files.rename(`/folder/${folder}`, `/folder/${++folder}`, patient);
 
-  async function runJob() {
-    const id = await jobs.enqueue(task, new Uint8Array(16_384), patient);
+  async function runJob(name, bytes = 16_384) {
+    const id = await jobs.enqueue(task, new Uint8Array(bytes), { ...patient, id: name });
     await jobs.wait(id, patient);
     return id;
   }
@@ -51,7 +52,7 @@ export async function startLoad(directory, isLeaking) {
   async function watch(store, id) {
     const lease = await store.lease(leased);
     await store.put(`watched/${id}`, id, { ...patient, lease });
-    for await (const { type, cursor } of store.watch('watched/', { initial: true })) {
+    for await (const { type, cursor } of store.watch(`watched/${id}`, { initial: true })) {
       if (type === 'delete') return cursor;
       await lease.revoke(patient);
     }
@@ -78,7 +79,8 @@ export async function startLoad(directory, isLeaking) {
   const steps = {
     keys: () => putKeys(50),
     locks: (id) => all(10, (at) => writeLocked(`${id}/${at % 5}`)),
-    jobs: (id) => (id % 4 === 0 ? jobs.run(task, id, patient) : runJob()),
+    jobs: (id) =>
+      id % 4 === 0 ? jobs.run(task, id, patient) : runJob(id % 4 === 1 ? `round-${id}` : undefined),
     actors: (id) => all(5, (at) => visit(`${id}/${at}`)),
     async sql(id) {
       await db.run('insert into notes values (?, ?)', [id, note.repeat(5)], patient);
@@ -106,21 +108,31 @@ export async function startLoad(directory, isLeaking) {
   return {
     /** Fills the histories that the rounds alone would take hours to fill, with the same kinds of data. */
     async fill(pace) {
-      const [from, job] = [await watch(kv, 0), await runJob()];
+      const [from, job, namedJob] = [await watch(kv, 0), await runJob(), await runJob('first')];
       const group = await cluster.openGroup('quorate-services', {
         ...patient,
         stateMachine: 'quorate-services',
       });
       for (let turn = 0; turn < 110; turn++) {
-        await Promise.all([putKeys(500), all(20, runJob)]);
+        await Promise.all([putKeys(500), all(20, () => runJob())]);
         for (let move = 0; move < 5; move++) await moveFolder();
         await all(20, (at) => files.writeFile(`/replaced/${at}`, `${turn} ${at} ${note}`, patient));
         // The sessions of clients that have left stay for an hour, up to 10,000 of them.
         await all(90, () => group.session().propose([commandKind.delete, 'absent', {}], patient));
+        // The leader remembers 200,000 watched prefixes for keys, and as many for files.
+        for (const history of ['kv', 'names'])
+          await all(1_900, (at) =>
+            group.query(['position', history, `gone/${1e8 + turn * 1_900 + at}`], patient),
+          );
+        // These rows exceed the caches of a node.
+        await db.run('insert into archive values (zeroblob(500000))', [], patient);
         await pace();
       }
       await assert.rejects(kv.watch('', { from })[Symbol.asyncIterator]().next(), { code: 'ERR_COMPACTED' });
       await assert.rejects(jobs.wait(job, patient), { code: 'ERR_NOT_FOUND' });
+      // Named and failed jobs share a larger bound. It is filled last, because it makes every snapshot expensive.
+      for (let turn = 0; turn < 20; turn++) await all(20, (at) => runJob(`large-${turn}-${at}`, 2 ** 18));
+      await assert.rejects(jobs.wait(namedJob, patient), { code: 'ERR_NOT_FOUND' });
     },
     /** Resolves when all its work is done, so that a slow machine builds up no backlog. */
     round: (id) => Promise.all(Object.values(steps).map((step) => step(id))),

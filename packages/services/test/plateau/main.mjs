@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
-import { measure } from './gauges.mjs';
+import { measureDirectory, measureProcess } from './gauges.mjs';
 import { startLoad } from './load.mjs';
 import { judge } from './verdict.mjs';
 
@@ -42,15 +42,20 @@ async function pace() {
 console.log('Filling the histories.');
 const load = await startLoad(directory, plant);
 await load.fill(pace);
+console.log(`They are full after ${Math.round(process.uptime())} s.`);
 const samples = [];
 let rounds = 0;
 while (samples.length < sampleCount) {
   const endMs = performance.now() + (minutes * 60_000 - performance.now()) / (sampleCount - samples.length);
+  // Large snapshots are being written much of the time, so the smallest size since the last sample counts.
+  let stored = measureDirectory(directory);
   for (let done = 0; done < roundsPerSampleMin || performance.now() < endMs; done++) {
     await load.round(++rounds);
     await pace();
+    const now = measureDirectory(directory);
+    if (now.disk < stored.disk) stored = now;
   }
-  const [sample, seconds] = [await measure(directory), Math.round(process.uptime())];
+  const [sample, seconds] = [{ ...(await measureProcess()), ...stored }, Math.round(process.uptime())];
   if (json !== undefined) appendFileSync(json, `${JSON.stringify({ seconds, rounds, ...sample })}\n`);
   if (samples.push(sample) % 5 === 0)
     console.log(
