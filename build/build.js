@@ -8,6 +8,7 @@ import { removeStaleOutputs } from './stale-outputs.js';
 import { root } from './workspace.js';
 
 // npm 10 runs `prepare` despite --ignore-scripts. A test that packs would rewrite `dist/` while others load it.
+// biome-ignore lint/suspicious/noUndeclaredEnvVars: they are read before Turborepo starts, and change no output
 if (process.env['npm_command'] === 'pack' && process.env['npm_config_ignore_scripts'] === 'true')
   process.exit();
 
