@@ -79,10 +79,11 @@ export class LeaderView {
     const isCurrent = epoch === this.epoch && status.reign === this.#reign;
     const claims = status.role === 'leader' ? status.node : status.leader;
     if (isNewer) {
+      const remaining = this.#isRepeatedCampaign(status) ? before : undefined;
       if (epoch > this.epoch) this.#nodes = members;
       this.#present = { epoch, algorithm, acceptQuorum, members };
       this.#reign = status.reign;
-      this.#leader = claims;
+      this.#leader = claims ?? remaining;
     } else if (isCurrent && claims !== undefined) {
       this.#leader = claims;
     } else if (isCurrent && status.node === this.#leader) {
@@ -93,6 +94,14 @@ export class LeaderView {
       this.#elected = { node: claims, reign: status.reign, epoch };
     }
     return this.#leader !== before;
+  }
+
+  /**
+   * Without pre-vote, an isolated node raises its reign again and again while the leader keeps working. A leader that a
+   * rejection has named since the first of these campaigns therefore stays.
+   */
+  #isRepeatedCampaign({ node, epoch }: ReplicaStatus): boolean {
+    return node !== this.#leader && epoch === this.#elected?.epoch && this.#elected.reign < this.#reign;
   }
 
   /** @param leader whom the replica named as the leader */

@@ -207,3 +207,15 @@ test('a reign that only an ended node has reported is forgotten when that node i
   known.heard(status(c, { reign: 2, leader: c }));
   expect(known.leader).toBe(c);
 });
+
+test('the repeated campaigns of an isolated node cost one search for the leader', () => {
+  const known = view([a, { leader: a }], [c, { reign: 2 }]);
+  known.refusedBy(b, a);
+  expect(known.heard(status(c, { reign: 3 }))).toBe(false);
+  expect(known.leader).toBe(a);
+  known.heard(status(a, { reign: 4 }));
+  expect(known.leader).toBeUndefined();
+  known.refusedBy(b, a);
+  known.heard(status(c, { reign: 5, leader: c }));
+  expect(known.leader).toBe(c);
+});

@@ -73,7 +73,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard: 'nobody stands who cannot win; whoever misses a leader does',
     removals: [standsUnasked],
-    red: /the load goes on|new leaders/,
+    red: /there were [0-9]+ new reigns/,
   },
   {
     scenario: '12-one-link-cut',
