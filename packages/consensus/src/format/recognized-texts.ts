@@ -69,3 +69,13 @@ export const saysFounding = (message: string): boolean => message.includes(found
 /** It tells `quorate swap` that the members lack the protocol. */
 export const unknownProtocolText = 'is not a key of the option protocols';
 export const saysProtocolUnknown = (message: string): boolean => message.includes(unknownProtocolText);
+
+/** Scripts and migrations read from it which SQL statement has failed. `index` counts from 0. */
+export const failedStatementMessage = (index: number, reason: string): string =>
+  `statement ${index + 1} of the batch: ${reason}`;
+
+export function failedStatementIn(message: string): { index: number; reason: string } | undefined {
+  const [prefix, number] = /^statement (\d+) of the batch: /.exec(message) ?? [];
+  if (prefix === undefined) return undefined;
+  return { index: Number(number) - 1, reason: message.slice(prefix.length) };
+}

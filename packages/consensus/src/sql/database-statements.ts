@@ -1,4 +1,6 @@
 /** The SQL of `Database`: a command holds statements that take effect together, and a query holds one. */
+
+import { failedStatementMessage } from '../format/recognized-texts.ts';
 import { statementAddsData } from './adds-data.ts';
 import { limitExceeded, resultBytesMax, type SqlLimits, valuesMax } from './engine/limits.ts';
 import { SqlError } from './engine/sql-error.ts';
@@ -67,8 +69,7 @@ class Statements implements Machine {
       return result;
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
-      if (batch !== undefined && batch.length > 1)
-        error.message = `statement ${at + 1} of the batch: ${error.message}`;
+      if (batch !== undefined && batch.length > 1) error.message = failedStatementMessage(at, error.message);
       // This is an ordinary answer. With a stack, the node would log it as a fault of the state machine.
       error.stack = '';
       throw error;

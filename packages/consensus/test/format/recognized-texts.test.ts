@@ -44,6 +44,11 @@ test.each<[literal: string, sent: string, isRecognized: (message: string) => boo
   ],
   ['waiting to found or join', texts.foundingText, texts.saysFounding],
   ['is not a key of the option protocols', texts.unknownProtocolText, texts.saysProtocolUnknown],
+  [
+    'statement 2 of the batch: why',
+    texts.failedStatementMessage(1, 'why'),
+    (message) => texts.failedStatementIn(message)?.index === 1,
+  ],
 ])('sends and recognizes "%s"', (literal, sent, isRecognized) => {
   expect(sent).toBe(literal);
   expect(isRecognized(literal)).toBe(true);

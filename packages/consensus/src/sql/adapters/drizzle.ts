@@ -1,5 +1,6 @@
 /** Drizzle on a `Database`, through the callbacks of its driver `drizzle-orm/sqlite-proxy`. */
 import { CodedError } from '@quorate/core';
+import { failedStatementIn } from '../../format/recognized-texts.ts';
 import type { Database, SqlCallOptions } from '../database.ts';
 import { withoutLeadingComments } from '../engine/allowed.ts';
 import { quotedName, type SqlParameter, type SqlResult, type SqlStatement } from '../engine/values.ts';
@@ -111,8 +112,8 @@ export function drizzleMigrator(
 /** Drizzle does not pass the names of its files, so only the statement shows which migration failed. */
 function withFailedStatement(error: unknown, statements: readonly SqlStatement[]): unknown {
   if (!(error instanceof CodedError)) return error;
-  const [, number] = /^statement (\d+) of the batch/.exec(error.message) ?? [];
-  const start = statements[Number(number) - 1]?.[0].trim().slice(0, 200);
+  const failed = failedStatementIn(error.message);
+  const start = failed && statements[failed.index]?.[0].trim().slice(0, 200);
   if (start === undefined) return error;
   const message = `${error.message}\nThe migration was rolled back. The statement begins: ${start}`;
   return new CodedError(error.code, message, error.details);

@@ -3,6 +3,7 @@
  * them, so logged commands keep their outcomes, and members of any release can run them.
  */
 import { CodedError } from '@quorate/core';
+import { failedStatementIn, failedStatementMessage } from '../../format/recognized-texts.ts';
 import { firstKeywordOf } from '../engine/allowed.ts';
 import type { SqlResult, SqlStatement } from '../engine/values.ts';
 import {
@@ -66,10 +67,11 @@ export async function sendMigration(statements: Batch, send: Send, hasWarned = f
       warnOfLoss(error.message.slice(error.message.indexOf(lostRules)));
       return sendMigration(statements, send, true);
     }
-    const line = error.message.replace(/^statement (\d+) of the batch/, (_, number) => {
-      const at = statements.indexOf(sent[number - 1] as SqlStatement);
-      return at < 0 ? 'the check of the batch' : `statement ${at + 1} of the batch`;
-    });
+    const failed = failedStatementIn(error.message);
+    if (failed === undefined) throw error;
+    const at = statements.indexOf(sent[failed.index] as SqlStatement);
+    const line =
+      at < 0 ? `the check of the batch: ${failed.reason}` : failedStatementMessage(at, failed.reason);
     throw new CodedError(error.code, line, error.details);
   }
 }

@@ -1,5 +1,6 @@
 /** Runs a script as one guarded batch, so members of any release can apply it. */
 import { CodedError, optionInvalid } from '@quorate/core';
+import { failedStatementIn } from '../../format/recognized-texts.ts';
 import { firstKeywordOf } from '../engine/allowed.ts';
 import type { SqlResult, SqlStatement } from '../engine/values.ts';
 import { sendMigration } from '../migrations/guarded-batch.ts';
@@ -19,11 +20,11 @@ export async function runScript(
     return (await sendMigration(batch, send)).slice(0, statements.length);
   } catch (error) {
     if (!(error instanceof CodedError) || error.code !== 'ERR_COMMAND_FAILED') throw error;
-    const [prefix = '', number] = /^statement (\d+) of the batch: /.exec(error.message) ?? [];
-    const failed = statements[batch.length === 1 ? 0 : Number(number) - 1];
+    const named = failedStatementIn(error.message);
+    const failed = batch.length === 1 ? statements[0] : named && statements[named.index];
     throw failed === undefined
       ? error
-      : failureAt(failed.line, error.message.slice(prefix.length), error.details);
+      : failureAt(failed.line, named?.reason ?? error.message, error.details);
   }
 }
 
