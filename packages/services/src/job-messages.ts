@@ -55,6 +55,17 @@ export type Assignment = readonly [
   jobId?: string,
 ];
 
+export const assignmentAt = {
+  job: 0,
+  index: 1,
+  attempt: 2,
+  module: 3,
+  input: 4,
+  backOffMs: 5,
+  attemptTimeoutMs: 6,
+  jobId: 7,
+} as const;
+
 export interface Taken {
   readonly assignments: readonly Assignment[];
   readonly hasMore: boolean;

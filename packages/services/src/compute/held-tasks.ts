@@ -6,7 +6,14 @@
  */
 import type { Clock, Timer } from '@quorate/core';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { type Assignment, failureOf, type News, type Outcome, type Report } from '../job-messages.ts';
+import {
+  type Assignment,
+  assignmentAt,
+  failureOf,
+  type News,
+  type Outcome,
+  type Report,
+} from '../job-messages.ts';
 import { bytesOfNews, firstBatch, itemBytes, putBytes } from '../state/batch.ts';
 import { fromThread, type StoredValue, sizeOf } from '../value.ts';
 import { finalOutcome } from './failure.ts';
@@ -106,7 +113,7 @@ export class HeldTasks {
 
   get jobs(): number[] {
     const all = [...[...this.#running].flatMap(({ tasks }) => tasks), ...this.#waiting];
-    return [...new Set(all.map(({ assignment }) => assignment[0]))];
+    return [...new Set(all.map(({ assignment }) => assignment[assignmentAt.job]))];
   }
 
   add(assignments: readonly Assignment[]): void {
@@ -149,7 +156,7 @@ export class HeldTasks {
   /** Stops the tasks of these jobs. Each is released once it has ended, and counts against the limit of its queue until then. */
   drop(jobs: readonly number[]): void {
     const dropped = new Set(jobs);
-    const isDropped = ({ assignment }: Waiting): boolean => dropped.has(assignment[0]);
+    const isDropped = ({ assignment }: Waiting): boolean => dropped.has(assignment[assignmentAt.job]);
     for (const running of this.#running)
       if (running.tasks.some(isDropped) && isDropped(this.#cut(running))) this.#abort(running, 'cancel');
     this.#releaseWaiting(isDropped);
@@ -230,8 +237,11 @@ export class HeldTasks {
   }
 
   #start(tasks: readonly [Waiting, ...Waiting[]]): void {
-    const { 3: module, 6: timeoutMs = 0 } = tasks[0].assignment;
-    const inputs = tasks.map(({ assignment }) => [assignment[4], assignment[7]] as const);
+    const { [assignmentAt.module]: module, [assignmentAt.attemptTimeoutMs]: timeoutMs = 0 } =
+      tasks[0].assignment;
+    const inputs = tasks.map(
+      ({ assignment }) => [assignment[assignmentAt.input], assignment[assignmentAt.jobId]] as const,
+    );
     const onProgress = (value: StoredValue, at: number): void => {
       const task = tasks[at];
       if (task !== undefined) this.#progress.set(task.assignment, value);
@@ -251,7 +261,7 @@ export class HeldTasks {
       this.#running.delete(running);
       this.#finish(last, running.isAborted ? undefined : outcome);
       if (outcome[0] !== 'complete' && outcome[1].isOfWorker === true) {
-        this.#releaseWaiting(({ assignment }) => assignment[3] === module);
+        this.#releaseWaiting(({ assignment }) => assignment[assignmentAt.module] === module);
         this.#onFailedLoad?.(module, outcome[1].message);
       }
       this.#startWaiting();
@@ -263,7 +273,11 @@ export class HeldTasks {
   #finish({ assignment }: Waiting, outcome: Outcome | undefined): void {
     this.#reportProgress(assignment);
     if (outcome === undefined) return this.#report(assignment, ['release']);
-    this.#taskBytes = Math.max(1, 0.9 * this.#taskBytes, sizeOf(assignment[4]) + bytesOfNews(outcome));
+    this.#taskBytes = Math.max(
+      1,
+      0.9 * this.#taskBytes,
+      sizeOf(assignment[assignmentAt.input]) + bytesOfNews(outcome),
+    );
     this.#reportOutcome(assignment, this.#fitting(outcome));
   }
 
@@ -277,7 +291,7 @@ export class HeldTasks {
   }
 
   #reportOutcome(assignment: Assignment, outcome: Outcome): void {
-    const [, , , , , backOffMs] = assignment;
+    const backOffMs = assignment[assignmentAt.backOffMs];
     if (outcome[0] !== 'fail' || backOffMs === 0 || this.isDraining) return this.#report(assignment, outcome);
     const report = (): void => {
       timer.cancel();
@@ -303,7 +317,8 @@ export class HeldTasks {
 
 /** A task with a timeout runs alone, because its timer has to know when it begins. */
 function mayFollow(first: Assignment, next: Assignment): boolean {
-  return first[3] === next[3] && !first[6] && !next[6];
+  const { module, attemptTimeoutMs } = assignmentAt;
+  return first[module] === next[module] && !first[attemptTimeoutMs] && !next[attemptTimeoutMs];
 }
 
 function withTypesMarked(news: News): News {

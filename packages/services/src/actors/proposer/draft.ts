@@ -4,7 +4,7 @@ import { invalid } from '../../limits.ts';
 import { bytesOf, ownCopyOf } from '../../value.ts';
 import { type Message, runAgain } from '../message.ts';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
-import { type Change, type Traffic, tagOf, waitingTag } from '../replicated/effects.ts';
+import { type Change, type Traffic, tagOf, trafficAt, waitingTag } from '../replicated/effects.ts';
 import type { GroupState } from '../replicated/group-state.ts';
 import { bytesOfMessage, type Load, loadMax, rowOf } from '../replicated/message-queue.ts';
 import { patchOf, wholeBytesMax } from '../replicated/patch.ts';
@@ -117,7 +117,7 @@ export class Draft {
     drafted.actor = actor;
     drafted.migrations = this.#parts.migrations;
     for (const [[input, runAtMs, terms], replyTo] of jobs)
-      this.#trafficOf(id)[0].push([[ownCopyOf(input), runAtMs, terms], replyTo]);
+      this.#trafficOf(id)[trafficAt.jobs].push([[ownCopyOf(input), runAtMs, terms], replyTo]);
     this.#output.jobs += jobs.length;
     this.#send(id, messages);
   }
@@ -136,12 +136,12 @@ export class Draft {
   }
 
   markHandled(id: string, number: number): void {
-    this.#trafficOf(id)[2].push(number);
+    this.#trafficOf(id)[trafficAt.handled].push(number);
     this.bytes += 9;
   }
 
   markFailed(id: string, number: number, error: string): void {
-    this.#trafficOf(id)[3].push([number, error]);
+    this.#trafficOf(id)[trafficAt.failed].push([number, error]);
     this.bytes += framingBytes + bytesOf(error);
   }
 
@@ -187,7 +187,7 @@ export class Draft {
   }
 
   #send(id: string, messages: readonly Message[]): void {
-    for (const message of messages) this.#trafficOf(id)[1].push(rowOf(message));
+    for (const message of messages) this.#trafficOf(id)[trafficAt.sent].push(rowOf(message));
     addLoads(this.#output.messages, messages);
   }
 

@@ -28,6 +28,8 @@ export type Traffic = readonly [
   failed: (readonly [number: number, error: string])[],
 ];
 
+export const trafficAt = { jobs: 0, sent: 1, handled: 2, failed: 3 } as const;
+
 export type Failure = readonly [message: string, code: string | number | null, details: Uint8Array | null];
 
 /** Replaces a call in the log. Its outcome counts only if the change at that index does. A call that did not run has neither. */

@@ -9,6 +9,7 @@ import type { Message } from '../message.ts';
 import { loadMax, MessageQueue } from './message-queue.ts';
 
 export type Retry = readonly [error: string, attempts: number, atMs: number];
+const retryAt = { error: 0, attempts: 1, atMs: 2 } as const;
 
 const retryMsMin = 1_000;
 const retryMsMax = 50_000;
@@ -43,7 +44,7 @@ export class Inbox extends MessageQueue {
 
   *retriesDueBy(nowMs: number): Generator<[number, Message]> {
     for (const number of this.#byRetryTime) {
-      if ((this.retries.get(number) as Retry)[2] > nowMs) return;
+      if ((this.retries.get(number) as Retry)[retryAt.atMs] > nowMs) return;
       yield [number, this.get(number) as Message];
     }
   }
@@ -77,7 +78,7 @@ export class Inbox extends MessageQueue {
   }
 
   fail(number: number, error: string, nowMs: number): void {
-    const attempts = this.retries.get(number)?.[1] ?? 0;
+    const attempts = this.retries.get(number)?.[retryAt.attempts] ?? 0;
     this.setRetry(number, [error, attempts + 1, nowMs + Math.min(retryMsMin * 2 ** attempts, retryMsMax)]);
   }
 
@@ -85,7 +86,7 @@ export class Inbox extends MessageQueue {
     if (this.#lanes.size === 0) for (const waiting of this.range()) this.#index(...waiting);
     this.#clearRetry(number);
     this.retries.set(number, retry);
-    this.#byRetryTime.add(retry[2], number);
+    this.#byRetryTime.add(retry[retryAt.atMs], number);
     const lane = this.#lanes.get(laneOf(this.get(number) as Message)) as Lane;
     if (!lane.isStuck) for (const waiting of lane.numbers) this.#ready.delete(waiting);
     lane.isStuck = true;
@@ -101,7 +102,7 @@ export class Inbox extends MessageQueue {
     const retry = this.retries.get(number);
     if (retry === undefined) return false;
     this.retries.delete(number);
-    this.#byRetryTime.delete(retry[2], number);
+    this.#byRetryTime.delete(retry[retryAt.atMs], number);
     return true;
   }
 }
