@@ -93,7 +93,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       hosts: [...app, 'network'],
       maintenance: app,
       'sql/engine': [],
-      sql: ['sql/engine', 'state', 'client', 'groups', 'app', 'maintenance'],
+      sql: ['sql/engine', 'format', 'state', 'client', 'groups', 'app', 'maintenance'],
       etcd: ['format', 'state', 'options'],
       'etcd/node': ['etcd', 'format', 'state', 'replica', 'client', 'groups', 'node'],
       'etcd/host': [...app, 'hosts', 'maintenance', 'etcd'],
