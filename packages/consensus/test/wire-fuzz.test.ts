@@ -15,12 +15,19 @@ import {
 } from '../src/format/message-codec.ts';
 import {
   decodePayload,
+  encodeAtLevel,
   encodeBatch,
   encodeBegun,
   encodeClose,
+  encodeCreateGroup,
   encodeOpen,
+  encodePlaceGroup,
+  encodeRemoveGroup,
+  encodeStamped,
   encodeStop,
+  levelOf,
   payloadIdentity,
+  stampOf,
 } from '../src/format/payload.ts';
 import * as learning from '../src/learner/message.ts';
 import type { MultiPaxosMessage } from '../src/multi-paxos/message.ts';
@@ -155,38 +162,52 @@ const payloads = [
   encodeStop(nextEpoch, 'nonce'),
   encodeBegun(),
   encodeClose(12),
+  encodeCreateGroup({ name: 'cart', key: 'carts', version: 1 }, nextEpoch, nextEpoch.members),
+  encodePlaceGroup({ name: 'cart', number: 5_000, epoch: nextEpoch }),
+  encodeRemoveGroup({ name: 'cart', number: 5_000 }),
+  encodeAtLevel(2),
+  encodeStamped({ reign: 3, timeMs: 40 }, encodeAtLevel(2, encodeClose(12))),
 ];
 
+function checkPayload(bytes: Uint8Array): void {
+  const decoded = decodePayload(bytes);
+  if (levelOf(bytes) !== undefined || stampOf(bytes) !== undefined) {
+    // Only a leader may write these prefixes, so a client's payload with one is rejected.
+    expect(() => payloadIdentity(bytes)).toThrow('not a command batch');
+  } else if (['create-group', 'place-group', 'remove-group'].includes(decoded.type)) {
+    requireWholeNumbers(decoded);
+  } else if (decoded.type === 'batch') {
+    const { session, batch, acknowledgedBelow, commands } = decoded;
+    const header = { session, batch, acknowledgedBelow };
+    const isRight = session >= 1 && acknowledgedBelow >= 1 && batch >= acknowledgedBelow;
+    if (!isRight || !Array.isArray(commands)) throw new Error('not a batch of commands');
+    if (!isDeepStrictEqual(payloadIdentity(bytes), header)) throw new Error('known by another header');
+    requireWholeNumbers(header);
+  } else if (decoded.type === 'open') {
+    const again = decodePayload(encodeOpen(decoded.name, decoded.nonce, decoded.isHashed));
+    if (!isDeepStrictEqual(again, decoded)) throw new Error('another opening');
+    if (!isDeepStrictEqual(payloadIdentity(bytes), { nonce: decoded.nonce }))
+      throw new Error('another nonce');
+  } else if (decoded.type === 'stop') {
+    const again = decodePayload(encodeStop(decoded.next, decoded.nonce));
+    if (!isDeepStrictEqual(again, decoded)) throw new Error('another epoch');
+  } else if (decoded.type === 'close') {
+    if (!isDeepStrictEqual(payloadIdentity(bytes), { closes: decoded.session }))
+      throw new Error('another close');
+    requireWholeNumbers({ session: decoded.session });
+  } else if (!isDeepStrictEqual(bytes, encodeBegun())) {
+    throw new Error('more than one byte says that an epoch has begun');
+  }
+}
+
+test('a payload that only names a level is valid, as seed 345878080 found', () => {
+  const bytes = Uint8Array.of(0x0a, 0x92);
+  checkPayload(bytes);
+  expect(decodePayload(bytes)).toEqual({ type: 'wake' });
+});
+
 test('a damaged payload is a right one, or refused', { timeout: fuzzTimeoutMs }, () => {
-  const { accepted, refused } = fuzz(
-    payloads,
-    (bytes) => {
-      const decoded = decodePayload(bytes);
-      if (decoded.type === 'batch') {
-        const { session, batch, acknowledgedBelow, commands } = decoded;
-        const header = { session, batch, acknowledgedBelow };
-        const isRight = session >= 1 && acknowledgedBelow >= 1 && batch >= acknowledgedBelow;
-        if (!isRight || !Array.isArray(commands)) throw new Error('not a batch of commands');
-        if (!isDeepStrictEqual(payloadIdentity(bytes), header)) throw new Error('known by another header');
-        requireWholeNumbers(header);
-      } else if (decoded.type === 'open') {
-        const again = decodePayload(encodeOpen(decoded.name, decoded.nonce, decoded.isHashed));
-        if (!isDeepStrictEqual(again, decoded)) throw new Error('another opening');
-        if (!isDeepStrictEqual(payloadIdentity(bytes), { nonce: decoded.nonce }))
-          throw new Error('another nonce');
-      } else if (decoded.type === 'stop') {
-        const again = decodePayload(encodeStop(decoded.next, decoded.nonce));
-        if (!isDeepStrictEqual(again, decoded)) throw new Error('another epoch');
-      } else if (decoded.type === 'close') {
-        if (!isDeepStrictEqual(payloadIdentity(bytes), { closes: decoded.session }))
-          throw new Error('another close');
-        requireWholeNumbers({ session: decoded.session });
-      } else if (!isDeepStrictEqual(bytes, encodeBegun())) {
-        throw new Error('more than one byte says that an epoch has begun');
-      }
-    },
-    'payloads',
-  );
+  const { accepted, refused } = fuzz(payloads, checkPayload, 'payloads');
   expect(Math.min(accepted, refused)).toBeGreaterThan(mutations / 20);
 });
 
