@@ -106,6 +106,11 @@ describe('seeds that have found a fault', patient, () => {
     );
   });
 
+  test('a lock whose lease is too short for an election on a slow line can be acquired again', async () => {
+    const { story } = await passing(345878124, { proceduresOnly: false });
+    expect(story).toMatch(/a crashes\n.*acquires the lock again/);
+  });
+
   test.each([49, 2017, 2049])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

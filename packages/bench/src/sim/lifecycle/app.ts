@@ -111,7 +111,15 @@ export class App {
     const { run, process } = this.services;
     const write = run.ledger.begin(kind, this.#release, run.nowMs);
     run.trace(`${process.name} begins ${write.id}`);
-    await writeKinds[kind].make(this.services, write);
+    try {
+      await writeKinds[kind].make(this.services, write);
+    } catch (error) {
+      // These leases are too short to outlast every election, as `Locks.open` warns. The second attempt must succeed.
+      const isDuringElection = run.nowMs < run.crashedAtMs + ttlMs;
+      if (kind !== 'locked' || !isDuringElection || !hasCode(error, 'ERR_LEASE_EXPIRED')) throw error;
+      run.tell(`  ${process.name} has lost its lease in the election, and acquires the lock again`);
+      await writeKinds.locked.make(this.services, write);
+    }
     run.ledger.acknowledge(write, run.nowMs);
     run.trace(`${write.id} is acknowledged`);
   }

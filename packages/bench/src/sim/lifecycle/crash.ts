@@ -8,6 +8,7 @@ export async function surviveCrash(operator: Operator, victim: string): Promise<
   const { run, site } = operator;
   run.tell(`${victim} crashes`);
   const restart = await site.crash(victim);
+  if (site instanceof MemberSite) run.crashedAtMs = run.nowMs;
   await run.withoutErrors('after the health was ok and one member crashed', () => operator.writeEverywhere());
   return () => {
     run.tell(`${victim} starts again`);

@@ -31,6 +31,8 @@ export class Run {
   readonly holdsLong: boolean;
   /** Set while no call of the app may fail. */
   guarantee: { readonly when: string } | undefined;
+  /** When a member last crashed as a test of the health. */
+  crashedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(seed: number, keepTrace: boolean, hasBank: boolean, timing: number) {
     this.hasBank = hasBank;
