@@ -59,10 +59,10 @@ export { printable, printableLines } from './printable.ts';
 export { type Random, seededRandom } from './random.ts';
 export {
   ActorSystem,
-  type ActorSystemEvents,
   type LinkSettings,
 } from './system.ts';
 export { systemErrorMeaning, systemErrorName } from './system-error.ts';
+export type { ActorSystemEvents } from './system-events.ts';
 export type { ActorSystemOptions } from './system-options.ts';
 export { type LoadOptions, loadModule, moduleInvalid } from './thread/module-loading.ts';
 export type { NodeDownReason } from './thread/node-down-reason.ts';

@@ -5,51 +5,27 @@
  * direct port and never pass through it. The app also takes part as a node, `local`.
  */
 
-import { inspect } from 'node:util';
 import type { ActorRef } from './actor/actor-ref.ts';
 import { type Address, checkName, parseAddress } from './actor/address.ts';
 import { isActorDefinition, type SpawnOptions } from './actor/behavior.ts';
 import { checkMailboxOptions } from './actor/mailbox.ts';
-import { type ActorFailure, type NodeInspection, NodeRuntime } from './actor/node-runtime.ts';
+import { type NodeInspection, NodeRuntime } from './actor/node-runtime.ts';
 import { checkRestartPolicy } from './actor/supervision.ts';
 import type { NodeId } from './brand.ts';
 import { platformKey } from './clock.ts';
-import { type ErrorData, errorToData, optionInvalid } from './coded-error.ts';
-import { assertNever } from './invariant.ts';
+import { optionInvalid } from './coded-error.ts';
 import { checkConditions, type LinkConditions } from './link/conditions.ts';
-import { Listeners } from './listeners.ts';
-import { type Log, logApart, silentLog } from './log.ts';
-import { ProcessWarnings } from './process-warnings.ts';
 import { seededRandom } from './random.ts';
+import type { ActorSystemEvents } from './system-events.ts';
 import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts';
-import type { DeadLetterReport, NodeReport } from './thread/control.ts';
+import { SystemReports } from './system-reports.ts';
 import { heapLimitWarning } from './thread/heap-limits.ts';
 import { loadModule, moduleInvalid } from './thread/module-loading.ts';
-import type { NodeDownReason } from './thread/node-down-reason.ts';
 import { Placements } from './thread/placements.ts';
 import { PortMesh } from './thread/port-mesh.ts';
-import { shownLetter } from './thread/reporter.ts';
 import type { ThreadPlatform } from './thread/thread-platform.ts';
 import { Threads } from './thread/threads.ts';
 import { workerThreads } from './thread/worker-threads.ts';
-
-/** The events of {@link ActorSystem.on}. */
-export interface ActorSystemEvents {
-  /** A message that no actor received. If there are too many, some are only counted. */
-  'dead-letter': DeadLetterReport & { readonly node: NodeId };
-  'actor-failed': ActorFailure & { readonly node: NodeId };
-  'node-up': { readonly node: NodeId; readonly incarnation: number };
-  /** A node's thread has ended, but not because the whole system was stopped. */
-  'node-down': {
-    readonly node: NodeId;
-    readonly incarnation: number;
-    readonly reason: NodeDownReason;
-    readonly exitCode: number;
-    readonly error?: ErrorData;
-  };
-  /** `node` received bytes from `peer` that are not a valid frame. */
-  'frame-invalid': { readonly node: NodeId; readonly peer: NodeId; readonly error: ErrorData };
-}
 
 /** The conditions of one direction of the link between two nodes. */
 export type LinkSettings = Partial<LinkConditions> & { readonly from: string; readonly to: string };
@@ -72,13 +48,10 @@ export class ActorSystem {
   /** The app's own node, for actors and references in the app's thread. */
   readonly local: NodeRuntime;
   readonly #ownsLocal: boolean;
-  readonly #log: Log;
-  readonly #listeners = new Listeners<ActorSystemEvents>();
+  readonly #reports: SystemReports;
   readonly #threads: Threads;
   readonly #mesh: PortMesh;
   readonly #placements = new Placements();
-  /** Undefined if the app has a logger. */
-  readonly #warnings: ProcessWarnings | undefined;
   #stopping: Promise<void> | undefined;
 
   private constructor(options: ActorSystemOptions) {
@@ -89,33 +62,19 @@ export class ActorSystem {
     const { heapMiB } = options;
     const node = (options.localNode ?? 'app') as NodeId;
     this.#ownsLocal = options.local === undefined;
-    // The error of a `stopped` handler has no event, so it would otherwise go unnoticed.
-    const log: Log = options.log ?? {
-      ...silentLog,
-      error: (line, fields) =>
-        this.#warnings?.emit(fields === undefined ? line : `${line} ${inspect(fields)}`),
-    };
+    this.#reports = new SystemReports(options, platform.clock);
     this.local =
       options.local ??
       new NodeRuntime({
         node,
         clock: platform.clock,
         random: seededRandom(seed).fork(node),
-        log,
         limits,
         isStandalone: true,
-        onDeadLetter: (letter) => this.#listeners.emit('dead-letter', { node, ...shownLetter(letter) }),
-        onActorFailed: (failure) => this.#actorFailed(node, failure),
-        onFrameInvalid: (peer, error) =>
-          this.#listeners.emit('frame-invalid', { node, peer, error: errorToData(error) }),
+        ...this.#reports.optionsOfLocal(node),
       });
-    this.#log = logApart(log);
     const heapWarning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
-    this.#warnings = options.log === undefined ? new ProcessWarnings(platform.clock) : undefined;
-    if (heapWarning !== undefined) {
-      this.#log.warn(heapWarning);
-      this.#warnings?.emit(heapWarning);
-    }
+    if (heapWarning !== undefined) this.#reports.warn(heapWarning);
     this.#threads = new Threads({
       platform,
       settings: {
@@ -127,21 +86,15 @@ export class ActorSystem {
         ...(heapMiB === undefined ? {} : { heapMiB }),
       },
       stopTimeoutMs: options.stopTimeoutMs ?? stopTimeoutMsDefault,
-      log: this.#log,
+      log: this.#reports.log,
       links: {
         connectLocal: (node) => this.#mesh.connectLocal(node),
         connectPeers: (node) => this.#mesh.connectPeers(node),
         ended: (node, reason) => this.#mesh.ended(node, reason),
       },
-      onReports: (node, reports) => {
-        for (const report of reports) this.#hear(node, report, reports);
-      },
-      onUp: (node, incarnation) => this.#listeners.emit('node-up', { node, incarnation }),
-      onDown: (node, incarnation, exit) => {
-        if (exit.error !== undefined && !this.#listeners.has('node-down'))
-          this.#warnings?.emit(`node ${node} is down: ${exit.error.message}`);
-        this.#listeners.emit('node-down', { node, incarnation, ...exit });
-      },
+      onReports: (node, reports) => this.#reports.hear(node, reports),
+      onUp: (node, incarnation) => this.#reports.nodeUp(node, incarnation),
+      onDown: (node, incarnation, exit) => this.#reports.nodeDown(node, incarnation, exit),
     });
     this.#mesh = new PortMesh(this.local, this.#threads, platform);
   }
@@ -189,7 +142,7 @@ export class ActorSystem {
     name: Name,
     listener: (event: ActorSystemEvents[Name]) => void,
   ): () => void {
-    return this.#listeners.on(name, listener);
+    return this.#reports.listeners.on(name, listener);
   }
 
   /**
@@ -362,38 +315,6 @@ export class ActorSystem {
     if (this.#ownsLocal) await this.local.stop();
   }
 
-  /** @param together all reports of the same batch */
-  #hear(node: NodeId, report: NodeReport, together: readonly NodeReport[]): void {
-    switch (report.type) {
-      case 'dead-letter':
-        this.#listeners.emit('dead-letter', { node, ...report.letter });
-        break;
-      case 'actor-failed':
-        this.#actorFailed(node, report.failure);
-        break;
-      case 'frame-invalid':
-        this.#listeners.emit('frame-invalid', { node, peer: report.peer, error: report.error });
-        break;
-      case 'log':
-        this.#log[report.level](report.line, { node, ...report.fields });
-        break;
-      case 'suppressed':
-        this.#log.warn(suppressedLine(report.count, together), { node });
-        break;
-      default:
-        assertNever(report, 'report');
-    }
-  }
-
-  #actorFailed(node: NodeId, failure: ActorFailure): void {
-    const { address, error } = failure;
-    if (!this.#listeners.has('actor-failed'))
-      this.#warnings?.emit(
-        `actor ${address} has failed and is not restarted: ${error.stack ?? error.message}`,
-      );
-    this.#listeners.emit('actor-failed', { node, ...failure });
-  }
-
   #has(node: string): boolean {
     return node === this.local.node || this.#threads.find(node) !== undefined;
   }
@@ -402,10 +323,4 @@ export class ActorSystem {
     if (this.#has(node)) return node as NodeId;
     throw optionInvalid(option, node, `one of ${[this.local.node, ...this.nodes].join(', ')}`);
   }
-}
-
-/** Dropped reports are only counted, so the line names the kinds of those that came with them. */
-function suppressedLine(count: number, told: readonly NodeReport[]): string {
-  const kinds = new Set(told.map(({ type }) => type).filter((type) => type !== 'suppressed'));
-  return `${count} reports were left out, because too many arrived at the same time; told just before: ${[...kinds].join(', ')}`;
 }

@@ -62,6 +62,8 @@ export type NodeReport =
   | { readonly type: 'actor-failed'; readonly failure: ActorFailure }
   | { readonly type: 'frame-invalid'; readonly peer: NodeId; readonly error: ErrorData }
   | { readonly type: 'log'; readonly level: LogLevel; readonly line: string; readonly fields: LogFields }
+  /** A mistake of the app that must be shown even if there is no log. */
+  | { readonly type: 'warning'; readonly line: string }
   /** How many reports were dropped because too many came at once. */
   | { readonly type: 'suppressed'; readonly count: number };
 

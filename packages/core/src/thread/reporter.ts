@@ -5,15 +5,31 @@
  * node with a flood of dead letters does not flood its app with reports.
  */
 import { inspect } from 'node:util';
-import type { DeadLetter } from '../actor/node-runtime.ts';
+import type { DeadLetter, NodeRuntimeOptions } from '../actor/node-runtime.ts';
 import { type Clock, systemClock } from '../clock.ts';
-import { messageOf } from '../coded-error.ts';
-import type { Log, LogFields, LogLevel } from '../log.ts';
+import { errorToData, messageOf } from '../coded-error.ts';
+import { type Log, type LogFields, type LogLevel, silentLog } from '../log.ts';
 import type { DeadLetterReport, NodeReport } from './control.ts';
 
 /** How many reports may wait. */
 const waitingMax = 256;
 const shownCharactersMax = 200;
+
+/** The options through which a runtime tells what happens in it. */
+export type ReportingOptions = Required<
+  Pick<NodeRuntimeOptions, 'log' | 'onDeadLetter' | 'onActorFailed' | 'onFrameInvalid'>
+> & { readonly onWarning: (line: string) => void };
+
+/** Turns the callbacks of a runtime into reports. */
+export function reportingTo(report: (report: NodeReport) => void, log: Log): ReportingOptions {
+  return {
+    log,
+    onDeadLetter: (letter) => report({ type: 'dead-letter', letter: shownLetter(letter) }),
+    onActorFailed: (failure) => report({ type: 'actor-failed', failure }),
+    onFrameInvalid: (peer, error) => report({ type: 'frame-invalid', peer, error: errorToData(error) }),
+    onWarning: (line) => report({ type: 'warning', line }),
+  };
+}
 
 export class Reporter {
   readonly #send: (reports: readonly NodeReport[]) => Promise<void>;
@@ -38,6 +54,12 @@ export class Reporter {
   /** Resolves when all reports were received. */
   async drain(): Promise<void> {
     await this.#sending;
+  }
+
+  /** @param isLogging whether the app has a log; without one, only lines of the level `error` are sent */
+  runtimeOptions(isLogging: boolean): ReportingOptions {
+    const log = this.log();
+    return reportingTo((report) => this.report(report), isLogging ? log : { ...silentLog, error: log.error });
   }
 
   /** A log whose lines become reports. */

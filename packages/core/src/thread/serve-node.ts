@@ -1,12 +1,10 @@
 /** The inside of a node's thread: creates the runtime and answers the control plane. */
 import { isActorDefinition, type SpawnOptions } from '../actor/behavior.ts';
 import { NodeRuntime } from '../actor/node-runtime.ts';
-import { errorToData } from '../coded-error.ts';
-import { silentLog } from '../log.ts';
 import { seededRandom } from '../random.ts';
 import { type NodeBirth, type NodeControl, outcomeOf, outcomeOfAsync } from './control.ts';
 import { moduleInvalid } from './module-loading.ts';
-import { Reporter, shownLetter } from './reporter.ts';
+import { Reporter } from './reporter.ts';
 import type { ThreadPlatform } from './thread-platform.ts';
 import { Wiring } from './wiring.ts';
 
@@ -22,13 +20,9 @@ export function serveNode(
     node,
     clock: platform.clock,
     random: seededRandom(settings.seed).fork(`${node}#${incarnation}`),
-    log: settings.isLogging ? reporter.log() : { ...silentLog, error: reporter.log().error },
     limits: settings.limits,
     isStandalone: settings.isStandalone,
-    onDeadLetter: (letter) => reporter.report({ type: 'dead-letter', letter: shownLetter(letter) }),
-    onActorFailed: (failure) => reporter.report({ type: 'actor-failed', failure }),
-    onFrameInvalid: (peer, error) =>
-      reporter.report({ type: 'frame-invalid', peer, error: errorToData(error) }),
+    ...reporter.runtimeOptions(settings.isLogging),
   });
   const wiring = new Wiring(runtime, platform);
 
