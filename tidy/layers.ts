@@ -205,6 +205,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       cluster: [],
       seeds: ['history', 'cluster'],
       workload: ['cluster'],
+      actors: ['world', 'workload'],
       processes: ['cluster', 'world'],
       machines: ['cluster', 'world', 'processes'],
       scenario: ['history', 'cluster'],

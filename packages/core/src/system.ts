@@ -20,7 +20,7 @@ import type { ActorSystemEvents } from './system-events.ts';
 import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts';
 import { SystemReports } from './system-reports.ts';
 import { heapLimitWarning } from './thread/heap-limits.ts';
-import { loadModule, moduleInvalid } from './thread/module-loading.ts';
+import { moduleInvalid } from './thread/module-loading.ts';
 import { Placements } from './thread/placements.ts';
 import { PortMesh } from './thread/port-mesh.ts';
 import type { ThreadPlatform } from './thread/thread-platform.ts';
@@ -49,6 +49,7 @@ export class ActorSystem {
   readonly local: NodeRuntime;
   readonly #ownsLocal: boolean;
   readonly #reports: SystemReports;
+  readonly #platform: ThreadPlatform;
   readonly #threads: Threads;
   readonly #mesh: PortMesh;
   readonly #placements = new Placements();
@@ -57,6 +58,7 @@ export class ActorSystem {
   private constructor(options: ActorSystemOptions) {
     const platform: ThreadPlatform =
       Reflect.get(options.local?.clock ?? options, platformKey) ?? workerThreads;
+    this.#platform = platform;
     const seed = options.seed ?? platform.randomSeed();
     const limits = options.limits ?? {};
     const { heapMiB } = options;
@@ -170,7 +172,7 @@ export class ActorSystem {
     if (options.restart !== undefined) checkRestartPolicy(options.restart);
     const url = String(moduleUrl);
     if (node === this.local.node) {
-      const { default: definition } = await loadModule(url);
+      const { default: definition } = await this.#platform.loadModule(url);
       if (!isActorDefinition(definition))
         throw moduleInvalid(url, 'has no default export made by defineActor');
       this.local.spawn(name, definition, options);

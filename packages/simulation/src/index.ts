@@ -7,6 +7,12 @@ import {
   safetyProperties,
 } from '@quorate/consensus/conformance';
 
+export {
+  type ActorSimulation,
+  type ActorSimulationOptions,
+  type ActorSimulationResult,
+  simulateActors,
+} from './actors/simulate-actors.ts';
 export { type Algorithm, algorithmSource, loadAlgorithm } from './algorithms.ts';
 export { type Calmable, calmable } from './cluster/circumstances.ts';
 export type { StrikeCounts } from './cluster/fault-injector.ts';

@@ -76,7 +76,8 @@ export class NodeWorker implements NodeThread {
       stop: inNode(control.stop),
       spawn: (name, url, options, id) => {
         const copy = structuredClone(options.argument);
-        const argument = name === nodeActorName ? this.#withProbes(copy as { tuning: ReplicaTuning }) : copy;
+        const isOfCluster = !birth.isStandalone && name === nodeActorName;
+        const argument = isOfCluster ? this.#withProbes(copy as { tuning: ReplicaTuning }) : copy;
         return inNode(control.spawn)(name, url, { ...options, argument }, id);
       },
     };
