@@ -5,6 +5,7 @@
  * class, and cross threads as plain data: {@link errorToData}, {@link errorFromData}.
  */
 import { pathToFileURL } from 'node:url';
+import { isError, type PortableLimits, portable, portableText } from './wire/portable.ts';
 
 /** All error codes, and what each guarantees. New codes may be added; existing ones are never renamed. */
 export const errorCodes = {
@@ -146,6 +147,10 @@ export interface ErrorData {
   readonly message: string;
   readonly details: ErrorDetails;
   readonly stack?: string;
+  /** The error's `cause`. An error in it is an object with its `name`, `message`, `code`, `details`, `stack` and `cause`. */
+  readonly cause?: unknown;
+  /** Set if `code` is not one of {@link errorCodes}, because the app gave a `CodedError` a code of its own. */
+  readonly isAppCode?: true;
 }
 
 /** The message of any thrown value. Never throws, although a value may have no message or fail when it is read. */
@@ -182,23 +187,93 @@ export function codeFoldersOf(packageFolder: URL): string[] {
   return ['dist/', 'src/'].map((folder) => new URL(folder, packageFolder).href);
 }
 
-/** The plain data of any thrown value. A value without one of our codes gets `fallback`. */
+/** Together, these keep an error within the limits of one message. */
+const textLengthMax = 2 ** 20;
+const detailsLimits: PortableLimits = { sizeMax: 2 ** 21 };
+const causeLimits: PortableLimits = { sizeMax: 2 ** 17 };
+
+/**
+ * Any thrown value as data that can be sent to another thread. Never throws.
+ *
+ * A `CodedError`, or an error with one of {@link errorCodes}, keeps its code and details. Any other value gets `fallback`,
+ * and its own `code` and `details`, such as `ENOENT`, go into `details`. A part that cannot be sent, such as a function,
+ * is replaced by a short text.
+ */
 export function errorToData(error: unknown, fallback: ErrorCode = 'ERR_ACTOR_FAILED'): ErrorData {
-  if (!(error instanceof Error)) return { code: fallback, message: messageOf(error), details: {} };
-  const { code, details } = error as Partial<CodedError>;
-  const known = typeof code === 'string' && Object.hasOwn(errorCodes, code);
+  const [name, code, details, stack, cause] = ['name', 'code', 'details', 'stack', 'cause'].map((field) =>
+    fieldOf(error, field),
+  );
+  const hasTextCode = typeof code === 'string' && attempt(() => isError(error)) === true;
+  const isKnown = hasTextCode && Object.hasOwn(errorCodes, code);
+  // The class may be that of another copy of the package, and a subclass may have another name.
+  const isCoded =
+    isKnown ||
+    (hasTextCode && (name === 'CodedError' || attempt(() => error instanceof CodedError) === true));
   return {
-    code: known ? code : fallback,
-    message: messageOf(error),
-    details: known && details !== undefined ? details : {},
-    ...(typeof error.stack === 'string' ? { stack: error.stack } : {}),
+    code: isCoded ? boundedText(code) : fallback,
+    message: boundedText(messageOf(error)),
+    details: portableDetails(isCoded ? details : codeAndDetails(code, details), detailsLimits),
+    ...(typeof stack === 'string' ? { stack: boundedText(stack) } : {}),
+    ...(cause === undefined ? {} : { cause: portable(cause, causeLimits) }),
+    ...(isCoded && !isKnown ? { isAppCode: true } : {}),
   };
 }
 
-/** The inverse of {@link errorToData}. A code that this version does not know becomes `ERR_ACTOR_FAILED`. */
+/** The same error for a link that carries only plain data: a `Date` or `bigint` is text, and a `Map` or `Set` an array. */
+export function plainErrorData(data: ErrorData): ErrorData {
+  const limits = { ...detailsLimits, isPlain: true };
+  return {
+    ...data,
+    details: portableDetails(data.details, limits),
+    ...(data.cause === undefined ? {} : { cause: portable(data.cause, limits) }),
+  };
+}
+
+/** A peer rejects the whole frame if the details are not an object. */
+function portableDetails(details: unknown, limits: PortableLimits): ErrorDetails {
+  const copy = portable(details ?? {}, limits);
+  return typeof copy === 'object' && !Array.isArray(copy) ? (copy as ErrorDetails) : { details: copy };
+}
+
+function codeAndDetails(code: unknown, details: unknown): ErrorDetails {
+  return { ...(code === undefined ? {} : { code }), ...(details === undefined ? {} : { details }) };
+}
+
+function boundedText(text: string): string {
+  return portableText(text.slice(0, textLengthMax));
+}
+
+function fieldOf(thrown: unknown, field: string): unknown {
+  return attempt(() => (thrown as Readonly<Record<string, unknown>> | undefined)?.[field]);
+}
+
+/** A thrown value may be a proxy or have getters, so that any look at it can throw. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+/** The inverse of {@link errorToData}. A code of Quorate that this version does not know becomes `ERR_ACTOR_FAILED`. */
 export function errorFromData(data: ErrorData): CodedError {
-  const code = Object.hasOwn(errorCodes, data.code) ? (data.code as ErrorCode) : 'ERR_ACTOR_FAILED';
-  const error = new CodedError(code, data.message, data.details);
+  const isKept = data.isAppCode === true || Object.hasOwn(errorCodes, data.code);
+  const code = isKept ? (data.code as ErrorCode) : 'ERR_ACTOR_FAILED';
+  const error = new CodedError(code, data.message, data.details, causeOption(data.cause));
   if (data.stack !== undefined) error.stack = data.stack;
   return error;
+}
+
+/** Turns a cause that was an error into one again. It keeps its own code, so `error.cause.code` can be `ECONNREFUSED`. */
+function causeOption(data: unknown): ErrorOptions | undefined {
+  if (data === undefined) return undefined;
+  const { name, message, code, details, stack, cause } = Object(data) as Readonly<Record<string, unknown>>;
+  if (typeof name !== 'string' || typeof message !== 'string' || typeof stack !== 'string')
+    return { cause: data };
+  const error =
+    name === 'CodedError'
+      ? new CodedError(code as ErrorCode, message, {}, causeOption(cause))
+      : new Error(message, causeOption(cause));
+  return { cause: Object.assign(error, { name, stack }, codeAndDetails(code, details)) };
 }

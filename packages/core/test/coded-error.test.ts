@@ -1,6 +1,19 @@
 /** Coded errors keep their code, details and stack when they cross a thread as plain data. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { CodedError, errorFromData, errorToData, hasCode, optionInvalid } from '../src/index.ts';
+import { plainErrorData } from '../src/coded-error.ts';
+import {
+  CodedError,
+  decodeValue,
+  type ErrorCode,
+  encodeWithin,
+  errorFromData,
+  errorToData,
+  hasCode,
+  optionInvalid,
+} from '../src/index.ts';
+import { readErrorData } from '../src/wire/error-data.ts';
+import { type MessageFormat, plainMessages, typedMessages } from '../src/wire/frame.ts';
 
 test('a coded error carries its code, its details and its cause', () => {
   const cause = new Error('beneath');
@@ -29,6 +42,81 @@ test.each<[string, unknown, object]>([
   ['nothing', undefined, { code: 'ERR_ACTOR_FAILED', message: 'undefined' }],
 ])('%s without a code of ours gets the fallback', (_, thrown, data) => {
   expect(errorToData(thrown)).toMatchObject(data);
+});
+
+function overLink(data: unknown, { sent, received }: MessageFormat = typedMessages): CodedError {
+  const [body] = decodeValue(encodeWithin(sent, [data]), received) as unknown[];
+  return errorFromData(readErrorData(body));
+}
+
+test('a foreign code and its details arrive in the details', () => {
+  const error = Object.assign(new Error('no file'), { code: 'ENOENT', details: { tries: 2 } });
+  const back = overLink(errorToData(error));
+  expect(back.code).toBe('ERR_ACTOR_FAILED');
+  expect(back.details).toEqual({ code: 'ENOENT', details: { tries: 2 } });
+});
+
+test("a coded error keeps the app's own code, also when it is passed on", () => {
+  const error = new CodedError('NO_FUNDS' as ErrorCode, 'refused', { missing: 5 });
+  const back = overLink(errorToData(overLink(errorToData(error))));
+  expect(back).toMatchObject({ code: 'NO_FUNDS', details: { missing: 5 }, stack: error.stack });
+});
+
+test('causes arrive as errors with their own codes, and without their other fields', () => {
+  const root = Object.assign(new RangeError('refused', { cause: 7 }), { code: 'ECONNREFUSED', token: 't' });
+  const middle = new CodedError('ERR_NOT_FOUND', 'no user', { id: 1 }, { cause: root });
+  const cause = overLink(errorToData(new TypeError('failed', { cause: middle }))).cause as CodedError;
+  expect(cause).toBeInstanceOf(CodedError);
+  expect(cause).toMatchObject({ code: 'ERR_NOT_FOUND', details: { id: 1 }, stack: middle.stack });
+  expect(cause.cause).toBeInstanceOf(Error);
+  expect(cause.cause).toMatchObject({ name: 'RangeError', code: 'ECONNREFUSED', cause: 7 });
+  expect(cause.cause).not.toHaveProperty('token');
+});
+
+test('details lose only the parts that cannot be sent', () => {
+  const kept = { at: new Date(5), ids: new Set([1n]), byId: new Map([[1, 'a']]) };
+  const details = {
+    ...kept,
+    retry() {},
+    huge: new Array(2 ** 30),
+    get broken() {
+      throw new Error('no');
+    },
+    self: {},
+  };
+  details.self = details;
+  const data = errorToData(new CodedError('ERR_CONFLICT', 'x', details));
+  const replaced = { retry: '[function]', huge: '[too large]', broken: '[unreadable]', self: '[circular]' };
+  expect(structuredClone(data).details).toEqual({ ...kept, ...replaced });
+  expect(overLink(data).details).toEqual({ ...kept, ...replaced });
+  const plain = { at: '1970-01-01T00:00:00.005Z', ids: ['1'], byId: [[1, 'a']] };
+  expect(overLink(plainErrorData(data), plainMessages).details).toEqual({ ...plain, ...replaced });
+});
+
+test('whatever is thrown crosses a port and both kinds of link', () => {
+  const revoked = Proxy.revocable({}, {});
+  revoked.revoke();
+  const loop = new Error('loop');
+  loop.cause = loop;
+  let chain = new Error('first');
+  let nested: unknown = 0;
+  for (let count = 0; count < 200; count++) {
+    chain = new Error('next', { cause: chain });
+    nested = new Map([[count, nested]]);
+  }
+  const texts = ['\ud800', `\ufeff${'x'.repeat(500)}`];
+  const awkward = [revoked.proxy, loop, chain, nested, Symbol('s'), new URL('file:///x'), ...texts];
+  const check = (value: unknown): void => {
+    const coded = new CodedError('ERR_CONFLICT', 'x', value as never, { cause: value });
+    for (const thrown of [value, coded, Object.assign(new Error('x'), { code: value, details: value })]) {
+      const data = structuredClone(errorToData(thrown));
+      expect(overLink(data).message).toBe(data.message);
+      expect(overLink(plainErrorData(data), plainMessages).code).toBe(data.code);
+    }
+  };
+  for (const value of awkward) check(value);
+  const types = { withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true };
+  fc.assert(fc.property(fc.anything({ ...types, withBoxedValues: true, withNullPrototype: true }), check));
 });
 
 test('the fallback can be chosen', () => {

@@ -19,7 +19,7 @@ import {
   text,
   tuple,
 } from '@quorate/core';
-import { delayMsMax, whenAborted } from '@quorate/core/internal';
+import { delayMsMax, plainErrorData, whenAborted } from '@quorate/core/internal';
 
 /** A call as its handler sees it. */
 export interface IncomingCall {
@@ -66,7 +66,7 @@ export class RemoteCalls {
     const receive = (message: unknown, from: ActorRef): Promise<Outcome> =>
       this.#receive(message, nodeOf(from)).then(
         (value) => [true, value ?? null],
-        (error: unknown) => [false, errorToData(error)],
+        (error: unknown) => [false, errorForPeer(error)],
       );
     this.runtime.spawn(
       actorName,
@@ -140,6 +140,11 @@ export class RemoteCalls {
   #actorOf(peer: NodeId): ActorRef {
     return this.runtime.ref(`${peer}/${actorName}`);
   }
+}
+
+/** The peer may be a client, and only the messages of our own errors are known to be free of secrets. */
+function errorForPeer(error: unknown): ErrorData {
+  return plainErrorData({ ...errorToData(error), cause: undefined });
 }
 
 function aborted(): CodedError {
