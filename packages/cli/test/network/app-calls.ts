@@ -28,6 +28,7 @@ export interface AppCalls {
   raiseTally(tally: Tally, call: Call): number;
   /** Raises the tally of the database. */
   raiseInTransaction(call: Call): number;
+  countInTransaction(call: Call): number;
   readTally(tally: Tally, call: Call): number;
   health(call: Call): ClusterHealth;
   status(): ClusterStatus;

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { test } from 'vitest';
 import type { RunOptions } from './faults-run.ts';
-import { buildPreviousRelease, withoutHistory } from './previous-release.ts';
+import { buildRelease, previous, withoutHistory } from './previous-release.ts';
 import { runIsolated, whyNoNamespaces } from './router.ts';
 
 function wholeNumberIn(variable: string, otherwise: number): number {
@@ -19,7 +19,7 @@ const seconds = wholeNumberIn('QUORATE_NETWORK_SECONDS', 600);
 const withoutGuard = process.env['QUORATE_NETWORK_WITHOUT'] || undefined;
 
 const obstacle = whyNoNamespaces();
-const previousBuild = obstacle === undefined ? await buildPreviousRelease() : undefined;
+const previousBuild = obstacle === undefined ? await buildRelease(previous) : undefined;
 if (obstacle === undefined) {
   console.log(`QUORATE_NETWORK_SEED=${seed} QUORATE_NETWORK_SECONDS=${seconds}`);
   if (previousBuild === undefined) console.log(`Quorate itself is not upgraded, because ${withoutHistory}`);

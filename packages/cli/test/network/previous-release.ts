@@ -1,4 +1,4 @@
-/** The release of Quorate that the tests upgrade from. It is built once from the history of the repository. */
+/** The releases of Quorate that the tests upgrade from. Each is built once from the history of the repository. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -7,16 +7,36 @@ import { promisify } from 'node:util';
 
 export const workingTree = resolve(import.meta.dirname, '../../../..');
 
-export const previous = { commit: '4c789949', level: 3, servicesVersion: 4 } as const;
+export interface Release {
+  readonly commit: string;
+  readonly level: number;
+  readonly servicesVersion: number;
+  readonly hasSqlTransactions: boolean;
+}
 
-export const withoutHistory = `the git history lacks the previous release, commit ${previous.commit}: run git fetch --unshallow`;
+/** 0.3.0 */
+export const previous: Release = {
+  commit: 'a29eb0ae',
+  level: 4,
+  servicesVersion: 5,
+  hasSqlTransactions: true,
+};
+
+/** 0.2.0, the oldest release whose members and clients are supported. */
+export const oldest: Release = {
+  commit: '4c789949',
+  level: 3,
+  servicesVersion: 4,
+  hasSqlTransactions: false,
+};
+
+export const withoutHistory = 'the git history lacks an earlier release: run git fetch --unshallow';
 
 const run = (cwd: string, program: string, ...given: string[]) =>
   promisify(execFile)(program, given, { cwd });
 
 /** @returns the folder of its build, or undefined if the history lacks the commit */
-export async function buildPreviousRelease(): Promise<string | undefined> {
-  const { commit } = previous;
+export async function buildRelease({ commit }: Release): Promise<string | undefined> {
   const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'quorate-releases');
   const built = join(cache, commit);
   if (existsSync(built)) return built;

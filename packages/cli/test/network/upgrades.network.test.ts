@@ -8,7 +8,7 @@ import { freeAddresses } from '../command.ts';
 import { Deployment, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
 import { newest } from './newest.ts';
-import { buildPreviousRelease, previous, withoutHistory } from './previous-release.ts';
+import { buildRelease, oldest, previous, withoutHistory } from './previous-release.ts';
 
 /** It allows for a busy machine. The summary shows how long the slowest call took. */
 const timeoutMs = 30_000;
@@ -83,43 +83,55 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectNoFailure();
   });
 
-  test('no call of an old or a new client fails while Quorate is upgraded from the previous release', async ({
-    skip,
-  }) => {
-    const build = await buildPreviousRelease();
-    skip(build === undefined, withoutHistory);
-    const oldClient: Machine = { name: 'old-client', role: 'client', quorate: 'previous', app: 0 };
-    const newClient: Machine = { ...oldClient, name: 'new-client', quorate: 'current' };
-    const { deployment, restart, expectNoFailure } = await underLoad(
-      algorithm,
-      { role: 'serve', quorate: 'previous', app: 0 },
-      [oldClient, newClient],
-      build,
-    );
-    const before = { levels: [previous.level], services: [previous.servicesVersion], app: [1] };
-    const after = { levels: [newest.level], services: [newest.servicesVersion], app: [1] };
-
-    expect(await newClient.child?.call('raiseInTransaction', { timeoutMs: 3_000 })).toMatchObject({
-      code: 'ERR_UPGRADE_PENDING',
-    });
-    for (const member of deployment.members)
-      await restart(member, { quorate: 'current' }, async () =>
-        expect(await deployment.inForce()).toEqual(before),
+  test.for([
+    ['previous', previous],
+    ['oldest supported', oldest],
+  ] as const)(
+    'no call of an old or a new client fails during an upgrade from the %s release',
+    async ([, release], { skip }) => {
+      const build = await buildRelease(release);
+      skip(build === undefined, withoutHistory);
+      const oldClient: Machine = { name: 'old-client', role: 'client', quorate: 'previous', app: 0 };
+      const newClient: Machine = { ...oldClient, name: 'new-client', quorate: 'current' };
+      const { deployment, restart, expectNoFailure } = await underLoad(
+        algorithm,
+        { role: 'serve', quorate: 'previous', app: 0 },
+        [oldClient, newClient],
+        build,
       );
-    await expect.poll(() => deployment.inForce(), soon).toEqual(after);
-    console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
+      const before = { levels: [release.level], services: [release.servicesVersion], app: [1] };
+      const after = { levels: [newest.level], services: [newest.servicesVersion], app: [1] };
+      let transactions = 0;
 
-    // A client of the previous release can also start after the upgrade.
-    await restart(oldClient, {});
-    await expectNoFailure();
+      if (!release.hasSqlTransactions)
+        expect(await newClient.child?.call('raiseInTransaction', { timeoutMs: 3_000 })).toMatchObject({
+          code: 'ERR_UPGRADE_PENDING',
+        });
+      for (const member of deployment.members)
+        await restart(member, { quorate: 'current' }, async () => {
+          expect(await deployment.inForce()).toEqual(before);
+          if (!release.hasSqlTransactions) return;
+          for (const { child } of [oldClient, newClient])
+            expect(await child?.call('countInTransaction', { timeoutMs })).toEqual({
+              ok: true,
+              result: ++transactions,
+            });
+        });
+      await expect.poll(() => deployment.inForce(), soon).toEqual(after);
+      console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 
-    // These calls follow the load, because a write of the old client would fail an open transaction.
-    const raised = [
-      await oldClient.child?.call('raiseTally', 'database', { timeoutMs }),
-      await newClient.child?.call('raiseInTransaction', { timeoutMs }),
-      await oldClient.child?.call('raiseTally', 'database', { timeoutMs }),
-    ];
-    const first = raised[0]?.ok ? raised[0].result : 0;
-    expect(raised).toEqual([0, 1, 2].map((step) => ({ ok: true, result: first + step })));
-  });
+      // A client of the previous release can also start after the upgrade.
+      await restart(oldClient, {});
+      await expectNoFailure();
+
+      // These calls follow the load, because a write of a client of 0.2.0 would fail an open transaction.
+      const raised = [
+        await oldClient.child?.call('raiseTally', 'database', { timeoutMs }),
+        await newClient.child?.call('raiseInTransaction', { timeoutMs }),
+        await oldClient.child?.call('raiseTally', 'database', { timeoutMs }),
+      ];
+      const first = raised[0]?.ok ? raised[0].result : 0;
+      expect(raised).toEqual([0, 1, 2].map((step) => ({ ok: true, result: first + step })));
+    },
+  );
 });

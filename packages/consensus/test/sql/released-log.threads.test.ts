@@ -6,18 +6,24 @@ import { Cluster, inspectDirectory } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { expect, onTestFinished, test } from 'vitest';
 
-const fixture = join(import.meta.dirname, 'killed-0.2.0');
 const patient = { timeoutMs: 60_000 };
 
-test('the SQL log of a killed 0.2.0 replays to the rows that it had', async () => {
-  const answers = JSON.parse(readFileSync(join(fixture, 'answers.json'), 'utf8'));
+const readJson = (path: string) => JSON.parse(readFileSync(join(import.meta.dirname, path), 'utf8'));
+
+/** Also checks that no group has a snapshot, which would spare it the replay. */
+async function copyOf(fixture: string, groupCount: number): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-sql-log-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  cpSync(join(fixture, 'data'), directory, { recursive: true });
+  cpSync(join(import.meta.dirname, fixture, 'data'), directory, { recursive: true });
   expect(await inspectDirectory(directory)).toMatchObject({
-    nodes: [{ groups: Array(3).fill({ snapshotIndex: 0 }) }],
+    nodes: [{ groups: Array(groupCount).fill({ snapshotIndex: 0 }) }],
   });
+  return directory;
+}
 
+test('the SQL log of a killed 0.2.0 replays to the rows that it had', async () => {
+  const answers = readJson('killed-0.2.0/answers.json');
+  const directory = await copyOf('killed-0.2.0', 3);
   const cluster = await Cluster.start({
     nodes: 1,
     storage: { directory },
@@ -30,4 +36,30 @@ test('the SQL log of a killed 0.2.0 replays to the rows that it had', async () =
     expect(await db.query(text, [], patient), text).toEqual(rows);
   const holds = await cluster.openGroup('holds', { stateMachine: 'holds', ...patient });
   expect(await holds.query(null, patient)).toEqual(answers.holds);
+});
+
+test('the SQL log of a killed 0.3.0 replays its committed transactions, and its open one gives way', {
+  tags: ['slow'],
+}, async () => {
+  const directory = await copyOf('killed-0.3.0', 2);
+  await using cluster = await Cluster.start({
+    nodes: 1,
+    storage: { directory },
+    startTimeoutMs: patient.timeoutMs,
+  });
+  const db = await Database.open(cluster, 'notes', patient);
+  const rows = await db.query('select id, body, quote(chance) chance, at from notes', [], patient);
+  expect(rows).toEqual(readJson('killed-0.3.0/rows.json'));
+  expect(rows.map((row) => row['body'])).toEqual([
+    'committed',
+    'after reading 1',
+    'in a released savepoint',
+    'before the waiting write',
+    'waited for its turn',
+  ]);
+
+  // The ticket of the open transaction is still first, until the next writer has outlasted it.
+  const insert = "insert into notes (body) values ('new')";
+  await expect(db.run(insert, [], { timeoutMs: 1_000 })).rejects.toThrow();
+  expect(await db.transaction((tx) => tx.run(insert), patient)).toMatchObject({ lastId: 6 });
 });

@@ -18,30 +18,70 @@ function copyOf(fixture: string, onTestFinished: TestContext['onTestFinished']):
   return { directory };
 }
 
-test('stored effects open, and their messages and jobs complete after a backup and a restore', async ({
+test('the actors of 0.3.0 open with their timers, waiting and stuck messages, and awaited jobs', async ({
   onTestFinished,
 }) => {
-  const { folder } = new Children(onTestFinished);
-  const storage = { directory: join(folder, 'restored') };
-  {
-    await using original = await Cluster.start({ stateMachines, storage: copyOf('effects', onTestFinished) });
-    await original.backup(join(folder, 'backup'), patient);
-  }
-  await Cluster.restore(join(folder, 'backup'), storage);
-  await using cluster = await Cluster.start({ stateMachines, storage });
-  await using jobs = await Jobs.open(cluster, { ...patient, concurrency: 1 });
-  await using left = await openAccounts(cluster, 'left', jobs);
+  await using cluster = await Cluster.start({
+    stateMachines,
+    storage: copyOf('effects-0.3.0', onTestFinished),
+  });
+  // No process opens the actors, so nothing is delivered to another group.
   const group = await cluster.openGroup('left', { ...patient, stateMachine: 'left' });
-  for (const id of ['snapshot', 'log']) {
-    const contexts = async () =>
-      (await left.get(id, patient))?.replies.map(({ ok, context }) => ok && context).sort();
-    await expect.poll(contexts, eventually).toEqual(['job', 'note', 'note']);
-    expect((await left.get(id, patient))?.notes).toEqual(['x'.repeat(600), 'rang']);
-  }
-  await expect
-    .poll(() => group.query(['counts'], patient), eventually)
-    .toMatchObject({ actors: 2, actorsWithTimers: 2, waitingMessages: 2, stuckMessages: 2, awaitedJobs: 0 });
+  expect(await group.query(['counts'], patient)).toMatchObject({
+    actors: 2,
+    waitingMessages: 4,
+    awaitedJobs: 2,
+  });
+  for (const [id, atMs] of [
+    ['snapshot', 4_636_915_411_238],
+    ['log', 4_636_915_415_601],
+  ])
+    expect(await group.query(['inspect', id], patient)).toMatchObject({ timers: [{ name: 'ring', atMs }] });
+  expect(await group.query(['messages', 0], patient)).toMatchObject(
+    ['snapshot', 'log'].flatMap((fromId) => [
+      {
+        fromId,
+        to: 'left',
+        toId: 'stuck',
+        reply: 'keep',
+        error: expect.stringContaining('no method "missing"'),
+      },
+      { fromId, to: 'later', toId: fromId, reply: 'keep', handler: 'note', attempts: 0 },
+    ]),
+  );
 });
+
+test.for(['effects', 'effects-0.3.0'])(
+  'the messages and jobs of the stored %s complete after a backup and a restore',
+  async (fixture, { onTestFinished }) => {
+    const { folder } = new Children(onTestFinished);
+    const storage = { directory: join(folder, 'restored') };
+    {
+      await using original = await Cluster.start({ stateMachines, storage: copyOf(fixture, onTestFinished) });
+      await original.backup(join(folder, 'backup'), patient);
+    }
+    await Cluster.restore(join(folder, 'backup'), storage);
+    await using cluster = await Cluster.start({ stateMachines, storage });
+    await using jobs = await Jobs.open(cluster, { ...patient, concurrency: 1 });
+    await using left = await openAccounts(cluster, 'left', jobs);
+    const group = await cluster.openGroup('left', { ...patient, stateMachine: 'left' });
+    for (const id of ['snapshot', 'log']) {
+      const contexts = async () =>
+        (await left.get(id, patient))?.replies.map(({ ok, context }) => ok && context).sort();
+      await expect.poll(contexts, eventually).toEqual(['job', 'note', 'note']);
+      expect((await left.get(id, patient))?.notes).toEqual(['x'.repeat(600), 'rang']);
+    }
+    await expect
+      .poll(() => group.query(['counts'], patient), eventually)
+      .toMatchObject({
+        actors: 2,
+        actorsWithTimers: 2,
+        waitingMessages: 2,
+        stuckMessages: 2,
+        awaitedJobs: 0,
+      });
+  },
+);
 
 test('actors of the first format drop their version, and code without their migration still reads them', async ({
   onTestFinished,

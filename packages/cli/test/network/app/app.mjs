@@ -114,6 +114,13 @@ const functions = {
       const [row] = await tx.query('select count(*) + 1 next from marks');
       return (await tx.run('insert into marks (rowid) values (:next)', row)).lastId;
     }, call),
+  /** Uses a table of its own, because the load accounts for every row of `marks`. */
+  countInTransaction: (call) =>
+    db.transaction(async (tx) => {
+      await tx.run('create table if not exists transactions (number)');
+      await tx.run('insert into transactions select count(*) + 1 from transactions');
+      return (await tx.query('select max(number) number from transactions'))[0].number;
+    }, call),
   readTally: async (kind, call) =>
     kind === 'actor'
       ? ((await actors.get('one', call))?.count ?? 0)

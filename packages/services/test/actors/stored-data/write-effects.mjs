@@ -1,6 +1,7 @@
 /**
- * Writes the folder `effects` for later versions to open, after a build: `node write-effects.mjs`. The same calls are once
- * in a snapshot and once in the log behind it. Both leave a timer, a stuck and an outgoing message, and awaited jobs.
+ * Writes a folder for later versions to open: `node write-effects.mjs FOLDER`. A build of 0.3.0 wrote `effects-0.3.0`, and an
+ * earlier one `effects`. The same calls are once in a snapshot and once in the log behind it. Both leave a timer, a stuck
+ * and an outgoing message, and awaited jobs.
  */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +11,7 @@ import { Cluster } from '@quorate/consensus';
 import { DurableActors, Jobs } from '@quorate/services';
 import account from '../account.mjs';
 
-const directory = join(import.meta.dirname, 'effects');
+const directory = process.argv[2];
 const module = new URL('../account.mjs', import.meta.url);
 const patient = { timeoutMs: 60_000 };
 
