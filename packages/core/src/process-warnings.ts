@@ -5,12 +5,21 @@ import { printableLines } from './printable.ts';
 const periodMinutes = 10;
 const warningsPerPeriod = 10;
 
+interface WarningOutput {
+  /** What to do to receive the omitted warnings. */
+  readonly advice?: string;
+  /** Receives the warnings in place of the process. */
+  readonly write?: ((text: string) => void) | undefined;
+}
+
 export class ProcessWarnings {
   readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #output: WarningOutput;
   readonly #emitted = new Set<string>();
   #periodEndMs = -Infinity;
 
-  constructor(clock: Pick<Clock, 'nowMs'>) {
+  constructor(clock: Pick<Clock, 'nowMs'>, output: WarningOutput = {}) {
+    this.#output = output;
     this.#clock = clock;
   }
 
@@ -22,10 +31,12 @@ export class ProcessWarnings {
     }
     if (this.#emitted.has(message) || this.#emitted.size > warningsPerPeriod) return;
     this.#emitted.add(message);
+    const { advice = 'set the option log to receive all of them', write } = this.#output;
     const text =
       this.#emitted.size > warningsPerPeriod
-        ? `further warnings are omitted for up to ${periodMinutes} minutes; set the option log to receive all of them`
+        ? `further warnings are omitted for up to ${periodMinutes} minutes; ${advice}`
         : printableLines(message);
-    process.emitWarning(text, 'QuorateWarning');
+    if (write !== undefined) write(text);
+    else process.emitWarning(text, 'QuorateWarning');
   }
 }

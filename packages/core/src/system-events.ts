@@ -10,6 +10,8 @@ export interface ActorSystemEvents {
   /** A message that no actor received. If there are too many, some are only counted. */
   'dead-letter': DeadLetterReport & { readonly node: NodeId };
   'actor-failed': ActorFailure & { readonly node: NodeId };
+  /** An actor has failed and will be restarted, without its state. */
+  'actor-restarting': ActorFailure & { readonly node: NodeId };
   'node-up': { readonly node: NodeId; readonly incarnation: number };
   /** A node's thread has ended, but not because the whole system was stopped. */
   'node-down': {

@@ -18,8 +18,8 @@ export interface ActorSystemOptions {
   /** The seed for the actors' random numbers and for link faults. Default: random. */
   readonly seed?: number;
   /**
-   * Receives the log lines of all nodes. Without it, a failure that ends an actor or a node and has no listener goes to
-   * `process.emitWarning`, as do lines of the level `error`.
+   * Receives the log lines of all nodes: pino, Bunyan, `console`, or any object whose methods take `(line, fields)`. Without
+   * it, failures and dead letters that have no listener go to `process.emitWarning`, as do lines of the level `error`.
    */
   readonly log?: Log;
   readonly limits?: NodeLimits;

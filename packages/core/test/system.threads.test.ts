@@ -322,11 +322,12 @@ test('when a node reports too much, the log says how much was left out, and of w
   const system = await start(['a'], { log: { ...silentLog, warn } });
   const a = await probeAt(system, 'a/probe');
   a.tell({ do: 'flood', to: 'a/nobody', count: 1_000 });
-  const [first] = await eventually(
+  const [lost, leftOut] = await eventually(
     async () => warned,
-    ({ length }) => length > 0,
+    ({ length }) => length > 1,
   );
-  expect(first).toEqual({
+  expect(lost?.line).toContain('a message to a/nobody was not delivered (no-actor)');
+  expect(leftOut).toEqual({
     line: expect.stringMatching(/^\d+ reports were left out, .*: dead-letter$/),
     node: 'a',
   });

@@ -42,8 +42,6 @@ export function warningsOnly(tell: (node: string, message: string) => void): Log
   const warn = (line: string, { node, ...fields }: LogFields = {}): void => {
     // The system's own lines have no node, and what they report has events of its own.
     if (typeof node !== 'string') return;
-    // Messages to replicas that are not open yet are lost and repeated, and with many groups too many to be reported.
-    if (line.endsWith('told just before: dead-letter')) return;
     const details = Object.entries(fields).map(([name, value]) => `${name}: ${messageOf(value)}`);
     tell(node, [`${node}: ${line}`, ...details].join('; '));
   };

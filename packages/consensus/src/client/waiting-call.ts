@@ -216,7 +216,7 @@ export function settleFirst(
 /** The error for what the state machine threw; its `code` and `details`, if it had any, are in `details`. */
 function commandFailed(
   message: string,
-  [code = null, details = null]: Carried | [],
+  [code = null, details = null, typedDetails]: Carried | [],
   isQuery: boolean,
 ): CodedError {
   if (saysGroupLost(message)) return new CodedError('ERR_DATA_LOST', message);
@@ -224,7 +224,7 @@ function commandFailed(
     return new CodedError('ERR_COMMAND_FAILED', `it took effect, but ${message}`, { tookEffect: true });
   return new CodedError('ERR_COMMAND_FAILED', message, {
     ...(code === null ? {} : { code }),
-    ...(details === null ? {} : { details: decodeValue(details) }),
+    ...(details === null ? {} : { details: decodeValue(typedDetails ?? details, typedLimits) }),
   });
 }
 

@@ -12,30 +12,38 @@ import {
   valueDepthMax,
   valueLimits,
 } from '@quorate/core';
-import { hasExtensionTypes, typedLimits, withTypes } from '@quorate/core/internal';
+import { hasExtensionTypes, portable, typedLimits, withTypes } from '@quorate/core/internal';
 import type { Epoch } from './epoch.ts';
 import type { NamedGroup } from './group-catalog.ts';
 import { keepsTypes, newestLevel } from './level.ts';
 import type { BatchHeader } from './payload.ts';
 import { unencodableMessage } from './recognized-texts.ts';
 
-/** What an error says beside its message: its `code`, and its `details` encoded. */
-export type Carried = readonly [code: string | number | null, details: Uint8Array | null];
+/**
+ * What an error says beside its message: its `code`, and its `details` encoded as plain data. If the details hold a type
+ * such as `Date`, they follow again with their types. Clients up to 0.3.0 cannot decode those, and ignore the third item.
+ * The details are never hashed, so they need no level.
+ */
+export type Carried = readonly [
+  code: string | number | null,
+  details: Uint8Array | null,
+  typedDetails?: Uint8Array,
+];
 
 const codeLengthMax = 256;
 /** Of the details of one error. */
 const detailsBytesMax = 16 * 2 ** 10;
 
 /**
- * Encodes the details at once, since the next command may change what they refer to. What MessagePack cannot encode, or
- * what is larger than `bytesMax` or 16 KiB, is left out.
+ * Encodes the details at once, since the next command may change what they refer to. A part that cannot be encoded is
+ * replaced by a short text. Details that are still larger than `bytesMax` or 16 KiB are left out.
  * @returns undefined for an error with neither
  */
 export function carriedBy(error: unknown, bytesMax: number): Carried | undefined {
   if (typeof error !== 'object' || error === null) return undefined;
   const code = codeOf(error);
   const details = detailsOf(error, Math.min(bytesMax, detailsBytesMax));
-  return code === null && details === null ? undefined : [code, details];
+  return code === null && details[0] === null ? undefined : [code, ...details];
 }
 
 function codeOf(error: object): string | number | null {
@@ -48,15 +56,17 @@ function codeOf(error: object): string | number | null {
   }
 }
 
-function detailsOf(error: object, bytesMax: number): Uint8Array | null {
+function detailsOf(error: object, bytesMax: number): [plain: Uint8Array | null, typed?: Uint8Array] {
   try {
     const { details } = error as { readonly details?: unknown };
-    if (details === undefined || details === null) return null;
-    if (roughBytes(details, bytesMax) > bytesMax) return null;
-    const encoded = encodeValue(details);
-    return encoded.byteLength > bytesMax ? null : encoded;
+    if (details === undefined || details === null) return [null];
+    const copy = portable(details, { sizeMax: bytesMax });
+    const encoded = encodeWithin(withTypes(valueLimits), copy);
+    if (encoded.byteLength > bytesMax) return [null];
+    if (!hasExtensionTypes(encoded)) return [encoded];
+    return [encodeValue(portable(copy, { sizeMax: Number.POSITIVE_INFINITY, isPlain: true })), encoded];
   } catch {
-    return null;
+    return [null];
   }
 }
 
@@ -94,7 +104,7 @@ function runAll(
       values[at] = null;
       failures ??= [];
       const carried = carriedBy(error, detailsBytesLeft) ?? [];
-      detailsBytesLeft -= carried[1]?.byteLength ?? 0;
+      detailsBytesLeft -= (carried[1]?.byteLength ?? 0) + (carried[2]?.byteLength ?? 0);
       failures.push([at, shortMessageOf(error), ...carried]);
       if (isEnough(undefined)) return [values.slice(0, at + 1), failures];
     }

@@ -158,21 +158,54 @@ describe('code and details', () => {
 });
 
 describe('details', () => {
-  test.each<[string, unknown]>([
-    ['too large', { rows: 'x'.repeat(20_000) }],
-    ['no MessagePack value', { when: new Date() }],
-    [
-      'not to be had',
-      {
-        get rows() {
-          throw new Error('gone');
-        },
+  const throwing = (details: unknown): ReplicatedState =>
+    stateOf(() => Object.assign(new Error('no funds'), { code: 'NO_FUNDS', details }));
+  const typed = { seat: '4A', until: new Date(0), ids: new Set([1n]), bytes: Buffer.of(1) };
+
+  async function detailsTold(applied: Applied): Promise<unknown> {
+    const [outcome] = await told(applied, 1);
+    return (outcome as PromiseRejectedResult).reason.details;
+  }
+
+  test('keep their types, after a snapshot and in a query too, and do not change the state hash', async () => {
+    const [state, restored, without] = [throwing(typed), throwing(null), throwing(null)];
+    const expected = { code: 'NO_FUNDS', details: typed };
+    expect(await detailsTold(apply(state, [1]))).toStrictEqual(expected);
+    apply(without, [1]);
+    expect(state.stateHash()).toBe(without.stateHash());
+    await restored.restore(state.snapshot());
+    expect(await detailsTold(apply(restored, [1]))).toStrictEqual(expected);
+    expect(await detailsTold({ type: 'batch', results: state.query([null]) } as Applied)).toStrictEqual(
+      expected,
+    );
+  });
+
+  test('with types reach a client of 0.3.0 as plain data', () => {
+    const { carried } = apply(throwing(typed), [1]) as { readonly carried: Uint8Array };
+    // That release decodes both with the plain codec, and reads only the first three items.
+    const [[, , details]] = decodeValue(carried) as [[number, string, Uint8Array]];
+    const plain = { seat: '4A', until: '1970-01-01T00:00:00.000Z', ids: ['1'], bytes: Uint8Array.of(1) };
+    expect(decodeValue(details)).toEqual(plain);
+  });
+
+  test('lose only the parts that cannot be encoded', async () => {
+    const details = {
+      seat: '4A',
+      rows: 'x'.repeat(20_000),
+      retry() {},
+      get owner() {
+        throw new Error('gone');
       },
-    ],
-  ])('that are %s are left out, and the code stays', async (_, details) => {
-    const state = stateOf(() => Object.assign(new Error('no funds'), { code: 'NO_FUNDS', details }));
-    const [outcome] = await told(apply(state, [1]), 1);
-    expect((outcome as PromiseRejectedResult).reason.details).toEqual({ code: 'NO_FUNDS' });
+    };
+    expect(await detailsTold(apply(throwing(details), [1]))).toEqual({
+      code: 'NO_FUNDS',
+      details: { seat: '4A', rows: '[too large]', retry: '[function]', owner: '[unreadable]' },
+    });
+  });
+
+  test('whose encoding exceeds 16 KiB are left out, and the code stays', async () => {
+    const details = new Array(4_000).fill(0.1);
+    expect(await detailsTold(apply(throwing(details), [1]))).toEqual({ code: 'NO_FUNDS' });
   });
 
   test('of one batch take up 4 MiB at most', () => {

@@ -25,6 +25,8 @@ export interface CellHost extends ActorContextHost<Cell> {
   answer(letter: Letter, from: string, value: unknown): void;
   refuse(letter: Letter, from: string, error: ErrorData): void;
   lost(letter: Letter, to: string, reason: 'stopped' | 'invalid'): void;
+  /** @internal The cell has failed and will be restarted. */
+  restarting(cell: Cell, error: unknown): void;
   /** The cell has ended, and its name is free. */
   ended(cell: Cell, reason: 'stopped' | 'failed', error: unknown): void;
 }
@@ -361,6 +363,7 @@ export class Cell {
         this.#failuresMs = this.#failuresMs.slice(-((policy?.max ?? 0) + 1));
         this.state = 'backing-off';
         this.#backOff = clock.after(verdict.afterMs, () => void this.#restart());
+        this.#host.restarting(this, error);
         break;
       case 'stop':
         this.end('failed', error);

@@ -47,7 +47,7 @@ export interface DeadLetter {
   readonly message: unknown;
 }
 
-/** An actor that failed and is not restarted. */
+/** The failure of an actor. */
 export interface ActorFailure {
   readonly address: Address;
   readonly restarts: number;
@@ -70,6 +70,8 @@ export interface NodeRuntimeOptions {
   readonly log?: Log;
   readonly onDeadLetter?: (letter: DeadLetter) => void;
   readonly onActorFailed?: (failure: ActorFailure) => void;
+  /** Called when a failed actor will be restarted. */
+  readonly onActorRestarting?: (failure: ActorFailure) => void;
   /** Called when a frame from `peer` is invalid; the whole frame is lost. */
   readonly onFrameInvalid?: (peer: NodeId, error: CodedError) => void;
   readonly limits?: NodeLimits;
@@ -356,6 +358,12 @@ export class NodeRuntime implements Courier, CellHost {
 
   lost(letter: Letter, to: string, reason: 'stopped' | 'invalid'): void {
     this.#bury({ ...letter, to: { node: this.node, name: to }, reason });
+  }
+
+  /** @internal */
+  restarting({ name, restarts }: Cell, error: unknown): void {
+    const failure = { address: addressOf(this.node, name), restarts, error: errorToData(error) };
+    callApart(this.#options.onActorRestarting, failure);
   }
 
   ended(cell: Cell, reason: 'stopped' | 'failed', error: unknown): void {

@@ -59,13 +59,16 @@ export interface DeadLetterReport extends Omit<DeadLetter, 'message'> {
 
 export type NodeReport =
   | { readonly type: 'dead-letter'; readonly letter: DeadLetterReport }
-  | { readonly type: 'actor-failed'; readonly failure: ActorFailure }
+  | { readonly type: 'actor-failed' | 'actor-restarting'; readonly failure: ActorFailure }
   | { readonly type: 'frame-invalid'; readonly peer: NodeId; readonly error: ErrorData }
   | { readonly type: 'log'; readonly level: LogLevel; readonly line: string; readonly fields: LogFields }
   /** A mistake of the app that must be shown even if there is no log. */
   | { readonly type: 'warning'; readonly line: string }
   /** How many reports were dropped because too many came at once. */
-  | { readonly type: 'suppressed'; readonly count: number };
+  | { readonly type: 'suppressed'; readonly count: number; readonly kind: ReportKind };
+
+/** The type of a report, or the level of a log line. */
+export type ReportKind = Exclude<NodeReport['type'], 'log'> | LogLevel;
 
 /** Receives the reports in the app's thread. */
 export interface ReportSink {

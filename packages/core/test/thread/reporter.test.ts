@@ -38,7 +38,7 @@ test('reports beyond the limit are counted and dropped', async () => {
   for (let number = 0; number < 1_000; number++) reporter.report(line(`${number}`));
   await turn();
   expect(batches[0]).toHaveLength(257);
-  expect(batches[0]?.at(-1)).toEqual({ type: 'suppressed', count: 744 });
+  expect(batches[0]?.at(-1)).toEqual({ type: 'suppressed', count: 744, kind: 'info' });
 });
 
 test('drain waits for all of it', async () => {

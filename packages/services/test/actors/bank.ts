@@ -27,7 +27,8 @@ export const account = defineDurableActor({
       send(bank, to)['credit']?.(amount, id, state.sent[to]);
     },
     credit({ state }, amount: number, from: string = '', number: number = 0) {
-      if (state.isFrozen) throw Object.assign(new Error('it is frozen'), { code: 'FROZEN' });
+      if (state.isFrozen)
+        throw Object.assign(new Error('it is frozen'), { code: 'FROZEN', details: { since: new Date(0) } });
       state.balance += amount;
       state.received[from] = [...(state.received[from] ?? []), number];
       return state.balance;

@@ -49,11 +49,14 @@ test.for(['left', 'right'])('a reply from %s has the result or the error, and re
       remove(),
     ]);
     const context = new Set(['b']);
+    const thrown = { code: 'FROZEN', details: { since: new Date(0) } };
     expect(await replies('a', 3)).toEqual([
       { ok: true, value: 5, context },
       { ok: true, value: undefined, context },
-      { ok: false, error: { message: 'it is frozen', code: 'FROZEN' }, context },
+      { ok: false, error: { message: 'it is frozen', ...thrown }, context },
     ]);
+    await left.at('c').freeze(true);
+    await expect(left.at('c').credit(1)).rejects.toMatchObject({ details: thrown });
   }),
 );
 

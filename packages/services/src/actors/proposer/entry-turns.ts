@@ -131,8 +131,8 @@ export class EntryTurns implements TurnHost {
       const isFinal = outcome === undefined ? error === this.#thrown : hasCode(error, 'ERR_OPTION_INVALID');
       if (message.reply === null || !isFinal) throw error;
       this.#warnOfBug(toId, handler, error);
-      const [text, code] = failureOf(error);
-      this.draft.reply(toId, repliesTo(message, errorBody(text, code)));
+      const [text, code, details] = failureOf(error);
+      this.draft.reply(toId, repliesTo(message, errorBody(text, code, fromStored(details))));
     }
   }
 
@@ -199,7 +199,9 @@ function replyOf({ kind, body, context }: Message): Reply {
 }
 
 function failureOf(error: unknown): Failure {
-  return [shortMessageOf(error), ...(carriedBy(error, Number.POSITIVE_INFINITY) ?? [null, null])];
+  const [code = null, details = null, typedDetails] = carriedBy(error, Number.POSITIVE_INFINITY) ?? [];
+  // Every release that applies effects decodes these bytes with their types.
+  return [shortMessageOf(error), code, typedDetails ?? details];
 }
 
 function describeMessage(number: number, { from, fromId, toId: id, kind, handler: name }: Message): string {

@@ -57,8 +57,9 @@ export function repliesTo(message: Message, [kind, body]: ReplyBody): Message[] 
     : [{ from: '', fromId, to, toId, kind, handler, body, reply: null, context, request }];
 }
 
-export function errorBody(message: string, code: string | number | null): ReplyBody {
-  return [messageKind.error, ownCopyOf(toStored(code === null ? { message } : { message, code }))];
+export function errorBody(message: string, code: string | number | null, details: unknown = null): ReplyBody {
+  const error = { message, ...(code === null ? {} : { code }), ...(details === null ? {} : { details }) };
+  return [messageKind.error, ownCopyOf(toStored(error))];
 }
 
 export function rowOf({

@@ -1,0 +1,36 @@
+/** Errors as text, for warnings and logs. */
+import { inspect } from 'node:util';
+import { type ErrorData, errorFromData, placeOf } from './coded-error.ts';
+import { isError } from './wire/portable.ts';
+
+/** Whether a log line's field is the result of `errorToData`. */
+export function isErrorData(value: unknown): value is ErrorData {
+  const { code, message, details } = Object(value) as Partial<ErrorData>;
+  return typeof code === 'string' && typeof message === 'string' && typeof details === 'object';
+}
+
+/** The message, stack, code, details and causes, on several lines. */
+export function errorText(data: ErrorData): string {
+  const { code, message, details, stack = '' } = data;
+  // The message may have been changed after the stack was taken.
+  const lines = stack.includes(message) && stack !== '' ? [stack] : [message, stack];
+  if (code !== 'ERR_ACTOR_FAILED') lines.push(`code: ${code}`);
+  if (Object.keys(details ?? {}).length > 0) lines.push(`details: ${valueText(details)}`);
+  for (
+    let { cause } = errorFromData(data);
+    cause !== undefined;
+    cause = isError(cause) ? cause.cause : undefined
+  )
+    lines.push(`caused by: ${isError(cause) ? cause.stack : valueText(cause)}`);
+  return lines.filter((line) => line !== '').join('\n');
+}
+
+/** The code, the message and the place, on one line. */
+export function errorSummary(data: ErrorData): string {
+  const place = placeOf(data);
+  return `${data.code}: ${data.message}${place === undefined ? '' : ` (${place})`}`;
+}
+
+function valueText(value: unknown): string {
+  return inspect(value, { depth: 3, breakLength: Infinity, maxArrayLength: 20, maxStringLength: 200 });
+}
