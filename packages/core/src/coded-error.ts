@@ -5,7 +5,7 @@
  * class, and cross threads as plain data: {@link errorToData}, {@link errorFromData}.
  */
 import { pathToFileURL } from 'node:url';
-import { isError, type PortableLimits, portable, portableText } from './wire/portable.ts';
+import { isError, type PortableLimits, portable, portableText } from './portable.ts';
 
 /** All error codes, and what each guarantees. New codes may be added; existing ones are never renamed. */
 export const errorCodes = {

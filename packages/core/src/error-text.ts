@@ -1,7 +1,7 @@
 /** Errors as text, for warnings and logs. */
 import { inspect } from 'node:util';
 import { type ErrorData, errorFromData, placeOf } from './coded-error.ts';
-import { isError } from './wire/portable.ts';
+import { isError } from './portable.ts';
 
 /** Whether a log line's field is the result of `errorToData`. */
 export function isErrorData(value: unknown): value is ErrorData {

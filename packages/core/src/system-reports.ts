@@ -6,13 +6,13 @@ import { errorSummary, errorText, isErrorData } from './error-text.ts';
 import { assertNever } from './invariant.ts';
 import { Listeners } from './listeners.ts';
 import { fieldsFirstLog, type Log, type LogFields, logApart, silentLog } from './log.ts';
+import { isError } from './portable.ts';
 import { ProcessWarnings } from './process-warnings.ts';
 import type { ActorSystemEvents } from './system-events.ts';
 import type { ActorSystemOptions } from './system-options.ts';
 import type { DeadLetterReport, NodeReport } from './thread/control.ts';
 import type { NodeExit } from './thread/node-handle.ts';
 import { type ReportingOptions, reportingTo, shown } from './thread/reporter.ts';
-import { isError } from './wire/portable.ts';
 
 export class SystemReports {
   readonly listeners = new Listeners<ActorSystemEvents>();

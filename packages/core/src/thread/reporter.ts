@@ -11,8 +11,8 @@ import { type Clock, systemClock } from '../clock.ts';
 import { errorToData, messageOf } from '../coded-error.ts';
 import { isErrorData } from '../error-text.ts';
 import { type Log, type LogFields, type LogLevel, silentLog } from '../log.ts';
+import { isError, portable } from '../portable.ts';
 import { checkEncodable } from '../wire/encodable.ts';
-import { isError, portable } from '../wire/portable.ts';
 import type { DeadLetterReport, NodeReport, ReportKind } from './control.ts';
 
 /** How many reports of one kind may wait. */
