@@ -26,10 +26,13 @@ export async function playStory(tell: (line: string) => void): Promise<void> {
   tell(`east counted ${await east.ask({ type: 'total' }, { timeoutMs })} words`);
 
   // An actor that throws is restarted on its node, with an empty state. Its watchers are not notified.
+  const restarting = new Promise<string>((resolve) =>
+    system.on('actor-restarting', ({ address }) => resolve(address)),
+  );
   await east
     .ask({ type: 'count', line: '' }, { timeoutMs })
     .catch(({ code }) => tell(`east failed: ${code}`));
-  tell(`east is back, with ${await east.ask({ type: 'total' }, { timeoutMs })} words`);
+  tell(`${await restarting} is back, with ${await east.ask({ type: 'total' }, { timeoutMs })} words`);
 
   // Killing a node ends its actors. The other nodes are notified immediately.
   const ended = guardian.ask({ type: 'await-end' }, { timeoutMs });

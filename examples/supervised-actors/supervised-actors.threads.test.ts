@@ -8,7 +8,7 @@ test('an actor fails and restarts; another dies with its node, is missed, and co
   expect(told).toEqual([
     'east counted 4 words',
     'east failed: ERR_ACTOR_FAILED',
-    'east is back, with 0 words',
+    'east/counter is back, with 0 words',
     'east/counter has ended: node-down, in life 0',
     'nobody answers: ERR_DEAD_LETTER',
     'west still holds 2 words',
