@@ -73,8 +73,11 @@ export function protocolSource(algorithm: string, { protocols, isNetworked }: Al
 
 /** Tells a user whose option `algorithm` has no effect how to get what it asks for. */
 export function swapAdvice(running: string, wanted: string): string {
+  const condition = Object.hasOwn(builtIn, running)
+    ? ''
+    : `A swap is itself a proposal in ${running}, so if that protocol fails, first repair its module and restart. `;
   return (
-    `To swap to ${wanted}, call cluster.reconfigure({ algorithm: '${wanted}' }) or run "quorate swap ${wanted}". ` +
+    `${condition}To swap to ${wanted}, call cluster.reconfigure({ algorithm: '${wanted}' }) or run "quorate swap ${wanted}". ` +
     `To keep ${running}, set the option algorithm to it`
   );
 }
@@ -91,12 +94,16 @@ export async function loadProtocol(
   platform = { loadModule },
 ): Promise<Protocol<unknown, unknown>> {
   if (Object.hasOwn(builtIn, algorithm)) return builtIn[algorithm as keyof typeof builtIn];
-  const loaded = await platform.loadModule(algorithm, options);
-  const candidate = loaded['default'] as Partial<Protocol<unknown, unknown>> | undefined;
+  return asProtocol((await platform.loadModule(algorithm, options))['default'], algorithm);
+}
+
+/** Checks the default export of a module. @throws CodedError ERR_MODULE_INVALID */
+export function asProtocol(exported: unknown, module: string): Protocol<unknown, unknown> {
+  const candidate = exported as Partial<Protocol<unknown, unknown>> | undefined;
   const missing = protocolFunctions.filter((name) => typeof candidate?.[name] !== 'function');
   if (missing.length === 0) return candidate as Protocol<unknown, unknown>;
   const why = `the default export is not a protocol: it has no function ${missing.join(', ')}`;
-  throw new CodedError('ERR_MODULE_INVALID', `${algorithm}: ${why}`, { module: algorithm, missing });
+  throw new CodedError('ERR_MODULE_INVALID', `${module}: ${why}`, { module, missing });
 }
 
 /** Checked when the module is loaded: a missing function would otherwise fail only after the old epoch has ended. */

@@ -72,6 +72,18 @@ test('a workload changes to it, and the run does not depend on how long the impo
   expect(await run()).toEqual(first);
 });
 
+test('a workload cannot change to one that never commits', async () => {
+  const algorithm = ownProtocol(
+    'deaf.mjs',
+    `step(...all) { if (all[1].type !== 'propose') raft.step(...all); }`,
+  );
+  const { value } = await simulateCluster({ seed: 1, stateMachine, faults: false }, async (cluster) => {
+    await expect(cluster.reconfigure({ algorithm })).rejects.toThrow(/deaf\.mjs failed a trial/);
+    return cluster.propose(2);
+  });
+  expect(value).toBe(2);
+});
+
 test('it may ignore what was applied before a restart, as the example protocol does', async () => {
   const algorithm = new URL('../../../examples/dist/third-protocol/protocol.js', import.meta.url);
   const { value } = await simulateCluster(

@@ -6,6 +6,7 @@ import { CodedError, type NodeId, type NodeRuntime, optionInvalid } from '@quora
 import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import { nodeActorName } from '../format/names.ts';
 import type { ModulesMessage, ModulesReport, ServiceStep } from '../format/node-message.ts';
+import { unknownProtocolText } from '../format/recognized-texts.ts';
 import type { MemberModules } from '../groups/named-groups.ts';
 import { majoritySize } from '../quorum/majority.ts';
 import type { HostView } from './host.ts';
@@ -39,13 +40,17 @@ export class MemberReports implements MemberModules {
    * @param key the state machine whose versions are wanted
    * @returns the answers of the nodes that can be reached
    */
-  async ask(timeoutMs = answerMs, key?: string): Promise<Reports> {
+  async ask(
+    timeoutMs = answerMs,
+    key?: string,
+    more?: Pick<ModulesMessage, 'withProtocols'>,
+  ): Promise<Reports> {
     const { nodes } = this.#host();
     const answers = new Map<NodeId, ModulesReport>();
     const ask = async (node: NodeId): Promise<void> => {
       const report = await this.#runtime
         .ref<ModulesMessage, ModulesReport>(`${node}/${nodeActorName}`)
-        .ask({ type: 'report-modules', key: key ?? null }, { timeoutMs });
+        .ask({ type: 'report-modules', key: key ?? null, ...more }, { timeoutMs });
       answers.set(node, report);
       this.#latest.set(node, report);
     };
@@ -101,6 +106,14 @@ export class MemberReports implements MemberModules {
       const members = placement?.members ?? this.#host().identity.members;
       requireMajority({ name, key, members }, reports, 'cannot run');
     }
+  }
+
+  async requireProtocol(algorithm: string, members: readonly NodeId[]): Promise<void> {
+    const reports = await this.ask(answerMs, undefined, { withProtocols: true });
+    const nodes = members.filter((node) => reports.get(node)?.protocols?.includes(algorithm) === false);
+    if (members.length - nodes.length >= majoritySize(members.length)) return;
+    const line = `the algorithm ${JSON.stringify(algorithm)} ${unknownProtocolText} on ${nodes.join(', ')}, so it would have no majority. Nothing was changed`;
+    throw new CodedError('ERR_MODULE_INVALID', line, { algorithm, nodes });
   }
 
   /**

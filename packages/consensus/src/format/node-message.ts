@@ -236,6 +236,8 @@ export interface ModulesMessage {
   readonly type: 'report-modules';
   /** The state machine whose versions are wanted. */
   readonly key: string | null;
+  /** Asks for the keys of the option `protocols`. A node of an earlier release ignores it. */
+  readonly withProtocols?: boolean;
 }
 
 /** What the process of a member has given it. */
@@ -244,6 +246,8 @@ export interface ModulesReport {
   readonly keys: readonly string[] | null;
   /** Of the wanted state machine, ascending. Null if the node lacks its module or cannot load it. */
   readonly versions: readonly number[] | null;
+  /** The keys of the option `protocols`, if they were asked for. */
+  readonly protocols?: readonly string[];
   readonly actors: readonly (readonly [name: string, steps: readonly ServiceStep[]])[];
   /** Of the first named group that could not be opened. */
   readonly failure: NodeRoles['failure'];

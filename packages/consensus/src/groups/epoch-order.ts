@@ -4,6 +4,7 @@ import { optionUnknown } from '@quorate/core/internal';
 import { type AlgorithmRules, checkAlgorithm } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import type { PresentEpoch } from '../client/leader-view.ts';
+import { isBuiltInAlgorithm } from '../format/epoch.ts';
 import type { EpochChange } from '../format/message.ts';
 import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
 import { majoritySize } from '../quorum/majority.ts';
@@ -76,6 +77,12 @@ export function formOf(order: CheckedOrder, present: EpochForm): EpochForm {
   const kept = algorithm === present.algorithm ? present.acceptQuorum : undefined;
   const acceptQuorum = checkAcceptQuorum(order.acceptQuorum ?? kept, { algorithm, members });
   return { algorithm, members, acceptQuorum };
+}
+
+export function namesCustomProtocol(
+  order: CheckedOrder,
+): order is CheckedOrder & { readonly algorithm: string } {
+  return order.algorithm !== undefined && !isBuiltInAlgorithm(order.algorithm);
 }
 
 export type GroupView = Pick<Client, 'epoch' | 'statuses'>;

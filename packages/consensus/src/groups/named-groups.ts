@@ -83,6 +83,8 @@ export interface MemberModules {
   ): Promise<number>;
   /** @throws CodedError ERR_MODULE_INVALID if so many members lack the module of a group that it cannot run */
   requireMajorities(groups: readonly NamedGroup[]): Promise<void>;
+  /** @throws CodedError ERR_MODULE_INVALID if so many of `members` say that they lack this key that it cannot run */
+  requireProtocol?(algorithm: string, members: readonly NodeId[]): Promise<void>;
 }
 
 export interface NamedGroupsParts {
@@ -347,6 +349,15 @@ export class NamedGroups {
     }
     if (closed.length > 0) throw closedError(closed);
     return groups.map(({ number }) => number);
+  }
+
+  /** With addresses, the leader's trial does not show that the other members have a custom protocol too. */
+  async requireProtocol(
+    algorithm: string,
+    members: readonly NodeId[],
+    operation: AdminOperation,
+  ): Promise<void> {
+    await operation.wait(async () => this.#parts.memberModules?.()?.requireProtocol?.(algorithm, members));
   }
 
   #resolve(

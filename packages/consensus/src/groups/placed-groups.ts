@@ -28,6 +28,7 @@ import {
   type EpochOrder,
   formOf,
   mayVote,
+  namesCustomProtocol,
   orderNames,
   type PresentForm,
   requireVoters,
@@ -41,6 +42,7 @@ export interface PlacedGroupsParts {
     readonly algorithms?: AlgorithmRules | undefined;
     nameOf(group: number): string | undefined;
     membersFor(operation: AdminOperation): Promise<readonly MemberStatus[]>;
+    requireProtocol(algorithm: string, members: readonly NodeId[], operation: AdminOperation): Promise<void>;
   };
 }
 
@@ -108,6 +110,12 @@ export class PlacedGroups {
         requireAmong((await named.membersFor(operation)).map(({ name }) => name));
       await requireMembers();
       await this.#awaitLeaders([group], operation);
+      if (namesCustomProtocol(checked))
+        await named.requireProtocol(
+          checked.algorithm,
+          checked.members ?? client(group).epoch?.members ?? [],
+          operation,
+        );
       // Another process may be removing one of these members right now.
       const first = { group: 0, name: '0', client: client(0), operation };
       const confirm = () =>

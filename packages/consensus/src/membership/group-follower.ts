@@ -35,7 +35,10 @@ export interface GroupFollowerParts {
   readonly client: (group: number) => GroupClient;
   /** Required if the cluster may have named groups. */
   readonly named?:
-    | Pick<NamedGroups, 'operations' | 'requireAll' | 'nameOf' | 'placementOf' | 'placed' | 'algorithms'>
+    | Pick<
+        NamedGroups,
+        'operations' | 'requireAll' | 'requireProtocol' | 'nameOf' | 'placementOf' | 'placed' | 'algorithms'
+      >
     | undefined;
   readonly numberedGroups: number;
   /** Whether the node takes part, as far as this process can tell. */

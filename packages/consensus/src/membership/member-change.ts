@@ -13,6 +13,7 @@ import {
   type EpochOrder,
   formOf,
   groupOrderNames,
+  namesCustomProtocol,
   orderNames,
 } from '../groups/epoch-order.ts';
 import { RoomReservations } from '../groups/room-reservations.ts';
@@ -100,6 +101,8 @@ export class MemberChange {
     const before = await this.#groups.confirmed(0);
     const { members } = formOf(order, before);
     const target = { ...order, members };
+    if (namesCustomProtocol(order))
+      await this.#parts.named?.requireProtocol(order.algorithm, members, this.#operation);
     const epoch = await this.#decide(target, before.members);
 
     // An earlier removal may have been interrupted. If this call repeats it, its nodes count even if they are down.
@@ -117,6 +120,10 @@ export class MemberChange {
 
   /** See `Group.reconfigure`; for a group that is on all members. */
   async reconfigureGroup(group: number, order: CheckedOrder): Promise<number> {
+    if (namesCustomProtocol(order)) {
+      const { members } = await this.#groups.reported(group);
+      await this.#parts.named?.requireProtocol(order.algorithm, members, this.#operation);
+    }
     const epoch = await this.#groups
       .change(group, (present) => formOf(order, present))
       .catch((error: unknown) => this.#failed(error));

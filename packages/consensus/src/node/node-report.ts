@@ -161,12 +161,19 @@ export class NodeReporter {
 /** @throws CodedError ERR_FRAME_INVALID */
 export async function modulesOf(
   message: ModulesMessage,
-  machines: Pick<NodeMachines, 'keys' | 'versionsOf'> | undefined,
+  {
+    machines,
+    protocols,
+  }: {
+    readonly machines?: Pick<NodeMachines, 'keys' | 'versionsOf'> | undefined;
+    readonly protocols?: ReadonlyMap<string, string> | undefined;
+  },
   rest: () => Pick<ModulesReport, 'actors' | 'failure'>,
 ): Promise<ModulesReport> {
   const key = optional(text(128))(message.key, 'key');
   const versions = key === undefined ? null : await machines?.versionsOf(key);
-  return { keys: machines?.keys() ?? null, versions: versions ?? null, ...rest() };
+  const asked = message.withProtocols === true && protocols && { protocols: [...protocols.keys()] };
+  return { keys: machines?.keys() ?? null, versions: versions ?? null, ...asked, ...rest() };
 }
 
 /** Asks the controller in the app's thread, which other processes cannot reach. @throws CodedError as an ask */

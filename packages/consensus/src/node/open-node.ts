@@ -26,7 +26,12 @@ import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import type { Protocol } from '../protocol.ts';
 import { NodeBudgets } from '../replica/node-budgets.ts';
-import { type OpenedReplica, openReplica, replicaMailbox } from '../replica/open-replica.ts';
+import {
+  type OpenedReplica,
+  openReplica,
+  replicaMailbox,
+  type SharedReplicaOptions,
+} from '../replica/open-replica.ts';
 import type { ReplicaExtras } from '../replica/parts.ts';
 import type { Saving } from '../replica/state-checks.ts';
 import { ClockComparison } from '../replica/wall-time/clock-comparison.ts';
@@ -74,6 +79,9 @@ export interface OpenNodeOptions {
   readonly joins?: ReadonlyMap<number, FirstEpoch> | undefined;
   /** Loads the protocol that an epoch names. */
   readonly loadProtocol: (algorithm: string) => Promise<Protocol<unknown, unknown>>;
+  /** These two as in `SharedReplicaOptions`. */
+  readonly protocols?: SharedReplicaOptions['protocols'];
+  readonly obstacleToSwap?: SharedReplicaOptions['obstacleToSwap'];
   readonly tuning: ReplicaTuning;
   /** Part of what the state is a function of: the same for every member, from the first entry on. */
   readonly sessionLimits?: SessionLimits | undefined;
@@ -156,6 +164,8 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
   const shared = {
     store,
     loadProtocol,
+    protocols: options.protocols,
+    obstacleToSwap: options.obstacleToSwap,
     tuning,
     sessionLimits,
     failed,

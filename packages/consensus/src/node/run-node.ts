@@ -187,8 +187,7 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
         );
       }
       if (hasType<RosterMessage>(message, ['report-roster'])) return connections?.roster;
-      if (hasType<ModulesMessage>(message, ['report-modules']))
-        return modulesOf(message, options.machines, running);
+      if (hasType<ModulesMessage>(message, ['report-modules'])) return modulesOf(message, options, running);
       if (hasType<ProblemsMessage>(message, ['report-problems'])) return problemsOf(message, context);
       if (!hasType<SavingMessage | DoubtsMessage | NetworkMessage>(message, appTypes))
         return opened.receive(message, from);

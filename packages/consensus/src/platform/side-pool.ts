@@ -20,7 +20,8 @@ const pool = new Piscina<ThreadOrder, void>({
 // This reports only the failure of a thread without a task, which has lost nothing.
 pool.on('error', () => undefined);
 
-export async function runInPool({ module, input, file, signal, answer, take }: SideOrder): Promise<void> {
+export async function runInPool(order: SideOrder): Promise<void> {
+  const { module, appModule, input, file, signal, answer, take } = order;
   signal.throwIfAborted();
   const { port1: own, port2: port } = new MessageChannel();
   const gate = new Int32Array(new SharedArrayBuffer(4));
@@ -41,7 +42,7 @@ export async function runInPool({ module, input, file, signal, answer, take }: S
   try {
     // Piscina's type for the list resolves to the options of postMessage, but it takes an array.
     const options = { signal: stop.signal, transferList: [port] as never };
-    await pool.run({ module, input, path: file?.path, port, gate }, options);
+    await pool.run({ module, appModule, input, path: file?.path, port, gate }, options);
   } catch (error) {
     throw stop.signal.reason ?? error;
   } finally {

@@ -5,6 +5,8 @@ import type { File } from '@quorate/storage';
 export interface SideLink<Request = unknown> {
   /** Infinite in a real thread. A simulated one cannot be interrupted, so the task has to limit its own work. */
   readonly instructionsPerMs: number;
+  /** The default export of the order's `appModule`. */
+  readonly appExport?: unknown;
   /** Reads the order's file. @returns 0 if that is not possible */
   read(into: Uint8Array, offset: number): number;
   /** Blocks until the node has answered. */
@@ -16,6 +18,8 @@ export type SideTask = (input: unknown, link: SideLink) => Iterable<unknown>;
 export interface SideOrder {
   /** The URL of a module whose default export is a `SideTask`. */
   readonly module: string;
+  /** The URL of a module of the app, which is loaded for the task because a task cannot await. */
+  readonly appModule?: string | undefined;
   readonly input: unknown;
   readonly file: { readonly path: string; readonly file: File } | undefined;
   /** Terminates the thread. */

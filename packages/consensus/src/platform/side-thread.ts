@@ -1,18 +1,22 @@
 /** Runs a `SideTask` in a thread of the pool. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
+import { loadModule } from '@quorate/core';
 import type { SideOrder, SideTask } from './side-task.ts';
 
 export type SideMessage = { readonly request: unknown } | { readonly piece: unknown };
 
-export interface ThreadOrder extends Pick<SideOrder, 'module' | 'input'> {
+export interface ThreadOrder extends Pick<SideOrder, 'module' | 'appModule' | 'input'> {
   readonly path: string | undefined;
   readonly port: MessagePort;
   /** The node sets it to 1 after it has posted a reply. */
   readonly gate: Int32Array;
 }
 
-export default async function runTask({ module, input, path, port, gate }: ThreadOrder): Promise<void> {
+export default async function runTask(order: ThreadOrder): Promise<void> {
+  const { module, appModule, input, port, gate } = order;
+  let { path } = order;
+  const appExport = appModule && (await loadModule(appModule))['default'];
   const task: SideTask = (await import(module)).default;
   const send = (message: SideMessage): Uint8Array | undefined => {
     Atomics.store(gate, 0, 0);
@@ -34,7 +38,7 @@ export default async function runTask({ module, input, path, port, gate }: Threa
   };
   try {
     const ask = (request: unknown) => send({ request });
-    for (const piece of task(input, { instructionsPerMs: Number.POSITIVE_INFINITY, read, ask }))
+    for (const piece of task(input, { instructionsPerMs: Number.POSITIVE_INFINITY, appExport, read, ask }))
       send({ piece });
   } finally {
     if (file !== undefined) closeSync(file);

@@ -194,7 +194,7 @@ export class Reconfiguration {
     this.#pending = undefined;
     const { change } = pending;
     if (!pending.isRunnable) {
-      const why = `the module ${change.algorithm} was not loaded in time`;
+      const why = `the module ${change.algorithm} was not loaded and tried in time`;
       for (const asker of askersOf(pending)) reject(asker, 'ERR_MODULE_INVALID', why);
       return;
     }

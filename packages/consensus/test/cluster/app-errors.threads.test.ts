@@ -43,7 +43,7 @@ describe('a state machine is refused at the start, by what is wrong', () => {
     await expect(startLedger({ algorithm, nodes: 1 })).rejects.toMatchObject({
       code: 'ERR_MODULE_INVALID',
       message: expect.stringMatching(
-        /^start\(\) of file:.* threw: it does not begin .*cannot-begin\.mjs:5:\d+\)$/s,
+        /^start\(\) of file:.* threw: it does not begin .*cannot-begin\.mjs:5:\d+\)\. Repair the module/s,
       ),
     });
   });

@@ -308,7 +308,7 @@ describe('an order that is late', () => {
     expect(client.messages).toEqual([
       expect.objectContaining({
         code: 'ERR_MODULE_INVALID',
-        message: 'the module endless was not loaded in time',
+        message: 'the module endless was not loaded and tried in time',
       }),
     ]);
   });

@@ -9,7 +9,7 @@ import {
   type ReplicaTuning,
   type StateMachineDefinition,
 } from '@quorate/consensus';
-import type { Client } from '@quorate/consensus/internal';
+import { type Client, obstacleToSwap } from '@quorate/consensus/internal';
 import { errorToData, invariant, type NodeId, optionInvalid, seededRandom } from '@quorate/core';
 import { loadSimulatedProtocol } from '../algorithms.ts';
 import registers, { type RegisterAudit } from '../cluster/registers.ts';
@@ -168,6 +168,9 @@ export class ScenarioRunner {
         machine,
         tuning,
         loadProtocol: async (algorithm) => this.#prepared(await loadSimulatedProtocol(this.time, algorithm)),
+        // The members of a trial must not be steered along with the real ones.
+        obstacleToSwap: async (plan) =>
+          obstacleToSwap(await loadSimulatedProtocol(this.time, plan.algorithm), plan),
       },
     });
     const built: Built = { cluster, watch: new SafetyWatch(cluster) };

@@ -9,7 +9,7 @@ const [startMsMax, stepMsMax] = [1_000, 20];
 export async function simulateAside(
   thread: SimulatedThread,
   platform: Platform,
-  { module, input, file, signal, answer, take }: SideOrder,
+  { module, appModule, input, file, signal, answer, take }: SideOrder,
 ): Promise<void> {
   const aborted = new Promise((resolve) => signal.addEventListener('abort', resolve));
   const pause = async (msMax: number): Promise<void> => {
@@ -24,8 +24,9 @@ export async function simulateAside(
     }
   };
   const task = (await platform.loadModule(module))['default'] as SideTask;
+  const appExport = appModule && (await platform.loadModule(appModule))['default'];
   await pause(startMsMax);
-  for (const piece of task(structuredClone(input), { instructionsPerMs, read, ask: answer })) {
+  for (const piece of task(structuredClone(input), { instructionsPerMs, appExport, read, ask: answer })) {
     await Promise.race([take(structuredClone(piece)), aborted]);
     await pause(stepMsMax);
   }
