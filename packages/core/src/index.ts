@@ -15,16 +15,25 @@ export {
   type Signal,
   type SpawnOptions,
 } from './actor/behavior.ts';
+export type { DeadLetter } from './actor/dead-letter.ts';
 export { type OverflowPolicy, overflowPolicies } from './actor/mailbox.ts';
 export {
+  type Calls,
+  calls,
+  type MethodCall,
+  type MethodTable,
+  methods,
+  type RefOf,
+} from './actor/methods.ts';
+export {
   type ActorFailure,
-  type DeadLetter,
   type NodeInspection,
-  type NodeLimits,
   NodeRuntime,
   type NodeRuntimeOptions,
 } from './actor/node-runtime.ts';
+export type { PoolOptions } from './actor/pool.ts';
 export type { RestartPolicy } from './actor/supervision.ts';
+export type { NodeLimits } from './actor/turn-queue.ts';
 export type { Brand, NodeId } from './brand.ts';
 export { callApart } from './call-apart.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';

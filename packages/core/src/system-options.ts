@@ -1,6 +1,9 @@
 /** The options of an actor system and their checks. */
 import { checkName } from './actor/address.ts';
-import type { NodeLimits, NodeRuntime } from './actor/node-runtime.ts';
+import type { NodeRuntime } from './actor/node-runtime.ts';
+import { restartOptionNames, type Warn, warnOfInvalid, warnOfUnknown } from './actor/option-warnings.ts';
+import { checkRestartPolicy, type RestartPolicy } from './actor/supervision.ts';
+import type { NodeLimits } from './actor/turn-queue.ts';
 import { optionInvalid } from './coded-error.ts';
 import type { Log } from './log.ts';
 
@@ -23,11 +26,16 @@ export interface ActorSystemOptions {
    */
   readonly log?: Log;
   readonly limits?: NodeLimits;
+  /**
+   * Restarts a node whose thread has ended by an uncaught error, `process.exit` or its heap limit, but not by `kill`. It
+   * does not restart actors, which have their own policy. Without it, such a node stays down.
+   */
+  readonly restart?: Omit<RestartPolicy, 'beyond'>;
   /** Heap limit of each node's thread in MiB. `--max-old-space-size` overrides it, and a warning is then logged. */
   readonly heapMiB?: number;
   /**
-   * How long `stop` may take, in milliseconds; at least 1,000. The last second is reserved for terminating the threads
-   * whose actors have not stopped by then. Default: 10,000.
+   * How long `stop` may take, in milliseconds; at least 1,000. The last second is reserved for terminating the threads,
+   * and up to one before it for `stopped` handlers. Actors handle their messages until then. Default: 10,000.
    */
   readonly stopTimeoutMs?: number;
 }
@@ -47,9 +55,41 @@ export function checkSystemOptions(options: ActorSystemOptions): void {
       throw optionInvalid('nodes', node, 'names that differ from each other and from localNode');
     seen.add(node);
   }
+  if (options.restart !== undefined) checkRestartPolicy(options.restart);
   for (const [option, value] of Object.entries({ seed, heapMiB, stopTimeoutMs })) {
     if (value !== undefined && !(Number.isSafeInteger(value) && value >= 0)) {
       throw optionInvalid(option, value, 'a whole number >= 0');
     }
   }
+}
+
+const optionNames = [
+  'nodes',
+  'localNode',
+  'local',
+  'seed',
+  'log',
+  'limits',
+  'restart',
+  'heapMiB',
+  'stopTimeoutMs',
+];
+
+/** Warns of the options that have no effect, and returns the valid limits. */
+export function usableLimitsOf(options: ActorSystemOptions, warn: Warn): NodeLimits {
+  const call = 'ActorSystem.start';
+  const nodeRestartNames = restartOptionNames.filter((name) => name !== 'beyond');
+  warnOfUnknown(warn, call, options, optionNames);
+  warnOfUnknown(warn, call, options.restart, nodeRestartNames, 'restart.');
+  warnOfUnknown(warn, call, options.limits, ['messagesPerTurn', 'turnMs'], 'limits.');
+  const limits: { messagesPerTurn?: number; turnMs?: number } = {};
+  for (const [name, min] of [
+    ['messagesPerTurn', 1],
+    ['turnMs', 0],
+  ] as const) {
+    const value = options.limits?.[name];
+    if (typeof value === 'number' && value >= min) limits[name] = value;
+    else if (value !== undefined) warnOfInvalid(warn, call, `limits.${name}`, value, `a number >= ${min}`);
+  }
+  return limits;
 }

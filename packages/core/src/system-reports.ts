@@ -58,12 +58,12 @@ export class SystemReports {
     this.listeners.emit('node-up', { node, incarnation });
   }
 
-  nodeDown(node: NodeId, incarnation: number, exit: NodeExit): void {
+  nodeDown(node: NodeId, incarnation: number, exit: NodeExit, isRestarted: boolean): void {
     const isUnexpected = exit.reason !== 'killed' && exit.reason !== 'stopped';
     if ((isUnexpected || exit.error !== undefined) && !this.listeners.has('node-down')) {
       const why =
         exit.error === undefined ? `its thread exited with code ${exit.exitCode}` : errorText(exit.error);
-      this.#warnings?.emit(`node ${node} is down: ${why}`);
+      this.#warnings?.emit(`node ${node} is down${isRestarted ? ' and will be restarted' : ''}: ${why}`);
     }
     this.listeners.emit('node-down', { node, incarnation, ...exit });
   }

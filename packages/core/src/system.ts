@@ -7,9 +7,11 @@
 
 import type { ActorRef } from './actor/actor-ref.ts';
 import { type Address, checkName, parseAddress } from './actor/address.ts';
-import { isActorDefinition, type SpawnOptions } from './actor/behavior.ts';
+import type { SpawnOptions } from './actor/behavior.ts';
 import { checkMailboxOptions } from './actor/mailbox.ts';
 import { type NodeInspection, NodeRuntime } from './actor/node-runtime.ts';
+import { warnOfUnknown } from './actor/option-warnings.ts';
+import type { PoolOptions } from './actor/pool.ts';
 import { checkRestartPolicy } from './actor/supervision.ts';
 import type { NodeId } from './brand.ts';
 import { platformKey } from './clock.ts';
@@ -17,12 +19,15 @@ import { optionInvalid } from './coded-error.ts';
 import { checkConditions, type LinkConditions } from './link/conditions.ts';
 import { seededRandom } from './random.ts';
 import type { ActorSystemEvents } from './system-events.ts';
-import { type ActorSystemOptions, checkSystemOptions } from './system-options.ts';
+import { type ActorSystemOptions, checkSystemOptions, usableLimitsOf } from './system-options.ts';
 import { SystemReports } from './system-reports.ts';
 import { heapLimitWarning } from './thread/heap-limits.ts';
-import { moduleInvalid } from './thread/module-loading.ts';
+import { NodeRestarts } from './thread/node-restarts.ts';
+import { handlersMsOf, OrderlyStops } from './thread/orderly-stops.ts';
 import { Placements } from './thread/placements.ts';
+import { Pools } from './thread/pools.ts';
 import { PortMesh } from './thread/port-mesh.ts';
+import { loadActor } from './thread/serve-node.ts';
 import type { ThreadPlatform } from './thread/thread-platform.ts';
 import { Threads } from './thread/threads.ts';
 import { workerThreads } from './thread/worker-threads.ts';
@@ -52,7 +57,10 @@ export class ActorSystem {
   readonly #platform: ThreadPlatform;
   readonly #threads: Threads;
   readonly #mesh: PortMesh;
-  readonly #placements = new Placements();
+  readonly #placements: Placements;
+  readonly #restarts: NodeRestarts;
+  readonly #stops: OrderlyStops;
+  readonly #pools: Pools;
   #stopping: Promise<void> | undefined;
 
   private constructor(options: ActorSystemOptions) {
@@ -60,11 +68,12 @@ export class ActorSystem {
       Reflect.get(options.local?.clock ?? options, platformKey) ?? workerThreads;
     this.#platform = platform;
     const seed = options.seed ?? platform.randomSeed();
-    const limits = options.limits ?? {};
-    const { heapMiB } = options;
+    const { heapMiB, stopTimeoutMs = stopTimeoutMsDefault } = options;
     const node = (options.localNode ?? 'app') as NodeId;
     this.#ownsLocal = options.local === undefined;
     this.#reports = new SystemReports(options, platform.clock);
+    const limits = usableLimitsOf(options, this.#warn);
+    this.#placements = new Placements(platform.clock, () => this.#pools.refresh());
     this.local =
       options.local ??
       new NodeRuntime({
@@ -72,6 +81,7 @@ export class ActorSystem {
         clock: platform.clock,
         random: seededRandom(seed).fork(node),
         limits,
+        stopTimeoutMs: handlersMsOf(stopTimeoutMs),
         isStandalone: true,
         ...this.#reports.optionsOfLocal(node),
       });
@@ -82,12 +92,15 @@ export class ActorSystem {
       settings: {
         seed,
         limits,
+        stopTimeoutMs: handlersMsOf(stopTimeoutMs),
         isStandalone: this.local.isStandalone,
         onActorEnded: (id) => this.#placements.forget(id),
         isLogging: options.log !== undefined,
         ...(heapMiB === undefined ? {} : { heapMiB }),
       },
-      stopTimeoutMs: options.stopTimeoutMs ?? stopTimeoutMsDefault,
+      stopTimeoutMs,
+      // A cluster stops its own work first, and its actors never run out of messages.
+      drain: this.local.isStandalone ? (handles, isWhole) => this.#stops.drain(handles, isWhole) : undefined,
       log: this.#reports.log,
       links: {
         connectLocal: (node) => this.#mesh.connectLocal(node),
@@ -95,11 +108,35 @@ export class ActorSystem {
         ended: (node, reason) => this.#mesh.ended(node, reason),
       },
       onReports: (node, reports) => this.#reports.hear(node, reports),
-      onUp: (node, incarnation) => this.#reports.nodeUp(node, incarnation),
-      onDown: (node, incarnation, exit) => this.#reports.nodeDown(node, incarnation, exit),
+      onUp: (node, incarnation) => {
+        this.#restarts.up(node);
+        this.#reports.nodeUp(node, incarnation);
+      },
+      onDown: (node, incarnation, exit) => {
+        this.#restarts.down(node, exit.reason);
+        this.#pools.refresh();
+        this.#reports.nodeDown(node, incarnation, exit, this.#restarts.isDue(node));
+      },
     });
     this.#mesh = new PortMesh(this.local, this.#threads, platform);
+    const parts = {
+      local: this.local,
+      threads: this.#threads,
+      placements: this.#placements,
+      log: this.#reports.log,
+    };
+    const restart = (node: NodeId): Promise<void> => this.restart(node);
+    this.#restarts = new NodeRestarts({
+      ...parts,
+      policy: options.restart,
+      restart,
+      onChange: () => this.#pools.refresh(),
+    });
+    this.#stops = new OrderlyStops({ ...parts, ownsLocal: this.#ownsLocal, mesh: this.#mesh, stopTimeoutMs });
+    this.#pools = new Pools({ ...parts, restarts: this.#restarts, stops: this.#stops, warn: this.#warn });
   }
+
+  readonly #warn = (line: string): void => this.#reports.warn(line);
 
   /**
    * Starts the nodes and connects each to every other.
@@ -172,10 +209,7 @@ export class ActorSystem {
     if (options.restart !== undefined) checkRestartPolicy(options.restart);
     const url = String(moduleUrl);
     if (node === this.local.node) {
-      const { default: definition } = await this.#platform.loadModule(url);
-      if (!isActorDefinition(definition))
-        throw moduleInvalid(url, 'has no default export made by defineActor');
-      this.local.spawn(name, definition, options);
+      this.local.spawn(name, await loadActor(this.#platform, url), options);
       await this.local.started(name);
     } else {
       await this.#placements.spawn(this.#threads.handle(node), name, url, options);
@@ -183,21 +217,61 @@ export class ActorSystem {
     return this.local.ref<M, R>(address);
   }
 
-  /** Terminates the thread of `node` immediately, and resolves when it has ended. */
+  /**
+   * Starts the module's actor under `name` on each of `options.nodes`, and returns a reference to the pool at `app/name`.
+   * The oldest message goes to the member with the fewest in progress, and none is handled twice.
+   *
+   * An ask of the app that is aborted or expires in the queue never runs, and fails with `ERR_ABORTED` or
+   * `ERR_OVERLOADED`. When no member can return, asks fail with `ERR_DEAD_LETTER`. Without `options.restart`, a member
+   * that throws on a message always restarts.
+   * @throws CodedError like {@link spawn}. The members that have started are then stopped again.
+   * @example
+   * ```ts
+   * const parsers = await system.pool<Job, Page>('parser', new URL('./parser.js', import.meta.url));
+   * const page = await parsers.ask(job, { signal });
+   * ```
+   */
+  async pool<M = unknown, R = unknown>(
+    name: string,
+    moduleUrl: URL | string,
+    options: PoolOptions = {},
+  ): Promise<ActorRef<M, R>> {
+    return this.local.ref<M, R>(await this.#pools.start(name, String(moduleUrl), options));
+  }
+
+  /**
+   * Stops an actor or a pool after it has handled the messages that the app sent before. It is not started again with its
+   * node. Resolves when the `stopped` handlers of its children and then its own have settled, and at once if there is no
+   * such actor.
+   * @throws CodedError `ERR_ASK_TIMEOUT` if that takes longer than `stopTimeoutMs`, because a `stopped` handler does not
+   *   settle or the thread is blocked
+   */
+  async stopActor(actor: Pick<ActorRef, 'address'> | Address): Promise<void> {
+    await this.#stops.stopActor(parseAddress(typeof actor === 'string' ? actor : actor?.address));
+  }
+
+  /** Terminates the thread of `node` immediately, and resolves when it has ended. The option `restart` does not apply. */
   async kill(node: string): Promise<void> {
-    await this.#threads.handle(node).kill();
+    const handle = this.#threads.handle(node);
+    this.#restarts.cancel(handle.node);
+    await handle.kill();
   }
 
   /**
    * Restarts `node` as its next incarnation. This terminates its thread if it is still up, connects the new thread to
    * every other node and, unless `respawn` is false, starts the actors from {@link spawn} that had not ended. If a
    * restart is already in progress, the call waits for that one.
-   * @throws CodedError `ERR_STOPPED` if the node is removed or the system is stopped before the new thread starts
+   * @throws CodedError `ERR_STOPPED` if the node is removed or the system is stopped before the new thread starts; what
+   *   {@link spawn} throws if actors fail to start, in which case the others run
    */
-  async restart(node: string, { respawn = true }: { readonly respawn?: boolean } = {}): Promise<void> {
-    return this.#threads.restart(node, async () => {
+  async restart(node: string, options: { readonly respawn?: boolean } = {}): Promise<void> {
+    warnOfUnknown(this.#warn, `restart ${node}`, options, ['respawn']);
+    const { respawn = true } = options;
+    const restarting = this.#threads.restart(node, async () => {
       if (respawn) await this.#placements.respawn(this.#threads.handle(node));
     });
+    this.#restarts.cancel(node as NodeId);
+    return restarting.finally(() => this.#pools.refresh());
   }
 
   /**
@@ -216,10 +290,13 @@ export class ActorSystem {
   }
 
   /**
-   * Stops the actors of `node`, ends its thread and removes the node. Takes at most `stopTimeoutMs` to end the thread.
+   * Stops the actors of `node` as {@link stop} does, ends its thread and removes the node. Takes at most `stopTimeoutMs`.
    */
   async removeNode(node: string): Promise<void> {
-    await this.#threads.remove(node);
+    const removing = this.#threads.remove(node);
+    this.#restarts.cancel(node as NodeId);
+    this.#placements.forgetNode(node);
+    await removing;
     this.#placements.forgetNode(node);
     await this.#mesh.forget(node as NodeId);
   }
@@ -288,7 +365,8 @@ export class ActorSystem {
   }
 
   /**
-   * Stops every actor and every thread. Asks in flight fail with `ERR_STOPPED`. It is safe to call this more than once.
+   * Stops every actor and every thread. The messages that were sent before are handled first, within `stopTimeoutMs`. Of
+   * what remains, asks fail with `ERR_STOPPED` and tells are dead letters. It is safe to call this more than once.
    *
    * It does not wait for a thread that hangs in a system call; see {@link threadsEnded}. If the process exits while
    * such a thread still hangs, it ends itself with SIGKILL, because Node would wait for the thread forever.
@@ -313,7 +391,10 @@ export class ActorSystem {
   }
 
   async #stop(): Promise<void> {
-    await this.#threads.stop();
+    const stopping = this.#threads.stop();
+    for (const node of this.nodes) this.#restarts.cancel(node);
+    await stopping;
+    this.#pools.end();
     if (this.#ownsLocal) await this.local.stop();
   }
 

@@ -286,7 +286,9 @@ test('the conditions of a link outlive the restart of either end', async () => {
   for (const restarted of ['a', 'b']) {
     await system.restart(restarted);
     const message = { do: 'ask', to: 'b/probe', message: { do: 'echo', value: 1 }, timeoutMs: 50 };
-    await expect(a.ask(message, { timeoutMs })).rejects.toMatchObject({ code: 'ERR_ASK_TIMEOUT' });
+    await expect(a.ask(message, { timeoutMs })).rejects.toMatchObject({
+      details: { code: 'ERR_ASK_TIMEOUT' },
+    });
   }
 });
 

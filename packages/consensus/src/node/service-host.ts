@@ -18,8 +18,8 @@ export interface ServiceHostParts extends NodeGroupsParts {
   readonly memory?: MemoryRoom | undefined;
 }
 
-/** The pauses grow so long that the limit is never reached: a disk that fails may come back. */
-const restart: RestartPolicy = { max: 100, withinMs: 60_000, backoffMsMax: 5_000 };
+/** A service actor is never given up, because a disk that fails may come back. */
+const restart: RestartPolicy = { max: Number.MAX_SAFE_INTEGER, withinMs: 60_000, backoffMsMax: 5_000 };
 const mailbox = { capacity: 100_000 };
 
 /** The service actors of a node. Exported for simulators; apps use a `Cluster`. */

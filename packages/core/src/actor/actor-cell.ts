@@ -2,37 +2,56 @@
  * A cell holds one actor on its node, from spawn to end, through any number of restarts.
  *
  * A *life* is one incarnation of the actor: it lasts from a call of the factory to the next failure or the end. The
- * behavior, timers, stash and unanswered asks belong to a life and end with it. A late result of an earlier life is
+ * behavior, timers, stash and work in progress belong to a life and end with it. A late result of an earlier life is
  * recognized by its number and ignored. The mailbox belongs to the cell and survives restarts.
+ *
+ * A message is in progress until its handler has returned and its promise, if any, has settled. A stop first closes the
+ * mailbox, then waits for the work in progress, then stops the children, and then ends the cell.
  */
 
 import type { NodeId } from '../brand.ts';
 import type { Timer } from '../clock.ts';
-import { CodedError, type ErrorData, errorCodes, errorToData } from '../coded-error.ts';
+import { CodedError, type ErrorData, errorToData, hasCode } from '../coded-error.ts';
 import { assertNever, invariant } from '../invariant.ts';
 import { type ActorContextHost, contextFor, type Letter, type LifeResources } from './actor-context.ts';
-import { nobody } from './address.ts';
+import { addressOf, nobody } from './address.ts';
+import { currentScope, inNeutralScope } from './async-scope.ts';
 import type { ActorDefinition, Behavior, Signal, SpawnOptions } from './behavior.ts';
+import { Cleanup } from './cleanup.ts';
+import type { DeadLetter } from './dead-letter.ts';
+import type { WatchAnswer } from './death-watch.ts';
+import { asRejection, errorOfBystander, errorOfHandler, rejectionOf } from './handler-errors.ts';
 import { Mailbox } from './mailbox.ts';
-import { judge } from './supervision.ts';
+import { type RestartPolicy, Supervisor } from './supervision.ts';
+import { WorkInProgress } from './work-in-progress.ts';
 
 export type CellState = 'starting' | 'running' | 'backing-off' | 'stopped';
 
 /** What a cell needs of its node. */
 export interface CellHost extends ActorContextHost<Cell> {
+  /** @internal How long a stop waits for the actor's work. */
+  readonly stopTimeoutMs: number;
   /** The cell has work; the node calls its `work` in the coming turn. */
   ready(cell: Cell): void;
+  /** @internal A handler has returned a promise. */
+  handlerWaits(): void;
   answer(letter: Letter, from: string, value: unknown): void;
   refuse(letter: Letter, from: string, error: ErrorData): void;
-  lost(letter: Letter, to: string, reason: 'stopped' | 'invalid'): void;
-  /** @internal The cell has failed and will be restarted. */
+  lost(letter: Letter, to: string, reason: DeadLetter['reason']): void;
+  /** @internal The cell has failed, and will be restarted. */
   restarting(cell: Cell, error: unknown): void;
   /** The cell has ended, and its name is free. */
   ended(cell: Cell, reason: 'stopped' | 'failed', error: unknown): void;
 }
 
-/** The message of a letter that marks the end of a guest's link. It keeps its place among the guest's letters. */
-const departure = Symbol('departure');
+/** Takes the messages of a pool in place of a behavior, and ends each with `finish` or `putBack`. */
+export interface Dispatcher {
+  readonly hasRoom: boolean;
+  dispatch(letter: Letter): void;
+}
+
+/** It limits only failures of the factory and of callbacks; see `#threw`. */
+const memberPolicy: RestartPolicy = { max: 5, withinMs: 10_000 };
 
 export class Cell {
   readonly name: string;
@@ -43,47 +62,65 @@ export class Cell {
   readonly mailbox: Mailbox<Letter, () => void>;
   /** Senders that were told that this mailbox is full; cleared when it has room again. */
   readonly toldOverloaded = new Set<string>();
+  /** @internal */
+  readonly cleanup: Cleanup;
   readonly #host: CellHost;
+  readonly #isSequential: boolean;
+  readonly #isMember: boolean;
+  readonly #supervisor: Supervisor;
   state: CellState = 'starting';
   restarts = 0;
   /** Whether the cell is in the queue of its node's turn. */
   isQueued = false;
-  /** @internal Whether the actor has ended or has asked to stop. It is never started again. */
+  /** @internal Whether the actor has ended or is stopping. It accepts no more messages. */
   isEnding = false;
   /** @internal Called when `isEnding` becomes true, which is before the reply to the current message is sent. */
   onEnding: (() => void) | undefined;
+  /** @internal */
+  dispatcher: Dispatcher | undefined;
   #life = 0;
   #behavior: Behavior<unknown, unknown> | undefined;
   #resources: LifeResources | undefined;
-  /** Asks whose answer is a promise that has not settled. */
-  readonly #owed = new Set<Letter>();
-  /** A sequential actor waits for its promise, so it handles nothing else. */
-  #isBusy = false;
+  readonly #inProgress = new WorkInProgress();
   /** The timers of a sequential actor that have fired and wait for their turn. */
   readonly #dueTimers: (() => unknown)[] = [];
   /** The messages that have waited for an async timer precede the next one, or a slow periodic timer would starve them. */
   #lettersBeforeTimers = 0;
-  #failuresMs: number[] = [];
+  /** Whether the actor has stopped itself, so that even the messages in its mailbox are not handled. */
+  #skipsLetters = false;
+  #stopsChildren = false;
+  #stopDueMs = Infinity;
   #backOff: Timer | undefined;
-  /** Resolves when the previous life has released its resources. */
-  closed: Promise<void> = Promise.resolve();
+  #stopDeadline: Timer | undefined;
   #settleStarted: { resolve(): void; reject(error: unknown): void } | undefined;
   /** Resolves when the factory has succeeded for the first time; rejects if the cell ends before. */
   readonly started: Promise<void>;
+  #tellEnded: (() => void) | undefined;
+  readonly #ended = new Promise<void>((resolve) => {
+    this.#tellEnded = resolve;
+  });
 
+  /** @param isMember whether the actor is a member of a pool */
   constructor(
     host: CellHost,
     name: string,
     definition: ActorDefinition,
     options: SpawnOptions,
     parent: Cell | undefined,
+    isMember = false,
   ) {
     this.#host = host;
     this.name = name;
     this.definition = definition;
     this.options = options;
     this.parent = parent;
+    this.#isMember = isMember;
+    this.#isSequential =
+      options.turns === 'sequential' ||
+      (options.turns !== 'interleaved' && definition.options.turns === 'sequential');
+    this.#supervisor = new Supervisor(options.restart ?? (isMember ? memberPolicy : undefined), host.clock);
     this.mailbox = new Mailbox(options.mailbox ?? {});
+    this.cleanup = new Cleanup(name, host);
     this.started = new Promise((resolve, reject) => {
       this.#settleStarted = { resolve, reject };
     });
@@ -91,78 +128,122 @@ export class Cell {
     this.started.catch(() => {});
   }
 
+  /** Resolves when the previous life has released its resources. */
+  get closed(): Promise<void> {
+    return this.cleanup.settled;
+  }
+
+  /** @internal Resolves when the cell has ended and released its resources. */
+  async gone(): Promise<void> {
+    await this.#ended;
+    await this.closed;
+  }
+
+  /** @internal */
+  get isGone(): boolean {
+    return this.state === 'stopped' && !this.cleanup.isPending;
+  }
+
+  get #address(): string {
+    return addressOf(this.#host.node, this.name);
+  }
+
+  /** @internal Starts the actor when the earlier holder of its name is gone. Its messages wait. */
+  startAfter(predecessor: Cell): void {
+    this.cleanup.waitFor(predecessor.gone());
+    void this.closed.then(() => {
+      if (this.state === 'starting') this.start();
+    });
+  }
+
   start(): void {
-    const life = ++this.#life;
-    this.state = 'starting';
-    this.#resources = contextFor(this, this.#host);
-    let made: Behavior<unknown, unknown> | Promise<Behavior<unknown, unknown>>;
-    try {
-      made = this.definition.factory(this.#resources.context);
-    } catch (error) {
-      this.#fail(error);
-      return;
-    }
-    if (!isThenable(made)) {
-      this.#run(made);
-      return;
-    }
-    made.then(
-      (behavior) => {
-        if (life === this.#life) this.#run(behavior);
-        else this.closed = this.#close(this.closed, [], behavior);
-      },
-      (error) => {
-        if (life === this.#life) this.#fail(error);
-      },
-    );
+    inNeutralScope(() => {
+      const life = ++this.#life;
+      this.state = 'starting';
+      const resources = contextFor(this, this.#host);
+      this.#resources = resources;
+      // A child that escalates can end this life even before a plain factory returns.
+      const run = (behavior: Behavior<unknown, unknown>): void =>
+        life === this.#life ? this.#run(behavior) : this.cleanup.add(behavior);
+      const fail = (error: unknown): void => this.#failIn(life, error);
+      try {
+        const made = this.definition.factory(resources.context);
+        if (isThenable(made)) made.then(run, fail);
+        else run(made);
+      } catch (error) {
+        fail(error);
+      }
+    });
   }
 
   /** Handles the next task or message. Returns whether there was one. */
   work(): boolean {
     if (this.state !== 'running' || this.#isBusy) return false;
-    const task = this.mailbox.takeTask();
-    if (task !== undefined) {
-      this.#guard(task);
-      return true;
+    const task = this.mailbox.takeTask() ?? (this.#mayRunTimer ? this.#dueTimers.shift() : undefined);
+    if (task !== undefined) this.#guard(task);
+    else {
+      const letter = this.#mayTakeLetter ? this.mailbox.take() : undefined;
+      if (letter === undefined) return false;
+      this.#open(letter);
     }
-    const timer = this.#mayRunTimer ? this.#dueTimers.shift() : undefined;
-    if (timer !== undefined) {
-      this.#guard(timer);
-      return true;
-    }
-    const letter = this.mailbox.take();
-    if (letter === undefined) return false;
-    if (this.#lettersBeforeTimers > 0) this.#lettersBeforeTimers--;
-    if (this.toldOverloaded.size > 0 && this.mailbox.depth * 2 <= this.mailbox.capacity)
-      this.toldOverloaded.clear();
-    if (letter.message === departure) this.#guard(() => this.#behavior?.guestLeft?.(letter.fromNode));
-    else this.#handle(letter);
+    if (this.isEnding) this.#continueStop();
     return true;
   }
 
   /** Whether `work` would handle something. */
   get hasWork(): boolean {
-    return this.state === 'running' && !this.#isBusy && (!this.mailbox.isEmpty || this.#dueTimers.length > 0);
+    if (this.state !== 'running' || this.#isBusy) return false;
+    return this.mailbox.hasTasks || this.#dueTimers.length > 0 || this.#mayTakeLetter;
+  }
+
+  /** @internal Asks for a turn if there is work. */
+  wake(): void {
+    if (this.hasWork) this.#host.ready(this);
+  }
+
+  /** A sequential actor waits for its promise, so it handles nothing else. */
+  get #isBusy(): boolean {
+    return this.#isSequential && this.#inProgress.size > 0;
+  }
+
+  get #mayTakeLetter(): boolean {
+    return this.mailbox.depth > 0 && (this.dispatcher === undefined || this.dispatcher.hasRoom);
   }
 
   get #mayRunTimer(): boolean {
     return this.#dueTimers.length > 0 && (this.#lettersBeforeTimers === 0 || this.mailbox.isEmpty);
   }
 
-  signal(signal: Signal): void {
-    this.#enqueue(() => {
-      // The link may have duplicated the signal, or the actor has stopped watching since.
-      if (signal.type === 'terminated' && !this.#resources?.watched.delete(signal.address)) return;
-      return this.#behavior?.signal?.(signal);
-    });
+  /**
+   * Whether a stop has finished the work that it found. Timers run until then, because that work may wait for
+   * them, and not afterwards, because they could keep the actor busy forever.
+   */
+  get #isWindingDown(): boolean {
+    return this.isEnding && this.mailbox.depth === 0 && this.#inProgress.hasOnlyLate;
+  }
+
+  /** @internal Whether the current life watches the actor at `address`. */
+  isWatching(address: string): boolean {
+    return this.#resources?.watches.has(address) === true;
+  }
+
+  /** @param answer identifies the watch that a signal from another node ends */
+  signal(signal: Signal, answer?: WatchAnswer): void {
+    const isWanted =
+      signal.type === 'terminated' ? this.#resources?.watches.end(signal.address, answer) : () => true;
+    if (isWanted !== undefined) this.#enqueue(() => isWanted() && this.#behavior?.signal?.(signal));
   }
 
   /** Adds a letter to the mailbox. Returns the letter that is lost because it is full, if any. */
   offer(letter: Letter): Letter | undefined {
+    if (this.isEnding) {
+      this.#turnAway(letter);
+      return undefined;
+    }
     const displaced = this.mailbox.offer(letter);
-    if (displaced?.message !== departure) return displaced;
+    if (displaced?.notice === undefined) return displaced;
     // It was the oldest letter, so it is still in order as a task, which cannot be dropped.
-    this.#enqueue(() => this.#behavior?.guestLeft?.(displaced.fromNode));
+    this.mailbox.offerTask(displaced.notice);
     return undefined;
   }
 
@@ -171,43 +252,123 @@ export class Cell {
     for (const sender of this.toldOverloaded)
       if (sender.startsWith(`${guest}/`)) this.toldOverloaded.delete(sender);
     if (this.state === 'running' && this.#behavior?.guestLeft === undefined) return;
-    this.mailbox.append({ fromNode: guest, fromName: nobody, ask: 0, message: departure });
-    this.#host.ready(this);
+    this.#afterLetters(() => this.#behavior?.guestLeft?.(guest));
+  }
+
+  /** @internal Resolves when the messages that wait now, and all that is in progress beside them, have been handled. */
+  caughtUp(): Promise<void> {
+    const caughtUp = new Promise<void>((resolve) => {
+      const whenSettled = (): void => this.#inProgress.whenSettled(resolve);
+      if (this.mailbox.depth === 0 || this.isEnding) whenSettled();
+      else this.#afterLetters(whenSettled);
+    });
+    return Promise.race([caughtUp, this.#ended]);
   }
 
   /** Runs `task` once the actor is idle, and treats an error or a rejection as a failure of the actor. */
   perform(task: () => void): void {
-    if (this.state === 'stopped') return;
-    if (this.definition.options.turns === 'sequential') {
+    if (this.state === 'stopped' || (this.state === 'running' && this.#isWindingDown)) return;
+    if (this.state !== 'running') {
+      if (this.#isSequential) this.#dueTimers.push(task);
+      else this.#enqueue(task);
+    } else if (this.#isSequential) {
       this.#dueTimers.push(task);
       this.#host.ready(this);
-    } else if (this.state === 'running') this.#guard(task);
-    else this.#enqueue(task);
+    } else if (this.#host.isStandalone) inNeutralScope(() => this.#guard(task));
+    else this.#guard(task);
   }
 
   stash(): void {
     const resources = this.#resources;
-    invariant(resources?.current !== undefined, 'stash() is for the message that receive is handling');
+    invariant(
+      resources?.current !== undefined,
+      'stash() is for the message that receive is handling, and must be called before any await',
+    );
     if (resources.stashed.length >= this.mailbox.capacity) {
-      throw new CodedError(
-        'ERR_OVERLOADED',
-        `${this.name}: the stash is full: ${this.mailbox.capacity} messages are stashed`,
-      );
+      const line = `${this.name}: the stash is full: ${this.mailbox.capacity} messages are stashed`;
+      throw asRejection(new CodedError('ERR_OVERLOADED', line), 'overloaded');
     }
     resources.stashed.push(resources.current);
     resources.current = undefined;
   }
 
   unstashAll(): void {
-    const stashed = this.#resources?.stashed.splice(0) ?? [];
-    this.mailbox.putBack(stashed);
-    if (stashed.length > 0) this.#host.ready(this);
+    if (this.#skipsLetters) return;
+    this.mailbox.putBack(this.#resources?.stashed.splice(0) ?? []);
+    this.wake();
   }
 
-  /** Ends the actor after the message that is being handled. */
+  /** @internal Ends a message that was dispatched. Returns false if it has been reported already, at the cell's end. */
+  finish(letter: Letter): boolean {
+    const wasOpen = this.#inProgress.delete(letter);
+    this.#continueStopSoon();
+    this.wake();
+    return wasOpen;
+  }
+
+  /** @internal Returns a message that was dispatched to the head of the mailbox. Returns false like {@link finish}. */
+  putBack(letter: Letter): boolean {
+    if (this.#inProgress.has(letter)) this.mailbox.putBack([letter]);
+    return this.finish(letter);
+  }
+
+  /** @internal Removes a letter from the mailbox. Returns false if it does not wait there. */
+  withdraw(letter: Letter): boolean {
+    this.#continueStopSoon();
+    return this.mailbox.withdraw(letter);
+  }
+
+  /** Ends the actor after the messages that are in progress. */
   stopSoon(): void {
+    this.#skipsLetters = true;
+    this.stop();
+    this.#turnAwayAll();
+  }
+
+  /** @internal Ends the actor after the messages that it has accepted, and after `withinMs` at the latest. */
+  stop(withinMs = this.#host.stopTimeoutMs): void {
+    if (this.state === 'stopped') return;
     this.#markEnding();
-    this.#enqueue(() => this.end('stopped', undefined));
+    const { clock } = this.#host;
+    const dueMs = clock.nowMs() + withinMs;
+    if (dueMs >= this.#stopDueMs) return;
+    this.#stopDueMs = dueMs;
+    this.#stopDeadline?.cancel();
+    this.#stopDeadline = clock.after(withinMs, () => this.#cutOff());
+    if (this.state === 'running') this.#continueStopSoon();
+    else this.#continueStop();
+  }
+
+  /** @internal The time that a stop has left. */
+  get stopMsLeft(): number {
+    return Math.min(this.#host.stopTimeoutMs, Math.max(0, this.#stopDueMs - this.#host.clock.nowMs()));
+  }
+
+  /** The caller may be a handler of this actor, so the stop continues after a task in its next turn. */
+  #continueStopSoon(): void {
+    if (this.isEnding) this.#enqueue(() => {});
+  }
+
+  #continueStop(): void {
+    if (this.state === 'stopped' || this.mailbox.depth > 0 || this.#inProgress.size > 0) return;
+    // A factory that is running is work in progress too.
+    if (this.state === 'starting' && this.#resources !== undefined) return;
+    if (this.children.size === 0) this.end('stopped', undefined);
+    else if (!this.#stopsChildren) {
+      this.#stopsChildren = true;
+      for (const child of [...this.children]) child.stop(this.stopMsLeft);
+    }
+  }
+
+  #cutOff(): void {
+    for (const child of [...this.children]) child.#cutOff();
+    if (this.state === 'stopped') return;
+    const count = this.#inProgress.size + (this.state === 'starting' ? 1 : 0);
+    if (count > 0) {
+      const line = `actor ${this.#address} was stopped with ${count} of its handlers still running, because they took longer than stopTimeoutMs allows`;
+      this.#host.log.error(line);
+    }
+    this.end('stopped', undefined);
   }
 
   #markEnding(): void {
@@ -220,17 +381,36 @@ export class Cell {
   end(reason: 'stopped' | 'failed', error: unknown): void {
     if (this.state === 'stopped') return;
     this.#markEnding();
-    const stopped = new CodedError('ERR_STOPPED', `actor ${this.name} has ${reason}`);
-    this.#endLife(errorToData(error ?? stopped));
     this.state = 'stopped';
+    const stopped = new CodedError('ERR_STOPPED', `actor ${this.name} has ${reason}`);
+    this.#endLife(() => errorToData(stopped));
     this.#backOff?.cancel();
-    for (let letter = this.mailbox.take(); letter !== undefined; letter = this.mailbox.take()) {
-      if (letter.ask !== 0) this.#host.refuse(letter, this.name, errorToData(stopped));
-      else if (letter.message !== departure) this.#host.lost(letter, this.name, 'stopped');
-    }
-    this.parent?.children.delete(this);
+    this.#stopDeadline?.cancel();
+    this.#turnAwayAll(reason);
+    const { parent } = this;
+    parent?.children.delete(this);
+    parent?.cleanup.include(this.cleanup);
     this.#settleStarted?.reject(error ?? stopped);
+    this.#tellEnded?.();
     this.#host.ended(this, reason, error);
+    if (parent !== undefined) parent.#continueStopSoon();
+  }
+
+  #turnAwayAll(reason: 'stopped' | 'failed' = 'stopped'): void {
+    for (let letter = this.mailbox.take(); letter !== undefined; letter = this.mailbox.take())
+      this.#turnAway(letter, reason);
+  }
+
+  /** Reports a letter that the actor will not handle. */
+  #turnAway(letter: Letter, reason: 'stopped' | 'failed' = 'stopped'): void {
+    if (letter.notice !== undefined) this.mailbox.offerTask(letter.notice);
+    else if (letter.ask === 0) this.#host.lost(letter, this.name, 'stopped');
+    else {
+      // With this code, a pool knows that another member may take the message.
+      const code = this.#isMember ? 'ERR_DEAD_LETTER' : 'ERR_STOPPED';
+      const error = new CodedError(code, `actor ${this.name} has ${reason}`);
+      this.#host.refuse(letter, this.name, errorToData(error));
+    }
   }
 
   #run(behavior: Behavior<unknown, unknown>): void {
@@ -245,8 +425,10 @@ export class Cell {
     }
     this.#behavior = behavior;
     this.state = 'running';
+    this.#supervisor.started();
     this.#settleStarted?.resolve();
-    if (this.hasWork) this.#host.ready(this);
+    this.#continueStopSoon();
+    this.wake();
   }
 
   #enqueue(task: () => unknown): void {
@@ -256,85 +438,112 @@ export class Cell {
     this.#host.ready(this);
   }
 
+  /** Runs `notice` after the letters that are in the mailbox. */
+  #afterLetters(notice: () => unknown): void {
+    this.mailbox.append({ fromNode: this.#host.node, fromName: nobody, ask: 0, message: undefined, notice });
+    this.#host.ready(this);
+  }
+
   /** Supervises a callback other than `receive`. */
   #guard(task: () => unknown): void {
     const life = this.#life;
+    const isLate = this.isEnding;
     try {
-      const result = task();
+      const result = this.#host.isStandalone ? currentScope().runInAsyncScope(task) : task();
       if (!isThenable(result)) return;
       const resolved = (): void => {
         this.#lettersBeforeTimers = this.mailbox.depth;
       };
-      this.#await(life, result, resolved, (error) => this.#fail(error));
+      this.#await(life, { isLate }, result, resolved, (error) => this.#fail(error));
     } catch (error) {
-      this.#fail(error);
+      this.#failIn(life, error);
     }
+  }
+
+  #open(letter: Letter): void {
+    if (this.#lettersBeforeTimers > 0) this.#lettersBeforeTimers--;
+    if (this.toldOverloaded.size > 0 && this.mailbox.depth * 2 <= this.mailbox.capacity)
+      this.toldOverloaded.clear();
+    if (letter.notice !== undefined) this.#guard(letter.notice);
+    else if (this.dispatcher !== undefined) {
+      this.#inProgress.add(letter);
+      this.dispatcher.dispatch(letter);
+    } else if (!this.#host.isStandalone) this.#handle(letter);
+    else (letter.scope ?? currentScope()).runInAsyncScope(this.#handle, this, letter);
   }
 
   #handle(letter: Letter): void {
     const resources = this.#resources;
     const behavior = this.#behavior;
-    if (resources === undefined || behavior === undefined) return;
+    invariant(resources !== undefined && behavior !== undefined, 'a running actor has a behavior');
     let { message } = letter;
     if (this.definition.options.accepts !== undefined) {
       try {
         message = this.definition.options.accepts(message, 'message');
       } catch (error) {
-        if (letter.ask !== 0) this.#host.refuse(letter, this.name, errorToData(error, 'ERR_FRAME_INVALID'));
-        else this.#host.lost(letter, this.name, 'invalid');
+        this.#reject(letter, errorToData(error, 'ERR_FRAME_INVALID'), 'invalid');
         return;
       }
     }
     const life = this.#life;
     resources.current = letter;
     let answer: unknown;
+    let isAsync: boolean;
     try {
       const from = this.#host.refFrom(this.name, letter.fromNode, letter.fromName, letter.isFromGuest);
       answer = behavior.receive(message, from);
+      isAsync = isThenable(answer);
     } catch (error) {
+      const wasStashed = resources.current === undefined;
       resources.current = undefined;
-      if (life === this.#life) this.#threw(letter, error);
-      else if (letter.ask !== 0) this.#host.refuse(letter, this.name, errorToData(error));
+      if (life !== this.#life) this.#failIn(life, error);
+      else if (wasStashed) this.#threwAfterStash(letter, error);
+      else this.#threw(letter, error);
       return;
     }
-    const wasStashed = resources.current === undefined;
+    // Otherwise it was stashed, and gets its reply when it is handled again; or the life has ended and answered it.
+    const isOpen = resources.current !== undefined;
     resources.current = undefined;
-    if (isThenable(answer)) this.#answerLater(life, letter, answer);
-    else if (letter.ask !== 0 && !wasStashed) this.#host.answer(letter, this.name, answer);
+    if (!isAsync) {
+      if (isOpen) this.#answer(letter, answer);
+    } else if (isOpen) {
+      const resolved = (value: unknown): void => this.#answer(letter, value);
+      this.#await(life, letter, answer, resolved, (error) => this.#threw(letter, error));
+    } else {
+      const rejected = (error: unknown): void => this.#threwAfterStash(letter, error);
+      this.#await(life, { isLate: false }, answer, () => {}, rejected);
+    }
   }
 
-  #answerLater(life: number, letter: Letter, answer: PromiseLike<unknown>): void {
-    if (letter.ask !== 0) this.#owed.add(letter);
-    this.#await(
-      life,
-      answer,
-      (value) => {
-        this.#owed.delete(letter);
-        if (letter.ask !== 0) this.#host.answer(letter, this.name, value);
-      },
-      (error) => {
-        this.#owed.delete(letter);
-        this.#threw(letter, error);
-      },
-    );
+  #answer(letter: Letter, value: unknown): void {
+    if (letter.ask !== 0) this.#host.answer(letter, this.name, letter.isTell === true ? undefined : value);
+  }
+
+  #reject(letter: Letter, error: ErrorData, reason: DeadLetter['reason']): void {
+    if (letter.ask !== 0) this.#host.refuse(letter, this.name, error);
+    else this.#host.lost(letter, this.name, reason);
   }
 
   #await(
     life: number,
-    result: PromiseLike<unknown>,
+    work: Letter | { readonly isLate: boolean },
+    result: unknown,
     resolved: (value: unknown) => void,
     rejected: (error: unknown) => void,
   ): void {
-    if (life === this.#life && this.definition.options.turns === 'sequential') this.#isBusy = true;
-    const settled = (then: () => void): void => {
-      if (life !== this.#life) return;
-      this.#isBusy = false;
-      then();
-      if (this.hasWork) this.#host.ready(this);
+    if (life === this.#life) this.#inProgress.add(work);
+    if (this.#host.isStandalone) this.#host.handlerWaits();
+    const settled = <T>(then: (outcome: T) => void, outcome: T): void => {
+      this.#inProgress.delete(work);
+      then(outcome);
+      if (this.isEnding && !this.mailbox.hasTasks) this.#continueStop();
+      this.wake();
     };
-    result.then(
-      (value) => settled(() => resolved(value)),
-      (error) => settled(() => rejected(error)),
+    Promise.resolve(result).then(
+      (value) => {
+        if (life === this.#life) settled(resolved, value);
+      },
+      (error: unknown) => (life === this.#life ? settled(rejected, error) : this.#failIn(life, error)),
     );
   }
 
@@ -343,24 +552,48 @@ export class Cell {
    * leaving out the ask. Any other error is a failure of the actor.
    */
   #threw(letter: Letter, error: unknown): void {
-    if (letter.ask !== 0) this.#host.refuse(letter, this.name, errorToData(error));
-    if (!isCoded(error) || (letter.ask === 0 && letter.isFromGuest !== true)) this.#fail(error);
-    else if (letter.ask === 0) this.#host.lost(letter, this.name, 'invalid');
+    const { data, isCoded } = errorOfHandler(this.#address, error, this.#host.isStandalone || this.#isMember);
+    const isAsk = letter.ask !== 0 && letter.isTell !== true;
+    const rejection = rejectionOf(error);
+    if (rejection !== undefined || ((isAsk || letter.isFromGuest === true) && isCoded)) {
+      this.#reject(letter, data, rejection ?? 'invalid');
+      return;
+    }
+    if (isAsk) this.#host.refuse(letter, this.name, data);
+    else this.#answer(letter, undefined);
+    // One bad message says nothing about the next, so it must not cost a pool its member.
+    if (this.#isMember && this.options.restart === undefined) this.#supervisor.forget();
+    this.#fail(error);
+  }
+
+  /** A message that still waits is withdrawn, or it would be handled after its sender was told of the error. */
+  #threwAfterStash(letter: Letter, error: unknown): void {
+    const stashed = this.#resources?.stashed ?? [];
+    const at = stashed.lastIndexOf(letter);
+    if (at >= 0) stashed.splice(at, 1);
+    if (at >= 0 || this.mailbox.withdraw(letter)) this.#threw(letter, error);
+    else this.#fail(error);
+  }
+
+  #failIn(life: number, error: unknown): void {
+    if (life === this.#life) this.#fail(error);
+    // The end of a life makes its calls fail with this code. A cluster reports its own failures.
+    else if (this.#host.isStandalone && !hasCode(error, 'ERR_STOPPED')) {
+      const line = `a handler of actor ${this.#address} failed after the actor had stopped or failed`;
+      this.#host.log.error(line, { error: errorToData(error) });
+    }
   }
 
   #fail(error: unknown): void {
     if (this.state === 'stopped') return;
     const { clock, log } = this.#host;
-    this.#endLife(errorToData(error));
-    const nowMs = clock.nowMs();
-    const policy = this.options.restart;
-    this.#failuresMs.push(nowMs);
-    const judged = judge(this.#failuresMs, nowMs, policy);
-    const verdict = this.isEnding && judged.type === 'restart' ? ({ type: 'stop' } as const) : judged;
+    const judged = this.#supervisor.failed();
+    this.#endLife(() => errorOfBystander(this.#address, error));
+    const isNeeded = !this.isEnding || (!this.#skipsLetters && this.mailbox.depth > 0);
+    const verdict = judged.type === 'restart' && !isNeeded ? ({ type: 'stop' } as const) : judged;
     log.warn(`actor ${this.name} failed`, { error: errorToData(error), verdict: verdict.type });
     switch (verdict.type) {
       case 'restart':
-        this.#failuresMs = this.#failuresMs.slice(-((policy?.max ?? 0) + 1));
         this.state = 'backing-off';
         this.#backOff = clock.after(verdict.afterMs, () => void this.#restart());
         this.#host.restarting(this, error);
@@ -386,49 +619,44 @@ export class Cell {
 
   async #restart(): Promise<void> {
     const life = this.#life;
-    await this.closed;
+    for (let closed: Promise<void> | undefined; closed !== this.closed; ) {
+      closed = this.closed;
+      await closed;
+    }
     if (life !== this.#life || this.state !== 'backing-off') return;
     this.restarts++;
     this.start();
   }
 
-  /** Ends the current life: its children, timers, watches and unanswered asks, and then the behavior. */
-  #endLife(owed: ErrorData): void {
+  /** Ends the current life: its children, timers, watches and work in progress, and then the behavior. */
+  #endLife(errorOfAsks: () => ErrorData): void {
     this.#life++;
     const behavior = this.#behavior;
+    const resources = this.#resources;
     this.#behavior = undefined;
-    this.#isBusy = false;
-    this.#dueTimers.length = 0;
-    const children = [...this.children];
-    for (const child of children) child.end('stopped', undefined);
-    this.mailbox.putBack(this.#resources?.stashed ?? []);
-    this.#resources?.release();
     this.#resources = undefined;
-    for (const letter of this.#owed) this.#host.refuse(letter, this.name, owed);
-    this.#owed.clear();
-    this.closed = this.#close(this.closed, children, behavior);
-  }
-
-  /** Calls `stopped` after the earlier lives and the children have released their resources. Never rejects. */
-  async #close(
-    before: Promise<void>,
-    children: readonly Cell[],
-    behavior: Behavior<unknown, unknown> | undefined,
-  ): Promise<void> {
-    await Promise.all([before, ...children.map((child) => child.closed)]);
-    try {
-      await behavior?.stopped?.();
-    } catch (error) {
-      this.#host.log.error(`actor ${this.name}: stopped() failed`, { error: errorToData(error) });
+    this.#dueTimers.length = 0;
+    this.#stopsChildren = false;
+    for (const child of [...this.children]) child.end('stopped', undefined);
+    const open = this.#inProgress.takeLetters();
+    if (resources !== undefined) {
+      if (resources.current !== undefined) open.push(resources.current);
+      resources.current = undefined;
+      this.mailbox.putBack(resources.stashed.splice(0));
+      resources.release();
     }
+    let error: ErrorData | undefined;
+    for (const letter of open) {
+      if (letter.isTell === true) this.#answer(letter, undefined);
+      else if (letter.ask !== 0) {
+        error ??= errorOfAsks();
+        this.#host.refuse(letter, this.name, error);
+      }
+    }
+    this.cleanup.add(behavior);
   }
 }
 
 function isThenable<T>(value: T | PromiseLike<T>): value is PromiseLike<T> & Promise<T> {
   return typeof value === 'object' && value !== null && typeof (value as PromiseLike<T>).then === 'function';
-}
-
-/** Whether `error` has one of our codes. It may come from another copy of the class. */
-function isCoded(error: unknown): boolean {
-  return error instanceof Error && Object.hasOwn(errorCodes, String((error as { code?: unknown }).code));
 }

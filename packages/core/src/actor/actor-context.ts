@@ -1,5 +1,6 @@
 /** The context that an actor's factory is given, and the resources that end with that life of the actor. */
 
+import type { AsyncResource } from 'node:async_hooks';
 import type { NodeId } from '../brand.ts';
 import { type Clock, delayMsMax, platformKey, type Timer } from '../clock.ts';
 import { CodedError, messageOf, optionInvalid } from '../coded-error.ts';
@@ -8,8 +9,15 @@ import type { Log } from '../log.ts';
 import type { Random } from '../random.ts';
 import type { ActorRef } from './actor-ref.ts';
 import { type Address, parseAddress } from './address.ts';
-import type { ActorContext, ActorDefinition, ActorTimers, SpawnOptions } from './behavior.ts';
-import type { Party } from './death-watch.ts';
+import { inNeutralScope } from './async-scope.ts';
+import {
+  type ActorContext,
+  type ActorDefinition,
+  type ActorTimers,
+  isActorDefinition,
+  type SpawnOptions,
+} from './behavior.ts';
+import { type Party, Watches } from './death-watch.ts';
 
 /** A message in a mailbox. `ask` is 0 for a tell. */
 export interface Letter {
@@ -19,6 +27,12 @@ export interface Letter {
   readonly message: unknown;
   /** Whether it arrived over the link of a guest. */
   readonly isFromGuest?: boolean;
+  /** @internal Whether it was sent as a tell. That of a pool has an `ask` too, because the pool must learn when the slot is free. */
+  readonly isTell?: boolean;
+  /** @internal The async context of a sender in the same thread. */
+  readonly scope?: AsyncResource | undefined;
+  /** @internal Called in place of `receive`. It keeps its place among the messages, and is never dropped. */
+  readonly notice?: () => void;
 }
 
 /** What a context needs of its actor. */
@@ -48,7 +62,13 @@ export interface ActorContextHost<Cell extends ContextCell> {
     definition: ActorDefinition,
     options: SpawnOptions,
   ): Cell;
-  watch(watcher: string, target: Party): void;
+  /** @internal A name for a child of `parent` that this node has not given before. */
+  nameUnder(parent: string): string;
+  /** @internal @throws CodedError `ERR_OPTION_INVALID` if `target` is an actor, but no child of `parent` */
+  stopChild(parent: Cell, target: Party): Promise<void>;
+  /** @internal A number for a watch, higher than all before. */
+  nextWatchRequest(): number;
+  watch(watcher: string, target: Party, request?: number): void;
   unwatch(watcher: string, target: Party): void;
   incarnationOf(peer: NodeId): number | undefined;
   signsOfLife(peer: NodeId): SignsOfLife | undefined;
@@ -61,7 +81,7 @@ export interface LifeResources {
   current: Letter | undefined;
   readonly stashed: Letter[];
   /** The actors that this life watches and that have not ended. */
-  readonly watched: Map<Address, Party>;
+  readonly watches: Watches;
   /** Cancels timers and watches. */
   release(): void;
 }
@@ -71,7 +91,7 @@ export function contextFor<Cell extends ContextCell>(
   host: ActorContextHost<Cell>,
 ): LifeResources {
   const timers = new LifeTimers(cell, host.clock);
-  const watched = new Map<Address, Party>();
+  const watches = new Watches();
   // An async callback may continue after its life has ended. Nothing would release what it starts then.
   let isReleased = false;
   const ref = (address: Address): ActorRef<never, never> => {
@@ -88,21 +108,35 @@ export function contextFor<Cell extends ContextCell>(
     node: host.node,
     argument: cell.options.argument,
     mailboxDepth: () => cell.mailbox.depth,
-    spawn(name, definition, options = {}) {
+    spawn(first: unknown, ...rest: unknown[]) {
+      const [name, definition, options = {}] = isActorDefinition(first)
+        ? [host.nameUnder(cell.name), first, ...rest]
+        : [first, ...rest];
       if (isReleased)
         throw new CodedError('ERR_STOPPED', `spawn ${name}: its parent ${cell.name} has stopped or failed`);
-      const child = host.spawnUnder(cell, name, definition as ActorDefinition, options);
+      const child = host.spawnUnder(
+        cell,
+        name as string,
+        definition as ActorDefinition,
+        options as SpawnOptions,
+      );
       return host.refFrom(cell.name, host.node, child.name) as ActorRef<never, never>;
+    },
+    stopChild(child) {
+      const target = parseAddress(child?.address);
+      // The children of a life that has ended have ended with it, and their names may be in use again.
+      return isReleased ? Promise.resolve() : host.stopChild(cell, target);
     },
     watch({ address }) {
       const target = parseAddress(address);
       if (isReleased) return;
-      watched.set(address, target);
-      host.watch(cell.name, target);
+      const request = host.nextWatchRequest();
+      watches.add(address, target, request);
+      host.watch(cell.name, target, request);
     },
     unwatch({ address }) {
       if (isReleased) return;
-      watched.delete(address);
+      watches.cancel(address);
       host.unwatch(cell.name, parseAddress(address));
     },
     incarnationOf: (peer) => host.incarnationOf(peer),
@@ -112,8 +146,12 @@ export function contextFor<Cell extends ContextCell>(
     // In a cluster, such an error has to stop the whole node.
     clock: host.isStandalone ? supervised(host.clock, fail) : host.clock,
     random: host.random.fork(cell.name),
-    stash: () => cell.stash(),
-    unstashAll: () => cell.unstashAll(),
+    stash() {
+      if (!isReleased) cell.stash();
+    },
+    unstashAll() {
+      if (!isReleased) cell.unstashAll();
+    },
     stop() {
       if (!isReleased) cell.stopSoon();
     },
@@ -123,11 +161,11 @@ export function contextFor<Cell extends ContextCell>(
     context,
     current: undefined,
     stashed: [],
-    watched,
+    watches,
     release() {
       isReleased = true;
       timers.close();
-      for (const target of watched.values()) host.unwatch(cell.name, target);
+      for (const target of watches.targets) host.unwatch(cell.name, target);
     },
   };
 }
@@ -135,7 +173,7 @@ export function contextFor<Cell extends ContextCell>(
 function supervised(clock: Clock, fail: (error: unknown) => void): Clock {
   const guarded = (run: () => unknown) => async (): Promise<void> => {
     try {
-      await run();
+      await inNeutralScope(run);
     } catch (error) {
       fail(error);
     }

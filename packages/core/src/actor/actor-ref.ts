@@ -34,11 +34,12 @@ export interface ActorRef<M = unknown, R = unknown> {
    * - `ERR_ASK_TIMEOUT`: there was no reply in time. The message may have been handled.
    * - `ERR_DEAD_LETTER`: there is no such actor.
    * - `ERR_OVERLOADED`: the actor's mailbox is full. The message was not handled.
-   * - `ERR_ACTOR_FAILED`: the actor threw.
+   * - `ERR_ACTOR_FAILED`: the actor threw, also if that was one of these errors from a call of its own. `details.code`
+   *   has the original code.
    * - `ERR_STOPPED`: the actor, its node or this node stopped. The message may have been handled.
    * - `ERR_ABORTED`: `signal` was aborted before the message was sent.
    * - `ERR_OUTCOME_UNKNOWN`: `signal` was aborted after the message was sent.
-   * - `ERR_VALUE_INVALID`: the message cannot be encoded.
+   * - `ERR_VALUE_INVALID`: the message or its reply cannot be encoded.
    * - Any `CodedError` that the actor threw as its reply.
    * @example
    * ```ts

@@ -4,13 +4,14 @@
  * One timer serves them all. It is set to the earliest deadline, and scans the table when it fires. A timer for
  * each ask would cost more than the ask, and most asks are answered long before their deadline.
  */
-import { abortSignalWanted, isAbortSignal, onAbort } from '../abort-signal.ts';
+import { abortedBy, abortSignalWanted, isAbortSignal, onAbort } from '../abort-signal.ts';
 import type { NodeId } from '../brand.ts';
 import { type Clock, delayMsMax, type Timer } from '../clock.ts';
 import { CodedError, optionInvalid } from '../coded-error.ts';
 import { atDeadline } from '../deadline.ts';
 import type { Random } from '../random.ts';
 import { type AskOptions, askTimeoutMs } from './actor-ref.ts';
+import { asFailedAsk } from './handler-errors.ts';
 
 interface PendingAsk {
   readonly node: NodeId;
@@ -21,6 +22,8 @@ interface PendingAsk {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
   readonly release: (() => void) | undefined;
+  /** Takes the message back if it still waits in the queue of a pool. */
+  withdraw: (() => boolean) | undefined;
 }
 
 /** The shortest interval between two scans of the table. */
@@ -45,14 +48,14 @@ export class AskTable {
   }
 
   /**
-   * Opens an ask to `node`. `send` is called with its number (>= 1) and may throw.
+   * Opens an ask to `node`. `send` is called with its number (>= 1), may throw, and may return a way to withdraw it.
    * @param movedAtMs the timeout counts from this time, if that is later than the start
    * @throws (by rejecting) see `ActorRef.ask`
    */
   open(
     to: { readonly node: NodeId; readonly address: string },
     options: Partial<AskOptions>,
-    send: (ask: number) => void,
+    send: (ask: number) => (() => boolean) | undefined,
     movedAtMs?: () => number,
   ): Promise<unknown> {
     if (typeof options !== 'object' || options === null) {
@@ -68,7 +71,7 @@ export class AskTable {
     }
     if (signal?.aborted) {
       return Promise.reject(
-        new CodedError('ERR_ABORTED', `ask of ${to.address}: aborted before it was sent`),
+        asFailedAsk(abortedBy(signal, `ask of ${to.address}: aborted before it was sent`)),
       );
     }
     return new Promise((resolve, reject) => {
@@ -77,14 +80,50 @@ export class AskTable {
       const release = signal === undefined ? undefined : this.#abortable(ask, signal);
       // Spreading `to` would take longer than all the rest of an ask.
       const { node, address } = to;
-      this.#pending.set(ask, { node, address, timeoutMs, deadlineMs, movedAtMs, resolve, reject, release });
+      const pending: PendingAsk = {
+        node,
+        address,
+        timeoutMs,
+        deadlineMs,
+        movedAtMs,
+        resolve,
+        reject,
+        release,
+        withdraw: undefined,
+      };
+      this.#pending.set(ask, pending);
       this.#sweepBy(deadlineMs);
       try {
-        send(ask);
+        pending.withdraw = send(ask);
       } catch (error) {
         this.fail(ask, to.node, error);
       }
     });
+  }
+
+  /** Opens an ask without a deadline, which ends with its answer or with the link to its node. Returns its number. */
+  track(
+    node: NodeId,
+    address: string,
+    resolve: (value: unknown) => void,
+    reject: (error: unknown) => void,
+  ): number {
+    this.#pending.set(++this.#lastId, {
+      node,
+      address,
+      timeoutMs: Infinity,
+      deadlineMs: Infinity,
+      movedAtMs: undefined,
+      resolve,
+      reject,
+      release: undefined,
+      withdraw: undefined,
+    });
+    return this.#lastId;
+  }
+
+  has(ask: number): boolean {
+    return this.#pending.has(ask);
   }
 
   /** Settles an ask. Returns false for an answer that is late, unknown, or from another node. */
@@ -96,7 +135,7 @@ export class AskTable {
 
   fail(ask: number, node: NodeId, error: unknown): boolean {
     const pending = this.#close(ask, node);
-    pending?.reject(error);
+    pending?.reject(asFailedAsk(error));
     return pending !== undefined;
   }
 
@@ -120,8 +159,11 @@ export class AskTable {
     return onAbort(signal, () => {
       const pending = this.#pending.get(ask);
       if (pending === undefined) return;
-      const line = `ask of ${pending.address}: aborted while it was in flight`;
-      this.fail(ask, pending.node, new CodedError('ERR_OUTCOME_UNKNOWN', line));
+      const { node, address } = pending;
+      const error = pending.withdraw?.()
+        ? abortedBy(signal, `ask of ${address}: aborted before a member of the pool took it`)
+        : new CodedError('ERR_OUTCOME_UNKNOWN', `ask of ${address}: aborted while it was in flight`);
+      this.fail(ask, node, error);
     });
   }
 
@@ -150,8 +192,11 @@ export class AskTable {
         nextMs = Math.min(nextMs, deadlineMs);
         continue;
       }
-      const line = `ask of ${address}: no answer within ${timeoutMs} ms`;
-      this.fail(ask, node, new CodedError('ERR_ASK_TIMEOUT', line, { address, timeoutMs }));
+      const [code, problem] = pending.withdraw?.()
+        ? (['ERR_OVERLOADED', 'no member of the pool became free'] as const)
+        : (['ERR_ASK_TIMEOUT', 'no answer'] as const);
+      const line = `ask of ${address}: ${problem} within ${timeoutMs} ms`;
+      this.fail(ask, node, new CodedError(code, line, { address, timeoutMs }));
     }
     if (this.#pending.size > 0) this.#sweepBy(nextMs);
   }

@@ -61,7 +61,7 @@ export interface Behavior<M, R> {
    * runs after all messages from that link. If the guest reconnects under the same name, it runs before its new messages.
    */
   guestLeft?(guest: NodeId): void;
-  /** Called once when the actor stops or before it restarts, to release its resources. */
+  /** Called once when the actor stops or before it restarts, to release its resources. The next start waits for it. */
   stopped?(): void | Promise<void>;
 }
 
@@ -82,12 +82,25 @@ export interface ActorContext {
   /** The `argument` that was passed to `spawn`. */
   readonly argument: unknown;
   /**
-   * Starts a child actor on this node. The child stops when this actor stops or restarts.
+   * Starts a child actor under a generated name, such as `lobby~1`, which this incarnation of the node never uses again.
+   * @throws CodedError `ERR_OPTION_INVALID`; `ERR_STOPPED` if this context is no longer valid
+   */
+  spawn<M, R>(definition: ActorDefinition<M, R>, options?: SpawnOptions): ActorRef<M, R>;
+  /**
+   * Starts a child actor on this node. The child stops when this actor stops or restarts. The name is unique on the node.
+   * If an actor of that name is stopping, the factory runs after that actor's `stopped` has settled, and messages wait.
    * @throws CodedError `ERR_OPTION_INVALID` if the name is invalid or taken; `ERR_STOPPED` if this context is no longer valid
    */
   spawn<M, R>(name: string, definition: ActorDefinition<M, R>, options?: SpawnOptions): ActorRef<M, R>;
+  /**
+   * Stops a child after it has handled the messages in its mailbox, or after `stopTimeoutMs`. Resolves when the `stopped`
+   * handlers of its children and then its own have settled, and at once if there is no such actor.
+   * @throws CodedError `ERR_OPTION_INVALID` if the actor is not a child of this one
+   */
+  stopChild(child: Pick<ActorRef, 'address'>): Promise<void>;
   /** Requests a `terminated` signal when that actor ends. Watching the same actor again has no effect. */
   watch(ref: ActorRef): void;
+  /** Ends a watch, and cancels its signal if that has not been handled yet. */
   unwatch(ref: ActorRef): void;
   /**
    * The incarnation of `peer` that the link leads to; undefined without a link, and for this node. A signal may be
@@ -112,7 +125,10 @@ export interface ActorContext {
   stash(): void;
   /** Puts the stashed messages back at the head of the mailbox, oldest first. */
   unstashAll(): void;
-  /** Ends this actor after the message that is being handled. Neither its policy nor `ActorSystem.restart` starts it again. */
+  /**
+   * Ends this actor when its handlers in progress have settled, or after `stopTimeoutMs`. It handles no further message.
+   * Neither its policy nor `ActorSystem.restart` starts it again.
+   */
   stop(): void;
   /** Returns a reference to the actor at `node/name`, with this actor as the sender. */
   actor<M = unknown, R = unknown>(address: Address): ActorRef<M, R>;
@@ -141,6 +157,8 @@ export interface SpawnOptions {
   };
   /** The restart policy. Without one, the first failure ends the actor. */
   readonly restart?: RestartPolicy;
+  /** Overrides `turns` of the definition's {@link ActorOptions}. */
+  readonly turns?: 'interleaved' | 'sequential';
 }
 
 /** Starts an actor. An error that it throws counts as a failure of the actor. */

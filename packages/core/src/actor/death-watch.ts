@@ -14,12 +14,84 @@ export interface Party {
   readonly name: string;
 }
 
+export interface Watcher extends Party {
+  /** The number of its latest request; 0 from this node, and from releases before 0.4. */
+  readonly request: number;
+}
+
+/** Which request a signal from another node answers, and whether that request found no actor. */
+export interface WatchAnswer {
+  readonly request: number;
+  readonly wasAbsent: boolean;
+}
+
+interface Watch {
+  readonly target: Party;
+  /** The requests that are not answered yet. */
+  firstRequest: number;
+  lastRequest: number;
+  hasSignalled: boolean;
+}
+
+/**
+ * The watches of one life of an actor. A watch ends when its signal is queued, so that a later watch of the same address
+ * is a new one. The signal of another node may cross a later request, which is then answered separately.
+ */
+export class Watches {
+  readonly #open = new Map<Address, Watch>();
+  /** The signals that wait for their turn. */
+  readonly #queued = new Map<Address, Set<object>>();
+
+  get targets(): readonly Party[] {
+    return [...this.#open.values()].map(({ target }) => target);
+  }
+
+  has(address: Address): boolean {
+    return this.#open.has(address);
+  }
+
+  add(address: Address, target: Party, request: number): void {
+    const make = (): Watch => ({ target, firstRequest: request, lastRequest: request, hasSignalled: false });
+    entryOf(this.#open, address, make).lastRequest = request;
+  }
+
+  /** Also cancels the signals that are queued. */
+  cancel(address: Address): void {
+    this.#open.delete(address);
+    this.#queued.delete(address);
+  }
+
+  /**
+   * Ends a watch. Returns undefined if no signal is due: the link has duplicated it, or the watch was cancelled. Otherwise
+   * returns a function to call in the signal's turn, which says whether it is still wanted.
+   */
+  end(address: Address, answer?: WatchAnswer): (() => boolean) | undefined {
+    const watch = this.#open.get(address);
+    if (watch === undefined) return undefined;
+    const request = answer?.request || watch.lastRequest;
+    if (request < watch.firstRequest) return undefined;
+    const isRepeated = watch.hasSignalled && answer?.wasAbsent === true;
+    watch.firstRequest = request + 1;
+    watch.hasSignalled = true;
+    if (request >= watch.lastRequest) this.#open.delete(address);
+    if (isRepeated) return undefined;
+    const token = {};
+    entryOf(this.#queued, address, () => new Set()).add(token);
+    return () => {
+      const queued = this.#queued.get(address);
+      if (queued?.delete(token) !== true) return false;
+      if (queued.size === 0) this.#queued.delete(address);
+      return true;
+    };
+  }
+}
+
 export class DeathWatch {
-  readonly #watchers = new Map<string, Map<Address, Party>>();
+  readonly #watchers = new Map<string, Map<Address, Watcher>>();
   readonly #watched = new Map<NodeId, Map<string, Set<string>>>();
 
   /** `watcher`, on any node, watches the local actor `name`. */
-  addWatcher(name: string, watcher: Party): void {
+  addWatcher(name: string, watcher: Watcher): void {
     entryOf(this.#watchers, name, () => new Map()).set(addressOf(watcher.node, watcher.name), watcher);
   }
 
@@ -30,7 +102,7 @@ export class DeathWatch {
   }
 
   /** Removes and returns the watchers of the local actor `name`, which has ended. */
-  takeWatchers(name: string): readonly Party[] {
+  takeWatchers(name: string): readonly Watcher[] {
     const watchers = this.#watchers.get(name);
     this.#watchers.delete(name);
     return watchers === undefined ? [] : [...watchers.values()];

@@ -32,7 +32,7 @@ export function checkMailboxOptions(options: { capacity?: number; overflow?: Ove
 }
 
 /** A first-in first-out queue that does not shift its array each time. */
-class Queue<T> {
+export class Queue<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
 
@@ -56,6 +56,14 @@ class Queue<T> {
       this.#head = 0;
     }
     return item;
+  }
+
+  /** Returns whether it was there. */
+  remove(item: T): boolean {
+    const at = this.#items.indexOf(item, this.#head);
+    if (at === this.#head) this.shift();
+    else if (at >= 0) this.#items.splice(at, 1);
+    return at >= 0;
   }
 
   prepend(items: readonly T[]): void {
@@ -86,6 +94,10 @@ export class Mailbox<Letter, Task> {
     return this.#letters.length === 0 && this.#tasks.length === 0;
   }
 
+  get hasTasks(): boolean {
+    return this.#tasks.length > 0;
+  }
+
   /** Adds a letter. Returns the letter that is lost because of the capacity: this one, an older one, or none. */
   offer(letter: Letter): Letter | undefined {
     if (this.#letters.length < this.capacity) {
@@ -106,6 +118,11 @@ export class Mailbox<Letter, Task> {
 
   take(): Letter | undefined {
     return this.#letters.shift();
+  }
+
+  /** Removes a letter. Returns whether it was waiting. */
+  withdraw(letter: Letter): boolean {
+    return this.#letters.remove(letter);
   }
 
   /** Puts letters back at the head. They were accepted before, so the capacity does not apply. */

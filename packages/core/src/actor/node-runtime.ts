@@ -3,15 +3,19 @@
  *
  * The same class runs in a worker, in the app's thread and in the simulator. Only the clock, the randomness and the
  * links differ, and it knows nothing of threads.
- *
- * Messages that arrive are put into mailboxes. After those that have arrived together (`clock.defer`), one turn handles
- * them, up to a limit so that timers are not delayed, and then sends one frame to each peer that was written to.
  */
 
 import type { NodeId } from '../brand.ts';
 import { callApart } from '../call-apart.ts';
 import type { Clock } from '../clock.ts';
-import { CodedError, type ErrorData, errorFromData, errorToData, optionInvalid } from '../coded-error.ts';
+import {
+  CodedError,
+  type ErrorData,
+  errorFromData,
+  errorToData,
+  optionInvalid,
+  plainErrorData,
+} from '../coded-error.ts';
 import type { Link, SignsOfLife } from '../link/link.ts';
 import type { Delivery, Pacing } from '../link/paced-link.ts';
 import { type Log, logApart, silentLog } from '../log.ts';
@@ -23,43 +27,24 @@ import { Cell, type CellHost, type CellState } from './actor-cell.ts';
 import type { Letter } from './actor-context.ts';
 import type { ActorRef, AskOptions, Courier } from './actor-ref.ts';
 import { BoundRef } from './actor-ref.ts';
-import { type Address, addressOf, checkName, nobody, parseAddress } from './address.ts';
+import { type Address, addressOf, checkName, nameLengthMax, nobody, parseAddress } from './address.ts';
 import { AskTable } from './ask-table.ts';
-import { type ActorDefinition, isActorDefinition, type Signal, type SpawnOptions } from './behavior.ts';
-import { DeathWatch, type Party } from './death-watch.ts';
+import { currentScope } from './async-scope.ts';
+import { type ActorDefinition, isActorDefinition, type SpawnOptions } from './behavior.ts';
+import type { DeadLetter } from './dead-letter.ts';
+import { DeathWatch, type Party, type Watcher } from './death-watch.ts';
+import { asFailedAsk } from './handler-errors.ts';
 import { checkMailboxOptions } from './mailbox.ts';
+import { type Warn, warnOfSpawnOptions, warnOfUnknown } from './option-warnings.ts';
 import { type PeerCounters, Router, type RouterEvents } from './router.ts';
 import { checkRestartPolicy } from './supervision.ts';
-
-/** A message that no actor received. */
-export interface DeadLetter {
-  readonly to: Address;
-  /** `node/-` if no actor sent it. */
-  readonly from: Address;
-  /**
-   * - `no-actor`: there is no such actor.
-   * - `no-link`: there is no link to its node.
-   * - `stopped`: the actor ended before it handled the message.
-   * - `overloaded`: its mailbox was full.
-   * - `invalid`: it does not accept such a message.
-   */
-  readonly reason: 'no-actor' | 'no-link' | 'stopped' | 'overloaded' | 'invalid';
-  readonly message: unknown;
-}
+import { type NodeLimits, TurnQueue } from './turn-queue.ts';
 
 /** The failure of an actor. */
 export interface ActorFailure {
   readonly address: Address;
   readonly restarts: number;
   readonly error: ErrorData;
-}
-
-/** The limits of one turn, after which timers and links get to run. */
-export interface NodeLimits {
-  /** Messages handled in one turn; default 1,024. */
-  readonly messagesPerTurn?: number;
-  /** Milliseconds after which a turn ends; default 10. */
-  readonly turnMs?: number;
 }
 
 /** What a runtime needs. Clock and randomness are passed in, so that the simulator can run one. */
@@ -74,7 +59,11 @@ export interface NodeRuntimeOptions {
   readonly onActorRestarting?: (failure: ActorFailure) => void;
   /** Called when a frame from `peer` is invalid; the whole frame is lost. */
   readonly onFrameInvalid?: (peer: NodeId, error: CodedError) => void;
+  /** Called for an option that has no effect. Default: `log.warn`. */
+  readonly onWarning?: (line: string) => void;
   readonly limits?: NodeLimits;
+  /** How long the stop of one actor waits for its messages, in milliseconds. Default: 8,000. */
+  readonly stopTimeoutMs?: number;
   /**
    * Whether the node is independent of a cluster. Its messages may then hold a `Date`, `Map`, `Set`, `bigint` or `Buffer`,
    * and callbacks of `context.clock` are supervised. All linked nodes need the same value. Default: false. An
@@ -100,8 +89,7 @@ export interface NodeInspection {
   readonly framesInvalid: number;
 }
 
-/** How many messages are handled between two reads of the clock. A read costs as much as a small message. */
-const messagesPerLook = 64;
+const askOptionNames = ['timeoutMs', 'signal'];
 
 /** One node: its actors, their turns, and its links. {@link ActorSystem} has one in each thread. */
 export class NodeRuntime implements Courier, CellHost {
@@ -111,17 +99,23 @@ export class NodeRuntime implements Courier, CellHost {
   readonly log: Log;
   /** @internal */
   readonly isStandalone: boolean;
+  /** @internal */
+  readonly stopTimeoutMs: number;
   readonly #options: NodeRuntimeOptions;
+  /** The actors that messages can reach. */
   readonly #cells = new Map<string, Cell>();
+  /** Also those that have ended or lost their name, until they have released their resources. */
+  readonly #present = new Set<Cell>();
+  /** Among these, the latest of each name. */
+  readonly #holders = new Map<string, Cell>();
   readonly #asks: AskTable;
   readonly #deathWatch = new DeathWatch();
   readonly #router: Router;
-  #ready: Cell[] = [];
-  /** Actors that have ended and are still releasing their resources. */
-  readonly #closing = new Set<Promise<void>>();
-  #isTurnDue = false;
+  readonly #turns: TurnQueue;
+  readonly #warn: Warn;
   #isStopped = false;
-  #messagesHandled = 0;
+  #lastNameNumber = 0;
+  #lastWatchRequest = 0;
   #deadLetters = 0;
   #framesInvalid = 0;
 
@@ -134,9 +128,12 @@ export class NodeRuntime implements Courier, CellHost {
     this.log = logApart(options.log ?? silentLog);
     this.#asks = new AskTable(options.clock, options.random.fork('asks'));
     this.isStandalone = options.isStandalone === true;
+    this.stopTimeoutMs = options.stopTimeoutMs ?? 8_000;
+    this.#warn = (line) => callApart(options.onWarning ?? this.log.warn, line);
+    this.#turns = new TurnQueue(this.clock, options.limits ?? {}, () => this.#router.flush());
     const events: RouterEvents = {
       onEnvelope: (peer, envelope, isFromGuest) => this.#open(peer, envelope, isFromGuest),
-      onPosted: () => this.#turnSoon(),
+      onPosted: () => this.#turns.schedule(),
       onFrameInvalid: (peer, error) => {
         this.#framesInvalid++;
         this.log.warn(`rejected an invalid frame from ${peer}`, { error: errorToData(error) });
@@ -198,7 +195,7 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   /**
-   * Starts an actor. Its factory has been called when this returns.
+   * Starts an actor. Its factory has been called when this returns, unless an earlier actor of that name is still stopping.
    * @throws CodedError `ERR_OPTION_INVALID` if the name is invalid or taken, or an option is wrong;
    *   `ERR_MODULE_INVALID` if `definition` is no actor definition; `ERR_STOPPED`
    */
@@ -232,30 +229,61 @@ export class NodeRuntime implements Courier, CellHost {
       })),
       peers: this.#router.peers().map((peer) => ({ peer, ...(this.#router.counters(peer) as PeerCounters) })),
       asksPending: this.#asks.size,
-      messagesHandled: this.#messagesHandled,
+      messagesHandled: this.#turns.messagesHandled,
       deadLetters: this.#deadLetters,
       framesInvalid: this.#framesInvalid,
     };
   }
 
-  /** Ends every actor, waits until they have released their resources, and closes the links. */
+  /** @internal Resolves when the actors have handled the messages that they have now. */
+  async caughtUp(): Promise<void> {
+    await Promise.all([...this.#present].map((cell) => cell.caughtUp()));
+  }
+
+  /** @internal Resolves when the messages that were sent to `peer` have arrived there, or the link is gone. */
+  flushTo(peer: NodeId): Promise<void> {
+    return new Promise((resolve) => {
+      const arrived = (): void => resolve();
+      // No actor has this name, so the peer's runtime rejects the ask at once.
+      const ask = this.#asks.track(peer, addressOf(peer, nobody), arrived, arrived);
+      if (!this.#router.post(peer, [kinds.ask, nobody, nobody, ask, null]))
+        this.#asks.answer(ask, peer, null);
+    });
+  }
+
+  /**
+   * @internal Lets the actor `name`, or else every actor, handle its messages for at most `withinMs`. Resolves when it has
+   * ended and released its resources.
+   */
+  async stopActors(withinMs: number, name?: string): Promise<void> {
+    const named = name === undefined ? undefined : this.#holders.get(name);
+    if (name !== undefined && named === undefined) return;
+    // A parent stops its children when it no longer needs them.
+    const cells =
+      named === undefined ? [...this.#present].filter(({ parent }) => parent === undefined) : [named];
+    for (const cell of cells) cell.stop(withinMs);
+    await Promise.all(cells.map((cell) => cell.gone()));
+  }
+
+  /** Ends every actor at once, waits until they have released their resources, and closes the links. */
   async stop(): Promise<void> {
     if (this.#isStopped) return;
-    for (const cell of [...this.#cells.values()]) cell.end('stopped', undefined);
+    for (const cell of [...this.#present]) cell.end('stopped', undefined);
     this.#isStopped = true;
+    this.#turns.stop();
     this.#asks.failAll(undefined, (address) => {
       return new CodedError('ERR_STOPPED', `ask of ${address}: node ${this.node} has stopped`);
     });
     this.#router.flush();
     for (const peer of this.#router.peers()) this.#router.detach(peer);
-    await Promise.all(this.#closing);
+    await Promise.all([...this.#present].map((cell) => cell.closed));
   }
 
   // --- Courier: what references need ---------------------------------------------------------------
 
   deliverTell(from: string, to: Party, message: unknown, delivery?: Delivery): void {
     if (to.node === this.node) {
-      this.#deliver(to.name, { fromNode: this.node, fromName: from, ask: 0, message });
+      this.#deliver(to.name, this.#localLetter(from, 0, message));
     } else if (
       this.#isStopped ||
       !this.#router.post(to.node, [kinds.tell, to.name, from, 0, message], delivery)
@@ -273,22 +301,50 @@ export class NodeRuntime implements Courier, CellHost {
   ): Promise<unknown> {
     const address = addressOf(to.node, to.name);
     if (this.#isStopped) {
-      return Promise.reject(
-        new CodedError('ERR_STOPPED', `ask of ${address}: node ${this.node} has stopped`),
-      );
+      const error = new CodedError('ERR_STOPPED', `ask of ${address}: node ${this.node} has stopped`);
+      return Promise.reject(asFailedAsk(error));
     }
+    if (this.isStandalone) warnOfUnknown(this.#warn, 'ask', options, askOptionNames);
     return this.#asks.open(
       { node: to.node, address },
       options,
       (ask) => {
-        if (to.node === this.node) {
-          this.#deliver(to.name, { fromNode: this.node, fromName: from, ask, message });
-        } else if (!this.#router.post(to.node, [kinds.ask, to.name, from, ask, message])) {
-          throw new CodedError('ERR_DEAD_LETTER', `${address}: there is no link to its node`, { address });
-        }
+        if (to.node !== this.node) return void this.#post(to, [kinds.ask, to.name, from, ask, message]);
+        const letter = this.#localLetter(from, ask, message);
+        const cell = this.#deliver(to.name, letter);
+        return cell?.dispatcher === undefined ? undefined : () => cell.withdraw(letter);
       },
       movedAtMs,
     );
+  }
+
+  #localLetter(fromName: string, ask: number, message: unknown): Letter {
+    const scope = this.isStandalone ? currentScope() : undefined;
+    return { fromNode: this.node, fromName, ask, message, scope };
+  }
+
+  /** @throws CodedError `ERR_DEAD_LETTER`, `ERR_VALUE_INVALID` */
+  #post(to: Party, envelope: Envelope): void {
+    if (this.#router.post(to.node, envelope)) return;
+    const address = addressOf(to.node, to.name);
+    throw new CodedError('ERR_DEAD_LETTER', `${address}: there is no link to its node`, { address });
+  }
+
+  /** @internal Passes a letter of a pool to a member on another node. Exactly one of the callbacks is called. */
+  forward(letter: Letter, to: Party, done: (value: unknown) => void, failed: (error: unknown) => void): void {
+    const ask = this.#asks.track(to.node, addressOf(to.node, to.name), done, failed);
+    // The link determines the sender's node, so a sender on a third node cannot be named.
+    const from = letter.fromNode === this.node ? letter.fromName : nobody;
+    try {
+      this.#post(to, [letter.ask === 0 ? kinds.tell : kinds.ask, to.name, from, ask, letter.message]);
+    } catch (error) {
+      this.#asks.fail(ask, to.node, error);
+    }
+  }
+
+  /** @internal False for an ask of this node that has expired or was aborted. */
+  isAwaited({ ask, fromNode }: Letter): boolean {
+    return ask === 0 || fromNode !== this.node || this.#asks.has(ask);
   }
 
   /** @internal */
@@ -307,27 +363,55 @@ export class NodeRuntime implements Courier, CellHost {
     name: string,
     definition: ActorDefinition,
     options: SpawnOptions,
+    isMember = false,
   ): Cell {
     checkName('name', name);
     if (this.#isStopped) throw new CodedError('ERR_STOPPED', `spawn ${name}: node ${this.node} has stopped`);
     if (!isActorDefinition(definition)) {
       throw new CodedError('ERR_MODULE_INVALID', `spawn ${name}: not made by defineActor`);
     }
-    if (this.#cells.has(name)) throw optionInvalid('name', name, `a name not in use on node ${this.node}`);
+    const predecessor = this.#holders.get(name);
+    if (predecessor?.isEnding === false)
+      throw optionInvalid('name', name, `a name not in use on node ${this.node}`);
     if (options.mailbox !== undefined) checkMailboxOptions(options.mailbox);
     if (options.restart !== undefined) checkRestartPolicy(options.restart);
-    const cell = new Cell(this, name, definition, options, parent);
+    warnOfSpawnOptions(this.#warn, addressOf(this.node, name), definition, options);
+    // Watches are kept by name, so those of an actor that is stopping end when it loses its name.
+    if (this.#cells.has(name)) this.#tellWatchers(name, 'stopped');
+    const cell = new Cell(this, name, definition, options, parent, isMember);
     this.#cells.set(name, cell);
+    this.#holders.set(name, cell);
+    this.#present.add(cell);
     parent?.children.add(cell);
-    cell.start();
+    if (predecessor === undefined || predecessor.isGone) cell.start();
+    else cell.startAfter(predecessor);
     return cell;
   }
 
+  /** @internal */
+  nameUnder(parent: string): string {
+    while (true) {
+      const suffix = `~${++this.#lastNameNumber}`;
+      const name = parent.slice(0, nameLengthMax - suffix.length) + suffix;
+      if (!this.#holders.has(name)) return name;
+    }
+  }
+
+  /** @internal */
+  stopChild(parent: Cell, { node, name }: Party): Promise<void> {
+    const holder = this.#holders.get(name);
+    if (node === this.node && (holder === undefined || holder.parent === parent))
+      return this.stopActors(this.stopTimeoutMs, name);
+    throw optionInvalid('child', addressOf(node, name), `a child of ${addressOf(this.node, parent.name)}`);
+  }
+
   ready(cell: Cell): void {
-    if (cell.isQueued || this.#isStopped) return;
-    cell.isQueued = true;
-    this.#ready.push(cell);
-    this.#turnSoon();
+    this.#turns.add(cell);
+  }
+
+  /** @internal */
+  handlerWaits(): void {
+    this.#turns.yieldToPromises();
   }
 
   answer(letter: Letter, from: string, value: unknown): void {
@@ -338,7 +422,9 @@ export class NodeRuntime implements Courier, CellHost {
     try {
       this.#router.post(letter.fromNode, [kinds.answer, letter.fromName, from, letter.ask, value]);
     } catch (error) {
-      this.refuse(letter, from, errorToData(error));
+      const data = errorToData(error);
+      const message = `${addressOf(this.node, from)} handled the message, but its reply cannot be sent: ${data.message}`;
+      this.refuse(letter, from, { ...data, message });
     }
   }
 
@@ -347,16 +433,19 @@ export class NodeRuntime implements Courier, CellHost {
       this.#asks.fail(letter.ask, this.node, errorFromData(error));
       return;
     }
+    // A cause may show paths and addresses, which are not for a client in another process.
+    const { cause: _, ...withoutCause } = error;
+    const shown = letter.isFromGuest === true ? withoutCause : error;
+    const post = (data: ErrorData): boolean =>
+      this.#router.post(letter.fromNode, [kinds.refusal, letter.fromName, from, letter.ask, data]);
     try {
-      this.#router.post(letter.fromNode, [kinds.refusal, letter.fromName, from, letter.ask, error]);
+      post(shown);
     } catch {
-      // The details cannot be encoded, but the code and the message can.
-      const plain = { code: error.code, message: error.message, details: {} };
-      this.#router.post(letter.fromNode, [kinds.refusal, letter.fromName, from, letter.ask, plain]);
+      post(plainErrorData(shown));
     }
   }
 
-  lost(letter: Letter, to: string, reason: 'stopped' | 'invalid'): void {
+  lost(letter: Letter, to: string, reason: DeadLetter['reason']): void {
     this.#bury({ ...letter, to: { node: this.node, name: to }, reason });
   }
 
@@ -367,26 +456,33 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   ended(cell: Cell, reason: 'stopped' | 'failed', error: unknown): void {
-    this.#cells.delete(cell.name);
-    const { closed } = cell;
-    this.#closing.add(closed);
-    void closed.then(() => this.#closing.delete(closed));
-    for (const watcher of this.#deathWatch.takeWatchers(cell.name)) this.#tellEnd(watcher, cell.name, reason);
+    const { name } = cell;
+    void cell.closed.then(() => {
+      this.#present.delete(cell);
+      if (this.#holders.get(name) === cell) this.#holders.delete(name);
+    });
+    if (this.#cells.get(name) === cell) {
+      this.#cells.delete(name);
+      this.#tellWatchers(name, reason);
+    }
     if (reason === 'stopped') return;
     const address = addressOf(this.node, cell.name);
     const failure = { address, restarts: cell.restarts, error: errorToData(error) };
     callApart(this.#options.onActorFailed, failure);
   }
 
-  watch(watcher: string, target: Party): void {
+  /** @internal */
+  nextWatchRequest(): number {
+    return ++this.#lastWatchRequest;
+  }
+
+  watch(watcher: string, target: Party, request = 0): void {
     if (target.node === this.node) {
-      if (this.#cells.has(target.name))
-        this.#deathWatch.addWatcher(target.name, { node: this.node, name: watcher });
-      else this.#tellEnd({ node: this.node, name: watcher }, target.name, 'stopped');
+      this.#addWatcher(target.name, { node: this.node, name: watcher, request });
       return;
     }
     this.#deathWatch.addWatched(target, watcher);
-    if (this.#router.post(target.node, [kinds.watch, target.name, watcher, 0, null])) return;
+    if (this.#router.post(target.node, [kinds.watch, target.name, watcher, request, null])) return;
     this.#deathWatch.removeWatched(target, watcher);
     const address = addressOf(target.node, target.name);
     this.#cells.get(watcher)?.signal({ type: 'terminated', address, reason: 'unreachable' });
@@ -408,47 +504,6 @@ export class NodeRuntime implements Courier, CellHost {
     return this.#router.signsOfLife(peer);
   }
 
-  #turnSoon(): void {
-    if (this.#isTurnDue || this.#isStopped) return;
-    this.#isTurnDue = true;
-    this.clock.defer(() => this.#turn());
-  }
-
-  #turn(): void {
-    if (this.#isStopped) return;
-    try {
-      this.#work();
-    } finally {
-      // It is cleared only now, so that what the actors have posted does not schedule a second, empty turn.
-      this.#isTurnDue = false;
-      this.#router.flush();
-      if (this.#ready.length > 0) this.#turnSoon();
-    }
-  }
-
-  #work(): void {
-    const { messagesPerTurn = 1_024, turnMs = 10 } = this.#options.limits ?? {};
-    const untilMs = this.clock.nowMs() + turnMs;
-    let left = messagesPerTurn;
-    while (this.#ready.length > 0 && left > 0) {
-      const round = this.#ready;
-      this.#ready = [];
-      for (const cell of round) left -= this.#workOn(cell, left);
-      if (this.clock.nowMs() > untilMs) break;
-    }
-  }
-
-  /** Lets one cell handle a few messages, so that the other cells do not wait long. Returns how many it handled. */
-  #workOn(cell: Cell, atMost: number): number {
-    const share = Math.min(atMost, messagesPerLook);
-    let done = 0;
-    while (done < share && cell.work()) done++;
-    this.#messagesHandled += done;
-    cell.isQueued = cell.hasWork;
-    if (cell.isQueued) this.#ready.push(cell);
-    return done;
-  }
-
   /** Handles one envelope from `peer`. */
   #open(peer: NodeId, [kind, to, from, ask, body]: Envelope, isFromGuest: boolean): void {
     switch (kind) {
@@ -457,9 +512,10 @@ export class NodeRuntime implements Courier, CellHost {
         this.#deliver(to, {
           fromNode: peer,
           fromName: from,
-          ask: kind === kinds.ask ? ask : 0,
+          ask: kind === kinds.ask || !isFromGuest ? ask : 0,
           message: body,
           isFromGuest,
+          isTell: kind === kinds.tell,
         });
         break;
       case kinds.answer:
@@ -469,16 +525,20 @@ export class NodeRuntime implements Courier, CellHost {
         this.#asks.fail(ask, peer, errorFromData(readErrorData(body)));
         break;
       case kinds.watch:
-        if (this.#cells.has(to)) this.#deathWatch.addWatcher(to, { node: peer, name: from });
-        else this.#tellEnd({ node: peer, name: from }, to, 'stopped');
+        this.#addWatcher(to, { node: peer, name: from, request: ask });
         break;
       case kinds.unwatch:
         this.#deathWatch.removeWatcher(to, { node: peer, name: from });
         break;
       case kinds.terminated: {
-        this.#deathWatch.removeWatched({ node: peer, name: from }, to);
+        const [watcher, address] = [this.#cells.get(to), addressOf(peer, from)];
         const reason = body === 'failed' ? 'failed' : 'stopped';
-        this.#cells.get(to)?.signal({ type: 'terminated', address: addressOf(peer, from), reason });
+        watcher?.signal(
+          { type: 'terminated', address, reason },
+          { request: ask, wasAbsent: body === 'absent' },
+        );
+        if (watcher?.isWatching(address) !== true)
+          this.#deathWatch.removeWatched({ node: peer, name: from }, to);
         break;
       }
       case kinds.overloaded:
@@ -489,18 +549,20 @@ export class NodeRuntime implements Courier, CellHost {
     }
   }
 
-  #deliver(name: string, letter: Letter): void {
+  /** Returns the actor at that name, if any. */
+  #deliver(name: string, letter: Letter): Cell | undefined {
     const cell = this.#cells.get(name);
     if (cell === undefined) {
       const to = { node: this.node, name };
       if (letter.ask !== 0)
         this.refuse(letter, name, errorToData(this.#nobodyAt(addressOf(this.node, name))));
       else this.#bury({ ...letter, to, reason: 'no-actor' });
-      return;
+      return undefined;
     }
     const displaced = cell.offer(letter);
     if (displaced !== undefined) this.#overflow(cell, displaced);
     this.ready(cell);
+    return cell;
   }
 
   /** Handles a letter that was lost because the mailbox of `cell` is full. */
@@ -526,12 +588,23 @@ export class NodeRuntime implements Courier, CellHost {
     }
   }
 
-  #tellEnd(watcher: Party, name: string, reason: 'stopped' | 'failed'): void {
+  #addWatcher(name: string, watcher: Watcher): void {
+    if (this.#cells.has(name)) this.#deathWatch.addWatcher(name, watcher);
+    else this.#tellEnd(watcher, name, 'absent');
+  }
+
+  #tellWatchers(name: string, reason: 'stopped' | 'failed'): void {
+    for (const watcher of this.#deathWatch.takeWatchers(name)) this.#tellEnd(watcher, name, reason);
+  }
+
+  #tellEnd(watcher: Watcher, name: string, end: 'stopped' | 'failed' | 'absent'): void {
     if (watcher.node === this.node) {
-      const signal: Signal = { type: 'terminated', address: addressOf(this.node, name), reason };
-      this.#cells.get(watcher.name)?.signal(signal);
+      const reason = end === 'absent' ? 'stopped' : end;
+      this.#cells
+        .get(watcher.name)
+        ?.signal({ type: 'terminated', address: addressOf(this.node, name), reason });
     } else {
-      this.#router.post(watcher.node, [kinds.terminated, watcher.name, name, 0, reason]);
+      this.#router.post(watcher.node, [kinds.terminated, watcher.name, name, watcher.request, end]);
     }
   }
 

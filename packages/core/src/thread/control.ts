@@ -6,7 +6,9 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { SpawnOptions } from '../actor/behavior.ts';
-import type { ActorFailure, DeadLetter, NodeInspection, NodeLimits } from '../actor/node-runtime.ts';
+import type { DeadLetter } from '../actor/dead-letter.ts';
+import type { ActorFailure, NodeInspection } from '../actor/node-runtime.ts';
+import type { NodeLimits } from '../actor/turn-queue.ts';
 import type { NodeId } from '../brand.ts';
 import { type ErrorData, errorFromData, errorToData } from '../coded-error.ts';
 import type { LinkConditions } from '../link/conditions.ts';
@@ -36,7 +38,19 @@ export interface NodeControl {
   peerEnded(peer: NodeId, reason: string): Outcome<void>;
   setConditions(peer: NodeId, conditions: Partial<LinkConditions>): Outcome<void>;
   /** Loads the module and starts the actor; answers when its factory has succeeded. */
-  spawn(name: string, moduleUrl: string, options: SpawnOptions, id: number): Promise<Outcome<void>>;
+  spawn(
+    name: string,
+    moduleUrl: string,
+    options: SpawnOptions,
+    id: number,
+    isMember: boolean,
+  ): Promise<Outcome<void>>;
+  /** Answers when what this node has sent to `peers` has arrived. */
+  flush(peers: readonly NodeId[]): Promise<Outcome<void>>;
+  /** Answers when the actors have handled the messages that they have now. */
+  catchUp(): Promise<Outcome<void>>;
+  /** Stops the actor `name`, or else all, after their messages. Answers when they have released their resources. */
+  stopActors(withinMs: number, name?: string): Promise<Outcome<void>>;
   inspect(): Outcome<NodeInspection>;
   /** Blocks the thread until the flag in `WorkerSettings.pauseFlags` is cleared. */
   pause(): Outcome<void>;
@@ -80,6 +94,7 @@ interface NodeSettings {
   readonly incarnation: number;
   readonly seed: number;
   readonly limits: NodeLimits;
+  readonly stopTimeoutMs: number;
   readonly isLogging: boolean;
   readonly isStandalone: boolean;
 }

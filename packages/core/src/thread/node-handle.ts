@@ -22,7 +22,7 @@ export interface NodeExit {
 /** How long a thread may take to answer a call. */
 export const answerMsMax = 10_000;
 /** The part of the stop timeout that is kept for ending the thread after its runtime did not stop. */
-const endingMs = 1_000;
+export const endingMs = 1_000;
 
 export class NodeHandle {
   readonly node: NodeId;

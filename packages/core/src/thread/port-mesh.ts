@@ -56,6 +56,14 @@ export class PortMesh implements ThreadLinks {
     return this.#apply(from, to, conditions);
   }
 
+  /** Whether an injected fault can lose frames between the two nodes, in either direction. */
+  isLossy(node: NodeId, peer: NodeId): boolean {
+    return [`${node}>${peer}`, `${peer}>${node}`].some((key) => {
+      const { partitioned, dropRate } = this.#conditions.get(key)?.conditions ?? healthy;
+      return partitioned || dropRate > 0;
+    });
+  }
+
   /** Removes the faults of every link. */
   async heal(): Promise<void> {
     const faulty = [...this.#conditions.values()];

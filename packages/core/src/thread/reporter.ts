@@ -6,7 +6,8 @@
  * flood of one kind does not displace another.
  */
 import { inspect } from 'node:util';
-import type { DeadLetter, NodeRuntimeOptions } from '../actor/node-runtime.ts';
+import type { DeadLetter } from '../actor/dead-letter.ts';
+import type { NodeRuntimeOptions } from '../actor/node-runtime.ts';
 import { type Clock, systemClock } from '../clock.ts';
 import { errorToData, messageOf } from '../coded-error.ts';
 import { isErrorData } from '../error-text.ts';
@@ -25,8 +26,11 @@ const shownCharactersMax = 200;
 
 /** The options through which a runtime tells what happens in it. */
 export type ReportingOptions = Required<
-  Pick<NodeRuntimeOptions, 'log' | 'onDeadLetter' | 'onActorFailed' | 'onActorRestarting' | 'onFrameInvalid'>
-> & { readonly onWarning: (line: string) => void };
+  Pick<
+    NodeRuntimeOptions,
+    'log' | 'onDeadLetter' | 'onActorFailed' | 'onActorRestarting' | 'onFrameInvalid' | 'onWarning'
+  >
+>;
 
 /** Turns the callbacks of a runtime into reports. */
 export function reportingTo(report: (report: NodeReport) => void, log: Log): ReportingOptions {

@@ -1,12 +1,23 @@
 /** The inside of a node's thread: creates the runtime and answers the control plane. */
-import { isActorDefinition, type SpawnOptions } from '../actor/behavior.ts';
+import { type ActorDefinition, isActorDefinition, type SpawnOptions } from '../actor/behavior.ts';
 import { NodeRuntime } from '../actor/node-runtime.ts';
+import type { NodeId } from '../brand.ts';
 import { seededRandom } from '../random.ts';
 import { type NodeBirth, type NodeControl, outcomeOf, outcomeOfAsync } from './control.ts';
 import { moduleInvalid } from './module-loading.ts';
 import { Reporter } from './reporter.ts';
 import type { ThreadPlatform } from './thread-platform.ts';
 import { Wiring } from './wiring.ts';
+
+/** @throws CodedError `ERR_MODULE_INVALID` */
+export async function loadActor(
+  platform: Pick<ThreadPlatform, 'loadModule'>,
+  url: string,
+): Promise<ActorDefinition> {
+  const { default: definition } = await platform.loadModule(url);
+  if (isActorDefinition(definition)) return definition;
+  throw moduleInvalid(url, 'has no default export made by defineActor');
+}
 
 /** @param blockWhilePaused returns when the thread may continue */
 export function serveNode(
@@ -21,20 +32,40 @@ export function serveNode(
     clock: platform.clock,
     random: seededRandom(settings.seed).fork(`${node}#${incarnation}`),
     limits: settings.limits,
+    stopTimeoutMs: settings.stopTimeoutMs,
     isStandalone: settings.isStandalone,
     ...reporter.runtimeOptions(settings.isLogging),
   });
   const wiring = new Wiring(runtime, platform);
 
-  async function spawn(name: string, moduleUrl: string, options: SpawnOptions, id: number): Promise<void> {
-    const { default: definition } = await platform.loadModule(moduleUrl);
-    if (!isActorDefinition(definition)) {
-      throw moduleInvalid(moduleUrl, 'has no default export made by defineActor');
-    }
-    const cell = runtime.spawnUnder(undefined, name, definition, options);
+  /** The spawns whose modules are loading. A stop waits for them, or their actors would start after it. */
+  const loading = new Map<Promise<unknown>, string>();
+
+  async function spawn(
+    name: string,
+    moduleUrl: string,
+    options: SpawnOptions,
+    id: number,
+    isMember: boolean,
+  ): Promise<void> {
+    const spawning = loadActor(platform, moduleUrl).then((definition) =>
+      runtime.spawnUnder(undefined, name, definition, options, isMember),
+    );
+    loading.set(spawning, name);
+    const cell = await spawning.finally(() => loading.delete(spawning));
     await cell.started;
     cell.onEnding = () => settings.onActorEnded(id);
     if (cell.isEnding) cell.onEnding();
+  }
+
+  async function stopActors(withinMs: number, name?: string): Promise<void> {
+    const spawns = [...loading].filter(([, spawned]) => spawned === name);
+    await Promise.allSettled(spawns.map(([spawning]) => spawning));
+    await runtime.stopActors(withinMs, name);
+  }
+
+  async function flush(peers: readonly NodeId[]): Promise<void> {
+    await Promise.all(peers.map((peer) => runtime.flushTo(peer)));
   }
 
   async function stop(): Promise<void> {
@@ -48,6 +79,9 @@ export function serveNode(
     peerEnded: (peer, reason) => outcomeOf(() => wiring.ended(peer, reason)),
     setConditions: (peer, conditions) => outcomeOf(() => wiring.setConditions(peer, conditions)),
     spawn: (...order) => outcomeOfAsync(() => spawn(...order)),
+    flush: (peers) => outcomeOfAsync(() => flush(peers)),
+    catchUp: () => outcomeOfAsync(() => runtime.caughtUp()),
+    stopActors: (...order) => outcomeOfAsync(() => stopActors(...order)),
     inspect: () => outcomeOf(() => runtime.inspect()),
     pause: () => outcomeOf(blockWhilePaused),
     stop: () => outcomeOfAsync(stop),

@@ -21,10 +21,12 @@ export interface ThreadsParts {
   /** What every thread is started with. */
   readonly settings: Pick<
     NodeBirth,
-    'seed' | 'limits' | 'isLogging' | 'isStandalone' | 'onActorEnded' | 'heapMiB'
+    'seed' | 'limits' | 'isLogging' | 'isStandalone' | 'stopTimeoutMs' | 'onActorEnded' | 'heapMiB'
   >;
   readonly platform: ThreadPlatform;
   readonly stopTimeoutMs: number;
+  /** Lets the actors of these threads finish their work before the threads are stopped. Never rejects. */
+  readonly drain: ((handles: readonly NodeHandle[], isWholeSystem: boolean) => Promise<void>) | undefined;
   readonly log: Log;
   readonly links: ThreadLinks;
   readonly onReports: (node: NodeId, reports: readonly NodeReport[]) => void;
@@ -108,6 +110,15 @@ export class Threads {
     return restarting;
   }
 
+  isRestarting(node: NodeId): boolean {
+    return this.#restarting.has(node);
+  }
+
+  /** Whether `node` exists, and is neither being removed nor stopped. */
+  isStaying(node: NodeId): boolean {
+    return !this.#isStopped && !this.#removing.has(node) && this.#handles.has(node);
+  }
+
   async #restart(node: NodeId, populate: () => Promise<void>): Promise<void> {
     const before = this.handle(node);
     this.#requireStaying(before);
@@ -137,7 +148,7 @@ export class Threads {
     const handle = this.handle(node);
     this.#removing.add(handle.node);
     try {
-      await this.#stopThread(handle);
+      await this.#stopThreads([handle], false);
       await this.#announceDown(handle, { reason: 'stopped', exitCode: 1 });
       this.#handles.delete(handle.node);
     } finally {
@@ -149,7 +160,7 @@ export class Threads {
   /** Stops all threads, without waiting for those that hang. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await Promise.all([...this.#handles.values()].map((handle) => this.#stopThread(handle)));
+    await this.#stopThreads([...this.#handles.values()], true);
   }
 
   /** Resolves when all threads that exist now have ended, including those that hang. */
@@ -157,8 +168,16 @@ export class Threads {
     await Promise.all([...this.#handles.values(), ...this.#hanging].map((handle) => handle.exited));
   }
 
-  async #stopThread(handle: NodeHandle): Promise<void> {
-    if (await handle.stop(this.#parts.stopTimeoutMs)) return;
+  async #stopThreads(handles: readonly NodeHandle[], isWholeSystem: boolean): Promise<void> {
+    const { drain, platform, stopTimeoutMs } = this.#parts;
+    const startMs = platform.clock.nowMs();
+    if (drain !== undefined) await drain(handles, isWholeSystem);
+    const leftMs = stopTimeoutMs - (platform.clock.nowMs() - startMs);
+    await Promise.all(handles.map((handle) => this.#stopThread(handle, leftMs)));
+  }
+
+  async #stopThread(handle: NodeHandle, withinMs: number): Promise<void> {
+    if (await handle.stop(withinMs)) return;
     this.#hanging.add(handle);
     handle.abandon();
     void handle.exited.then(() => this.#hanging.delete(handle));

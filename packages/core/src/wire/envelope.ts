@@ -8,16 +8,17 @@
 import { schemaViolation } from './schema.ts';
 
 export const kinds = {
+  /** With an `ask`, which a pool sets, it is answered when its handler has ended. */
   tell: 0,
   ask: 1,
   /** The answer to `ask`. */
   answer: 2,
   /** `ask` failed; the body is the error as data. */
   refusal: 3,
-  /** `from` asks to be told when `to` ends. */
+  /** `from` asks to be told when `to` ends; `ask` numbers the request. */
   watch: 4,
   unwatch: 5,
-  /** `from`, which `to` watches, has ended; the body is the reason. */
+  /** `from`, which `to` watches, has ended; the body is the reason or `absent`, and `ask` the request. */
   terminated: 6,
   /** `from` rejected a message of `to` because its mailbox is full. */
   overloaded: 7,

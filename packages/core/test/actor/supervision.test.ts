@@ -1,29 +1,30 @@
 /** What happens to an actor that fails. */
 import { expect, test } from 'vitest';
-import { judge } from '../../src/actor/supervision.ts';
+import { Supervisor } from '../../src/actor/supervision.ts';
 import { type ActorFailure, CodedError, defineActor, type RestartPolicy } from '../../src/index.ts';
 import { nodes } from './nodes.ts';
 
 const policy: RestartPolicy = { max: 3, withinMs: 1_000, backoffMs: 10, backoffMsMax: 30 };
 
-test.each<[string, number[], number, RestartPolicy | undefined, unknown]>([
-  ['without a policy, the first failure', [0], 0, undefined, { type: 'stop' }],
-  ['the first failure', [0], 0, policy, { type: 'restart', afterMs: 10 }],
-  ['the second: the pause doubles', [0, 5], 5, policy, { type: 'restart', afterMs: 20 }],
-  ['the third: the pause has its limit', [0, 5, 9], 9, policy, { type: 'restart', afterMs: 30 }],
-  ['one more than allowed', [0, 5, 9, 12], 12, policy, { type: 'stop' }],
-  [
-    'as many, but the first is out of the window',
-    [0, 5, 9, 1_000],
-    1_000,
-    policy,
-    { type: 'restart', afterMs: 30 },
-  ],
-  ['all but the last out of the window', [0, 5, 9, 5_000], 5_000, policy, { type: 'restart', afterMs: 10 }],
-  ['none allowed', [0], 0, { max: 0, withinMs: 1 }, { type: 'stop' }],
-  ['too many, to be escalated', [0], 0, { max: 0, withinMs: 1, beyond: 'escalate' }, { type: 'escalate' }],
-])('%s', (_, failuresMs, nowMs, restart, verdict) => {
-  expect(judge(failuresMs, nowMs, restart)).toEqual(verdict);
+test.each<[string, number[], RestartPolicy | undefined, unknown]>([
+  ['without a policy, the first failure', [0], undefined, { type: 'stop' }],
+  ['the first failure', [0], policy, { type: 'restart', afterMs: 10 }],
+  ['the second: the pause doubles', [0, 5], policy, { type: 'restart', afterMs: 20 }],
+  ['the third: the pause has its limit', [0, 5, 9], policy, { type: 'restart', afterMs: 30 }],
+  ['one more than allowed', [0, 5, 9, 12], policy, { type: 'stop' }],
+  ['as many, but the first is out of the window', [0, 5, 9, 1_000], policy, { type: 'restart', afterMs: 30 }],
+  ['all but the last out of the window', [0, 5, 9, 5_000], policy, { type: 'restart', afterMs: 10 }],
+  ['none allowed', [0], { max: 0, withinMs: 1 }, { type: 'stop' }],
+  ['too many, to be escalated', [0], { max: 0, withinMs: 1, beyond: 'escalate' }, { type: 'escalate' }],
+])('%s', (_, failuresMs, restart, verdict) => {
+  let nowMs = 0;
+  const supervisor = new Supervisor(restart, { nowMs: () => nowMs });
+  const verdicts = failuresMs.map((atMs) => {
+    supervisor.started();
+    nowMs = atMs;
+    return supervisor.failed();
+  });
+  expect(verdicts.at(-1)).toEqual(verdict);
 });
 
 /** An actor that fails when told to, and counts its starts. */
@@ -112,7 +113,7 @@ test('a rejected promise is a failure like a throw, and fails every answer still
   const owed = ['never', 'fail later'].map((message) =>
     expect(ref.ask(message, { timeoutMs: 999 })).rejects.toMatchObject({
       code: 'ERR_ACTOR_FAILED',
-      message: 'told to, later',
+      message: expect.stringMatching(/told to, later$/),
     }),
   );
   await clock.advance(10);
@@ -266,7 +267,7 @@ test('a parent that throws while a child takes it down fails once', async () => 
   const ref = node('a').spawn('parent', parent, { restart: { ...policy, max: 1 } });
   const failed = expect(ref.ask('go', { timeoutMs: 999 })).rejects.toMatchObject({
     code: 'ERR_ACTOR_FAILED',
-    message: 'and a broken parent',
+    message: expect.stringContaining('broken child'),
   });
   await clock.advance(100);
   await failed;

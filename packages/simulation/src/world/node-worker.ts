@@ -73,12 +73,15 @@ export class NodeWorker implements NodeThread {
       setConditions: inNode(control.setConditions),
       inspect: inNode(control.inspect),
       pause: inNode(control.pause),
+      flush: inNode(control.flush),
+      catchUp: inNode(control.catchUp),
+      stopActors: inNode(control.stopActors),
       stop: inNode(control.stop),
-      spawn: (name, url, options, id) => {
+      spawn: (name, url, options, ...rest) => {
         const copy = structuredClone(options.argument);
         const isOfCluster = !birth.isStandalone && name === nodeActorName;
         const argument = isOfCluster ? this.#withProbes(copy as { tuning: ReplicaTuning }) : copy;
-        return inNode(control.spawn)(name, url, { ...options, argument }, id);
+        return inNode(control.spawn)(name, url, { ...options, argument }, ...rest);
       },
     };
   }

@@ -1,0 +1,88 @@
+/**
+ * Decides what an ask is told when a handler throws.
+ *
+ * A caller retries on a code such as `ERR_OVERLOADED`, which promises that its message was not handled. A handler that
+ * lets such an error of one of its own calls through must not make that promise.
+ */
+import {
+  CodedError,
+  codeFoldersOf,
+  type ErrorData,
+  errorToData,
+  hasCode,
+  placeOf,
+  placeUrlOf,
+} from '../coded-error.ts';
+
+const notHandledCodes: ReadonlySet<string> = new Set(['ERR_OVERLOADED', 'ERR_DEAD_LETTER', 'ERR_ABORTED']);
+const otherDeliveryCodes: ReadonlySet<string> = new Set([
+  'ERR_ASK_TIMEOUT',
+  'ERR_STOPPED',
+  'ERR_OUTCOME_UNKNOWN',
+  'ERR_VALUE_INVALID',
+]);
+
+/** The packages whose calls a handler can make. */
+const ownFolders = ['core', 'consensus', 'services'].flatMap((name) =>
+  codeFoldersOf(new URL(`../../../${name}/`, import.meta.url)),
+);
+
+const failedAsks = new WeakSet<object>();
+
+/** Records that `error` is the outcome of an ask. */
+export function asFailedAsk<Thrown>(error: Thrown): Thrown {
+  if (typeof error === 'object' && error !== null) failedAsks.add(error);
+  return error;
+}
+
+/** The module of an actor may have loaded another copy of this one, so the mark is a registered symbol. */
+const rejectionKey = Symbol.for('quorate.rejection');
+
+/** Why the current message is rejected, as the reason of a dead letter. */
+export type Rejection = 'invalid' | 'overloaded';
+
+/** Marks `error` as one that rejects the current message. It is no failure of the actor. */
+export function asRejection(error: CodedError, reason: Rejection): CodedError {
+  return Object.defineProperty(error, rejectionKey, { value: reason });
+}
+
+export function rejectionOf(error: unknown): Rejection | undefined {
+  return error instanceof Error ? Reflect.get(error, rejectionKey) : undefined;
+}
+
+/**
+ * The error of an ask whose handler has thrown `error`, and whether that is coded, which makes it a reply.
+ * @param isStandalone In a cluster, Quorate's own actors throw these codes as replies, and pass timeouts on.
+ */
+export function errorOfHandler(
+  address: string,
+  error: unknown,
+  isStandalone: boolean,
+): { readonly data: ErrorData; readonly isCoded: boolean } {
+  const data = errorToData(error);
+  const isCoded = data.code !== 'ERR_ACTOR_FAILED' || (error instanceof Error && hasCode(error, data.code));
+  const isOfAsk = failedAsks.has(error as object);
+  const isOfAnotherCall = notHandledCodes.has(data.code)
+    ? isOfAsk || (isStandalone && (data.code === 'ERR_DEAD_LETTER' || isFromQuorate(error)))
+    : isOfAsk && isStandalone && otherDeliveryCodes.has(data.code);
+  if (!isOfAnotherCall || rejectionOf(error) !== undefined) return { data, isCoded };
+  const line = `${address} began to handle the message, but a call that it made failed`;
+  return { data: actorFailed(line, error, data), isCoded };
+}
+
+/** The error of an ask that was in progress when something else failed its actor. */
+export function errorOfBystander(address: string, error: unknown): ErrorData {
+  const line = `${address} failed for another reason while this message was in progress`;
+  return actorFailed(line, error, errorToData(error));
+}
+
+function actorFailed(line: string, cause: unknown, { code, message, details }: ErrorData): ErrorData {
+  const original = code === 'ERR_ACTOR_FAILED' ? details : { code, details };
+  return errorToData(new CodedError('ERR_ACTOR_FAILED', `${line}: ${message}`, original, { cause }));
+}
+
+function isFromQuorate(error: unknown): boolean {
+  const place = placeOf(error);
+  // Without a place it is unknown who made the promise, so it is not passed on.
+  return place === undefined || ownFolders.some((folder) => placeUrlOf(place).startsWith(folder));
+}

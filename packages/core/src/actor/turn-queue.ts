@@ -1,0 +1,129 @@
+/**
+ * The turns of a node: which actors have work, and when the thread is given back to timers and links.
+ *
+ * After the messages that have arrived together (`clock.defer`), one turn handles them up to its limits, and then sends
+ * one frame to each peer that was written to.
+ */
+import type { Clock } from '../clock.ts';
+import { inNeutralScope } from './async-scope.ts';
+import { Queue } from './mailbox.ts';
+
+/** The limits of one turn, after which timers and links get to run. */
+export interface NodeLimits {
+  /** Messages handled in one turn; default 1,024. */
+  readonly messagesPerTurn?: number;
+  /** Milliseconds after which a turn ends, as soon as the running handler has returned; default 10. */
+  readonly turnMs?: number;
+}
+
+/** What a turn needs of an actor. */
+export interface TurnTaker {
+  isQueued: boolean;
+  readonly hasWork: boolean;
+  /** Handles one message or task. Returns whether there was one. */
+  work(): boolean;
+}
+
+/** An actor handles at most this many messages in a row, so that the others do not wait long. */
+const messagesInRowMax = 64;
+
+const resolved = Promise.resolve();
+
+export class TurnQueue {
+  messagesHandled = 0;
+  readonly #clock: Clock;
+  readonly #limits: NodeLimits;
+  readonly #flush: () => void;
+  readonly #ready = new Queue<TurnTaker>();
+  #isDue = false;
+  #isStopped = false;
+  #isYielding = false;
+  #untilMs = 0;
+  #messagesLeft = 0;
+
+  constructor(clock: Clock, limits: NodeLimits, flush: () => void) {
+    this.#clock = clock;
+    this.#limits = limits;
+    this.#flush = flush;
+  }
+
+  add(actor: TurnTaker): void {
+    if (actor.isQueued || this.#isStopped) return;
+    actor.isQueued = true;
+    this.#ready.push(actor);
+    this.schedule();
+  }
+
+  schedule(): void {
+    if (this.#isDue || this.#isStopped) return;
+    this.#isDue = true;
+    this.#clock.defer(this.#begin);
+  }
+
+  /**
+   * Lets the pending promise reactions run before the next message. An async handler that waits for nothing then fails
+   * or finishes before the next one begins, and its time counts towards the turn, as that of a plain handler does.
+   */
+  yieldToPromises(): void {
+    this.#isYielding = true;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  readonly #begin = (): void => {
+    const { messagesPerTurn = 1_024, turnMs = 10 } = this.#limits;
+    this.#untilMs = this.#clock.nowMs() + turnMs;
+    this.#messagesLeft = messagesPerTurn;
+    // A turn that only sends runs no code of an actor.
+    if (this.#ready.length === 0) this.#end();
+    else inNeutralScope(this.#work);
+  };
+
+  readonly #resume = (): void => {
+    if (this.#hasTimeLeft) this.#work();
+    else this.#end();
+  };
+
+  readonly #work = (): void => {
+    this.#isYielding = false;
+    try {
+      for (let actor = this.#next(); actor !== undefined; actor = this.#next()) {
+        if (!this.#workOn(actor)) break;
+      }
+    } finally {
+      if (this.#isYielding) void resolved.then(this.#resume);
+      else this.#end();
+    }
+  };
+
+  #next(): TurnTaker | undefined {
+    return this.#isStopped ? undefined : this.#ready.shift();
+  }
+
+  /** @returns whether the turn continues at once */
+  #workOn(actor: TurnTaker): boolean {
+    let continues = true;
+    for (let inRow = 0; continues && inRow < messagesInRowMax && actor.work(); inRow++) {
+      this.messagesHandled++;
+      this.#messagesLeft--;
+      continues = !this.#isYielding && this.#hasTimeLeft;
+    }
+    actor.isQueued = actor.hasWork;
+    if (actor.isQueued) this.#ready.push(actor);
+    return continues;
+  }
+
+  get #hasTimeLeft(): boolean {
+    return this.#messagesLeft > 0 && this.#clock.nowMs() <= this.#untilMs;
+  }
+
+  #end(): void {
+    if (this.#isStopped) return;
+    // It is cleared only now, so that what the actors have posted does not schedule a second, empty turn.
+    this.#isDue = false;
+    this.#flush();
+    if (this.#ready.length > 0) this.schedule();
+  }
+}

@@ -1,0 +1,84 @@
+/** Restarts the nodes whose threads have ended by themselves, as the system's option `restart` allows. */
+import type { NodeRuntime } from '../actor/node-runtime.ts';
+import { type RestartPolicy, Supervisor } from '../actor/supervision.ts';
+import type { NodeId } from '../brand.ts';
+import type { Timer } from '../clock.ts';
+import { errorToData, hasCode } from '../coded-error.ts';
+import type { Log } from '../log.ts';
+import type { NodeDownReason } from './node-down-reason.ts';
+import type { Threads } from './threads.ts';
+
+interface NodeRestartsParts {
+  readonly policy: RestartPolicy | undefined;
+  readonly local: Pick<NodeRuntime, 'clock'>;
+  readonly threads: Threads;
+  readonly log: Log;
+  readonly restart: (node: NodeId) => Promise<void>;
+  /** Called when a restart is no longer due. */
+  readonly onChange: () => void;
+}
+
+export class NodeRestarts {
+  readonly #parts: NodeRestartsParts;
+  readonly #supervisors = new Map<NodeId, Supervisor>();
+  readonly #due = new Map<NodeId, Timer>();
+
+  constructor(parts: NodeRestartsParts) {
+    this.#parts = parts;
+  }
+
+  isDue(node: NodeId): boolean {
+    return this.#due.has(node);
+  }
+
+  up(node: NodeId): void {
+    this.#supervisorOf(node).started();
+  }
+
+  down(node: NodeId, reason: NodeDownReason): void {
+    if (reason === 'stopped') this.#supervisors.delete(node);
+    else if (reason !== 'killed') this.#judge(node);
+  }
+
+  cancel(node: NodeId): void {
+    this.#due.get(node)?.cancel();
+    this.#due.delete(node);
+    this.#parts.onChange();
+  }
+
+  #judge(node: NodeId): void {
+    const { policy, threads, log } = this.#parts;
+    if (policy === undefined || !threads.isStaying(node)) return;
+    const verdict = this.#supervisorOf(node).failed();
+    if (verdict.type === 'restart') this.#restartAfter(node, verdict.afterMs);
+    else
+      log.error(
+        `node ${node} stays down: it has ended more than ${policy.max} times within ${policy.withinMs} ms`,
+      );
+  }
+
+  #restartAfter(node: NodeId, afterMs: number): void {
+    const { local, threads, log, restart, onChange } = this.#parts;
+    const failed = (error: unknown): void => {
+      // The end of a thread that has started is judged in `down`.
+      if (hasCode(error, 'ERR_STOPPED') && !threads.find(node)?.isUp) return;
+      log.error(`the restart of node ${node} failed`, { error: errorToData(error) });
+      if (hasCode(error, 'ERR_THREAD_REFUSED')) this.#judge(node);
+      onChange();
+    };
+    const timer = local.clock.after(afterMs, () => {
+      // The restart during which the thread has ended may not have failed yet, and a call now would only join it.
+      if (threads.isRestarting(node)) this.#restartAfter(node, afterMs);
+      else restart(node).catch(failed);
+    });
+    this.#due.get(node)?.cancel();
+    this.#due.set(node, timer);
+  }
+
+  #supervisorOf(node: NodeId): Supervisor {
+    const supervisor =
+      this.#supervisors.get(node) ?? new Supervisor(this.#parts.policy, this.#parts.local.clock);
+    this.#supervisors.set(node, supervisor);
+    return supervisor;
+  }
+}

@@ -1,0 +1,112 @@
+/** Starts and stops the members of pools, and tells each pool which of its members run or will return. */
+import type { Cell } from '../actor/actor-cell.ts';
+import { type Address, addressOf, checkName } from '../actor/address.ts';
+import { defineActor } from '../actor/behavior.ts';
+import { checkMailboxOptions, mailboxCapacityDefault } from '../actor/mailbox.ts';
+import type { NodeRuntime } from '../actor/node-runtime.ts';
+import { spawnOptionNames, type Warn, warnOfUnknown } from '../actor/option-warnings.ts';
+import { type MemberState, Pool, type PoolOptions } from '../actor/pool.ts';
+import { checkRestartPolicy } from '../actor/supervision.ts';
+import type { NodeId } from '../brand.ts';
+import { optionInvalid } from '../coded-error.ts';
+import type { NodeRestarts } from './node-restarts.ts';
+import type { OrderlyStops } from './orderly-stops.ts';
+import type { Placements } from './placements.ts';
+import type { Threads } from './threads.ts';
+
+interface PoolsParts {
+  readonly local: NodeRuntime;
+  readonly threads: Threads;
+  readonly placements: Placements;
+  readonly restarts: NodeRestarts;
+  readonly stops: OrderlyStops;
+  readonly warn: Warn;
+}
+
+export class Pools {
+  readonly #parts: PoolsParts;
+  readonly #pools = new Map<Cell, Pool>();
+
+  constructor(parts: PoolsParts) {
+    this.#parts = parts;
+  }
+
+  /** @returns the address of the pool */
+  async start(name: string, moduleUrl: string, options: PoolOptions): Promise<Address> {
+    const { local, threads, placements } = this.#parts;
+    const { nodes, concurrency } = this.#check(name, options);
+    const { argument, restart, turns, mailbox } = options;
+    const ofMembers = {
+      argument,
+      // The pool limits what a member gets, so its own mailbox must never be full.
+      mailbox: { capacity: Math.max(concurrency, mailboxCapacityDefault) },
+      ...(restart === undefined ? {} : { restart }),
+      ...(turns === undefined ? {} : { turns }),
+    };
+    /** The placements of the members. */
+    const ids = new Map<NodeId, number>();
+    let spawns: Promise<unknown>[] = [];
+    const stopped = async (): Promise<void> => {
+      this.#pools.delete(cell);
+      await Promise.allSettled(spawns);
+      const own = [...ids].filter(([, id]) => placements.threadOf(id) !== undefined);
+      await Promise.all(own.map(([node]) => this.#parts.stops.stopActor({ node, name }, cell.stopMsLeft)));
+    };
+    const definition = defineActor(() => ({ receive() {}, stopped }));
+    const cell = local.spawnUnder(undefined, name, definition, mailbox === undefined ? {} : { mailbox });
+    const pool = new Pool(local, cell, { nodes, concurrency }, (node) => this.#stateOf(node, ids.get(node)));
+    try {
+      // An earlier pool of this name may still be stopping its members.
+      await cell.started;
+      spawns = nodes.map(async (node) =>
+        ids.set(node, await placements.spawn(threads.handle(node), name, moduleUrl, ofMembers, true)),
+      );
+      await Promise.all(spawns);
+    } catch (error) {
+      cell.end('stopped', undefined);
+      await cell.gone();
+      throw error;
+    }
+    if (cell.state !== 'stopped') this.#pools.set(cell, pool);
+    pool.refresh();
+    return addressOf(local.node, name);
+  }
+
+  /** Must be called whenever a node or a placement has changed. */
+  refresh(): void {
+    for (const pool of this.#pools.values()) pool.refresh();
+  }
+
+  /** Ends the pools of a system that has stopped, even if the app's node outlives it. */
+  end(): void {
+    for (const cell of this.#pools.keys()) cell.end('stopped', undefined);
+  }
+
+  #stateOf(node: NodeId, id: number | undefined): MemberState {
+    const { threads, placements, restarts } = this.#parts;
+    const handle = id === undefined ? undefined : placements.threadOf(id);
+    if (handle === undefined) return 'gone';
+    if (handle.isUp) return handle.incarnation;
+    const returns = threads.isStaying(node) && (threads.isRestarting(node) || restarts.isDue(node));
+    return returns ? 'returning' : 'gone';
+  }
+
+  /** @throws CodedError `ERR_OPTION_INVALID`, `ERR_STOPPED` */
+  #check(name: string, options: PoolOptions): { nodes: readonly NodeId[]; concurrency: number } {
+    const { threads, warn } = this.#parts;
+    threads.requireRunning();
+    checkName('name', name);
+    if (typeof options !== 'object' || options === null)
+      throw optionInvalid('options', options, 'an object, such as { concurrency: 1 }');
+    warnOfUnknown(warn, `pool ${name}`, options, [...spawnOptionNames, 'nodes', 'concurrency']);
+    const { nodes = threads.nodes, concurrency = 1 } = options;
+    const areWorkers = Array.isArray(nodes) && nodes.every((node) => threads.find(node) !== undefined);
+    if (!areWorkers || nodes.length === 0 || new Set(nodes).size < nodes.length)
+      throw optionInvalid('nodes', nodes, `one or more of ${threads.nodes.join(', ')}, each at most once`);
+    if (!Number.isSafeInteger(concurrency) || concurrency < 1)
+      throw optionInvalid('concurrency', concurrency, 'a whole number >= 1');
+    if (options.mailbox !== undefined) checkMailboxOptions(options.mailbox);
+    if (options.restart !== undefined) checkRestartPolicy(options.restart);
+    return { nodes: [...nodes] as NodeId[], concurrency };
+  }
+}
