@@ -124,7 +124,7 @@ export interface StateMachine<Command, Query, Result, Answer, Context = ApplyCon
    * -0 is restored as 0, and an object that is referenced twice as two objects.
    */
   snapshot(): unknown | SnapshotBytes;
-  /** Replaces the state with what `snapshot` returned: the value, or the bytes as an async iterable. */
+  /** Gives a new instance the state that `snapshot` returned: the value, or the bytes as an async iterable. */
   restore(saved: unknown): void | Promise<void>;
   /**
    * Returns a short checksum of the state: equal for equal states, and very likely different otherwise. Replicas
@@ -195,7 +195,7 @@ export interface StateMachineDefinition<
  * Defines a state machine. Use the result as the default export of a module.
  *
  * @param options `version` is an integer >= 1; `previous` and `migrate` handle the data of an earlier version
- * @param create called in the worker thread of each replica: at startup, and again to test a migration or a snapshot
+ * @param create called in the worker thread of each replica: at startup, and again for each migration and each snapshot that is restored or tested
  * @throws CodedError `ERR_OPTION_INVALID`
  *
  * @example

@@ -11,14 +11,9 @@ import { createMachine } from './app-machine.ts';
 import { chainOf, definitionOf } from './machine-versions.ts';
 import { noMachine } from './no-machine.ts';
 import { requireSchema } from './paged.ts';
+import { decodeSavedValue } from './saved-value.ts';
 import { SharedStateDetector } from './shared-state.ts';
-import {
-  decodeSavedValue,
-  readBy,
-  SnapshotChunks,
-  type StateSnapshot,
-  takeSnapshotOf,
-} from './state-bytes.ts';
+import { readBy, SnapshotChunks, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
 import { type SliceClock, TimeSlices } from './time-slices.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;

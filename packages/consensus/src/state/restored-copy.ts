@@ -1,7 +1,8 @@
 /** Restores a snapshot into a second instance of the state machine while the snapshot is being read, and compares the two. */
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError, encodeValue, hasCode, messageOf } from '@quorate/core';
-import { bodyOf, decodeSavedValue } from './state-bytes.ts';
+import { decodeSavedValue } from './saved-value.ts';
+import { bodyOf } from './state-bytes.ts';
 import type { TimeSlices } from './time-slices.ts';
 import type { TriedState } from './tried-state.ts';
 

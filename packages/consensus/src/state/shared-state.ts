@@ -7,7 +7,8 @@
 import { encodeValue } from '@quorate/core';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import { createMachine, digestOf, thrownBy } from './app-machine.ts';
-import { decodeSavedValue, encodeSavedValue, readBy, takeSnapshotOf } from './state-bytes.ts';
+import { decodeSavedValue, encodeSavedValue } from './saved-value.ts';
+import { readBy, takeSnapshotOf } from './state-bytes.ts';
 
 /** The state may be blank again when a snapshot is due, as a queue often is, so the first commands are watched too. */
 const watchedBatches = 3;

@@ -6,13 +6,9 @@
  * are applied between them. If a command changes an entry that has not been encoded yet, the old value is set aside.
  */
 import { CodedError } from '@quorate/core';
-import {
-  decodeSavedValue,
-  encoderOfThisSnapshot,
-  fixed,
-  type SavedValueEncoder,
-  SnapshotChunks,
-} from './state-bytes.ts';
+import { decodeSavedValue, type SavedValueEncoder } from './saved-value.ts';
+import { guard, type OriginalOf } from './snapshot-guard.ts';
+import { encoderOfThisSnapshot, fixed, SnapshotChunks } from './state-bytes.ts';
 
 /** A snapshot that is being drawn. */
 interface Walk<Key, Value> {
@@ -38,8 +34,8 @@ const gapsMax = 64;
  * A map for large replicated states, whose snapshots do not block commands. Keys are strings or numbers, and values are
  * MessagePack values. It iterates in insertion order, also after a restore.
  *
- * To change a value, replace it with `set`. If you mutate it in place, a snapshot that is in progress may include the
- * change.
+ * You may change a value in place. Get it from the map in the command that changes it: a snapshot in progress is not
+ * protected from references that are kept elsewhere between commands.
  *
  * @example
  * ```ts
@@ -70,11 +66,14 @@ export class SnapshotMap<Key extends string | number, Value> {
 
   get(key: Key): Value | undefined {
     const place = this.#places.get(key);
-    return place === undefined ? undefined : this.#values[place];
+    const value = place === undefined ? undefined : this.#values[place];
+    if (guard.isWatching) guard.handOut(value);
+    return value;
   }
 
   set(key: Key, value: Value): this {
     const place = this.#places.get(key);
+    if (guard.isWatching) guard.replace(place === undefined ? undefined : this.#values[place], value);
     if (place === undefined) {
       this.#places.set(key, this.#keys.length);
       this.#keys.push(key);
@@ -104,9 +103,13 @@ export class SnapshotMap<Key extends string | number, Value> {
     this.#values = [];
   }
 
-  /** Iterates in insertion order. Do not change the map during the iteration. */
+  /** Iterates in insertion order. As with a `Map`, changes during the iteration are seen. */
   *[Symbol.iterator](): Generator<[Key, Value]> {
-    for (const [key, place] of this.#places) yield [key, this.#values[place] as Value];
+    for (const [key, place] of this.#places) {
+      const value = this.#values[place] as Value;
+      if (guard.isWatching) guard.handOut(value);
+      yield [key, value];
+    }
   }
 
   /**
@@ -118,7 +121,7 @@ export class SnapshotMap<Key extends string | number, Value> {
     const end = this.#keys.length;
     const walk = { keys: this.#keys, values: this.#values, end, next: 0, before: new Map() };
     this.#walks.add(new WeakRef(walk));
-    return fixed(draw(walk, size, encoderOfThisSnapshot()));
+    return fixed(guard.protect((originalOf) => draw(walk, size, encoderOfThisSnapshot(), originalOf)));
   }
 
   /**
@@ -155,23 +158,30 @@ export class SnapshotMap<Key extends string | number, Value> {
 
   /** Compacts into new arrays, so that snapshots in progress can keep reading the old ones unchanged. */
   #moveUp(): void {
-    const entries = [...this];
-    this.clear();
-    for (const [key, value] of entries) this.set(key, value);
+    const values = this.#values;
+    this.#keys = [];
+    this.#values = [];
+    // No key is removed from `#places`, because an iteration in progress would visit it again.
+    for (const [key, place] of this.#places) {
+      this.#places.set(key, this.#keys.length);
+      this.#keys.push(key);
+      this.#values.push(values[place]);
+    }
   }
 }
 
-async function* draw<Key, Value>(
+function* draw<Key, Value>(
   walk: Walk<Key, Value>,
   size: number,
   encode: SavedValueEncoder,
-): AsyncGenerator<Uint8Array> {
+  originalOf: OriginalOf,
+): Generator<Uint8Array> {
   const header = new Uint8Array(8);
   new DataView(header.buffer).setFloat64(0, size);
   yield header;
   let pairsWanted = pairsAtFirst;
   while (walk.next < walk.end) {
-    const pairs = takePairs(walk, pairsWanted);
+    const pairs = takePairs(walk, pairsWanted, originalOf);
     const encoded = encodePairs(pairs, encode);
     const chunk = new Uint8Array(4 + encoded.byteLength);
     new DataView(chunk.buffer).setUint32(0, encoded.byteLength);
@@ -183,13 +193,17 @@ async function* draw<Key, Value>(
 }
 
 /** The next entries as they were when the walk began, flat: key, value, key, value. */
-function takePairs<Key, Value>(walk: Walk<Key, Value>, pairsWanted: number): readonly unknown[] {
+function takePairs<Key, Value>(
+  walk: Walk<Key, Value>,
+  pairsWanted: number,
+  originalOf: OriginalOf,
+): readonly unknown[] {
   const { keys, values, end, before } = walk;
   const pairs: unknown[] = [];
   for (; walk.next < end && pairs.length < 2 * pairsWanted; walk.next++) {
     const kept = before.get(walk.next);
     const key = kept === undefined ? keys[walk.next] : kept[0];
-    if (key !== undefined) pairs.push(key, kept === undefined ? values[walk.next] : kept[1]);
+    if (key !== undefined) pairs.push(key, originalOf(kept === undefined ? values[walk.next] : kept[1]));
     before.delete(walk.next);
   }
   return pairs;

@@ -7,23 +7,32 @@
  */
 import { anything, CodedError, list, text, tuple } from '@quorate/core';
 import { roughBytes } from '../format/outcomes.ts';
-import {
-  decodeSavedValue,
-  encoderOfThisSnapshot,
-  fixed,
-  type SavedValueEncoder,
-  SnapshotChunks,
-} from './state-bytes.ts';
+import { decodeSavedValue, type SavedValueEncoder } from './saved-value.ts';
+import { guard, type OriginalOf, streamOf, unguarded, withGuard } from './snapshot-guard.ts';
+import { encoderOfThisSnapshot, fixed, SnapshotChunks } from './state-bytes.ts';
 
 /** About so many bytes are encoded at a time: about a millisecond of a thread. */
 const chunkBytes = 32 * 1024;
 const chunkSchema = tuple(text(Number.MAX_SAFE_INTEGER), list(anything, chunkBytes));
+const aheadBytesMax = 8 * chunkBytes;
+
+/** Marks the iterator of a `SortedMap`. It yields `[key, value]` as of the moment in which it was made. */
+export const rangeMark: unique symbol = Symbol('quorate.range');
+
+interface Table {
+  readonly name: string;
+  readonly rows: Iterator<unknown>;
+  /** The chunks that were encoded ahead. */
+  readonly first?: Uint8Array[];
+  /** Whether a command could change the remaining rows. */
+  readonly isLive?: boolean;
+}
 
 /**
- * Builds one snapshot from several tables, without blocking commands. Return it from the state machine's `snapshot`.
+ * Builds one snapshot from several tables. Return it from the state machine's `snapshot`.
  *
- * The rows are MessagePack values. They are read later, so each table must be a copy, or a range of a `SortedMap`,
- * which later commands do not affect.
+ * The rows are MessagePack values. A `SortedMap` or one of its ranges is read while commands continue. If any other table
+ * is larger than 256 KiB, commands wait until the snapshot has been read, because they could change its rows.
  *
  * @example
  * ```ts
@@ -45,9 +54,25 @@ const chunkSchema = tuple(text(Number.MAX_SAFE_INTEGER), list(anything, chunkByt
 export function snapshotTables(
   tables: Readonly<Record<string, Iterable<unknown>>>,
 ): AsyncIterable<Uint8Array> {
+  const encode = encoderOfThisSnapshot();
   // A map stands for its range of this moment only if its iterator is made now.
-  const begun = Object.entries(tables).map(([name, rows]) => [name, rows[Symbol.iterator]()] as const);
-  return fixed(chunksOf(begun, encoderOfThisSnapshot()));
+  const begun = Object.entries(tables).map(([name, rows]) => ({ name, rows: rows[Symbol.iterator]() }));
+  if (guard === unguarded) return fixed(streamOf(chunksOf(begun, encode)));
+  const ahead = begun.map((table) => (rangeMark in table.rows ? table : encodedAhead(table, encode)));
+  const stream = guard.protect((originalOf) => chunksOf(ahead, encode, originalOf));
+  return ahead.some(({ isLive }: Table) => isLive === true) ? stream : fixed(stream);
+}
+
+/** Rows other than those of a range may be the live state, so they are encoded now if they are few. */
+function encodedAhead(table: Table, encode: SavedValueEncoder): Table {
+  const first: Uint8Array[] = [];
+  for (let bytes = 0; bytes < aheadBytesMax; ) {
+    const encoded = nextChunk(table, encode);
+    if (encoded === undefined) return { name: table.name, rows: [].values(), first };
+    first.push(encoded);
+    bytes += encoded.byteLength;
+  }
+  return { ...table, first, isLive: true };
 }
 
 /**
@@ -80,13 +105,14 @@ export async function restoreTables(
   }
 }
 
-async function* chunksOf(
-  tables: readonly (readonly [string, Iterator<unknown>])[],
+function* chunksOf(
+  tables: readonly Table[],
   encode: SavedValueEncoder,
-): AsyncGenerator<Uint8Array> {
-  for (const [name, remaining] of tables) {
-    for (let rows = takeRows(remaining); rows.length > 0; rows = takeRows(remaining)) {
-      const encoded = encode([name, rows], `.${name}`);
+  originalOf?: OriginalOf,
+): Generator<Uint8Array> {
+  for (const table of tables) {
+    const next = () => table.first?.shift() ?? nextChunk(table, encode, originalOf);
+    for (let encoded = next(); encoded !== undefined; encoded = next()) {
       const length = new Uint8Array(4);
       new DataView(length.buffer).setUint32(0, encoded.byteLength);
       yield length;
@@ -94,6 +120,14 @@ async function* chunksOf(
     }
   }
   yield new Uint8Array(4);
+}
+
+function nextChunk(table: Table, encode: SavedValueEncoder, originalOf?: OriginalOf): Uint8Array | undefined {
+  const rows = withGuard(unguarded, () => takeRows(table.rows));
+  if (rows.length === 0) return undefined;
+  if (originalOf !== undefined && rangeMark in table.rows)
+    for (const entry of rows as unknown[][]) entry[1] = originalOf(entry[1]);
+  return encode([table.name, rows], `.${table.name}`);
 }
 
 function takeRows(remaining: Iterator<unknown>): readonly unknown[] {

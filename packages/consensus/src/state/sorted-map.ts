@@ -5,7 +5,8 @@
  * copies older ones first, so a range or a snapshot costs nothing until something is written.
  */
 import { optionInvalid } from '@quorate/core';
-import { restoreTables, snapshotTables } from './snapshot-tables.ts';
+import { guard } from './snapshot-guard.ts';
+import { rangeMark, restoreTables, snapshotTables } from './snapshot-tables.ts';
 
 /**
  * The items of a leaf are the values of its keys. The items of a branch are nodes, and each key but the first is the lower
@@ -25,8 +26,8 @@ const itemsMin = itemsMax / 4;
  * A map that is sorted by key, for large replicated states. Keys are all strings or all numbers, ordered by `<`. Values
  * are MessagePack values. Taking a snapshot or a range does not block commands.
  *
- * To change a value, replace it with `set`. If you mutate it in place, a snapshot that is in progress may include the
- * change.
+ * You may change a value in place. Get it from the map in the command that changes it: a snapshot in progress is not
+ * protected from references that are kept elsewhere between commands.
  *
  * @example
  * ```ts
@@ -58,13 +59,16 @@ export class SortedMap<Key extends string | number, Value> {
   get(key: Key): Value | undefined {
     const { keys, items } = this.#leafOf(key);
     const at = countUpTo(keys, key, 0) - 1;
-    return at >= 0 && keys[at] === key ? (items[at] as Value) : undefined;
+    const value = at >= 0 && keys[at] === key ? (items[at] as Value) : undefined;
+    if (guard.isWatching) guard.handOut(value);
+    return value;
   }
 
   /** The entry with the lowest key. */
   first(): [Key, Value] | undefined {
     let node = this.#root;
     while (!node.isLeaf) node = childOf(node, 0);
+    if (guard.isWatching) guard.handOut(node.items[0]);
     return this.#size === 0 ? undefined : [node.keys[0] as Key, node.items[0] as Value];
   }
 
@@ -77,7 +81,10 @@ export class SortedMap<Key extends string | number, Value> {
   /** Like {@link set}. @returns the previous value of the key */
   exchange(key: Key, value: Value): Value | undefined {
     this.#checkKey(key);
-    if (this.#append(key, value)) return undefined;
+    if (this.#append(key, value)) {
+      if (guard.isWatching) guard.replace(undefined, value);
+      return undefined;
+    }
     const root = this.#writable(this.#root);
     this.#root = root;
     const previous = this.#insert(root, key, value, true);
@@ -90,6 +97,7 @@ export class SortedMap<Key extends string | number, Value> {
       };
       split(this.#root, 0);
     }
+    if (guard.isWatching) guard.replace(previous, value);
     return previous;
   }
 
@@ -110,7 +118,7 @@ export class SortedMap<Key extends string | number, Value> {
     this.#size = 0;
   }
 
-  /** The entries with `from <= key < to` as of this call. Later changes to the map do not affect the iterator. */
+  /** The entries with `from <= key < to` as of this call. Later calls of `set` and `delete` do not affect the iterator. */
   range(from?: Key, to?: Key): IterableIterator<[Key, Value]> {
     this.#generation += 1;
     return entriesOf(this.#root, from, to);
@@ -280,11 +288,15 @@ function split<Key>(branch: TreeNode<Key>, at: number): void {
   insertAt(branch, at + 1, right.keys[0] as Key, right);
 }
 
+for (const { prototype } of [entriesOf, reversedEntriesOf]) prototype[rangeMark] = true;
+
 function* entriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Generator<[Key, Value]> {
   for (const { keys, items } of leavesOf(root, from)) {
     const end = to === undefined ? keys.length : countBelow(keys, to);
-    for (let at = from === undefined ? 0 : countBelow(keys, from); at < end; at++)
+    for (let at = from === undefined ? 0 : countBelow(keys, from); at < end; at++) {
+      if (guard.isWatching) guard.handOut(items[at]);
       yield [keys[at] as Key, items[at] as Value];
+    }
     if (end < keys.length) return;
   }
 }
@@ -298,8 +310,10 @@ function* leavesOf<Key>(node: TreeNode<Key>, from: Key | undefined): Generator<T
 function* reversedEntriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Generator<[Key, Value]> {
   for (const { keys, items } of reversedLeavesOf(root, to)) {
     const begin = from === undefined ? 0 : countBelow(keys, from);
-    for (let at = (to === undefined ? keys.length : countBelow(keys, to)) - 1; at >= begin; at--)
+    for (let at = (to === undefined ? keys.length : countBelow(keys, to)) - 1; at >= begin; at--) {
+      if (guard.isWatching) guard.handOut(items[at]);
       yield [keys[at] as Key, items[at] as Value];
+    }
     if (begin > 0) return;
   }
 }

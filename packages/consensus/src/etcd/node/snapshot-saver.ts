@@ -204,7 +204,9 @@ export class SnapshotSaver {
     this.#trial = { version: state.version, bytes: 0 };
     await state.trials.tryNow(this.#takeOptions());
     if (state.trials.isImpossible)
-      warn('snapshots cannot be tried, because the state machine keeps its state outside create()');
+      warn(
+        'snapshots cannot be tried, because the state machine keeps its state outside create(). Whatever snapshot() omits is lost, and whatever restore() does not clear stays',
+      );
   }
 
   #takeOptions(): TakeOptions {
