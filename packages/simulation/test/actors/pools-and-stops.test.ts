@@ -1,0 +1,186 @@
+/** Pools, restarts of nodes and orderly stops, in virtual time. */
+import {
+  type ActorSystem,
+  type ActorSystemOptions,
+  type CodedError,
+  defineActor,
+  silentLog,
+} from '@quorate/core';
+import { expect, test } from 'vitest';
+import { type ActorSimulation, simulateActors } from '../../src/index.ts';
+
+const url = 'file:///worker.js';
+const restart = { max: 2, withinMs: 60_000 };
+
+interface Job {
+  readonly id: number;
+  readonly ms?: number;
+  readonly does?: 'throw' | 'stop';
+  /** The address of an actor that is asked afterwards. */
+  readonly next?: string;
+}
+
+interface Scene extends ActorSimulation {
+  /** Each start and end of a handler, as `+id` and `-id`, and each `stopped`. */
+  readonly steps: string[];
+  readonly lost: string[];
+  readonly errors: string[];
+  /** The addresses whose factories throw. */
+  readonly broken: Set<string>;
+}
+
+async function run(
+  options: Partial<ActorSystemOptions>,
+  workload: (system: ActorSystem, scene: Scene) => Promise<void>,
+): Promise<void> {
+  const [steps, lost, errors]: [string[], string[], string[]] = [[], [], []];
+  const broken = new Set<string>();
+  const worker = defineActor<Job, string>((context) => {
+    if (broken.has(context.self.address)) throw new Error('the database is down');
+    return {
+      async receive({ id, ms = 10, does, next }) {
+        steps.push(`+${id}`);
+        await new Promise<void>((resolve) => context.clock.after(ms, resolve));
+        if (next !== undefined) await context.actor(next).ask({ id: id + 100 });
+        if (does === 'throw') throw new Error('a bad page');
+        if (does === 'stop') context.stop();
+        steps.push(`-${id}`);
+        return context.node;
+      },
+      stopped: () => void steps.push(`${context.self.address} stopped`),
+    };
+  });
+  const log = { ...silentLog, error: (line: string) => errors.push(line) };
+  await simulateActors(
+    { nodes: ['a', 'b'], log, ...options, seed: 1, modules: { [url]: worker } },
+    (system, simulation) => {
+      system.on('dead-letter', ({ reason }) => lost.push(reason));
+      return workload(system, { ...simulation, steps, lost, errors, broken });
+    },
+  );
+}
+
+const outcomeOf = (ask: Promise<unknown>): Promise<unknown> => ask.catch((error: CodedError) => error.code);
+const ids = (count: number): number[] => Array.from({ length: count }, (_, id) => id);
+
+test('a slow message delays only its own member', () =>
+  run({}, async (system) => {
+    const pool = await system.pool<Job, string>('worker', url);
+    const nodes = await Promise.all(ids(6).map((id) => pool.ask({ id, ms: id === 0 ? 1_000 : 10 })));
+    expect([pool.address, nodes.join('')]).toEqual(['app/worker', 'abbbbb']);
+  }));
+
+test('an ask that ends in the queue never runs, and one that ends later keeps its slot', () =>
+  run({}, async (system, { steps, sleep }) => {
+    const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'], mailbox: { capacity: 2 } });
+    const running = outcomeOf(pool.ask({ id: 0, ms: 1_000 }, { timeoutMs: 100 }));
+    await sleep(10);
+    const controller = new AbortController();
+    const asks = [{ timeoutMs: 100 }, { signal: controller.signal }, {}].map((options, at) =>
+      outcomeOf(pool.ask({ id: at + 1 }, options)),
+    );
+    controller.abort();
+    expect(await Promise.all([running, ...asks])).toEqual([
+      'ERR_ASK_TIMEOUT',
+      'ERR_OVERLOADED',
+      'ERR_ABORTED',
+      'ERR_OVERLOADED',
+    ]);
+    await Promise.all([pool.ask({ id: 4 }), pool.ask({ id: 5 })]);
+    expect(steps).toEqual(['+0', '-0', '+4', '-4', '+5', '-5']);
+  }));
+
+test('a member restarts after any number of bad messages, and an actor on another node can use the pool', () =>
+  run({}, async (system) => {
+    const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'] });
+    for (const id of ids(50)) pool.tell({ id, does: 'throw' });
+    const client = await system.spawn<Job, string>('b/client', url);
+    expect(await client.ask({ id: 0, next: pool.address })).toBe('b');
+  }));
+
+test('when no member can return, asks fail at once, until a node is restarted', () =>
+  run({ restart }, async (system, { lost, sleep }) => {
+    const pool = await system.pool<Job, string>('worker', url);
+    await system.kill('a');
+    await system.stopActor('b/worker');
+    pool.tell({ id: 0 });
+    expect(await outcomeOf(pool.ask({ id: 1 }))).toBe('ERR_DEAD_LETTER');
+    await sleep(5_000);
+    expect([system.isUp('a'), lost]).toEqual([false, ['no-actor']]);
+    await Promise.all([system.restart('a'), system.restart('b')]);
+    expect(await Promise.all(ids(2).map((id) => pool.ask({ id })))).toEqual(['a', 'a']);
+  }));
+
+test('messages wait for a node that crashed, until its policy gives it up', () =>
+  run({ restart }, async (system, { crash, errors }) => {
+    const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'] });
+    const outcomes = [];
+    for (const id of ids(3)) {
+      const isDown = new Promise((resolve) => system.on('node-down', resolve));
+      crash('a');
+      await isDown;
+      outcomes.push(await outcomeOf(pool.ask({ id })));
+    }
+    expect(outcomes).toEqual(['a', 'a', 'ERR_DEAD_LETTER']);
+    expect(errors).toEqual([expect.stringContaining('node a stays down')]);
+  }));
+
+test('a pool that cannot start leaves nothing behind', () =>
+  run({}, async (system, { broken }) => {
+    broken.add('b/worker');
+    await expect(system.pool('worker', url)).rejects.toThrow('the database is down');
+    for (const node of ['app', 'a', 'b']) expect((await system.inspect(node)).actors).toEqual([]);
+    for (const options of [{ nodes: [] }, { nodes: ['a', 'a'] }, { nodes: ['c'] }, { concurrency: 0 }])
+      await expect(system.pool('worker', url, options)).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+  }));
+
+test('stopping a pool handles its queue and then stops its members for good', () =>
+  run({}, async (system, { steps, lost }) => {
+    const pool = await system.pool<Job, string>('worker', url, { concurrency: 2 });
+    for (const id of ids(10)) pool.tell({ id });
+    await system.stopActor(pool);
+    expect(steps.slice(20).sort()).toEqual(['a/worker stopped', 'b/worker stopped']);
+    await system.restart('a');
+    await system.stopActor(pool);
+    expect([(await system.inspect('a')).actors, lost]).toEqual([[], []]);
+  }));
+
+test('removing a node costs a pool no message', () =>
+  run({}, async (system, { sleep }) => {
+    const pool = await system.pool<Job, string>('worker', url);
+    const asks = Promise.all(ids(20).map((id) => pool.ask({ id })));
+    await sleep(25);
+    await system.removeNode('a');
+    expect((await asks).at(-1)).toBe('b');
+  }));
+
+test('a stop lets handlers finish that need other actors, also behind a slow link', () =>
+  run({}, async (system, { steps, lost, errors }) => {
+    const shop = await system.spawn<Job, string>('a/shop', url, { turns: 'sequential' });
+    await system.spawn('b/mailer', url);
+    await system.setLink({ from: 'app', to: 'a', delayMs: [100, 100] });
+    for (const id of ids(3)) shop.tell({ id, next: 'b/mailer' });
+    await system.stop();
+    expect(steps.slice(0, 12).join('')).toBe('+0+100-100-0+1+101-101-1+2+102-102-2');
+    expect([lost, errors]).toEqual([[], []]);
+  }));
+
+test('what a stop cannot finish in time is reported', () =>
+  run({ stopTimeoutMs: 5_000 }, async (system, { steps, lost, errors }) => {
+    const slow = await system.spawn<Job, string>('a/slow', url, { turns: 'interleaved' });
+    const pool = await system.pool<Job, string>('worker', url, { nodes: ['b'] });
+    const asked = outcomeOf(slow.ask({ id: 9, ms: 60_000 }, { timeoutMs: 90_000 }));
+    for (const id of ids(5)) pool.tell({ id, ms: 1_000 });
+    await system.stop();
+    expect(await asked).toBe('ERR_STOPPED');
+    expect(steps.filter((step) => /^-/.test(step)).length + lost.length).toBe(5);
+    expect(errors).toEqual([expect.stringContaining('a/slow was stopped with 1')]);
+  }));
+
+test('a restart starts each actor that can, and names the others', () =>
+  run({}, async (system, { broken }) => {
+    for (const name of ['one', 'two', 'cache']) await system.spawn(`a/${name}`, url);
+    broken.add('a/one').add('a/two');
+    await expect(system.restart('a')).rejects.toMatchObject({ details: { addresses: ['a/one', 'a/two'] } });
+    expect(await system.local.ref('a/cache').ask({ id: 0 })).toBe('a');
+  }));
