@@ -200,10 +200,10 @@ test('an actor that stops watching, or stops, leaves no entry behind on the othe
 
 test('a peer that is gone is forgotten as a watcher', () => {
   const books = new DeathWatch();
-  books.addWatcher('target', { node: 'b' as NodeId, name: 'x' });
-  books.addWatcher('target', { node: 'c' as NodeId, name: 'y' });
+  books.addWatcher('target', { node: 'b' as NodeId, name: 'x', request: 0 });
+  books.addWatcher('target', { node: 'c' as NodeId, name: 'y', request: 0 });
   expect(books.takeWatched('b' as NodeId)).toEqual([]);
-  expect(books.takeWatchers('target')).toEqual([{ node: 'c', name: 'y' }]);
+  expect(books.takeWatchers('target')).toMatchObject([{ node: 'c', name: 'y' }]);
 });
 
 test('a busy watcher that stops watching hears nothing of an earlier end', async () => {

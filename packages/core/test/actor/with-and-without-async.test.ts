@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { describe, expect, test } from 'vitest';
 import {
   type ActorContext,
+  type ActorDefinition,
   type ActorRef,
   CodedError,
   type DeadLetter,
@@ -331,7 +332,7 @@ test.each([0, 2_000])('a factory that always fails after %i ms is given up', asy
 test('unnamed children get new names that fit at any depth, and stop in order after their messages', async () => {
   const { a, clock, sleep } = setUp();
   const steps: string[] = [];
-  const node = defineActor<string, unknown>((context) => {
+  const node: ActorDefinition<string> = defineActor<string, unknown>((context) => {
     const depth = context.argument as number;
     const child: ActorRef<string> | undefined =
       depth < 2 ? context.spawn(node, { argument: depth + 1 }) : undefined;
