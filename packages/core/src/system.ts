@@ -21,6 +21,7 @@ import { seededRandom } from './random.ts';
 import type { ActorSystemEvents } from './system-events.ts';
 import { type ActorSystemOptions, checkSystemOptions, usableLimitsOf } from './system-options.ts';
 import { SystemReports } from './system-reports.ts';
+import { outcomeOfAsync, unwrap } from './thread/control.ts';
 import { heapLimitWarning } from './thread/heap-limits.ts';
 import { NodeRestarts } from './thread/node-restarts.ts';
 import { handlersMsOf, OrderlyStops } from './thread/orderly-stops.ts';
@@ -209,8 +210,9 @@ export class ActorSystem {
     if (options.restart !== undefined) checkRestartPolicy(options.restart);
     const url = String(moduleUrl);
     if (node === this.local.node) {
-      this.local.spawn(name, await loadActor(this.#platform, url), options);
-      await this.local.started(name);
+      const cell = this.local.spawnUnder(undefined, name, await loadActor(this.#platform, url), options);
+      // The caller gets the same error as from a worker.
+      unwrap(await outcomeOfAsync(() => cell.started));
     } else {
       await this.#placements.spawn(this.#threads.handle(node), name, url, options);
     }

@@ -81,6 +81,8 @@ export class Cell {
   #life = 0;
   #behavior: Behavior<unknown, unknown> | undefined;
   #resources: LifeResources | undefined;
+  /** Set while a factory runs. If its life ends meanwhile, this resolves with the behavior that it returns. */
+  #making: Promise<Behavior<unknown, unknown> | undefined> | undefined;
   readonly #inProgress = new WorkInProgress();
   /** The timers of a sequential actor that have fired and wait for their turn. */
   readonly #dueTimers: (() => unknown)[] = [];
@@ -144,6 +146,11 @@ export class Cell {
     return this.state === 'stopped' && !this.cleanup.isPending;
   }
 
+  /** @internal Whether this is `cell` or one of its descendants. */
+  isWithin(cell: Cell): boolean {
+    return this === cell || this.parent?.isWithin(cell) === true;
+  }
+
   get #address(): string {
     return addressOf(this.#host.node, this.name);
   }
@@ -162,10 +169,18 @@ export class Cell {
       this.state = 'starting';
       const resources = contextFor(this, this.#host);
       this.#resources = resources;
-      // A child that escalates can end this life even before a plain factory returns.
+      // The life can end before even a plain factory returns, because a child may escalate.
+      let hand: (behavior?: Behavior<unknown, unknown>) => void;
+      this.#making = new Promise((resolve) => {
+        hand = resolve;
+      });
       const run = (behavior: Behavior<unknown, unknown>): void =>
-        life === this.#life ? this.#run(behavior) : this.cleanup.add(behavior);
-      const fail = (error: unknown): void => this.#failIn(life, error);
+        life === this.#life ? this.#run(behavior) : hand(behavior);
+      const fail = (error: unknown): void => {
+        if (life === this.#life) this.#making = undefined;
+        else hand();
+        this.#failIn(life, error);
+      };
       try {
         const made = this.definition.factory(resources.context);
         if (isThenable(made)) made.then(run, fail);
@@ -382,6 +397,7 @@ export class Cell {
     if (this.state === 'stopped') return;
     this.#markEnding();
     this.state = 'stopped';
+    const hasStarted = this.#life > 0;
     const stopped = new CodedError('ERR_STOPPED', `actor ${this.name} has ${reason}`);
     this.#endLife(() => errorToData(stopped));
     this.#backOff?.cancel();
@@ -389,7 +405,8 @@ export class Cell {
     this.#turnAwayAll(reason);
     const { parent } = this;
     parent?.children.delete(this);
-    parent?.cleanup.include(this.cleanup);
+    // A cell that never started only waits for its predecessor, which may in turn wait for this parent.
+    if (hasStarted) parent?.cleanup.include(this.cleanup);
     this.#settleStarted?.reject(error ?? stopped);
     this.#tellEnded?.();
     this.#host.ended(this, reason, error);
@@ -414,6 +431,7 @@ export class Cell {
   }
 
   #run(behavior: Behavior<unknown, unknown>): void {
+    this.#making = undefined;
     if (typeof behavior?.receive !== 'function') {
       this.#fail(
         new CodedError(
@@ -653,7 +671,9 @@ export class Cell {
         this.#host.refuse(letter, this.name, error);
       }
     }
-    this.cleanup.add(behavior);
+    if (this.#making === undefined) this.cleanup.add(behavior);
+    else this.cleanup.addWhenMade(this.#making, this.stopMsLeft);
+    this.#making = undefined;
   }
 }
 

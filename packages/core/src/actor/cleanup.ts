@@ -1,6 +1,7 @@
 /** Calls the `stopped` handlers of an actor's lives in order, each after those of its children. */
 import type { Clock } from '../clock.ts';
 import { errorToData } from '../coded-error.ts';
+import { inTime } from '../deadline.ts';
 import type { Log } from '../log.ts';
 import { inNeutralScope } from './async-scope.ts';
 import type { Behavior } from './behavior.ts';
@@ -41,6 +42,19 @@ export class Cleanup {
   /** Adds the `stopped` handler of a life that has ended. */
   add(behavior: Behavior<unknown, unknown> | undefined): void {
     if (behavior?.stopped !== undefined) this.#then(() => this.#callStopped(behavior));
+  }
+
+  /**
+   * Like {@link add}, for a life that has ended while its factory was running. The later steps wait for the factory
+   * for at most `withinMs`. They do not in a cluster, which stops its own work first.
+   */
+  addWhenMade(made: Promise<Behavior<unknown, unknown> | undefined>, withinMs: number): void {
+    const addLater = (): undefined => void made.then((behavior) => this.add(behavior));
+    if (!this.#host.isStandalone) addLater();
+    else {
+      const timely = inTime(this.#host.clock, withinMs, made, addLater);
+      this.#then(() => timely.then((behavior) => behavior?.stopped && this.#callStopped(behavior)));
+    }
   }
 
   #then(step: () => Promise<void>): void {

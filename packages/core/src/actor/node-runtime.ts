@@ -113,6 +113,8 @@ export class NodeRuntime implements Courier, CellHost {
   readonly #router: Router;
   readonly #turns: TurnQueue;
   readonly #warn: Warn;
+  /** Whether all actors were told to stop. One that started later would be ended in the middle of its work. */
+  #isStopping = false;
   #isStopped = false;
   #lastNameNumber = 0;
   #lastWatchRequest = 0;
@@ -258,6 +260,7 @@ export class NodeRuntime implements Courier, CellHost {
   async stopActors(withinMs: number, name?: string): Promise<void> {
     const named = name === undefined ? undefined : this.#holders.get(name);
     if (name !== undefined && named === undefined) return;
+    if (name === undefined) this.#isStopping = true;
     // A parent stops its children when it no longer needs them.
     const cells =
       named === undefined ? [...this.#present].filter(({ parent }) => parent === undefined) : [named];
@@ -366,12 +369,14 @@ export class NodeRuntime implements Courier, CellHost {
     isMember = false,
   ): Cell {
     checkName('name', name);
-    if (this.#isStopped) throw new CodedError('ERR_STOPPED', `spawn ${name}: node ${this.node} has stopped`);
+    if (this.#isStopped || (this.#isStopping && parent === undefined))
+      throw new CodedError('ERR_STOPPED', `spawn ${name}: node ${this.node} has stopped`);
     if (!isActorDefinition(definition)) {
       throw new CodedError('ERR_MODULE_INVALID', `spawn ${name}: not made by defineActor`);
     }
     const predecessor = this.#holders.get(name);
-    if (predecessor?.isEnding === false)
+    // An actor ends after its descendants, so none of them can be its successor.
+    if (predecessor !== undefined && (!predecessor.isEnding || parent?.isWithin(predecessor)))
       throw optionInvalid('name', name, `a name not in use on node ${this.node}`);
     if (options.mailbox !== undefined) checkMailboxOptions(options.mailbox);
     if (options.restart !== undefined) checkRestartPolicy(options.restart);
