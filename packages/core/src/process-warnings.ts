@@ -5,6 +5,17 @@ import { printableLines } from './printable.ts';
 const periodMinutes = 10;
 const warningsPerPeriod = 10;
 
+/** The name of an unknown option may be data, so the number of different warnings is limited. */
+const mistakesMax = 100;
+const mistakes = new Set<string>();
+
+/** Reports a mistake in the app's code once per thread. With `--trace-warnings`, Node shows the call that made it. */
+export function warnOnce(line: string): void {
+  if (mistakes.has(line) || mistakes.size === mistakesMax) return;
+  mistakes.add(line);
+  process.emitWarning(printableLines(line), 'QuorateWarning');
+}
+
 interface WarningOutput {
   /** What to do to receive the omitted warnings. */
   readonly advice?: string;

@@ -19,6 +19,20 @@ export function warnOfUnknown(
   }
 }
 
+/**
+ * For the argument after the last one of a signature. Only a plain object with properties counts as options, because
+ * `keys.map(t.get, t)` passes a number and an array.
+ * @param advice says where such options belong
+ */
+export function warnOfSurplus(warn: Warn, call: string, surplus: unknown, advice?: string): void {
+  if (typeof surplus !== 'object' || surplus === null) return;
+  const prototype: unknown = Object.getPrototypeOf(surplus);
+  // The test is not against `Object.prototype`, because a test runner such as Jest has its own.
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return;
+  for (const name of Object.keys(surplus))
+    warn(`${call} takes no options, so ${name} is ignored${advice === undefined ? '' : `: ${advice}`}.`);
+}
+
 export function warnOfInvalid(
   warn: Warn,
   call: string,

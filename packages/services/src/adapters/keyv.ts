@@ -1,5 +1,6 @@
 /** `quorate/keyv`: a storage adapter for Keyv 5 and 6. */
 import { EventEmitter } from 'node:events';
+import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
 import type { Kv } from '../kv/kv.ts';
 import { checkName } from '../limits.ts';
 import { expiringIn } from './expiry.ts';
@@ -26,8 +27,10 @@ export class KeyvStore extends EventEmitter {
   readonly #kv: Kv;
   readonly #prefix: string;
 
-  constructor(kv: Kv, { prefix = 'keyv/' }: KeyvStoreOptions = {}) {
+  constructor(kv: Kv, options: KeyvStoreOptions = {}) {
     super();
+    warnOfUnknown(warnOnce, 'new KeyvStore', options, ['prefix']);
+    const { prefix = 'keyv/' } = options;
     checkName('prefix', prefix);
     this.#kv = kv;
     this.#prefix = prefix;

@@ -1,5 +1,6 @@
 /** `quorate/session`: session stores for express-session and `@fastify/session`. */
 import { callApart, hasCode, systemClock } from '@quorate/core';
+import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
 import type { Kv } from '../kv/kv.ts';
 import { checkName, invalid } from '../limits.ts';
 import { expiringIn } from './expiry.ts';
@@ -41,6 +42,7 @@ export interface SessionStore {
  * ```
  */
 export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): SessionStore {
+  warnOfUnknown(warnOnce, 'the session store', options, ['prefix', 'ttlMs']);
   const { prefix = 'sessions/', ttlMs = 24 * 3_600_000 } = options;
   checkName('prefix', prefix);
   if (typeof ttlMs !== 'number' || !(ttlMs > 0))

@@ -3,6 +3,7 @@
 import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
 import { environmentOf, notOnEtcd } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
+import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { checkName, invalid } from '../limits.ts';
@@ -227,7 +228,10 @@ export class AvailableKv implements AsyncDisposable {
   }
 
   /** Closes this object and ends its calls in flight. The data stays on the nodes. */
-  async close(): Promise<void> {
+  close(): Promise<void>;
+  async close(options?: CallOptions): Promise<void> {
+    // It never waits, so a deadline or a signal has nothing to limit.
+    warnOfUnknown(warnOnce, 'available.close', options, allowed.plain);
     this.#lifetime.close();
   }
 

@@ -1,5 +1,6 @@
 /** Turns the options of a write into the conditions of its command. */
 import type { CallOptions } from '@quorate/consensus';
+import { warnOnce } from '@quorate/core/internal';
 import { checkName, checkWhole, invalid, ttlMsMax } from '../limits.ts';
 import { type Conditions, noConditions } from '../message.ts';
 
@@ -28,6 +29,25 @@ interface ConditionOptions {
   readonly lease?: { readonly id: number } | undefined;
   readonly lock?: LockToken | undefined;
 }
+
+/**
+ * `get` gives `undefined` for a missing key, and `tryAcquire` for a lock that is held. Such a condition is not rejected,
+ * because a released wrapper may pass it on purpose.
+ * @param options as the app has passed them
+ */
+export function warnOfUndefinedConditions(call: string, options: object): void {
+  for (const name in options) {
+    const advice = adviceForUndefined.get(name);
+    if (advice === undefined || (options as Record<string, unknown>)[name] !== undefined) continue;
+    warnOnce(`${call}: ${name} is undefined, so the call has no such condition. ${advice}, or omit ${name}.`);
+  }
+}
+
+const adviceForUndefined = new Map([
+  ['ifRevision', 'Add `?? 0` to require that nothing exists yet'],
+  ['ifGeneration', 'Add `?? 0` to require that nothing exists yet'],
+  ['lock', 'Check that the lock was granted'],
+]);
 
 /** The `ttlMs` of a key. @throws CodedError ERR_OPTION_INVALID */
 export function keyTtlMsOf({

@@ -4,10 +4,10 @@
  */
 
 import type { CallOptions } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError } from '@quorate/core';
-import { abortedBy, whenAborted } from '@quorate/core/internal';
+import { type Clock, CodedError } from '@quorate/core';
+import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
+import { cleanUp } from '../client/cleanup.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Lease } from './lease.ts';
@@ -37,6 +37,7 @@ export function heldLease(shards: Shards, id: number): HeldLease {
 export class HeldLease implements Lease {
   readonly id: number;
   readonly ttlMs: number;
+  readonly #clock: Clock;
   readonly #own: OwnLeases;
   readonly #first: LeaseKeeper;
   readonly #keepers: LeaseKeeper[];
@@ -45,6 +46,7 @@ export class HeldLease implements Lease {
   constructor(shards: Shards, own: OwnLeases, first: LeaseKeeper, ttlMs: number) {
     this.id = first.id;
     this.ttlMs = ttlMs;
+    this.#clock = shards.root.clock;
     this.#own = own;
     this.#first = first;
     this.#keepers = [first];
@@ -60,9 +62,9 @@ export class HeldLease implements Lease {
   }
 
   async revoke(options: CallOptions = {}): Promise<void> {
-    timeoutMsOf(options);
-    if (options.signal?.aborted === true) throw abortedBy(options.signal);
-    await Promise.all(this.#keepers.map((keeper) => keeper.revoke(options)));
+    await cleanUp(this.#clock, options, (own) =>
+      Promise.all(this.#keepers.map((keeper) => keeper.revoke(own))),
+    );
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -4,6 +4,7 @@ import { timeoutMsOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';
+import { cleanupLimitsOf } from '../client/cleanup.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import type { LockWish } from '../message.ts';
@@ -18,6 +19,7 @@ export interface Grant {
 }
 
 const noOptions = {};
+const defaultTimeoutMs = timeoutMsOf(noOptions);
 
 export class HeldLock implements Lock {
   readonly name: string;
@@ -50,22 +52,15 @@ export class HeldLock implements Lock {
   }
 
   async release(options: CallOptions = noOptions): Promise<void> {
-    const { clock, requests, number } = this.#grant;
-    const call = new Call(clock, { timeoutMs: timeoutMsOf(options), signal: options.signal });
+    // This follows the rule of `cleanUp` without its promises, which show in the throughput.
+    const { timeoutMs = defaultTimeoutMs, signal } = cleanupLimitsOf(options);
+    if (this.#state === 'held') this.#startRelease();
+    if (this.#state === 'released') return;
+    const call = new Call(this.#grant.clock, { timeoutMs, signal });
     try {
-      call.throwIfAborted();
-      if (this.#state === 'released') return;
       call.lateError = releaseUnanswered;
       const step = call.beginStep<void>();
       this.#releases = this.#releases.concat(step);
-      if (this.#state === 'held') {
-        this.#state = 'releasing';
-        requests.release(number, () => {
-          this.#state = 'released';
-          for (const release of this.#releases) release.resolve();
-        });
-        this.#review();
-      }
       await step.promise;
     } finally {
       call[Symbol.dispose]();
@@ -74,6 +69,15 @@ export class HeldLock implements Lock {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.release().catch(() => undefined);
+  }
+
+  #startRelease(): void {
+    this.#state = 'releasing';
+    this.#grant.requests.release(this.#grant.number, () => {
+      this.#state = 'released';
+      for (const release of this.#releases) release.resolve();
+    });
+    this.#review();
   }
 
   /** While its lease is in jeopardy, the lock-delay still keeps others out. */

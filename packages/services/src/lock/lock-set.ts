@@ -1,8 +1,8 @@
 /** Several locks that are acquired and released together. */
 import type { CallOptions } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
+import { cleanupLimitsOf } from '../client/cleanup.ts';
 import type { Lock } from './lock.ts';
 
 /** The locks that {@link Locks.acquireAll} has acquired. Release them with `release()` or `await using`. */
@@ -26,7 +26,7 @@ export async function acquireInOrder(
   const loss = new AbortController();
   const held = new Map<string, Lock>();
   const release = async (options: CallOptions = {}): Promise<void> => {
-    timeoutMsOf(options);
+    cleanupLimitsOf(options);
     await Promise.all(Array.from(held.values(), (lock) => lock.release(options)));
     loss.abort(new CodedError('ERR_LEASE_EXPIRED', 'the locks were released', {}));
   };

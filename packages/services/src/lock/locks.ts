@@ -1,8 +1,10 @@
 /** The public API of locks, semaphores and barriers. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
+import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
 import type { Call, CallLimits } from '../client/call.ts';
+import { cleanUp } from '../client/cleanup.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { pagesOf } from '../client/pages.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
@@ -239,7 +241,9 @@ export class Locks implements AsyncDisposable {
    * await using permit = await downloads.acquire();
    * ```
    */
-  semaphore(name: string, permits: number): Semaphore {
+  semaphore(name: string, permits: number): Semaphore;
+  semaphore(name: string, permits: number, surplus?: unknown): Semaphore {
+    warnOfSurplus(warnOnce, 'locks.semaphore', surplus, 'pass options to acquire');
     checkName('name', name);
     checkWhole('permits', permits, 1);
     return {
@@ -264,7 +268,9 @@ export class Locks implements AsyncDisposable {
    * await Promise.all([start.wait(), start.wait()]);
    * ```
    */
-  barrier(name: string, parties: number): Barrier {
+  barrier(name: string, parties: number): Barrier;
+  barrier(name: string, parties: number, surplus?: unknown): Barrier {
+    warnOfSurplus(warnOnce, 'locks.barrier', surplus, 'pass options to wait');
     const wish = { ...wishOf('barrier', name, {}), mode: 'barrier', count: parties } as const;
     checkWhole('parties', parties, 1);
     return {
@@ -320,9 +326,10 @@ export class Locks implements AsyncDisposable {
 
   /** Releases all locks of this object. Requests that are still waiting fail with `ERR_STOPPED`. */
   async close(options: CallOptions = {}): Promise<void> {
-    timeoutMsOf(options);
-    this.#lifetime.close();
-    await this.#leases.revokeAll(options);
+    await cleanUp(this.#lifetime.group.clock, options, (own) => {
+      this.#lifetime.close();
+      return this.#leases.revokeAll(own);
+    });
   }
 
   /** Like {@link close}, but never rejects. Locks that could not be released are left to expire. */

@@ -1,8 +1,8 @@
 /** The public API of the name service: a tree of small files with advisory locks, as in Chubby. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { CallLimits } from '../client/call.ts';
-import { conditionsOf, type GuardOptions } from '../client/conditions.ts';
+import { cleanUp } from '../client/cleanup.ts';
+import { conditionsOf, type GuardOptions, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { pagesOf } from '../client/pages.ts';
 import { callOptionsOf, type ServiceGroup } from '../client/service-group.ts';
@@ -154,6 +154,7 @@ export class Names implements AsyncDisposable {
    */
   async write(path: string, contents: unknown, options: WriteOptions = {}): Promise<NodeInfo> {
     this.#lifetime.admit(options, allowed.write);
+    warnOfUndefinedConditions('names.write', options);
     const conditions = this.#conditionsOf(path, options);
     return infoOf(
       await this.#group.propose(
@@ -220,6 +221,7 @@ export class Names implements AsyncDisposable {
    */
   async delete(path: string, options: NodeOptions = {}): Promise<boolean> {
     this.#lifetime.admit(options, allowed.delete);
+    warnOfUndefinedConditions('names.delete', options);
     return this.#group.propose(
       [commandKind.deleteNode, path, this.#conditionsOf(path, options)],
       callOptionsOf(options),
@@ -298,9 +300,10 @@ export class Names implements AsyncDisposable {
    * watches.
    */
   async close(options: CallOptions = {}): Promise<void> {
-    timeoutMsOf(options);
-    this.#lifetime.close();
-    await this.#session.revoke(options);
+    await cleanUp(this.#group.clock, options, (own) => {
+      this.#lifetime.close();
+      return this.#session.revoke(own);
+    });
   }
 
   /** Like {@link close}, but never rejects. A session that could not be ended is left to expire. */

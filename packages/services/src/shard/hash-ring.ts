@@ -1,5 +1,6 @@
 /** Consistent hashing [Karger]: a key belongs to the node that has the next point on a circle. */
 import { CodedError } from '@quorate/core';
+import { warnOfSurplus, warnOfUnknown, warnOnce } from '@quorate/core/internal';
 import { checkName, checkWhole, invalid } from '../limits.ts';
 import { pointCount, positionOfKey, positionsOfNode } from './ketama.ts';
 import { checkNodes } from './node-list.ts';
@@ -56,6 +57,7 @@ export class HashRing {
   constructor(nodes: readonly string[], options: HashRingOptions = {}) {
     checkNodes(nodes, 0);
     if (!isRecord(options)) throw invalid('options', options, 'an object with points or weights');
+    warnOfUnknown(warnOnce, 'new HashRing', options, ['points', 'weights']);
     const { points = 160, weights = {} } = options;
     checkWhole('points', points, 1, pointsPerNodeMax);
     this.#points = points;
@@ -72,7 +74,9 @@ export class HashRing {
    * @throws `ERR_OPTION_INVALID` if the name is invalid, or its weight would give it no points or more than
    *   100,000.
    */
-  add(node: string): void {
+  add(node: string): void;
+  add(node: string, surplus?: unknown): void {
+    warnOfSurplus(warnOnce, 'ring.add', surplus, 'pass weights to the constructor');
     checkName('node', node);
     if (this.#pointsByNode.has(node)) return;
     const weight = this.#weights.get(node) ?? 1;

@@ -131,7 +131,7 @@ test(
 );
 
 test(
-  'a call that was aborted before it was sent has no effect',
+  'a call that was aborted before it was sent has no effect, unless it is a cleanup',
   onCalmCluster(async ({ kv, locks }) => {
     const [lock, lease] = [await locks.acquire('a'), await kv.lease()];
     const abort = new AbortController();
@@ -143,7 +143,7 @@ test(
     expect(await Promise.all(parties)).toEqual(['ERR_LOCK_HELD', 'ERR_ABORTED']);
     for (const call of [() => lock.release({ signal }), () => lease.revoke({ signal })])
       expect(await codeOf(call())).toBe('ERR_ABORTED');
-    expect([lock.signal.aborted, lease.signal.aborted]).toEqual([false, false]);
+    expect([lock.signal.aborted, lease.signal.aborted]).toEqual([true, true]);
   }),
 );
 
