@@ -13,7 +13,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await run.start({}, [a, b]);
     await run.add(1, 1);
     await run.pass(500);
-    expect(levelsOf(run)).toEqual([4, 4, undefined]);
+    expect(levelsOf(run)).toEqual([5, 5, undefined]);
   });
 
   test('founders of different releases agree although they begin at different levels', async () => {
@@ -23,7 +23,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await run.start({ hasRemoteMembers: true });
     await run.add(1, 1);
     await run.pass(2_000);
-    expect([run.failures.size, levelsOf(run), run.sums()]).toEqual([0, [4, 4, 4], [1, 1, 1]]);
+    expect([run.failures.size, levelsOf(run), run.sums()]).toEqual([0, [5, 5, 5], [1, 1, 1]]);
   });
 
   test('replicas stop at an entry of an unknown kind, also after a restart, and apply nothing behind it', async () => {
@@ -60,14 +60,14 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     expect(levelsOf(run)).toEqual([1, 1, undefined]);
     await run.start({}, [c]);
     await run.pass(2_000);
-    expect(levelsOf(run)).toEqual([4, 4, 4]);
+    expect(levelsOf(run)).toEqual([5, 5, 5]);
 
     await run.add(3, 1);
     await run.pass(1_100);
     run.kill();
     await run.start({});
     const epochs = names.map((node) => run.cluster.node(node).opened?.replica.run.epoch);
-    expect(epochs).toMatchObject(names.map(() => ({ number: 1, level: 4 })));
+    expect(epochs).toMatchObject(names.map(() => ({ number: 1, level: 5 })));
     expect([run.failures.size, run.sums()]).toEqual([0, [9, 9, 9]]);
   });
 });

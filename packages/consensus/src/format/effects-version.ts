@@ -1,15 +1,29 @@
-/** The version that durable actors have if their definition has none. */
+/** The versions that durable actors have if their definition has none. */
 
+/** The first of them. All callers use it, and a group that an earlier release may open begins at it. */
 export const effectsVersion = 2 ** 30;
+/** From this version on, a state keeps objects without a prototype. */
+export const newestEffectsVersion: number = effectsVersion + 1;
+/** Every release that has this level also has `newestEffectsVersion`. */
+export const levelOfNewestEffects = 5;
+
+export function logsEffects(version: number | undefined): boolean {
+  return version === effectsVersion || version === newestEffectsVersion;
+}
+
+/** The version under which the callers of a module with `version` call. */
+export function callerVersionOf(version: number): number {
+  return logsEffects(version) ? effectsVersion : version;
+}
 
 /** Explains a mismatch that comes from adding or removing `version`. The app's author has never seen `effectsVersion`. */
 export function versionChangeOfActors(stored: number, defined: number): string | undefined {
-  if (stored === effectsVersion && defined < stored)
+  if (logsEffects(stored) && defined < effectsVersion)
     return (
       `the actors were stored by a definition without version, and cannot go back to version ${defined}. ` +
       'Remove version from the definition, or restore a backup'
     );
-  if (defined === effectsVersion && stored < defined)
+  if (logsEffects(defined) && stored < effectsVersion)
     return (
       `the actors were stored by version ${stored} of their definition, which now has no version. ` +
       `Pass the definition with version ${stored}, unchanged, as its option previous`

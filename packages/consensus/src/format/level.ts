@@ -5,6 +5,7 @@
  * 2. It covers that a command threw, and the code of the error, but not its message.
  * 3. Commands, results and snapshots keep the types of their values, such as Date and Map, and a NaN has fixed bytes.
  * 4. SQL has other limits, plans, times and digests: see `revisesSql`.
+ * 5. The state of a durable actor with a `version` keeps objects without a prototype.
  *
  * The log alone decides the level under which an entry is applied. A blank state is at level 1, and an entry or a STOP
  * raises it. So old entries keep their hashes, and a replica that joins later needs to be told nothing. A level never
@@ -14,7 +15,7 @@ import { CodedError } from '@quorate/core';
 
 export const firstLevel = 1;
 /** The highest level that this release knows. */
-export const newestLevel = 4;
+export const newestLevel = 5;
 /**
  * The level at which a cluster with addresses or on etcd begins. Members of different releases may found it together, so this is the
  * level of the oldest release that can be a peer, and the leader raises it from there. Any other begins at the newest.
@@ -29,6 +30,11 @@ export function hashesErrorMessages(level: number): boolean {
 /** Whether values may hold the extension types of the codec. */
 export function keepsTypes(level: number): boolean {
   return level >= 3;
+}
+
+/** Whether the state of a durable actor with a `version` may hold the extension type for dictionaries. */
+export function keepsDictionaries(level: number): boolean {
+  return level >= 5;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA for a level of a later release */

@@ -15,7 +15,7 @@ import {
 import type { AlgorithmRules } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../client/waiting-call.ts';
-import { effectsVersion, versionChangeOfActors } from '../format/effects-version.ts';
+import { callerVersionOf, logsEffects, versionChangeOfActors } from '../format/effects-version.ts';
 import type { NextEpoch } from '../format/epoch.ts';
 import type { NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { MemberStatus } from '../format/message.ts';
@@ -160,8 +160,8 @@ export class NamedGroups {
   /** See `Environment.versionInForceOf`. */
   async versionInForceOf(name: string, options: CallOptions): Promise<number | undefined> {
     const group = (await this.#list(options)).find((one) => one.name === name);
-    // Such a group is never upgraded, so it need not have a leader for the answer.
-    if (group === undefined || group.version === effectsVersion) return group?.version;
+    // Such a group always serves the same callers, so it need not have a leader for the answer.
+    if (group === undefined || logsEffects(group.version)) return group?.version;
     if (group.placement !== undefined) this.placed.note(group.number);
     return this.#parts.client(group.number).versionInForce(options);
   }
@@ -209,7 +209,7 @@ export class NamedGroups {
 
   /** The catalog has the version with which a group was created, and the actors may have dropped theirs since. */
   #holdsMessages({ number, version }: NamedGroup): boolean {
-    return version === effectsVersion || this.#versions.get(number) === effectsVersion;
+    return logsEffects(version) || logsEffects(this.#versions.get(number));
   }
 
   async #warnOfLostMessages(
@@ -255,9 +255,10 @@ export class NamedGroups {
       if (version !== undefined && version !== module.version)
         requireServed(version, await this.#load(name, operation, (signal) => servedBy(machine, signal)));
       // A new group begins at the caller's version, so that the nodes and callers of the previous release can use it.
-      const wanted = { ...module, version: version ?? module.version };
+      const wanted = { ...module, version: callerVersionOf(version ?? module.version) };
       // Where there can be none, that would only cost an upgrade, with its snapshots, right after the start.
-      const skipsUpgrade = options.version === undefined && this.#parts.isSelfContained?.() === true;
+      const isNewest = options.version === undefined || logsEffects(options.version);
+      const skipsUpgrade = isNewest && this.#parts.isSelfContained?.() === true;
       const supplyFor = (group: NamedGroup): void => supply(machine, group, module);
       for (;;) {
         const memberModules = this.#parts.memberModules?.();

@@ -1,6 +1,6 @@
 /** The versions of a state machine that a module holds through `previous`, and the errors for data of any other. */
 import { CodedError } from '@quorate/core';
-import { versionChangeOfActors } from '../format/effects-version.ts';
+import { effectsVersion, newestEffectsVersion, versionChangeOfActors } from '../format/effects-version.ts';
 import type { EpochRecord } from '../format/epoch.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { startOverAdvice } from './app-code.ts';
@@ -68,8 +68,17 @@ export function canUpgrade(versions: readonly number[], from: number, to: number
 /** The versions of the callers that `definition` serves while it is in force, ascending. */
 export function servedVersionsOf(definition: StateMachineDefinition): readonly number[] {
   const { version, previous, servesPrevious } = definition;
+  // The app has chosen which of its own versions are served, and a version of Quorate does not change that.
+  if (ofApp(definition) !== definition && servesPrevious)
+    return [...servedVersionsOf(ofApp(definition)), version];
   if (servesPrevious === 'all') return versionsOf(definition);
   return servesPrevious === true && previous !== undefined ? [previous.version, version] : [version];
+}
+
+/** For durable actors without `version`, the definition that has the app's `previous` and `servesPrevious`. */
+function ofApp(definition: StateMachineDefinition): StateMachineDefinition {
+  const { version, previous } = definition;
+  return version === newestEffectsVersion && previous?.version === effectsVersion ? previous : definition;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA when the module lacks this version */
@@ -83,7 +92,7 @@ export function definitionOf(newest: StateMachineDefinition, version: number): S
 /** The error for data of the version `found`, which the module lacks. It says what is possible. */
 export function versionMissing(newest: StateMachineDefinition, found: number): CodedError {
   const ofActors =
-    newest === noMachine || (newest.previous?.version ?? 0) > found
+    newest === noMachine || (ofApp(newest).previous?.version ?? 0) > found
       ? undefined
       : versionChangeOfActors(found, newest.version);
   return new CodedError(

@@ -8,6 +8,7 @@
 import { CodedError, encodableText, messageOf, placeOf } from '@quorate/core';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import { createMachine } from './app-machine.ts';
+import { builtInKey } from './built-in.ts';
 import { chainOf, definitionOf } from './machine-versions.ts';
 import { noMachine } from './no-machine.ts';
 import { requireSchema } from './paged.ts';
@@ -83,7 +84,7 @@ async function migratedOnce(
     step = isFirst ? 'snapshot() of the blank state' : 'migrate()';
     const result: unknown = await (isFirst
       ? requireSchema(createMachine(next, group)).snapshot()
-      : migrate(saved));
+      : Reflect.apply(migrate, undefined, builtInKey in next ? [saved, level] : [saved]));
     step = `the result of ${step}, which must be a valid snapshot`;
     const body = takeSnapshotOf({ snapshot: () => result }, () => true, level);
     return body.asBytes ? body : buffered(body, clock);

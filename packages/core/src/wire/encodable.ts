@@ -10,7 +10,7 @@
  */
 import { CodedError, hasCode } from '../coded-error.ts';
 import { BytesWithTypes, isDictionary, isMarkedText, kindOf } from './extensions.ts';
-import { type InputLimits, type ValueLimits, valueLimits } from './limits.ts';
+import { type DictionaryLimits, type InputLimits, type ValueLimits, valueLimits } from './limits.ts';
 
 /**
  * `types`: an earlier release could not decode the value. `irregular`: it could, but msgpackr must not encode it, because it
@@ -29,6 +29,7 @@ let length = 0;
 let room = 0;
 let types: ValueLimits['types'];
 let isInput: InputLimits['isInput'];
+let keepsDictionaries: DictionaryLimits['keepsDictionaries'];
 let encoding: Encoding = 'plain';
 
 let lastEncoding: Encoding = 'plain';
@@ -51,10 +52,12 @@ export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits
   const outerRoom = room;
   const outerTypes = types;
   const outerIsInput = isInput;
+  const outerKeepsDictionaries = keepsDictionaries;
   const outerEncoding = encoding;
   const { bytesMax = Number.POSITIVE_INFINITY } = limits;
   types = limits.types;
   isInput = (limits as InputLimits).isInput;
+  keepsDictionaries = (limits as DictionaryLimits).keepsDictionaries;
   encoding = 'plain';
   length = 0;
   room = bytesMax - limits.elementsMax;
@@ -77,6 +80,7 @@ export function checkEncodable(value: unknown, limits: ValueLimits = valueLimits
     lastEncoding = encoding;
     types = outerTypes;
     isInput = outerIsInput;
+    keepsDictionaries = outerKeepsDictionaries;
     encoding = outerEncoding;
     budget = outerBudget;
     depthMax = outerDepthMax;
@@ -151,7 +155,9 @@ function offenceInObject(value: object, depth: number): Offence | undefined {
     return undefined;
   }
   const prototype = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) {
+  if (prototype === null) {
+    if (keepsDictionaries === true) encoding = 'types';
+  } else if (prototype !== Object.prototype) {
     if (types === undefined) return { what: instanceOf(value), path: '' };
     if (isInput === true && isDictionary(value)) noteIrregular();
     else if (kindOf(value) !== 'object') return offenceInInstance(value, depth);

@@ -12,6 +12,8 @@ export const extension = {
   set: 4,
   /** A string that begins with a byte order mark, which the decoder of plain values would drop. */
   markedText: 5,
+  /** An object without a prototype: see `withDictionaries`. */
+  dictionary: 6,
   /** The standard timestamp, whose type is -1. */
   date: 0xff,
 } as const;

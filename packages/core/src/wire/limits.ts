@@ -64,6 +64,16 @@ export function forInput(limits: ValueLimits): InputLimits {
   return { ...limits, types: 'kept', isInput: true };
 }
 
+/** Marks limits under which an object without a prototype comes back as one. */
+export interface DictionaryLimits extends ValueLimits {
+  readonly keepsDictionaries?: boolean;
+}
+
+/** For the state of a durable actor. Under all other limits such an object is written as a plain one. */
+export function withDictionaries(limits: ValueLimits): DictionaryLimits {
+  return { ...limits, types: 'kept', keepsDictionaries: true };
+}
+
 /** For decoding what may hold values of the app with their types. */
 export const typedLimits = withTypes(carriedLimits);
 

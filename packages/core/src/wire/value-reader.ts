@@ -5,7 +5,7 @@
  * with `scan`, which decides what is allowed. If the scan meets an extension type, `readTyped` decides instead.
  */
 import { extension } from './extensions.ts';
-import type { ValueLimits } from './limits.ts';
+import type { DictionaryLimits, ValueLimits } from './limits.ts';
 import { invalid } from './scan.ts';
 
 /** Returned in place of a value. */
@@ -24,7 +24,7 @@ const knownKeys = new Array<string>(1_024).fill('');
 const noBytes = new Uint8Array(0);
 let source: Uint8Array = noBytes;
 /** Undefined during `readPlain`. */
-let typedLimits: ValueLimits | undefined;
+let typedLimits: DictionaryLimits | undefined;
 /** The end of the innermost Map or Set, or of all bytes. */
 let end = 0;
 /** The next offset. It never decreases, and is beyond `end` once the bytes are declined. */
@@ -248,8 +248,20 @@ function readExtension(head: number, depthLeft: number): unknown {
     case extension.date:
       return readDate(length);
     default:
+      if (type === extension.dictionary && typedLimits?.keepsDictionaries === true)
+        return readDictionary(length, depthLeft);
       return decline(`extension type ${type}`);
   }
+}
+
+function readDictionary(length: number, depthLeft: number): object | undefined {
+  const head = source[at] as number;
+  const isMap = (head >= 0x80 && head < 0x90) || head === 0xde || head === 0xdf;
+  const expectedEnd = at + length;
+  const fields = isMap ? readValue(depthLeft) : undefined;
+  return isMap && at === expectedEnd
+    ? Object.setPrototypeOf(fields, null)
+    : decline('a malformed dictionary');
 }
 
 function readBuffer(length: number): Buffer {

@@ -6,7 +6,7 @@
  * starts again with `checkEncodable`. So that check alone decides what is allowed, and words every error.
  */
 import { BytesWithTypes, extension, isMarkedText, kindOf } from './extensions.ts';
-import type { ValueLimits } from './limits.ts';
+import type { DictionaryLimits } from './limits.ts';
 
 /** Returned in place of an offset. */
 export const declined = -1;
@@ -20,6 +20,7 @@ let isWriting = false;
 /** No value may begin after this offset, and no string or byte array may end after it. */
 let last = 0;
 let keepsTypes = false;
+let keepsDictionaries = false;
 /** Whether the value has been checked. It may then have types, and is declined only for lack of room. */
 let isTyped = false;
 
@@ -29,7 +30,7 @@ let isTyped = false;
  */
 export function writePlain(
   value: unknown,
-  limits: ValueLimits,
+  limits: DictionaryLimits,
   target: Buffer,
   from: number,
   room: number,
@@ -39,6 +40,7 @@ export function writePlain(
   // Every value takes at least a byte, so limiting the bytes also limits the number of values.
   last = from + Math.min(room, limits.elementsMax, limits.bytesMax ?? room) - headBytesMax;
   keepsTypes = limits.types === 'kept';
+  keepsDictionaries = limits.keepsDictionaries === true;
   isWriting = true;
   try {
     return writeValue(target, from, value, limits.depthMax);
@@ -53,10 +55,11 @@ export function writePlain(
  * @param length what that returned
  * @returns bytes that may share their buffer with others
  */
-export function writeTyped(value: unknown, length: number, { types }: ValueLimits): Uint8Array {
+export function writeTyped(value: unknown, length: number, limits: DictionaryLimits): Uint8Array {
   // A getter in a value that is being written may have called this.
-  const outer = { last, keepsTypes, isTyped };
-  keepsTypes = types === 'kept';
+  const outer = { last, keepsTypes, keepsDictionaries, isTyped };
+  keepsTypes = limits.types === 'kept';
+  keepsDictionaries = limits.keepsDictionaries === true;
   isTyped = true;
   try {
     for (let room = Math.min(4 * length, length + 2 ** 16) + 256; ; room *= 2) {
@@ -66,7 +69,7 @@ export function writeTyped(value: unknown, length: number, { types }: ValueLimit
       if (end !== declined) return target.subarray(0, end);
     }
   } finally {
-    ({ last, keepsTypes, isTyped } = outer);
+    ({ last, keepsTypes, keepsDictionaries, isTyped } = outer);
   }
 }
 
@@ -188,14 +191,18 @@ function writeObject(target: Buffer, from: number, fields: object, depthLeft: nu
     const end = isTyped ? writeInstance(target, from, fields, depthLeft) : declined;
     if (end !== undefined) return end;
   }
+  const isExtension = prototype === null && keepsDictionaries;
+  if (isExtension && !isTyped) return declined;
+  const start = isExtension ? writeByte(target, from + 5, extension.dictionary) : from;
   const keys = Object.keys(fields);
   const { length } = keys;
-  let at = length < 0x10 ? writeByte(target, from, 0x80 | length) : writeWide(target, from, 0xde, length);
+  let at = length < 0x10 ? writeByte(target, start, 0x80 | length) : writeWide(target, start, 0xde, length);
   for (let next = 0; next < length && at !== declined; next++) {
     const key = keys[next] as string;
     at = key === '__proto__' && !isTyped ? declined : writeText(target, at, key);
     if (at !== declined) at = writeValue(target, at, (fields as Record<string, unknown>)[key], depthLeft - 1);
   }
+  if (isExtension && at !== declined) target.writeUInt32BE(at - start, writeByte(target, from, 0xc9));
   return at;
 }
 

@@ -6,15 +6,14 @@ import { defineStateMachine, type StateMachineDefinition } from '@quorate/consen
 import { builtInKey, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 import { defineDurableActor, handlersOf } from '../actors/definition.ts';
-import { actorCommandKind, effectsVersion } from '../actors/message.ts';
+import { actorCommandKind, effectsVersion, newestEffectsVersion } from '../actors/message.ts';
 import { createEffectMachine } from '../actors/replicated/effect-machine.ts';
 import { createMachine } from '../actors/replicated/machine.ts';
 import { packState } from '../actors/replicated/packed-state.ts';
 
 const noHandlers = handlersOf(defineDurableActor({ state: null, methods: {} }));
 
-/** For definitions without `version`. On etcd, a node of the command line loads this. */
-const passiveMachine: StateMachineDefinition = defineStateMachine({ version: effectsVersion }, () => {
+function createPassive(): ReturnType<typeof createEffectMachine> {
   const machine = createEffectMachine(noHandlers, packState(null), () => ({
     prepare: () => undefined,
     addsData: () => false,
@@ -31,9 +30,15 @@ const passiveMachine: StateMachineDefinition = defineStateMachine({ version: eff
       return machine.snapshot?.();
     },
   };
-}) as StateMachineDefinition;
+}
 
-export default passiveMachine;
+const previous = defineStateMachine({ version: effectsVersion }, createPassive) as StateMachineDefinition;
+
+/** For definitions without `version`. On etcd, a node of the command line loads this, and it begins no upgrade. */
+export default defineStateMachine(
+  { version: newestEffectsVersion, previous, servesPrevious: true },
+  createPassive,
+) as StateMachineDefinition;
 
 /** For definitions with `version`. @param onNeedsCode is told of an entry that runs a handler, which voids the state */
 export function passiveVersioned(version: number, onNeedsCode: () => void): StateMachineDefinition {

@@ -2,7 +2,7 @@
 import type { CallOptions, Cluster } from '@quorate/consensus';
 import { type ActorTotals, actorTotalsOf, environmentOf, observerOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
-import { effectsVersion } from '../actors/message.ts';
+import { logsEffects } from '../actors/message.ts';
 import { ActorInspector } from './actor-inspector.ts';
 
 const surveyMs = 3_000;
@@ -24,7 +24,7 @@ export async function findRunningActors(cluster: Cluster, limits: CallOptions): 
   // On etcd the only node is in this process, and has to read each group first.
   for (const group of cluster.isOnEtcd ? groups.filter(({ name, key }) => name === key) : []) {
     if (environmentOf(cluster).moduleOf?.(group.key) === undefined) {
-      if (group.version !== effectsVersion) {
+      if (!logsEffects(group.version)) {
         unread.push(group.name);
         continue;
       }

@@ -1,7 +1,7 @@
 /** Reads durable actors from a backup or a stopped directory. */
 import type { StoredCluster } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
-import { type ActorGroup, type ActorQuery, effectsVersion } from '../actors/message.ts';
+import { type ActorGroup, type ActorQuery, logsEffects } from '../actors/message.ts';
 import { GroupState } from '../actors/replicated/group-state.ts';
 import { ActorInspector } from './actor-inspector.ts';
 import passiveMachine, { passiveVersioned } from './passive-machine.ts';
@@ -26,7 +26,7 @@ async function readState(stored: StoredCluster, name: string): Promise<GroupStat
   const onNeedsCode = (): void => {
     needsCode = true;
   };
-  const machine = version === effectsVersion ? passiveMachine : passiveVersioned(version, onNeedsCode);
+  const machine = logsEffects(version) ? passiveMachine : passiveVersioned(version, onNeedsCode);
   try {
     const state = await GroupState.restore(await stored.stateOf(name, machine));
     if (!needsCode) return state;

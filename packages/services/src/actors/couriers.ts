@@ -12,6 +12,7 @@ import {
   effectsVersion,
   errorLengthMax,
   actorCommandKind as kind,
+  logsEffects,
   type OutgoingPage,
 } from './message.ts';
 import { repeat } from './retry.ts';
@@ -91,7 +92,7 @@ export class Couriers {
     this.#followed.add(name);
     const { clock, signal } = this.#retrying;
     await repeat(this.#retrying, async () => {
-      if (!this.#served.has(name) && (await this.#versionOf(name)) === effectsVersion) await this.#open(name);
+      if (!this.#served.has(name) && logsEffects(await this.#versionOf(name))) await this.#open(name);
       await pause(clock, lookForGroupMs, signal);
     });
     this.#followed.delete(name);
@@ -107,7 +108,7 @@ export class Couriers {
   async #open(name: string): Promise<ActorGroup> {
     const { signal } = this.#ending;
     const inForce = (await this.#versionOf(name)) ?? effectsVersion;
-    if (inForce !== effectsVersion) throw new Error(`"${name}" still has version ${inForce}`);
+    if (!logsEffects(inForce)) throw new Error(`"${name}" still has version ${inForce}`);
     const group = await this.#cluster.openGroup(name, {
       signal,
       stateMachine: name,

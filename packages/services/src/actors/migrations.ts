@@ -1,5 +1,6 @@
 /** Converts the stored state of an actor without `version` to the form that the running code expects. */
 import { messageOf } from '@quorate/core';
+import { type DictionaryPath, dictionaryPathsOf, restoreDictionaries } from './dictionaries.ts';
 import { type PackedState, unpackState } from './replicated/packed-state.ts';
 
 export type Migration = (state: unknown, id: string) => unknown;
@@ -8,11 +9,13 @@ export class Migrations {
   readonly #steps: readonly Migration[];
   readonly #initialState: PackedState;
   readonly #fields: readonly string[];
+  readonly #dictionaries: readonly DictionaryPath[];
 
   constructor(steps: readonly Migration[], initialState: PackedState, fields: readonly string[]) {
     this.#steps = steps;
     this.#initialState = initialState;
     this.#fields = fields;
+    this.#dictionaries = dictionaryPathsOf(unpackState(initialState));
   }
 
   get count(): number {
@@ -44,6 +47,7 @@ export class Migrations {
       }
     }
     if (!isObject(state)) return state;
+    restoreDictionaries(state, this.#dictionaries);
     let defaults: object | undefined;
     for (const field of this.#fields) {
       if (Object.hasOwn(state, field)) continue;

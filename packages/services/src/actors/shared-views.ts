@@ -33,7 +33,7 @@ export class SharedViews {
     const query: SharedQuery = { watchers: new Set(), aborting: new AbortController() };
     this.#queries.set(key, query);
     this.#group
-      .query(['get', id, revision], { wait: true, signal: query.aborting.signal })
+      .query(['get', id, revision, true], { wait: true, signal: query.aborting.signal })
       .finally(() => this.#forget(key, query))
       .then(
         (view) => {

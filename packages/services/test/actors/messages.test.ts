@@ -147,7 +147,7 @@ test('the watchers of an actor share a query, but not their states', () =>
   calm(async ({ cluster, left }) => {
     let waits = 0;
     const counting = intercepted(cluster, (call) => {
-      if (call[0] === 'get' && call.length > 2) waits++;
+      if (call[0] === 'get' && call[2] !== undefined) waits++;
     });
     await using bank = await openBank(counting, 'left');
     const watches = upTo(10).map(() => bank.watch('a')[Symbol.asyncIterator]());

@@ -6,6 +6,7 @@
  * their guard. Each step follows from the gate alone, so it does not matter where an attempt was interrupted.
  */
 import { type Clock, messageOf } from '@quorate/core';
+import { effectsVersion, levelOfNewestEffects } from '../../format/effects-version.ts';
 import { newestLevel } from '../../format/level.ts';
 import { encodeStop } from '../../format/payload.ts';
 import type { LogTime } from '../../replica/wall-time/log-time.ts';
@@ -203,6 +204,8 @@ export class GateUpgrade {
     if (other.writer === writer || failedGroups.includes(group) || failedGroups.includes(0)) return undefined;
     // An instance that never imports the services must not keep the others from using them.
     if (state.isVersionedByQuorate && other.startRevision !== undefined) return undefined;
+    // Whichever durable actors it opens later, its release gives them this version.
+    if (state.version === effectsVersion && other.level >= levelOfNewestEffects) return undefined;
     // Its age says nothing about its release: a rollback or a crash starts the old release after the new one.
     return `${name} (presumably: it has not opened the group; stop it, or add the module to its option stateMachines)`;
   }

@@ -3,6 +3,7 @@ import { carriedBy, shortMessageOf } from '@quorate/consensus/internal';
 import { CodedError, encodableText, hasCode, messageOf } from '@quorate/core';
 import type { WallTime } from '../../state/wall-time.ts';
 import { bytesOf, fromStored, ownCopyOf } from '../../value.ts';
+import { describeLostDictionary } from '../dictionaries.ts';
 import { describeHandler, type Handler, type HandlerKind, type Handlers, type Reply } from '../handlers.ts';
 import {
   actorCommandKind,
@@ -31,6 +32,7 @@ export interface EntryParts {
   readonly handlers: Handlers;
   readonly migrations: Migrations;
   readonly initialState: PackedState;
+  readonly keepsDictionaries: boolean;
   readonly wall: WallTime;
   readonly watchdog: Watchdog;
   /** Warnings with the same topic are reported only now and then. */
@@ -43,6 +45,7 @@ export class EntryTurns implements TurnHost {
   readonly draft: Draft;
   readonly wall: WallTime;
   readonly isTimeAgreed: boolean;
+  readonly keepsDictionaries: boolean;
   readonly #parts: EntryParts;
   readonly #runner: TurnRunner;
   readonly #failedLanes = new Set<string>();
@@ -55,6 +58,7 @@ export class EntryTurns implements TurnHost {
     this.draft = draft;
     this.wall = parts.wall;
     this.isTimeAgreed = isTimeAgreed;
+    this.keepsDictionaries = parts.keepsDictionaries;
     this.#parts = parts;
     this.#runner = new TurnRunner(parts.handlers, parts.initialState, this);
   }
@@ -162,7 +166,9 @@ export class EntryTurns implements TurnHost {
     watchdog.begin(run);
     try {
       turn.state = migrations.forHandler(turn.state, id, this.draft.at(id).migrations);
-      return this.#runHandler(turn, handler, args);
+      const outcome = this.#runHandler(turn, handler, args);
+      if (outcome.losesDictionary) this.#parts.warn('dictionary', describeLostDictionary(id));
+      return outcome;
     } finally {
       turn.end();
       watchdog.end(run);

@@ -40,7 +40,10 @@ export class Proposer implements EffectSource {
   #lastTag = 0;
   #wakes = 0;
 
-  constructor(code: Pick<EntryParts, 'handlers' | 'migrations' | 'initialState'>, state: () => GroupState) {
+  constructor(
+    code: Pick<EntryParts, 'handlers' | 'migrations' | 'initialState' | 'keepsDictionaries'>,
+    state: () => GroupState,
+  ) {
     this.#state = state;
     this.#parts = {
       ...code,

@@ -6,7 +6,7 @@ import type { Inbox } from './inbox.ts';
 import type { Mail, Outgoing } from './mail.ts';
 import { bytesOfMessage } from './message-queue.ts';
 import type { Outbox } from './outbox.ts';
-import { stateToBytes } from './packed-state.ts';
+import { stateToBytes, withoutDictionaries } from './packed-state.ts';
 
 export function inspectActor(actors: ActorTable, id: string): InspectedActor | null {
   const actor = actors.get(id);
@@ -16,7 +16,7 @@ export function inspectActor(actors: ActorTable, id: string): InspectedActor | n
     atMs,
     retryAtMs: tryAtMs === atMs ? null : tryAtMs,
   }));
-  return { state: stateToBytes(actor.state), migrations: migrationsOf(actor), timers };
+  return { state: stateToBytes(withoutDictionaries(actor.state)), migrations: migrationsOf(actor), timers };
 }
 
 export function countsOf(

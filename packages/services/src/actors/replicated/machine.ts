@@ -1,6 +1,6 @@
 /** Presents durable actors as an ordinary state machine, which is all that nodes, backups and the simulation see. */
 import type { CommandContext, StateMachine } from '@quorate/consensus';
-import { type BuiltIn, builtInKey, wallTimeKey } from '@quorate/consensus/internal';
+import { type BuiltIn, builtInKey, keepsDictionaries, wallTimeKey } from '@quorate/consensus/internal';
 import { messageOf, optionInvalid } from '@quorate/core';
 import type { Handlers } from '../handlers.ts';
 import { type ActorCommand, type ActorQuery, actorCommandKind } from '../message.ts';
@@ -31,6 +31,9 @@ export function createMachine(handlers: Handlers, initialState: PackedState): Ac
       ...(handlers.migrations === undefined && {
         handlers: [...handlers.methods.values(), ...handlers.timers.values()],
         lastRun: () => [...scheduler.lastRuns].sort((a, b) => b[1] - a[1]).map(([name]) => name),
+        followLevel(level: number) {
+          scheduler.keepsDictionaries = keepsDictionaries(level);
+        },
       }),
       actorTotals: () => countsOf(scheduler.state.actors, scheduler.state.outbox, scheduler.state.mail),
       state: () => scheduler.state,
@@ -71,6 +74,7 @@ export function createMachine(handlers: Handlers, initialState: PackedState): Ac
 /** Converts a snapshot for the version that has these handlers. An error cancels the upgrade, and nothing changes. */
 export async function migrateSnapshot(
   saved: unknown,
+  level: number,
   handlers: Handlers,
   migrate: (state: unknown, id: string) => unknown,
 ): Promise<AsyncIterable<Uint8Array>> {
@@ -80,7 +84,7 @@ export async function migrateSnapshot(
       for (const [name] of timers)
         if (!handlers.timers.has(name))
           throw new Error(`its timer "${name}" is set, so the new version needs a handler for it`);
-      actors.put(id, { state: packState(migrate(unpackState(state), id)), timers });
+      actors.put(id, { state: packState(migrate(unpackState(state), id), keepsDictionaries(level)), timers });
     } catch (cause) {
       const failure = new Error(`the actor ${JSON.stringify(id)}: ${messageOf(cause)}`, { cause });
       // The report of the upgrade takes the place in the app's code from the stack.

@@ -11,7 +11,7 @@ export interface Load {
   bytes: number;
 }
 
-/** What may wait for one definition. It decides the results of commands, so it changes only with `effectsVersion`. */
+/** What may wait for one definition. It decides the results of commands, so it changes only with `newestEffectsVersion`. */
 export const loadMax: Readonly<Load> = { count: 100_000, bytes: 256 * 2 ** 20 };
 
 export class MessageQueue {

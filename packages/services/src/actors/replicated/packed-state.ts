@@ -5,21 +5,27 @@
  * several times the size of a typical state.
  */
 import { type Brand, decodeCopy, messageOf, valueLimits } from '@quorate/core';
-import { declined, packBorrowed, typedLimits, writePlain } from '@quorate/core/internal';
+import { declined, packBorrowed, typedLimits, withDictionaries, writePlain } from '@quorate/core/internal';
 import { invalid } from '../../limits.ts';
 import { valueBytesMax } from '../../value.ts';
 
 export type PackedState = Brand<string, 'PackedState'>;
 
-const limits = { ...valueLimits, bytesMax: valueBytesMax, types: 'kept' } as const;
+const plainLimits = { ...valueLimits, bytesMax: valueBytesMax, types: 'kept' } as const;
+const dictionaryLimits = withDictionaries(plainLimits);
+const readLimits = withDictionaries(typedLimits);
 
 /** Every state passes through this buffer, which saves an allocation. Its pages take memory only once they are used. */
 const scratch = Buffer.allocUnsafeSlow(valueBytesMax);
 /** For a short state, a new view or a call into Node would cost more than copying it in a loop. */
 const shortViews = Array.from({ length: 128 }, (_, length) => new Uint8Array(scratch.buffer, 0, length));
 
-/** @throws CodedError ERR_OPTION_INVALID */
-export function packState(state: unknown): PackedState {
+/**
+ * @param keepsDictionaries whether every replica can decode one; otherwise it is stored as a plain object
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function packState(state: unknown, keepsDictionaries = true): PackedState {
+  const limits = keepsDictionaries ? dictionaryLimits : plainLimits;
   try {
     if (state === undefined) throw new TypeError('it is undefined');
     const end = writePlain(state, limits, scratch, 0, valueBytesMax);
@@ -34,7 +40,17 @@ export function packState(state: unknown): PackedState {
 
 /** Returns a copy, which a handler may change freely. */
 export function unpackState(state: PackedState): unknown {
-  return decodeCopy(borrowBytes(state), typedLimits);
+  return decodeState(borrowBytes(state));
+}
+
+export function decodeState(bytes: Uint8Array): unknown {
+  return decodeCopy(bytes, readLimits);
+}
+
+/** The same state for an earlier release. */
+export function withoutDictionaries(state: PackedState): PackedState {
+  // A dictionary begins with the head of `ext 32`, which few states contain.
+  return state.includes('\xc9') ? packState(unpackState(state), false) : state;
 }
 
 export function stateToBytes(state: PackedState): Uint8Array {

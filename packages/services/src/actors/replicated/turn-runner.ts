@@ -21,6 +21,8 @@ export interface TurnHost {
   readonly wall: WallTime;
   /** Whether a majority of the clocks agreed on the time of the current entry. */
   readonly isTimeAgreed: boolean;
+  /** Whether every replica can decode a state that holds a dictionary. */
+  readonly keepsDictionaries: boolean;
   actorAt(id: string): Actor | undefined;
   /** Calls `turn.run`. */
   invoke(turn: Turn, handler: Handler, args: readonly unknown[], kind: HandlerKind, name: string): Outcome;
@@ -137,7 +139,7 @@ export class TurnRunner {
   }
 
   #turnOf(id: string, actor: Actor): Turn {
-    return new Turn(this.#handlers, id, actor, this.#host.wall.nowMs);
+    return new Turn(this.#handlers, id, actor, this.#host.wall.nowMs, this.#host.keepsDictionaries);
   }
 }
 

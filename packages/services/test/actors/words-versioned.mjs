@@ -1,0 +1,4 @@
+import { defineDurableActor } from '@quorate/services';
+import { words } from './words.mjs';
+
+export default defineDurableActor({ ...words, version: 1 });
