@@ -23,7 +23,7 @@ import type { WatchAnswer } from './death-watch.ts';
 import { asRejection, errorOfBystander, errorOfHandler, rejectionOf } from './handler-errors.ts';
 import { Mailbox } from './mailbox.ts';
 import { type RestartPolicy, Supervisor } from './supervision.ts';
-import { WorkInProgress } from './work-in-progress.ts';
+import { type Work, WorkInProgress } from './work-in-progress.ts';
 
 export type CellState = 'starting' | 'running' | 'backing-off' | 'stopped';
 
@@ -47,7 +47,7 @@ export interface CellHost extends ActorContextHost<Cell> {
 /** Takes the messages of a pool in place of a behavior, and ends each with `finish` or `putBack`. */
 export interface Dispatcher {
   readonly hasRoom: boolean;
-  dispatch(letter: Letter): void;
+  dispatch(letter: Letter, work: Work): void;
 }
 
 /** It limits only failures of the factory and of callbacks; see `#threw`. */
@@ -314,17 +314,17 @@ export class Cell {
   }
 
   /** @internal Ends a message that was dispatched. Returns false if it has been reported already, at the cell's end. */
-  finish(letter: Letter): boolean {
-    const wasOpen = this.#inProgress.delete(letter);
+  finish(work: Work): boolean {
+    const wasOpen = this.#inProgress.end(work);
     this.#continueStopSoon();
     this.wake();
     return wasOpen;
   }
 
   /** @internal Returns a message that was dispatched to the head of the mailbox. Returns false like {@link finish}. */
-  putBack(letter: Letter): boolean {
-    if (this.#inProgress.has(letter)) this.mailbox.putBack([letter]);
-    return this.finish(letter);
+  putBack(work: Work): boolean {
+    if (work.at >= 0 && work.letter !== undefined) this.mailbox.putBack([work.letter]);
+    return this.finish(work);
   }
 
   /** @internal Removes a letter from the mailbox. Returns false if it does not wait there. */
@@ -472,7 +472,7 @@ export class Cell {
       const resolved = (): void => {
         this.#lettersBeforeTimers = this.mailbox.depth;
       };
-      this.#await(life, { isLate }, result, resolved, (error) => this.#fail(error));
+      this.#await(life, undefined, isLate, result, resolved, (error) => this.#fail(error));
     } catch (error) {
       this.#failIn(life, error);
     }
@@ -483,10 +483,8 @@ export class Cell {
     if (this.toldOverloaded.size > 0 && this.mailbox.depth * 2 <= this.mailbox.capacity)
       this.toldOverloaded.clear();
     if (letter.notice !== undefined) this.#guard(letter.notice);
-    else if (this.dispatcher !== undefined) {
-      this.#inProgress.add(letter);
-      this.dispatcher.dispatch(letter);
-    } else if (!this.#host.isStandalone) this.#handle(letter);
+    else if (this.dispatcher !== undefined) this.dispatcher.dispatch(letter, this.#inProgress.begin(letter));
+    else if (!this.#host.isStandalone) this.#handle(letter);
     else (letter.scope ?? currentScope()).runInAsyncScope(this.#handle, this, letter);
   }
 
@@ -526,10 +524,10 @@ export class Cell {
       if (isOpen) this.#answer(letter, answer);
     } else if (isOpen) {
       const resolved = (value: unknown): void => this.#answer(letter, value);
-      this.#await(life, letter, answer, resolved, (error) => this.#threw(letter, error));
+      this.#await(life, letter, false, answer, resolved, (error) => this.#threw(letter, error));
     } else {
       const rejected = (error: unknown): void => this.#threwAfterStash(letter, error);
-      this.#await(life, { isLate: false }, answer, () => {}, rejected);
+      this.#await(life, undefined, false, answer, () => {}, rejected);
     }
   }
 
@@ -544,25 +542,27 @@ export class Cell {
 
   #await(
     life: number,
-    work: Letter | { readonly isLate: boolean },
+    letter: Letter | undefined,
+    isLate: boolean,
     result: unknown,
     resolved: (value: unknown) => void,
     rejected: (error: unknown) => void,
   ): void {
-    if (life === this.#life) this.#inProgress.add(work);
+    const work = life === this.#life ? this.#inProgress.begin(letter, isLate) : undefined;
     if (this.#host.isStandalone) this.#host.handlerWaits();
-    const settled = <T>(then: (outcome: T) => void, outcome: T): void => {
-      this.#inProgress.delete(work);
-      then(outcome);
-      if (this.isEnding && !this.mailbox.hasTasks) this.#continueStop();
-      this.wake();
-    };
     Promise.resolve(result).then(
-      (value) => {
-        if (life === this.#life) settled(resolved, value);
-      },
-      (error: unknown) => (life === this.#life ? settled(rejected, error) : this.#failIn(life, error)),
+      (value) => this.#settled(work, resolved, value),
+      (error: unknown) => this.#settled(work, rejected, error) || this.#failIn(life, error),
     );
+  }
+
+  /** Returns false if the life has ended meanwhile. */
+  #settled(work: Work | undefined, then: (outcome: unknown) => void, outcome: unknown): boolean {
+    if (work === undefined || !this.#inProgress.end(work)) return false;
+    then(outcome);
+    if (this.isEnding && !this.mailbox.hasTasks) this.#continueStop();
+    this.wake();
+    return true;
   }
 
   /**

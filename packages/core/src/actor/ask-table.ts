@@ -12,8 +12,10 @@ import { atDeadline } from '../deadline.ts';
 import type { Random } from '../random.ts';
 import { type AskOptions, askTimeoutMs } from './actor-ref.ts';
 import { asFailedAsk } from './handler-errors.ts';
+import { ShortLived } from './short-lived.ts';
 
 interface PendingAsk {
+  readonly id: number;
   readonly node: NodeId;
   readonly address: string;
   readonly timeoutMs: number;
@@ -31,7 +33,7 @@ const sweepPauseMsMin = 1;
 
 export class AskTable {
   readonly #clock: Clock;
-  readonly #pending = new Map<number, PendingAsk>();
+  readonly #pending = new ShortLived<PendingAsk>();
   #lastId: number;
   #timer: Timer | undefined;
   #timerDueMs = Infinity;
@@ -81,6 +83,7 @@ export class AskTable {
       // Spreading `to` would take longer than all the rest of an ask.
       const { node, address } = to;
       const pending: PendingAsk = {
+        id: ask,
         node,
         address,
         timeoutMs,
@@ -91,7 +94,7 @@ export class AskTable {
         release,
         withdraw: undefined,
       };
-      this.#pending.set(ask, pending);
+      this.#pending.add(pending);
       this.#sweepBy(deadlineMs);
       try {
         pending.withdraw = send(ask);
@@ -108,7 +111,8 @@ export class AskTable {
     resolve: (value: unknown) => void,
     reject: (error: unknown) => void,
   ): number {
-    this.#pending.set(++this.#lastId, {
+    this.#pending.add({
+      id: ++this.#lastId,
       node,
       address,
       timeoutMs: Infinity,
@@ -123,7 +127,7 @@ export class AskTable {
   }
 
   has(ask: number): boolean {
-    return this.#pending.has(ask);
+    return this.#pending.get(ask) !== undefined;
   }
 
   /** Settles an ask. Returns false for an answer that is late, unknown, or from another node. */
@@ -141,15 +145,16 @@ export class AskTable {
 
   /** Fails all asks to `node`, or all asks if it is undefined. */
   failAll(node: NodeId | undefined, why: (address: string) => CodedError): void {
-    for (const [ask, pending] of this.#pending) {
-      if (node === undefined || pending.node === node) this.fail(ask, pending.node, why(pending.address));
+    for (const pending of this.#pending.all()) {
+      if (node === undefined || pending.node === node)
+        this.fail(pending.id, pending.node, why(pending.address));
     }
   }
 
   #close(ask: number, node: NodeId): PendingAsk | undefined {
     const pending = this.#pending.get(ask);
     if (pending === undefined || pending.node !== node) return undefined;
-    this.#pending.delete(ask);
+    this.#pending.delete(pending);
     pending.release?.();
     if (this.#pending.size === 0) this.#disarm();
     return pending;
@@ -184,7 +189,7 @@ export class AskTable {
   #sweep(handledUntilMs: number): void {
     this.#disarm();
     let nextMs = Infinity;
-    for (const [ask, pending] of this.#pending) {
+    for (const pending of this.#pending.all()) {
       if (pending.movedAtMs !== undefined && pending.deadlineMs <= handledUntilMs)
         pending.deadlineMs = pending.movedAtMs() + pending.timeoutMs;
       const { node, address, deadlineMs, timeoutMs } = pending;
@@ -196,7 +201,7 @@ export class AskTable {
         ? (['ERR_OVERLOADED', 'no member of the pool became free'] as const)
         : (['ERR_ASK_TIMEOUT', 'no answer'] as const);
       const line = `ask of ${address}: ${problem} within ${timeoutMs} ms`;
-      this.fail(ask, node, new CodedError(code, line, { address, timeoutMs }));
+      this.fail(pending.id, node, new CodedError(code, line, { address, timeoutMs }));
     }
     if (this.#pending.size > 0) this.#sweepBy(nextMs);
   }

@@ -49,7 +49,9 @@ export class Queue<T> {
     const item = this.#items[this.#head];
     this.#items[this.#head++] = undefined;
     if (this.#head === this.#items.length) {
-      this.#items = [];
+      // A queue that mostly holds one item keeps its array.
+      if (this.#head === 1) this.#items.pop();
+      else this.#items = [];
       this.#head = 0;
     } else if (this.#head >= 1_024 && this.#head * 2 >= this.#items.length) {
       this.#items = this.#items.slice(this.#head);

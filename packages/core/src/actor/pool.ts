@@ -12,6 +12,7 @@ import { addressOf } from './address.ts';
 import type { SpawnOptions } from './behavior.ts';
 import type { DeadLetter } from './dead-letter.ts';
 import type { NodeRuntime } from './node-runtime.ts';
+import type { Work } from './work-in-progress.ts';
 
 /** The options of {@link ActorSystem.pool}. `mailbox` bounds the shared queue, and the others apply to each member. */
 export interface PoolOptions extends SpawnOptions {
@@ -72,12 +73,12 @@ export class Pool implements Dispatcher {
     return this.#freest() !== undefined || this.#members.every(({ state }) => state === 'gone');
   }
 
-  dispatch(letter: Letter): void {
+  dispatch(letter: Letter, work: Work): void {
     const member = this.#freest();
     if (member === undefined) {
       const address = addressOf(this.#runtime.node, this.#cell.name);
       const line = `pool ${address} has no member left: each one has stopped, has failed, or is on a node that is down`;
-      this.#fail(letter, new CodedError('ERR_DEAD_LETTER', line, { address }));
+      this.#fail(letter, work, new CodedError('ERR_DEAD_LETTER', line, { address }));
       return;
     }
     this.#first = (this.#members.indexOf(member) + 1) % this.#members.length;
@@ -88,21 +89,20 @@ export class Pool implements Dispatcher {
       { node: member.node, name: this.#cell.name },
       (value) => {
         member.inProgress--;
-        if (this.#cell.finish(letter) && letter.ask !== 0)
-          this.#runtime.answer(letter, this.#cell.name, value);
+        if (this.#cell.finish(work) && letter.ask !== 0) this.#runtime.answer(letter, this.#cell.name, value);
       },
       (error) => {
         member.inProgress--;
-        if (!hasCode(error, 'ERR_DEAD_LETTER')) return this.#fail(letter, error);
+        if (!hasCode(error, 'ERR_DEAD_LETTER')) return this.#fail(letter, work, error);
         // Only the runtime gives this code, so no handler has begun, and another member can take the message.
         member.missingIn = incarnation;
-        if (!this.#runtime.isAwaited(letter) || !this.#cell.putBack(letter)) this.#fail(letter, error);
+        if (!this.#runtime.isAwaited(letter) || !this.#cell.putBack(work)) this.#fail(letter, work, error);
       },
     );
   }
 
-  #fail(letter: Letter, error: unknown): void {
-    const wasOpen = this.#cell.finish(letter);
+  #fail(letter: Letter, work: Work, error: unknown): void {
+    const wasOpen = this.#cell.finish(work);
     const data = errorToData(error);
     if (letter.ask === 0) this.#runtime.lost(letter, this.#cell.name, reasonsByCode[data.code] ?? 'invalid');
     else if (wasOpen) this.#runtime.refuse(letter, this.#cell.name, data);

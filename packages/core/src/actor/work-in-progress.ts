@@ -1,39 +1,43 @@
 /** The handlers of one life of an actor whose promises have not settled. */
 import type { Letter } from './actor-context.ts';
 
-/** A handler that answers no message, such as a timer's. It is late if it began while the actor was stopping. */
-export interface Callback {
+export interface Work {
+  /** Undefined for a handler that answers no message, such as a timer's. */
+  readonly letter: Letter | undefined;
+  /** Whether it is a callback that began while the actor was stopping. */
   readonly isLate: boolean;
+  /** Its index in the list, or -1 when it has ended. A `Set` would make an async ask a tenth slower. */
+  at: number;
 }
 
-type Work = Letter | Callback;
-
 export class WorkInProgress {
-  readonly #open = new Set<Work>();
+  readonly #open: Work[] = [];
   #lateCount = 0;
   #waiters: { readonly awaited: Set<Work>; readonly done: () => void }[] = [];
 
   get size(): number {
-    return this.#open.size;
+    return this.#open.length;
   }
 
   get hasOnlyLate(): boolean {
-    return this.#open.size === this.#lateCount;
+    return this.#open.length === this.#lateCount;
   }
 
-  has(work: Work): boolean {
-    return this.#open.has(work);
-  }
-
-  add(work: Work): void {
-    this.#open.add(work);
-    if (isLate(work)) this.#lateCount++;
+  begin(letter: Letter | undefined, isLate = false): Work {
+    const work = { letter, isLate, at: this.#open.length };
+    this.#open.push(work);
+    if (isLate) this.#lateCount++;
+    return work;
   }
 
   /** Returns whether it was in progress. */
-  delete(work: Work): boolean {
-    if (!this.#open.delete(work)) return false;
-    if (isLate(work)) this.#lateCount--;
+  end(work: Work): boolean {
+    if (work.at < 0) return false;
+    const last = this.#open.pop() as Work;
+    if (last !== work) this.#open[work.at] = last;
+    last.at = work.at;
+    work.at = -1;
+    if (work.isLate) this.#lateCount--;
     if (this.#waiters.length === 0) return true;
     for (const { awaited, done } of this.#waiters) if (awaited.delete(work) && awaited.size === 0) done();
     this.#waiters = this.#waiters.filter(({ awaited }) => awaited.size > 0);
@@ -42,18 +46,14 @@ export class WorkInProgress {
 
   /** Calls `done` when all that is in progress now has ended. */
   whenSettled(done: () => void): void {
-    if (this.#open.size === 0) done();
+    if (this.#open.length === 0) done();
     else this.#waiters.push({ awaited: new Set(this.#open), done });
   }
 
   /** Gives up all work, and returns its messages. */
   takeLetters(): Letter[] {
     const all = [...this.#open];
-    for (const work of all) this.delete(work);
-    return all.filter((work) => 'ask' in work);
+    for (const work of all) this.end(work);
+    return all.flatMap(({ letter }) => letter ?? []);
   }
-}
-
-function isLate(work: Work): boolean {
-  return 'isLate' in work && work.isLate;
 }
