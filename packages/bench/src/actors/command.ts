@@ -4,11 +4,13 @@ import { systemClock } from '@quorate/core';
 import { Option } from 'commander';
 import { defineMeasurement } from '../define-measurement.ts';
 import { clientCount, count, option, time } from '../options.ts';
+import type { OnProgress } from '../progress.ts';
 import { comlink } from './comlink.ts';
 import { fewActors, measureDurable } from './durable/measure-durable.ts';
 import { measureEffects } from './durable/measure-effects.ts';
 import { durableTables, effectsTable } from './durable/result.ts';
 import { measureActors } from './measure-actors.ts';
+import { measurePools } from './measure-pools.ts';
 import { messagePort } from './message-port.ts';
 import { piscina } from './piscina.ts';
 import { quorate } from './quorate.ts';
@@ -18,6 +20,7 @@ interface ActorsFlags {
   readonly clients: number;
   readonly rounds: number;
   readonly duration: number;
+  readonly threads: number;
   readonly durable?: true;
   readonly actors: number;
 }
@@ -32,6 +35,9 @@ counts them, and every reply is checked against its request. The libraries take
 turns in each round, after a warm-up as long as three rounds.
 
 ${difference}
+
+Then a pool of actors and piscina run empty tasks and tasks of 1 ms. Each pool
+has --threads threads, and gives each thread one task at a time.
 
 With --durable, it measures bids on auctions on three Raft nodes instead: 1,000
 durable actors against a hand-written state machine, and --actors against 1,000.
@@ -59,6 +65,7 @@ export const actorsCommand = defineMeasurement({
     option('--clients <count>', 'tells per burst, and asks in flight', clientCount, '1024'),
     option('--rounds <count>', 'number of rounds; the median is reported', count(1, 1_000), '5'),
     option('--duration <time>', 'time per measurement in each round', time(10, 600_000), '300ms'),
+    option('--threads <count>', 'threads of each pool', count(1, 64), '2'),
     new Option('--durable', 'measure durable actors instead'),
     option(
       '--actors <count>',
@@ -67,15 +74,22 @@ export const actorsCommand = defineMeasurement({
       '1000000',
     ).implies({ durable: true }),
   ],
-  async measure({ durable, actors, clients, rounds, duration }: ActorsFlags, onProgress) {
+  async measure({ durable, actors, clients, rounds, duration, threads }: ActorsFlags, onProgress) {
     const conditions = { clients, rounds, durationMs: duration };
-    if (!durable)
-      return { conditions, rows: await measureActors(libraries, conditions, systemClock, onProgress) };
+    const firstHalf: OnProgress = (done, note) => onProgress(done / 2, note);
+    const secondHalf: OnProgress = (done, note) => onProgress((1 + done) / 2, note);
+    if (!durable) {
+      const rows = [
+        ...(await measureActors(libraries, conditions, systemClock, firstHalf)),
+        ...(await measurePools(threads, conditions, systemClock, secondHalf)),
+      ];
+      return { conditions: { ...conditions, threads }, rows };
+    }
     const withActors = { actors, ...conditions };
     return {
       conditions: withActors,
-      ...(await measureDurable(withActors, (done, note) => onProgress(done / 2, note))),
-      ...(await measureEffects(withActors, (done, note) => onProgress((1 + done) / 2, note))),
+      ...(await measureDurable(withActors, firstHalf)),
+      ...(await measureEffects(withActors, secondHalf)),
     };
   },
   tables: (figures, { rounds, duration }) =>
@@ -86,7 +100,7 @@ export const actorsCommand = defineMeasurement({
           effectsTable(figures),
         ]
       : [
-          `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${duration} ms · every message arrived once and in order`,
+          `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${duration} ms · every reply was checked against its request`,
           `\n${actorTables(figures.rows)}\n\n${difference}`,
         ],
 });

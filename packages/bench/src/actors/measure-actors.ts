@@ -19,38 +19,51 @@ export function measureActors(
   clock: Clock,
   onProgress: OnProgress,
 ): Promise<ActorRow[]> {
-  const { clients, rounds, durationMs } = conditions;
+  const { clients } = conditions;
   // The ask that follows a burst of tells is under way with them.
-  return withSubjects(libraries, clients + 1, async (subjects) => {
-    const operations = operationsWith(clients);
-    const rows: ActorRow[] = [];
-    for (const [at, operation] of operations.entries()) {
-      const series = subjects.map((subject) => ({
-        system: subject.library.name,
-        step: operation.stepOf(subject),
-        rounds: [] as Round[],
-      }));
-      for (let round = 0; round <= rounds; round++) {
-        const passed = round === 0 ? 0 : warmUpRounds + round - 1;
-        onProgress((at + passed / (warmUpRounds + rounds)) / operations.length, operation.name);
-        const roundMs = round === 0 ? warmUpRounds * durationMs : durationMs;
-        // The order changes, since each inherits the garbage of the one before it.
-        for (const { system, step, rounds } of rotated(series, round)) {
-          if (typeof step === 'string') continue;
-          const measured = await measureRound(operation, step, roundMs, clock).catch((cause: unknown) => {
-            if (!(cause instanceof DeliveryError || cause instanceof CodedError)) throw cause;
-            throw new DeliveryError(`${system}, ${operation.name}: ${cause.message}`, { cause });
-          });
-          if (round > 0) rounds.push(measured);
-        }
+  return withSubjects(libraries, clients + 1, (subjects) =>
+    measureOperations(operationsWith(clients), subjects, conditions, clock, onProgress),
+  );
+}
+
+/**
+ * @param subjects the first is the one to which the others are compared
+ * @throws DeliveryError
+ */
+export async function measureOperations<On extends { readonly name: string }>(
+  operations: readonly Operation<On>[],
+  subjects: readonly On[],
+  { rounds, durationMs }: ActorConditions,
+  clock: Clock,
+  onProgress: OnProgress,
+): Promise<ActorRow[]> {
+  const rows: ActorRow[] = [];
+  for (const [at, operation] of operations.entries()) {
+    const series = subjects.map((subject) => ({
+      system: subject.name,
+      step: operation.stepOf(subject),
+      rounds: [] as Round[],
+    }));
+    for (let round = 0; round <= rounds; round++) {
+      const passed = round === 0 ? 0 : warmUpRounds + round - 1;
+      onProgress((at + passed / (warmUpRounds + rounds)) / operations.length, operation.name);
+      const roundMs = round === 0 ? warmUpRounds * durationMs : durationMs;
+      // The order changes, since each inherits the garbage of the one before it.
+      for (const { system, step, rounds } of rotated(series, round)) {
+        if (typeof step === 'string') continue;
+        const measured = await measureRound(operation, step, roundMs, clock).catch((cause: unknown) => {
+          if (!(cause instanceof DeliveryError || cause instanceof CodedError)) throw cause;
+          throw new DeliveryError(`${system}, ${operation.name}: ${cause.message}`, { cause });
+        });
+        if (round > 0) rounds.push(measured);
       }
-      const outcomes = series.map(({ system, step, rounds }) =>
-        typeof step === 'string' ? { system, unsupported: step } : { system, rounds },
-      );
-      rows.push(...rowsOfOperation(operation, outcomes));
     }
-    return rows;
-  });
+    const outcomes = series.map(({ system, step, rounds }) =>
+      typeof step === 'string' ? { system, unsupported: step } : { system, rounds },
+    );
+    rows.push(...rowsOfOperation(operation, outcomes));
+  }
+  return rows;
 }
 
 function withSubjects<T>(
@@ -62,7 +75,10 @@ function withSubjects<T>(
   return withStarted(
     library.start(outstanding),
     (thread) => thread.stop(),
-    (thread) => withSubjects(others, outstanding, (rest) => work([{ library, thread, sent: 0 }, ...rest])),
+    (thread) =>
+      withSubjects(others, outstanding, (rest) =>
+        work([{ name: library.name, library, thread, sent: 0 }, ...rest]),
+      ),
   );
 }
 
@@ -73,7 +89,7 @@ function rotated<T>(items: readonly T[], by: number): T[] {
 
 /** The time goes on until the last answer has come. */
 async function measureRound(
-  { loops }: Operation,
+  { loops }: Pick<Operation, 'loops'>,
   step: Step,
   durationMs: number,
   clock: Clock,

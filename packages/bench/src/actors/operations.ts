@@ -6,6 +6,7 @@ export class DeliveryError extends Error {}
 
 /** A library with its running thread. */
 export interface Subject {
+  readonly name: string;
   readonly library: Library;
   readonly thread: Thread;
   /** How many messages the first counter of the thread was sent. */
@@ -15,13 +16,13 @@ export interface Subject {
 /** Resolves with the number of operations that it has done and checked. */
 export type Step = () => Promise<number>;
 
-export interface Operation {
+export interface Operation<On = Subject> {
   readonly name: string;
   readonly meaning: string;
   /** How many steps are under way at once. */
   readonly loops: number;
   /** Text says why the library has no such operation. */
-  stepOf(subject: Subject): Step | string;
+  stepOf(subject: On): Step | string;
 }
 
 export function operationsWith(clients: number): Operation[] {

@@ -43,7 +43,8 @@ interface Figures extends Measured {
 export type ActorRow = { readonly operation: string; readonly meaning: string } & (Figures | Unsupported);
 
 export interface ActorsResult extends ResultContext {
-  readonly conditions: ActorConditions;
+  /** `threads` is the size of each pool. */
+  readonly conditions: ActorConditions & { readonly threads: number };
   readonly rows: readonly ActorRow[];
 }
 

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { type Numbered, newCounter } from '../../src/actors/counter.ts';
 import type { Library } from '../../src/actors/library.ts';
 import { measureActors } from '../../src/actors/measure-actors.ts';
+import { poolOperation } from '../../src/actors/measure-pools.ts';
 import { actorTables, rowsOfOperation } from '../../src/actors/result.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { rowsOf, wideLines } from '../terminal-text.ts';
@@ -60,6 +61,13 @@ test.each([
   const { rows, running } = measureWith(fault);
   await expect(rows).rejects.toThrow(message);
   expect(running()).toBe(0);
+});
+
+test('a pool that returns the reply of another task gets no figures', async () => {
+  const step = poolOperation('pool-empty', 'empty tasks', 0, 1).stepOf({ name: 'mine', run: async () => 1 });
+  if (typeof step === 'string') throw new Error(step);
+  expect(await step()).toBe(1);
+  await expect(step()).rejects.toThrow('task 2 got the reply of task 1');
 });
 
 test('the table has medians and their ratio, within 80 columns', () => {
