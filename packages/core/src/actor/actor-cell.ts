@@ -272,9 +272,10 @@ export class Cell {
 
   /** @internal Resolves when the messages that wait now, and all that is in progress beside them, have been handled. */
   caughtUp(): Promise<void> {
+    if (this.isEnding && this.mailbox.depth > 0) return this.#ended;
     const caughtUp = new Promise<void>((resolve) => {
       const whenSettled = (): void => this.#inProgress.whenSettled(resolve);
-      if (this.mailbox.depth === 0 || this.isEnding) whenSettled();
+      if (this.mailbox.depth === 0) whenSettled();
       else this.#afterLetters(whenSettled);
     });
     return Promise.race([caughtUp, this.#ended]);

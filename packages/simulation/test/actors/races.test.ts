@@ -91,7 +91,7 @@ test.each(['plain', 'async'])(
 test('a factory that never settles delays the restart of its parent by at most stopTimeoutMs', () => {
   let starts = 0;
   const parent = defineActor((context) => {
-    if (++starts === 1) context.spawn(defineActor(() => new Promise(() => {})));
+    if (++starts === 1) context.spawn(defineActor(() => new Promise<never>(() => {})));
     return { receive: failing };
   });
   return run(parent, async (system, { sleep }) => {
@@ -120,3 +120,13 @@ test.each(['a', 'app'])('a factory that throws on node %s rejects the spawn with
     });
   }),
 );
+
+test('the stop of the system lets a pool that is already stopping finish its queue', () => {
+  const slow = defineActor((context) => ({ receive: (job) => pause(context, 10).then(() => job) }));
+  return run(slow, async (system) => {
+    const pool = await system.pool('pool', 'test:actor');
+    const replies = Promise.all([1, 2, 3, 4].map((job) => pool.ask(job)));
+    const [, , all] = await Promise.all([system.stopActor(pool), system.stop(), replies]);
+    expect(all).toEqual([1, 2, 3, 4]);
+  });
+});
