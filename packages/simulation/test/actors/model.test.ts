@@ -1,0 +1,51 @@
+// @module-tag slow
+/**
+ * Random programs of core actors, judged by the rules of `model/rules.ts`.
+ * `QUORATE_ACTOR_SEEDS=1-5000` runs other seeds, and `QUORATE_ACTOR_SEEDS=7` only one.
+ */
+import { expect, test } from 'vitest';
+import type { Journal } from './model/journal.ts';
+import { play } from './model/play.ts';
+import { violationsOf } from './model/rules.ts';
+
+const givenSeeds = process.env['QUORATE_ACTOR_SEEDS'];
+const [first = 1, last = first] = (givenSeeds ?? '1-150').split('-').map(Number);
+
+/** The rules say nothing about what never happens, so the usual seeds must reach all of these. */
+const expectedCases = [
+  ...[
+    'DEAD_LETTER',
+    'OVERLOADED',
+    'ABORTED',
+    'OUTCOME_UNKNOWN',
+    'ASK_TIMEOUT',
+    'STOPPED',
+    'ACTOR_FAILED',
+    'NOT_FOUND',
+  ].map((code) => `ERR_${code}`),
+  ...['no-actor', 'no-link', 'stopped', 'overloaded'].map((reason) => `dead letter: ${reason}`),
+  ...['stopped', 'failed', 'node-down', 'unreachable', 'unwatched'].map((end) => `watch: ${end}`),
+  ...['handled after a stash', 'handled by a pool', 'stop by a parent', 'grandchild'],
+];
+
+function* casesOf({ messages, watches, stops, lives }: Journal): Iterable<string | undefined> {
+  for (const { outcome, deadLetters, handlings, wasStashed } of messages) {
+    if (outcome !== undefined && 'code' in outcome) yield outcome.code;
+    yield* deadLetters.map((reason) => `dead letter: ${reason}`);
+    if (wasStashed && handlings.length > 0) yield 'handled after a stash';
+    if (handlings[0]?.life.pool !== undefined) yield 'handled by a pool';
+  }
+  yield* watches.map(({ end }) => `watch: ${end}`);
+  if (stops.some(({ caller }) => caller !== 'app')) yield 'stop by a parent';
+  if (lives.some(({ parent }) => parent?.parent !== undefined)) yield 'grandchild';
+}
+
+test('core actors keep to their model', async () => {
+  const cases = new Set<string | undefined>();
+  for (let seed = first; seed <= last; seed++) {
+    const journal = await play(seed);
+    expect(violationsOf(journal), `seed ${seed}`).toEqual([]);
+    for (const one of casesOf(journal)) cases.add(one);
+  }
+  if (givenSeeds === undefined) expect(expectedCases.filter((one) => !cases.has(one))).toEqual([]);
+});
