@@ -37,7 +37,41 @@ export function toStored(value: unknown, bytesMax = valueBytesMax, isInput = tru
 }
 
 export function fromStored<T>(stored: StoredValue): T {
-  return (stored instanceof Uint8Array ? decodeCopy(stored, typedLimits) : stored) as T;
+  if (!(stored instanceof Uint8Array)) return stored as T;
+  // No value has empty bytes, but 0.2.0 and 0.3.0 stored them for the NaN of a task.
+  return (stored.length === 0 ? Number.NaN : decodeCopy(stored, typedLimits)) as T;
+}
+
+/**
+ * Decodes a field of `item` in place. If that fails, only reading the field throws, so that a list or a watch continues.
+ * @param owner with `name`, what the error says the field belongs to
+ */
+export function withDecoded<Field extends string, Item extends Record<Field, unknown>>(
+  item: Item,
+  field: Field,
+  owner: string,
+  name: string | number,
+): Omit<Item, Field> & Record<Field, unknown> {
+  const fields: Record<Field, unknown> = item;
+  const stored = fields[field];
+  if (!(stored instanceof Uint8Array)) return item;
+  try {
+    fields[field] = fromStored(stored);
+    return item;
+  } catch (cause) {
+    const line = `the ${field} of ${owner} ${JSON.stringify(name)} cannot be read: ${messageOf(cause)}`;
+    return withUnreadable(item, field, new CodedError('ERR_FRAME_INVALID', line, { key: name }, { cause }));
+  }
+}
+
+/** Makes reading one field of `item` throw. */
+export function withUnreadable<Item extends object>(item: Item, field: keyof Item, error: unknown): Item {
+  return Object.defineProperty(item, field, {
+    enumerable: true,
+    get() {
+      throw error;
+    },
+  });
 }
 
 /** The value as an earlier release would have stored it. Undefined if that release would have rejected it. */
@@ -55,8 +89,9 @@ export function asEarlierReleases(stored: StoredValue): StoredValue | undefined 
  * bytes while a member runs an earlier release. Other types go without it, because they would fail a worker's whole report.
  */
 export function fromThread(stored: StoredValue): StoredValue {
+  if (!(stored instanceof Uint8Array)) return stored;
   const plain = asEarlierReleases(stored);
-  return plain === stored || plain === undefined ? stored : new BytesWithTypes(stored as Uint8Array);
+  return plain === stored || plain === undefined ? stored : new BytesWithTypes(stored);
 }
 
 /** For keeping: decoded bytes are a view, which would keep the whole message in memory. */

@@ -27,10 +27,10 @@ import {
   callBytesMax,
   expire,
   fail,
+  fixInput,
   isEncodable,
   refusalError,
   refuseSize,
-  requireEncodable,
   settleFirst,
   startTimeouts,
   type WaitingCall,
@@ -129,7 +129,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * quorum, and applied on the leader. The command takes effect exactly once, however often the client has to retry it.
    *
    * @param command a MessagePack value, at most 16 MiB encoded and nested at most 60 levels deep; `undefined` arrives
-   *   as `null`. It is encoded when it is sent, which may be later, so do not modify it until the call has settled.
+   *   as `null`. The call takes a copy.
    * @throws CodedError
    * - `ERR_COMMAND_FAILED`: `apply` threw, or returned a value that cannot be encoded. The command counts as applied.
    * - `ERR_OUTCOME_UNKNOWN`: the command may still take effect. If `details.tookEffect` is set, it did, but its result
@@ -150,8 +150,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
    * Queries the state machine. The {@link Consistency} level sets how recent the state must be; the default is
    * `linearizable`.
    *
-   * @param query a MessagePack value, at most 16 MiB encoded and nested at most 60 levels deep. Do not modify it until
-   *   the call has settled.
+   * @param query a MessagePack value, at most 16 MiB encoded and nested at most 60 levels deep. The call takes a copy.
    * @throws CodedError
    * - `ERR_COMMAND_FAILED`: `query` threw.
    * - `ERR_NO_QUORUM`: there was no answer before the deadline, possibly only because the requested node is down.
@@ -220,7 +219,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   /** @returns whether the call holds types */
   #admit(call: WaitingCall): boolean {
     this.#registration.requireNotClosed();
-    const holdsTypes = requireEncodable(call.input);
+    const holdsTypes = fixInput(call);
     this.#watch(call);
     return holdsTypes;
   }

@@ -20,6 +20,7 @@ import {
 } from '@quorate/core';
 import {
   abortedBy,
+  copyOfValue,
   forInput,
   lastChecked,
   optionUnknown,
@@ -302,11 +303,41 @@ export function requireEncodable(input: unknown, limits: ValueLimits = inputLimi
     return lastChecked() === 'types';
   } catch (cause) {
     if (isTooLarge(cause)) throw tooLarge();
-    throw new CodedError('ERR_OPTION_INVALID', `no MessagePack value: ${messageOf(cause)}`, {}, { cause });
+    throw notEncodable(cause);
   }
 }
 
-/** Rejects a call whose input can no longer be encoded, because the app has changed it. @returns whether it can */
+function notEncodable(cause: unknown): CodedError {
+  return new CodedError('ERR_OPTION_INVALID', `no MessagePack value: ${messageOf(cause)}`, {}, { cause });
+}
+
+let latestOwned: unknown;
+
+/** Saves the copy of an input that nobody will change. It has to be passed to `propose` or `query` at once. */
+export function owned<Input>(input: Input): Input {
+  latestOwned = input;
+  return input;
+}
+
+/**
+ * Makes the input of a call independent of the caller's objects, because it is encoded later, and again at some retries.
+ * @returns whether it holds types
+ * @throws as {@link requireEncodable}
+ */
+export function fixInput(call: Pick<WaitingCall, 'input'>): boolean {
+  const { input } = call;
+  const isOwned = input === latestOwned;
+  latestOwned = undefined;
+  const holdsTypes = requireEncodable(input);
+  try {
+    if (!isOwned && typeof input === 'object') call.input = copyOfValue(input);
+  } catch (cause) {
+    throw notEncodable(cause);
+  }
+  return holdsTypes;
+}
+
+/** Rejects a call whose input cannot be encoded after all, as when a getter has changed its answer. @returns whether it can */
 export function isEncodable(call: WaitingCall): boolean {
   try {
     requireEncodable(call.input);

@@ -1,6 +1,6 @@
 /** What the app wants to change about an epoch, checked and turned into the epoch that follows the current one. */
 import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
-import { optionUnknown } from '@quorate/core/internal';
+import { copyOfOptions, optionUnknown } from '@quorate/core/internal';
 import { type AlgorithmRules, checkAlgorithm } from '../algorithm.ts';
 import type { Client } from '../client/client.ts';
 import type { PresentEpoch } from '../client/leader-view.ts';
@@ -41,6 +41,12 @@ export function changeTo(
   renewed: readonly NodeId[] = [],
 ): EpochChange {
   return { fromEpoch: present.epoch, algorithm, acceptQuorum, members, renewed };
+}
+
+/** A change waits for its turn, and the app may change its order meanwhile. */
+export function copyOfOrder(order: EpochOrder): EpochOrder {
+  const copy = copyOfOptions(order);
+  return copy !== order && Array.isArray(copy.members) ? { ...copy, members: [...copy.members] } : copy;
 }
 
 /** Rejects a change that is invalid in any epoch. @throws CodedError ERR_OPTION_INVALID */

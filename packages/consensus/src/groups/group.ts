@@ -7,6 +7,7 @@
 
 import type { NodeId } from '@quorate/core';
 import { optionInvalid } from '@quorate/core';
+import { copyOfOptions } from '@quorate/core/internal';
 import type { Client } from '../client/client.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import type { Session } from '../client/session.ts';
@@ -21,7 +22,7 @@ import type {
 } from '../state-machine.ts';
 import type { ChangeOptions } from './change-options.ts';
 import type { ClusterStatus } from './cluster-status.ts';
-import type { EpochOrder } from './epoch-order.ts';
+import { copyOfOrder, type EpochOrder } from './epoch-order.ts';
 
 export interface GroupParts {
   readonly number: number;
@@ -177,6 +178,6 @@ export class Group<D extends AnyDefinition = StateMachineDefinition> {
    * @throws CodedError as `Cluster.reconfigure`
    */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
-    return this.#parts.reconfigure(order, options);
+    return this.#parts.reconfigure(copyOfOrder(order), copyOfOptions(options));
   }
 }

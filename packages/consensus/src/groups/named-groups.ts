@@ -248,6 +248,7 @@ export class NamedGroups {
     const members = checkMembers(given);
     if (typeof waitForLeader !== 'boolean')
       throw optionInvalid('waitForLeader', waitForLeader, 'true, false');
+    const isNewest = options.version === undefined || logsEffects(options.version);
     const { key, own } = this.#resolve(name, stateMachine);
     return this.operations.atOnce(callOptions, async (operation) => {
       const machine = own ?? (await this.#machineOfMembers(name, key, { version, waitForLeader }, operation));
@@ -257,7 +258,6 @@ export class NamedGroups {
       // A new group begins at the caller's version, so that the nodes and callers of the previous release can use it.
       const wanted = { ...module, version: callerVersionOf(version ?? module.version) };
       // Where there can be none, that would only cost an upgrade, with its snapshots, right after the start.
-      const isNewest = options.version === undefined || logsEffects(options.version);
       const skipsUpgrade = isNewest && this.#parts.isSelfContained?.() === true;
       const supplyFor = (group: NamedGroup): void => supply(machine, group, module);
       for (;;) {

@@ -3,7 +3,7 @@ import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { databaseMachine } from '../app/app-modules.ts';
 import type { QueryOptions } from '../client/queries.ts';
-import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
+import { type CallOptions, callTimeoutMsDefault, owned } from '../client/waiting-call.ts';
 import { type Environment, environmentOf } from '../groups/environment.ts';
 import type { Group } from '../groups/group.ts';
 import type { GroupSource } from '../groups/group-source.ts';
@@ -34,11 +34,11 @@ export class DatabaseGroup {
   }
 
   propose<Result>(command: unknown, options?: CallOptions): Promise<Result> {
-    return this.#calls.propose(command, options) as Promise<Result>;
+    return this.#calls.propose(owned(command), options) as Promise<Result>;
   }
 
   query<Answer>(query: unknown, options?: QueryOptions): Promise<Answer> {
-    return this.#calls.query(query, options) as Promise<Answer>;
+    return this.#calls.query(owned(query), options) as Promise<Answer>;
   }
 
   /** Asks the leader whether version 2 is in force, unless that is known. */

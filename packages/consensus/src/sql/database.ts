@@ -1,5 +1,7 @@
 /** Replicated SQLite, in a named group. */
+
 import { CodedError, optionInvalid } from '@quorate/core';
+import { copyOfOptions } from '@quorate/core/internal';
 import { databaseMachine } from '../app/app-modules.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
@@ -16,6 +18,7 @@ import {
   type SqlResult,
   type SqlRow,
   type SqlStatement,
+  type SqlValue,
 } from './engine/values.ts';
 import { isGuarded, sendBatch } from './migrations/guarded-batch.ts';
 import { limitsWithChecks } from './migrations/losses.ts';
@@ -71,25 +74,29 @@ export class Database {
   ): Promise<Row[]> {
     const statement = statementOf(text, values);
     requireNoSetting(text);
-    return objectsOf(await readAll(this.#group, statement, options));
+    return objectsOf(await readAll(this.#group, statement, copyOfOptions(options)));
   }
 
   /** Like `query`, for any number of rows, which are all of one moment. `timeoutMs` limits each wait for further rows. */
-  async *stream<Row = SqlRow>(
+  stream<Row = SqlRow>(
     text: string,
     values: SqlParameters = [],
     options?: Omit<QueryOptions, 'wait'>,
   ): AsyncGenerator<Row, void, undefined> {
-    const statement = statementOf(text, values);
-    requireNoSetting(text);
-    yield* rowsOf<Row>(readInPieces(this.#group, statement, options), options?.signal);
+    try {
+      const statement = statementOf(text, values);
+      requireNoSetting(text);
+      return rowsOf<Row>(readInPieces(this.#group, statement, copyOfOptions(options)), options?.signal);
+    } catch (error) {
+      return failingAtFirstRow(error);
+    }
   }
 
   /** Runs a statement on all replicas, and resolves once it is durable. */
   async run(text: string, values: SqlParameters = [], options?: SqlCallOptions): Promise<SqlResult> {
     const statement = statementOf(text, values);
     requireNoSetting(text);
-    return (await this.#propose([statement], options))[0] as SqlResult;
+    return (await this.#propose([statement], copyOfSqlOptions(options)))[0] as SqlResult;
   }
 
   /** Runs the statements in one transaction: if one of them fails, none takes effect. */
@@ -99,15 +106,13 @@ export class Database {
   ): Promise<SqlResult[]> {
     if (!Array.isArray(statements) || !statements.every(Array.isArray))
       throw optionInvalid('statements', statements, 'an array of arrays, each with a text and its values');
+    const own = copyOfSqlOptions(options);
     return sendBatch(
       statements.map(([text, ...values]) =>
         statementOf(text, (values.length === 1 && namedValuesOf(text, values[0])) || values),
       ),
       (guarded) =>
-        this.#propose(
-          guarded,
-          isGuarded(guarded) ? { ...options, limits: limitsWithChecks(options?.limits) } : options,
-        ),
+        this.#propose(guarded, isGuarded(guarded) ? { ...own, limits: limitsWithChecks(own?.limits) } : own),
     );
   }
 
@@ -116,7 +121,8 @@ export class Database {
    * a statement has its line in `details.line`.
    */
   exec(text: string, options?: SqlCallOptions): Promise<SqlResult[]> {
-    return runScript(text, (statements) => this.batch(statements, options));
+    const own = copyOfSqlOptions(options);
+    return runScript(text, (statements) => this.batch(statements, own));
   }
 
   /**
@@ -125,20 +131,21 @@ export class Database {
    * @param options `timeoutMs` includes the wait for other writers, and defaults to 30,000. `limits` apply to each write.
    */
   transaction<T>(run: (tx: SqlTransaction) => T | PromiseLike<T>, options?: SqlCallOptions): Promise<T> {
-    return this.#writers.transaction(run, options);
+    return this.#writers.transaction(run, copyOfSqlOptions(options));
   }
 
   /** For a statement of unknown kind: like `run`, but one that only reads does not go through the log. */
   async execute(text: string, values: SqlParameters = [], options?: SqlCallOptions): Promise<SqlResult> {
     const statement = statementOf(text, values);
+    const own = copyOfSqlOptions(options);
     if (mayOnlyRead(text)) {
       try {
-        return await readAll(this.#group, statement, withoutLimits(options));
+        return await readAll(this.#group, statement, withoutLimits(own));
       } catch (error) {
         if (sqlCodeOf(error) !== 'SQLITE_READONLY') throw error;
       }
     }
-    return this.run(text, values, options);
+    return this.run(text, statement.slice(1) as SqlValue[], own);
   }
 
   #propose(statements: readonly SqlStatement[], options: SqlCallOptions | undefined): Promise<SqlResult[]> {
@@ -174,4 +181,16 @@ export function requireNoSetting(text: string): void {
   const what = settings.legacy_alter_table ? 'legacy_alter_table can be on' : 'foreign keys can be off';
   const line = `${what} only within one command or batch, or one migration: put the pragma there`;
   throw new CodedError('ERR_COMMAND_FAILED', line, { code: 'SQLITE_MISUSE' });
+}
+
+function copyOfSqlOptions(options: SqlCallOptions | undefined): SqlCallOptions | undefined {
+  const copy = copyOfOptions(options);
+  return copy === options || copy?.limits === undefined
+    ? copy
+    : { ...copy, limits: copyOfOptions(copy.limits) };
+}
+
+/** A stream reports invalid arguments to its loop, like every other failure. */
+async function* failingAtFirstRow(error: unknown): AsyncGenerator<never, void, undefined> {
+  yield await Promise.reject(error);
 }

@@ -1,4 +1,5 @@
 /** Puts named values into the order in which SQLite numbers its parameters, so that commands hold only lists. */
+import { types } from 'node:util';
 import { CodedError, optionInvalid } from '@quorate/core';
 import { revisesSql } from './engine/limits.ts';
 import { SqlError } from './engine/sql-error.ts';
@@ -44,6 +45,7 @@ export function namedValuesOf(text: string, values: unknown): SqlValue[] | undef
   }
 }
 
+/** The statement has its own bytes, because it may be sent later or again. */
 export function statementOf(text: string, given: unknown): SqlStatement {
   if (typeof text !== 'string') throw optionInvalid('text', text, 'a string with one SQL statement');
   const values = Array.isArray(given) ? given : namedValuesOf(text, given);
@@ -53,5 +55,10 @@ export function statementOf(text: string, given: unknown): SqlStatement {
       given,
       'an array with a value for each ?, or an object if all values have names',
     );
-  return [text, ...values];
+  const statement: [string, ...SqlValue[]] = [text, ...values];
+  for (let at = 1; values === given && at < statement.length; at++) {
+    const value = statement[at];
+    if (typeof value === 'object' && types.isUint8Array(value)) statement[at] = new Uint8Array(value);
+  }
+  return statement;
 }

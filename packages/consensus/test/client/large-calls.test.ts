@@ -47,34 +47,28 @@ describe('a command', () => {
     expect(await Promise.all([before, behind])).toEqual([0, 1]);
   });
 
-  test('that is changed after the call to what cannot be encoded is refused alone', async () => {
+  test('that is changed after the call is sent as it was', async () => {
     const changed: unknown[] = [1];
-    const calls = ['before', changed as never, 'behind'].map((command) =>
-      outcomeOf(hand.session.propose(command)),
-    );
+    const call = hand.session.propose(changed as never);
     changed.push(() => 1);
+    expect(answerOneBatch()).toEqual([[1]]);
+    expect(await call).toBe(0);
+  });
+
+  test.each([
+    ['throws', () => expect.unreachable()],
+    ['returns what cannot be encoded', () => Symbol('late')],
+  ])('whose getter %s after its check is refused alone', async (_, later) => {
+    let looked = 0;
+    const command = {
+      get field(): unknown {
+        return ++looked === 1 ? 1 : later();
+      },
+    };
+    const calls = ['before', command as never, 'behind'].map((one) => outcomeOf(hand.session.propose(one)));
     expect(answerOneBatch()).toEqual(['before', 'behind']);
     expect(await Promise.all(calls)).toEqual([0, 'ERR_OPTION_INVALID', 1]);
   });
-
-  test.each([2, 3, 4, 5, 6, 7])(
-    'that throws when it is looked at for the %sth time is settled',
-    async (nth) => {
-      let looked = 0;
-      const command = {
-        get field(): number {
-          looked += 1;
-          if (looked === nth) throw new Error('not this time');
-          return looked;
-        },
-      } as never;
-      const call = outcomeOf(hand.session.propose(command));
-      hand.answerOpening();
-      hand.clock.endTurn();
-      if (hand.asked.length > 0) hand.answerBatch(hand.next(), ['taken']);
-      expect(['taken', 'ERR_OPTION_INVALID']).toContain(await call);
-    },
-  );
 });
 
 test('a query that is too deep is refused at once, and its neighbours go on', async () => {

@@ -1,12 +1,12 @@
 /** The entries that reads return. */
 import type { EntryRow } from '../message.ts';
-import { fromStored } from '../value.ts';
+import { withDecoded } from '../value.ts';
 
 /** A key with its value and revision. */
 export interface Entry<T = unknown> {
   /** The key. */
   readonly key: string;
-  /** The decoded value. It is not checked against `T`. */
+  /** The decoded value. It is not checked against `T`. If it is unreadable, using it throws an error that names the key. */
   readonly value: T;
   /**
    * The revision of the write that set this value. Any later write in the same shard has a higher revision.
@@ -20,9 +20,9 @@ export interface Entry<T = unknown> {
 /** An entry of a list with `keysOnly`. */
 export type KeyEntry = Omit<Entry, 'value'>;
 
-export function entryOf<T>({ 0: key, 1: revision, 2: stored, 3: expiresAtMs }: EntryRow): Entry<T> {
-  const value = fromStored<T>(stored);
-  return expiresAtMs === undefined ? { key, value, revision } : { key, value, revision, expiresAtMs };
+export function entryOf<T>({ 0: key, 1: revision, 2: value, 3: expiresAtMs }: EntryRow): Entry<T> {
+  const entry = expiresAtMs === undefined ? { key, value, revision } : { key, value, revision, expiresAtMs };
+  return withDecoded(entry, 'value', 'the key', key) as Entry<T>;
 }
 
 /** A `KeyEntry`. The overloads of the lists give it that type. */

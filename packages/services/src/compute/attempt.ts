@@ -1,7 +1,7 @@
 /** Runs the code of a task once, and keeps its puts for the command that completes it. */
 import { Readable } from 'node:stream';
 import { timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError, messageOf } from '@quorate/core';
+import { CodedError, encodeValue, messageOf } from '@quorate/core';
 import { AwaitedReads } from '../client/awaited-reads.ts';
 import type { ByteRange } from '../files/download.ts';
 import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
@@ -77,7 +77,8 @@ export async function runAttempt(
 /** The task has done its work, so it must not run again only because its result cannot be stored. */
 function completion(result: unknown, puts: readonly Put[]): Outcome {
   try {
-    return ['complete', toStored(result), puts];
+    // The reply to an actor takes a bare null for undefined.
+    return ['complete', result === null ? encodeValue(null) : toStored(result), puts];
   } catch (error) {
     const message = `the task succeeded, but its result cannot be stored: ${messageOf(error)}`;
     return finalOutcome(failureOfThrown(new CodedError('ERR_OPTION_INVALID', message, { option: 'result' })));

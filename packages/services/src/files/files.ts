@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { ActorSource, CallOptions } from '@quorate/consensus';
 import { environmentOf, notOnEtcd, timeoutMsOf } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
-import { Turns, whenAborted } from '@quorate/core/internal';
+import { copyOfOptions, Turns, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -112,8 +112,9 @@ export class Files implements AsyncDisposable {
     using call = openingCall(cluster, options, allowed.open);
     if (!environmentOf(cluster).hasDisks) throw notOnEtcd('Files', 'instances have no disks for the blocks');
     const settings = settingsOf(options);
+    const own = copyOfOptions(options);
     const store = await openFileStore(cluster, call);
-    store.background.tune(options);
+    store.background.tune(own);
     return new Files(store, settings);
   }
 

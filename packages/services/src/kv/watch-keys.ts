@@ -7,7 +7,6 @@
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError, hasCode, messageOf } from '@quorate/core';
 import type { Call } from '../client/call.ts';
-import { entryOf } from '../client/entry.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { checkFlag } from '../limits.ts';
@@ -15,7 +14,7 @@ import type { ChangeRow, EntryRow, Page, Position, Selector, SharedPage } from '
 import { mergedPages } from '../shard/merged-pages.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Recovery } from '../transactions/recovery.ts';
-import { fromStored } from '../value.ts';
+import { withDecoded } from '../value.ts';
 import { follow, memoryOf, readAheadBytes, shareOfReadAhead } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';
 import { type Cursor, changeCursors, cursorAt, listingCursors, parseCursor, refuseCursor } from './cursor.ts';
@@ -97,7 +96,10 @@ async function givePresent<T>(
   const cursorOf = listingCursors(positions, listing.revisions);
   const give = async (rows: readonly EntryRow[]): Promise<void> => {
     feed.push(
-      rows.map((row) => ({ type: 'put', ...entryOf<T>(row), cursor: label + cursorOf(row[0]) })),
+      rows.map(([key, revision, value, expiresAtMs]) => {
+        const change = changeOf<T>([0, key, revision, value], label + cursorOf(key));
+        return expiresAtMs === undefined ? change : Object.assign(change, { expiresAtMs });
+      }),
       rows.reduce((sum, [key, , value]) => sum + memoryOf(key, value), 0),
     );
     await feed.drained(readAheadBytes);
@@ -176,5 +178,5 @@ async function giveChanges<T>(
 
 function changeOf<T>([, key, revision, value]: ChangeRow, cursor: string): Change<T> {
   if (value === undefined) return { type: 'delete', key, value, revision, cursor };
-  return { type: 'put', key, value: fromStored(value), revision, cursor };
+  return withDecoded({ type: 'put', key, value, revision, cursor }, 'value', 'the key', key) as Change<T>;
 }

@@ -2,7 +2,7 @@
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
-import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
+import { copyOfOptions, warnOfSurplus, warnOnce } from '@quorate/core/internal';
 import type { Call, CallLimits } from '../client/call.ts';
 import { cleanUp } from '../client/cleanup.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -15,7 +15,7 @@ import { checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
 import type { HolderRow, ListedLockRow, LockWish, Page } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
 import { Shards } from '../shard/shards.ts';
-import { fromStored } from '../value.ts';
+import { withDecoded } from '../value.ts';
 import { type Subscription, subscribe } from '../watch/subscription.ts';
 import { isAbandoned } from './abandoned-lock.ts';
 import { type AcquireOptions, type Lock, type LockMode, wishOf } from './lock.ts';
@@ -177,11 +177,12 @@ export class Locks implements AsyncDisposable {
     this.#lifetime.admit(options, allowed.acquire);
     if (!Array.isArray(names)) throw invalid('names', names, 'an array of lock names');
     const wishes = new Map(Array.from(names, (name) => [name, wishOf('lock', name, options)] as const));
-    using whole = this.#lifetime.call(options);
+    const limits = copyOfOptions(options);
+    using whole = this.#lifetime.call(limits);
     whole.throwIfAborted();
     return await acquireInOrder([...wishes.keys()], (name, lost) => {
-      const timeoutMs = options.timeoutMs === undefined ? undefined : Math.max(1, whole.leftMs);
-      const call = this.#lifetime.call({ timeoutMs, signal: options.signal }).endsWith(lost);
+      const timeoutMs = limits.timeoutMs === undefined ? undefined : Math.max(1, whole.leftMs);
+      const call = this.#lifetime.call({ timeoutMs, signal: limits.signal }).endsWith(lost);
       return this.#requestIn(wishes.get(name) as LockWish, call) as Promise<Lock>;
     });
   }
@@ -203,10 +204,11 @@ export class Locks implements AsyncDisposable {
     const wish = wishOf('lock', name, options);
     const { clock } = this.#cluster;
     const untilMs = Math.min(clock.nowMs() + timeoutMs, this.#openedAtMs + 2 * this.#ttlMs);
-    const lock = await this.#request({ ...wish, waits: false }, { ...options, timeoutMs });
+    const { signal } = options;
+    const lock = await this.#request({ ...wish, waits: false }, { signal, timeoutMs });
     const leftMs = Math.floor(untilMs - clock.nowMs());
     if (lock !== undefined || leftMs <= 0 || !environmentOf(this.#cluster).pausesLeases) return lock;
-    return this.#requestIfAbandoned(wish, { ...options, timeoutMs: leftMs });
+    return this.#requestIfAbandoned(wish, { signal, timeoutMs: leftMs });
   }
 
   /**
@@ -321,7 +323,7 @@ export class Locks implements AsyncDisposable {
   list<T = unknown>(prefix: string, options: CallOptions = noOptions): AsyncIterable<ListedLock<T>> {
     this.#lifetime.admit(options);
     checkName('prefix', prefix, 0);
-    return this.#list(prefix, options);
+    return this.#list(prefix, copyOfOptions(options));
   }
 
   /** Releases all locks of this object. Requests that are still waiting fail with `ERR_STOPPED`. */
@@ -439,5 +441,5 @@ export class Locks implements AsyncDisposable {
 }
 
 export function holderOf<T>([token, mode, value]: HolderRow): Holder<T> {
-  return { token, mode, value: fromStored(value) } as Holder<T>;
+  return withDecoded({ token, mode, value }, 'value', 'the lock holder with token', token) as Holder<T>;
 }

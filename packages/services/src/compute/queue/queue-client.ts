@@ -32,7 +32,14 @@ import {
   type Unplanned,
 } from '../../queue-messages.ts';
 import { Attempt } from '../../transactions/transaction.ts';
-import { asEarlierReleases, fromStored, type StoredValue, sizeOf, toStored } from '../../value.ts';
+import {
+  asEarlierReleases,
+  fromStored,
+  type StoredValue,
+  sizeOf,
+  toStored,
+  withDecoded,
+} from '../../value.ts';
 import { taskErrorOf } from '../failure.ts';
 import { cancelMsMax } from '../job-client.ts';
 import { modulePathOf } from '../module-path.ts';
@@ -210,10 +217,11 @@ export class QueueClient {
     if (!changeableStates[change].includes(state))
       throw invalid('state', state, changeableStates[change].join(', '));
     if (onProgress !== undefined) checkFunction('onProgress', onProgress);
+    const limits = callOptionsOf(options);
     let total = 0;
     let span: JobSpan | null = null;
     do {
-      using call = this.#call(callOptionsOf(options));
+      using call = this.#call(limits);
       const [count, rest]: ChangedJobs = await this.#propose(
         [commandKind.changeJobs, queue, state, change, span],
         call.remaining(),
@@ -249,8 +257,9 @@ export class QueueClient {
     const ambiguity = typeof fields.timing === 'number' ? undefined : ambiguityOf(...fields.timing);
     if (ambiguity !== undefined) {
       // Apps declare their schedules at every start, so one that already has this timing must not fail.
+      const { cron, timezone } = options;
       const known = (await this.schedules(call.remaining())).find((one) => one.name === name);
-      const isNew = known?.cron !== options.cron || known?.timezone !== (options.timezone ?? 'UTC');
+      const isNew = known?.cron !== cron || known?.timezone !== (timezone ?? 'UTC');
       // In memory, even a schedule that the app has always had is new.
       if (isNew && this.#environment.process?.isInMemory !== true) throw ambiguity;
       this.#environment.warn(
@@ -337,17 +346,19 @@ function timingOf({ cron, timezone, everyMs }: ScheduleOptions, afterMs: number)
 
 export function infoOf<Out>(view: JobView): JobInfo<Out> {
   const { id, queue, state, module, attempts, progress, failure, enqueuedAtMs } = view;
-  return {
+  const info = {
     id,
     queue,
     state,
     attempts,
-    progress: progress.length === 0 ? undefined : fromStored(progress[0]),
-    result: state === 'completed' ? fromStored<Out>(view.result) : undefined,
+    progress: progress[0],
+    result: state === 'completed' ? view.result : undefined,
     error: failure === null ? undefined : taskErrorOf(...failure, { module, index: 0, attempts }),
     enqueuedAtMs,
     finishedAtMs: view.finishedAtMs ?? undefined,
   };
+  withDecoded(info, 'progress', 'the job', id);
+  return withDecoded(info, 'result', 'the job', id) as JobInfo<Out>;
 }
 
 export function queueInfoOf(view: QueueView, nowMs: number): QueueInfo {
