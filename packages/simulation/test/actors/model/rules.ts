@@ -22,7 +22,9 @@ const rules: Readonly<Record<string, Rule>> = {
     for (const ask of journal.messages.filter(({ kind }) => kind === 'ask')) {
       const { outcome, sender } = ask;
       if (outcome === undefined) {
-        if (sender === 'app' || !wasKilled(journal, sender)) yield `${show(ask)} never settled`;
+        const hasDied =
+          sender !== 'app' && journal.deaths.some(({ node, at }) => node === sender.node && at > ask.sentAt);
+        if (!hasDied) yield `${show(ask)} never settled`;
       } else if (!isOwnResult(ask, outcome) && !('code' in outcome && isTrue(journal, ask, outcome))) {
         yield `${show(ask)} got ${JSON.stringify(outcome)}`;
       }
