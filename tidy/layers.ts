@@ -48,6 +48,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'pump.ts',
       'random.ts',
       'shared-copy.ts',
+      'shortage.ts',
       'system-error.ts',
     ],
     mayImport: {

@@ -22,10 +22,10 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'consensus/platform/protocol-code.js',
     'consensus/platform/side-pool.js',
     'consensus/platform/side-thread.js',
-    'consensus/platform/thread-flags.js',
     'consensus/platform/thread-memory.js',
     'core/link/message-port.js',
     'core/link/ring.js',
+    'core/shortage.js',
     'core/thread/endpoint.js',
     'core/thread/heap-limits.js',
     'core/thread/import-in-turn.js',
@@ -46,6 +46,7 @@ const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
     'storage/disk/gathered-writes.js',
     'storage/disk/gradual-removal.js',
     'storage/disk/node-file-system.js',
+    'storage/disk/patient-calls.js',
     'storage/disk/shared-write.js',
     'storage/disk/system-calls.js',
     'storage/lock/directory-lock.js',
@@ -143,9 +144,9 @@ const scripts = `
   await meetRareCases();
 `;
 
-test('the modules that are not simulated have at most 5,000 lines', () => {
+test('the modules that are not simulated have at most 5,200 lines', () => {
   const sources = listed.map((module) => readFileSync(sourceOf(module), 'utf8'));
-  expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_000);
+  expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_200);
 });
 
 test('the simulator executes every production module but those that touch the operating system', {

@@ -1,6 +1,7 @@
 /** For the other packages of Quorate only. Anything here may change in any version. */
 
 export { marginBytesOf } from './disk/disk-reserve.ts';
+export { startPatientDiskThread } from './disk/disk-thread.ts';
 export { knownSpace } from './disk/file-system.ts';
 export { checkFileName } from './disk/platform-calls.ts';
 export { openPlace } from './lock/lock-claim.ts';

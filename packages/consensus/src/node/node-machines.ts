@@ -3,18 +3,19 @@ import type { LoadOptions } from '@quorate/core';
 import { type GuestsMessage, levelKey } from '../format/guest-versions.ts';
 import { foundingLevel, newestLevel } from '../format/level.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
-import { type Platform, realPlatform } from '../platform/platform.ts';
+import { realPlatform } from '../platform/platform.ts';
 import { createMachine, createsSql } from '../state/app-machine.ts';
 import { limitUpgrades, servedVersionsOf, upgradeHolds, versionsOf } from '../state/machine-versions.ts';
 import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
+import type { NodeLoader } from './node-loader.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */
 export async function loadMachine(
   module: string,
   options?: LoadOptions,
-  platform = realPlatform,
+  loader: NodeLoader = realPlatform,
 ): Promise<StateMachineDefinition> {
-  return asStateMachineDefinition((await platform.loadModule(module, options))['default'], module);
+  return asStateMachineDefinition((await loader.loadModule(module, options))['default'], module);
 }
 
 export class NodeMachines {
@@ -25,7 +26,7 @@ export class NodeMachines {
   readonly #waiting = new Map<string, ((module: string) => void)[]>();
   readonly #startedVersions: NodeArgument['startedVersions'];
   readonly #isShared: boolean;
-  readonly #platform: Platform;
+  readonly #loader: NodeLoader;
   /** The keys under which each module runs here, by URL. */
   readonly #keysOf = new Map<string, Set<string>>();
   readonly #trials = new WeakMap<StateMachineDefinition, Promise<unknown>>();
@@ -37,9 +38,9 @@ export class NodeMachines {
       startedVersions,
       guestSocket,
     }: Pick<NodeArgument, 'stateMachines' | 'startedVersions' | 'guestSocket'>,
-    platform: Platform,
+    loader: NodeLoader,
   ) {
-    this.#platform = platform;
+    this.#loader = loader;
     this.#isShared = guestSocket !== undefined;
     this.#modules = new Map(stateMachines);
     this.#startedVersions = startedVersions;
@@ -47,7 +48,7 @@ export class NodeMachines {
 
   /** Loads a module for the replicas of this node. @throws CodedError ERR_MODULE_INVALID */
   async loadUrl(module: string, options?: LoadOptions, key = ''): Promise<StateMachineDefinition> {
-    const definition = await loadMachine(module, options, this.#platform);
+    const definition = await loadMachine(module, options, this.#loader);
     const started = this.#startedVersions?.get(module);
     if (started !== undefined) limitUpgrades(definition, started);
     const keys = (this.#keysOf.get(module) ?? new Set<string>()).add(key);
@@ -83,7 +84,7 @@ export class NodeMachines {
 
   async receive(message: MachineMessage): Promise<readonly number[] | undefined> {
     if (message.type === 'try-machine') {
-      const definition = await loadMachine(message.module, {}, this.#platform);
+      const definition = await loadMachine(message.module, {}, this.#loader);
       await this.#try(definition);
       return servedVersionsOf(definition);
     }

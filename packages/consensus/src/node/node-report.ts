@@ -17,6 +17,7 @@ import type {
 } from '../format/node-message.ts';
 import { release } from '../format/release.ts';
 import { groupsMax } from '../format/tuning.ts';
+import { platformOf } from '../platform/platform.ts';
 import { majoritySize } from '../quorum/majority.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
 import { pageBytes } from '../state/pages/page-format.ts';
@@ -138,6 +139,7 @@ export class NodeReporter {
       receiveFailure ??= replica.exchange.receiveFailure;
     }
     const found = this.#checks.map((check) => check());
+    found.push({ problems: shortageProblems(this.#clock) });
     if (wakeProblem !== undefined) found.push({ problems: [wakeProblem] });
     if (saveFailure !== undefined) found.push({ problems: [`cannot save a database (${saveFailure})`] });
     if (receiveFailure !== undefined)
@@ -156,6 +158,12 @@ export class NodeReporter {
       warnings: found.flatMap(({ warnings = [] }) => warnings),
     };
   }
+}
+
+/** For the health of the node that has this clock. */
+export function shortageProblems(clock: Clock): string[] {
+  const shortage = platformOf(clock).shortage?.();
+  return shortage === undefined ? [] : [shortage];
 }
 
 /** @throws CodedError ERR_FRAME_INVALID */

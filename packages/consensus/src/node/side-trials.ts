@@ -43,8 +43,13 @@ export class SideTrials {
   async #run(appModule: string, plan: TrialPlan): Promise<string | undefined> {
     const thread = new AbortController();
     const late = `by not finishing within ${trialMsMax} ms: its import or one of its functions does not end`;
-    const timer = this.#clock.after(trialMsMax, () => thread.abort());
     let obstacle: string | undefined = trialFailure(plan, late);
+    const timer = this.#clock.after(trialMsMax, () => {
+      const shortage = platformOf(this.#clock).shortage?.();
+      if (shortage !== undefined)
+        obstacle = `the swap to ${plan.algorithm} was rejected: the leader ${shortage}`;
+      thread.abort();
+    });
     try {
       await platformOf(this.#clock).runAside({
         module: new URL('./trial-task.js', import.meta.url).href,

@@ -1,10 +1,10 @@
-/** Runs a `SideTask` in a thread of the pool. */
+/** The entry of a side thread: runs one `SideTask` after the other. A task that throws ends the thread. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import { loadModule } from '@quorate/core';
+import { type MessagePort, parentPort, receiveMessageOnPort } from 'node:worker_threads';
+import { loadModule, systemClock } from '@quorate/core';
 import type { SideOrder, SideTask } from './side-task.ts';
 
-export type SideMessage = { readonly request: unknown } | { readonly piece: unknown };
+export type SideMessage = 'begin' | 'end' | { readonly request: unknown } | { readonly piece: unknown };
 
 export interface ThreadOrder extends Pick<SideOrder, 'module' | 'appModule' | 'input'> {
   readonly path: string | undefined;
@@ -13,7 +13,16 @@ export interface ThreadOrder extends Pick<SideOrder, 'module' | 'appModule' | 'i
   readonly gate: Int32Array;
 }
 
-export default async function runTask(order: ThreadOrder): Promise<void> {
+parentPort?.on('message', (order: ThreadOrder) => {
+  // An error thrown outside of the promise ends the thread, whatever `--unhandled-rejections` says.
+  runTask(order).catch((error: unknown) =>
+    systemClock.defer(() => {
+      throw error;
+    }),
+  );
+});
+
+async function runTask(order: ThreadOrder): Promise<void> {
   const { module, appModule, input, port, gate } = order;
   let { path } = order;
   const appExport = appModule && (await loadModule(appModule))['default'];
@@ -36,6 +45,7 @@ export default async function runTask(order: ThreadOrder): Promise<void> {
       return 0;
     }
   };
+  send('begin');
   try {
     const ask = (request: unknown) => send({ request });
     for (const piece of task(input, { instructionsPerMs: Number.POSITIVE_INFINITY, appExport, read, ask }))
@@ -43,4 +53,5 @@ export default async function runTask(order: ThreadOrder): Promise<void> {
   } finally {
     if (file !== undefined) closeSync(file);
   }
+  port.postMessage('end' satisfies SideMessage);
 }

@@ -10,6 +10,15 @@ export function threadMemory(): MemoryGauge {
   const heapLimitBytes = oldGenerationLimit();
   // Without a limit, Node reports undefined, 0 or 2 ** 64, depending on its version.
   const processLimitBytes = Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem());
+  let residentBytes = 0;
+  const readResident = (): number => {
+    try {
+      residentBytes = process.memoryUsage.rss();
+    } catch {
+      // On Linux the reading opens a file. Without a free descriptor, the last value is kept.
+    }
+    return residentBytes;
+  };
   return {
     heapLimitBytes,
     processLimitBytes,
@@ -18,7 +27,7 @@ export function threadMemory(): MemoryGauge {
         .filter((space) => !space.space_name.startsWith('new_'))
         .reduce((sum, space) => sum + space.space_used_size, 0),
       bufferBytes: getHeapStatistics().external_memory,
-      residentBytes: process.memoryUsage.rss(),
+      residentBytes: readResident(),
     }),
     collect,
     free: freeIfLarge,

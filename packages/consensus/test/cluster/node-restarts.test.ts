@@ -218,3 +218,19 @@ test.each([
 ])('the option %j is refused', (option, message) => {
   expect(() => checkRestart(option as RestartOptions)).toThrow(message);
 });
+
+test.each([
+  ['ERR_DISK_FAILED', 'open /data/a/log: EMFILE, too many files are open in this process'],
+  ['ERR_THREAD_REFUSED', 'no thread could be started: EAGAIN'],
+] as const)('attempts that fail with %s for lack of resources do not count', async (code, message) => {
+  const { clock, node, end } = oneNode();
+  node.opening = () => {
+    if (clock.nowMs() >= 20_000) return;
+    node.failure = { code, message };
+    throw new CodedError(code, message);
+  };
+  end('exit');
+  await clock.advance(hourMs);
+  expect([node.startsMs.length, node.startsMs.at(-1)]).toEqual([20, 20_000]);
+  expect([node.givenUp, node.failure]).toEqual([[], undefined]);
+});

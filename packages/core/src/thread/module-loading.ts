@@ -13,6 +13,7 @@ import { promisify } from 'node:util';
 import { systemClock } from '../clock.ts';
 import { CodedError, codeFoldersOf, messageOf, placeOf, placeUrlOf } from '../coded-error.ts';
 import { inTime } from '../deadline.ts';
+import { descriptorShortage, spareDescriptors } from '../shortage.ts';
 import { systemErrorMeaning, systemErrorName } from '../system-error.ts';
 import { importInTurn } from './import-in-turn.ts';
 import { existingModuleUrl, newerSourceOf } from './module-file.ts';
@@ -55,6 +56,10 @@ async function loadWith(
   if (!URL.canParse(named))
     throw moduleInvalid(named, 'is not a URL; use new URL("./module.js", import.meta.url)');
   const url = existingModuleUrl(named);
+  // Node would remember the failure of the import.
+  const shortage = importedUrls.has(url) ? undefined : descriptorShortage(1);
+  if (shortage !== undefined) throw tooManyFiles(url, shortage);
+  importedUrls.add(url);
   warnIfStale(url);
   if (isTypeScript.test(new URL(url).pathname)) {
     // A failure is not kept: tsx may be installed beside another module, and the error names this one.
@@ -76,6 +81,7 @@ async function loadWith(
   });
 }
 
+const importedUrls = new Set<string>();
 const checkedUrls = new Set<string>();
 
 /** Under tsx the app imports the source, so nothing else would show that the threads run older code. */
@@ -99,7 +105,12 @@ function exportsOf(namespace: Readonly<Record<string, unknown>>): Readonly<Recor
 /** The error for a process that cannot open another file, which is not the module's fault. */
 function unreadable(url: string, cause: unknown): CodedError | undefined {
   const errno = systemErrorName(cause);
-  if (errno !== 'EMFILE' && errno !== 'ENFILE') return undefined;
+  // Node treats a `package.json` that it cannot open as missing, and then fails with another error.
+  const shortage = errno === 'EMFILE' || errno === 'ENFILE' ? errno : descriptorShortage(spareDescriptors);
+  return shortage && tooManyFiles(url, shortage, cause);
+}
+
+function tooManyFiles(url: string, errno: string, cause?: unknown): CodedError {
   const why = `module ${url} cannot be read: ${errno}, ${systemErrorMeaning(errno)}`;
   return new CodedError('ERR_DISK_FAILED', why, { url, errno }, { cause });
 }

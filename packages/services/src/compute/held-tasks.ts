@@ -260,7 +260,7 @@ export class HeldTasks {
       this.#meanMs += (eachMs - this.#meanMs) * (1 - 0.75 ** count);
       this.#running.delete(running);
       this.#finish(last, running.isAborted ? undefined : outcome);
-      if (outcome[0] !== 'complete' && outcome[1].isOfWorker === true) {
+      if (outcome !== undefined && outcome[0] !== 'complete' && outcome[1].isOfWorker === true) {
         this.#releaseWaiting(({ assignment }) => assignment[assignmentAt.module] === module);
         this.#onFailedLoad?.(module, outcome[1].message);
       }

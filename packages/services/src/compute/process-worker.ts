@@ -3,6 +3,7 @@ import type { ActorSource } from '@quorate/consensus';
 import { environmentOf, type OwnProcess } from '@quorate/consensus/internal';
 import { inTime, silentLog } from '@quorate/core';
 import { handBackMsMax } from './draining.ts';
+import { ThreadPool } from './thread-pool.ts';
 import { WorkerLoop } from './worker-loop.ts';
 import type { WorkerSettings } from './worker-settings.ts';
 
@@ -22,8 +23,6 @@ export class ProcessWorker {
     settings: WorkerSettings,
     queues: readonly string[],
   ): Promise<ProcessWorker> {
-    // Loaded on demand, because most processes never start a thread of their own.
-    const { ThreadPool } = await import('./thread-pool.ts');
     const warn = (line: string, error: string): void => environmentOf(cluster).warn(`${line}: ${error}`);
     const log = {
       ...silentLog,

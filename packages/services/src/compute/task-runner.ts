@@ -14,8 +14,8 @@ export type AbortCause = 'cancel' | 'timeout' | 'shutdown';
  * Short tasks run in series, because a round trip to a thread costs more than they do.
  */
 export interface RunningAttempt {
-  /** Resolves when the code has ended, in whatever way. */
-  readonly outcome: Promise<Outcome>;
+  /** Resolves when the code has ended, in whatever way. Undefined: it never began, and has to be handed back. */
+  readonly outcome: Promise<Outcome | undefined>;
   /**
    * Lets no further task begin. It has to be called before `abort`.
    * @returns the outcomes of the tasks before the one that began last

@@ -25,10 +25,13 @@ export interface ThreadOrder {
   readonly appRoot: string | undefined;
   /** Whether the node has to know when the task begins. */
   readonly isTimed: boolean;
+  /** The thread sets it to 1 before the first task. */
+  readonly hasBegun: Int32Array;
 }
 
 /** `listen`: the attempt has looked at its signal, and an `AbortCause` on the port aborts that. */
 export type ThreadMessage =
+  | { readonly type: 'answer'; readonly run: number; readonly answer: ThreadAnswer }
   | { readonly type: 'begin'; readonly run: number }
   | { readonly type: 'end-thread'; readonly run: number; readonly outcome?: Outcome }
   | { readonly type: 'progress'; readonly run: number; readonly at: number; readonly value: StoredValue }
@@ -46,7 +49,15 @@ const abortMessages: Readonly<Record<AbortCause, string>> = {
 
 const loaded = new Map<string, TaskDefinition>();
 
-export default async function runOrder({
+parentPort?.on('message', (order: ThreadOrder) => {
+  runOrder(order)
+    .then((answer) => tellNode({ type: 'answer', run: order.run, answer }))
+    .catch((error: unknown) =>
+      tellNode({ type: 'end-thread', run: order.run, outcome: ['fail', failureOfThrown(error)] }),
+    );
+});
+
+async function runOrder({
   run,
   module,
   inputs,
@@ -55,6 +66,7 @@ export default async function runOrder({
   root,
   appRoot,
   isTimed,
+  hasBegun,
 }: ThreadOrder): Promise<ThreadAnswer> {
   loadTasksFrom(root, appRoot);
   let task = loaded.get(module);
@@ -67,6 +79,7 @@ export default async function runOrder({
     return new Promise(() => undefined);
   }
   loaded.set(module, task);
+  Atomics.store(hasBegun, 0, 1);
   if (isTimed) tellNode({ type: 'begin', run });
   for (let at = 0; ; at++) {
     const answer = await answerOf(task, inputs[at] as StoredValue, jobIds[at], run, at);

@@ -1,10 +1,11 @@
-/** Runs attempts in a piscina pool beside a node, one at a time in each thread. `task-thread.ts` is the thread's side. */
-import { EventEmitter } from 'node:events';
+/**
+ * Runs attempts in threads beside a node, one at a time in each. The worker limits its attempts, so each gets a thread at once.
+ * `task-thread.ts` is the thread's side.
+ */
 import { MessagePort, type Worker } from 'node:worker_threads';
-import { environmentOf, threadFlagsOf } from '@quorate/consensus/internal';
-import { messageOf, type Timer } from '@quorate/core';
-import { heapLimitsOf } from '@quorate/core/internal';
-import { Piscina } from 'piscina';
+import { environmentOf } from '@quorate/consensus/internal';
+import { messageOf, startThread, type Timer } from '@quorate/core';
+import { blameShortage, heapLimitsOf, pause, shortagePauseMs } from '@quorate/core/internal';
 import type { Outcome } from '../job-messages.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
 import { failureOfThrown } from './failure.ts';
@@ -19,7 +20,12 @@ import type { WorkerSettings } from './worker-settings.ts';
 interface Run {
   readonly onProgress: (value: StoredValue, at: number) => void;
   readonly onBegin: (() => void) | undefined;
-  readonly endThread: () => void;
+  /** Set while it has a thread. */
+  thread?: Worker | undefined;
+  readonly module: string;
+  readonly number: number;
+  resolve?: (answer: ThreadAnswer) => void;
+  reject?: (error: unknown) => void;
   /** The place of the task that began last. It is 0 until the series is cut. */
   at: number;
   /** To the signal of the latest task that has looked at its own. */
@@ -45,8 +51,9 @@ export class ThreadPool implements TaskRunner {
   readonly #context: TaskHost;
   readonly #settings: WorkerSettings;
   readonly #files: NodeFiles;
-  readonly #runs = new Map<number, Run>();
-  #pool: Piscina<ThreadOrder, ThreadAnswer> | undefined;
+  readonly #runs = new Map<Worker, Run>();
+  /** With the timers that end them. */
+  readonly #idle = new Map<Worker, Timer>();
   #lastRun = 0;
 
   constructor(context: TaskHost, settings: WorkerSettings) {
@@ -68,9 +75,8 @@ export class ThreadPool implements TaskRunner {
       const outcome = Promise.resolve<Outcome>(['invalid', failureOfThrown(error)]);
       return { outcome, cut: () => [], abort: () => undefined };
     }
-    const signal = new EventEmitter();
-    const endThread = (): void => this.#endThread(signal, module);
-    const run: Run = { onProgress, onBegin, endThread, at: 0 };
+    const run: Run = { onProgress, onBegin, module, number: ++this.#lastRun, at: 0 };
+    const endThread = (): void => this.#endThread(run, new Error('the task was aborted'));
     const series = inputs.length > 1 ? new Series() : undefined;
     let earlier: Outcome[] | undefined;
     const cut = (): Outcome[] => {
@@ -78,7 +84,7 @@ export class ThreadPool implements TaskRunner {
       return earlier;
     };
     const order: ThreadOrder = {
-      run: ++this.#lastRun,
+      run: run.number,
       module,
       // A view would take the whole message that it is part of to the thread.
       inputs: inputs.map(([input]) => ownCopyOf(input)),
@@ -87,12 +93,13 @@ export class ThreadPool implements TaskRunner {
       root: this.#settings.root,
       appRoot: this.#settings.appRoot,
       isTimed: onBegin !== undefined,
+      hasBegun: new Int32Array(new SharedArrayBuffer(4)),
     };
     return {
-      outcome: this.#run(order, run, signal).then((answer) => {
+      outcome: this.#run(order, run).then((answer) => {
         const at = cut().length;
         series?.close();
-        return outcomeOf(answer, run, at);
+        return answer && outcomeOf(answer, run, at);
       }),
       cut,
       abort: (cause) => {
@@ -104,77 +111,106 @@ export class ThreadPool implements TaskRunner {
   }
 
   async close(): Promise<void> {
-    const pool = this.#pool;
-    this.#pool = undefined;
-    await pool?.destroy();
+    await Promise.all([...this.#idle.keys()].map((thread) => this.#endIdle(thread)));
   }
 
-  #endThread(signal: EventEmitter, module: string): void {
-    const before = this.#pool?.threads ?? [];
-    signal.emit('abort');
-    const after = new Set(this.#pool?.threads);
-    for (const thread of before.filter((one) => !after.has(one)))
-      ending.set(
-        thread.once('exit', () => ending.delete(thread)),
-        module,
-      );
-  }
-
-  async #run(order: ThreadOrder, run: Run, signal: EventEmitter): Promise<ThreadAnswer> {
-    this.#runs.set(order.run, run);
+  /** @returns undefined if the order has not begun for lack of descriptors or threads, which is no failure of its task */
+  async #run(order: ThreadOrder, run: Run): Promise<ThreadAnswer | undefined> {
     try {
-      this.#pool ??= this.#open();
-      // Piscina's type for the list resolves to the options of postMessage, but it takes an array.
-      const transferList = (order.series === undefined ? [] : [order.series.port]) as never;
-      return await this.#pool.run(order, { signal, transferList });
+      return await new Promise<ThreadAnswer>((resolve, reject) => {
+        // The latest comes first, so that the surplus after a burst ends.
+        const thread = [...this.#idle.keys()].at(-1) ?? this.#newThread();
+        thread.postMessage(order, order.series === undefined ? [] : [order.series.port]);
+        this.#forget(thread);
+        thread.ref();
+        this.#runs.set(thread, Object.assign(run, { thread, resolve, reject }));
+      });
     } catch (error) {
-      return { outcome: run.outcome ?? ['fail', failureOfThrown(error)], progress: undefined };
+      const outcome = run.outcome ?? ['fail', failureOfThrown(error)];
+      const cause = run.outcome === undefined || outcome[0] === 'complete' ? error : outcome[1].message;
+      if (Atomics.load(order.hasBegun, 0) === 1 || !blameShortage(cause))
+        return { outcome, progress: undefined };
     } finally {
-      this.#runs.delete(order.run);
       run.grace?.cancel();
       run.listener?.port.close();
     }
+    await pause(this.#context.clock, shortagePauseMs);
+    return undefined;
   }
 
-  #open(): Piscina<ThreadOrder, ThreadAnswer> {
-    const pool = new Piscina<ThreadOrder, ThreadAnswer>({
-      filename: new URL('../../task-entry.cjs', import.meta.url).href,
-      minThreads: 0,
-      maxThreads: this.#settings.concurrency,
-      idleTimeout: idleThreadMs,
+  #newThread(): Worker {
+    const thread = startThread(new URL('./task-thread.js', import.meta.url), {
+      name: 'quorate-task',
       resourceLimits: heapLimitsOf(this.#settings.heapMiB),
-      ...threadFlagsOf(process),
-      // Otherwise a thread sleeps between tasks, and what one has left behind would run during the next.
-      atomics: 'disabled',
-      recordTiming: false,
     });
-    pool.on('message', (message: ThreadMessage | undefined) => this.#receive(message));
-    pool.on('error', (error: unknown) => {
-      this.#context.log.warn('a task thread failed while it was not running a task', {
-        error: messageOf(error),
-      });
-      // Piscina would keep the attempts that wait for a thread which could not start.
-      if (pool.threads.length === 0 && this.#pool === pool) void this.close();
+    const fail = (error: unknown): void => {
+      const run = this.#runs.get(thread);
+      if (run !== undefined) this.#endThread(run, error);
+      this.#forget(thread);
+    };
+    thread.on('message', (message: ThreadMessage | undefined) => this.#receive(thread, message));
+    thread.on('error', (error) => {
+      if (this.#idle.has(thread))
+        this.#context.log.warn('a task thread failed while it was not running a task', {
+          error: messageOf(error),
+        });
+      fail(error);
     });
-    return pool;
+    return thread.on('exit', (code) => {
+      fail(new Error(`worker exited with code: ${code}`));
+      ending.delete(thread);
+    });
   }
 
-  /** The code of a task can send anything here. */
-  #receive(message: ThreadMessage | undefined): void {
-    if (message?.type === 'progress') {
-      const run = this.#runs.get(message.run);
-      if (run !== undefined && message.at >= run.at) run.onProgress(message.value, message.at);
-    } else if (message?.type === 'begin') this.#runs.get(message.run)?.onBegin?.();
-    else if (message?.type === 'end-thread') {
-      const run = this.#runs.get(message.run);
-      if (run === undefined) return;
+  #endThread(run: Run, error: unknown): void {
+    const { thread } = run;
+    if (thread === undefined) return;
+    run.thread = undefined;
+    this.#runs.delete(thread);
+    ending.set(thread, run.module);
+    void thread.terminate();
+    run.reject?.(error);
+  }
+
+  #answered(thread: Worker, run: Run, answer: ThreadAnswer): void {
+    run.thread = undefined;
+    this.#runs.delete(thread);
+    thread.unref();
+    this.#idle.set(
+      thread,
+      this.#context.clock.after(idleThreadMs, () => void this.#endIdle(thread)),
+    );
+    run.resolve?.(answer);
+  }
+
+  #endIdle(thread: Worker): Promise<unknown> {
+    this.#forget(thread);
+    return thread.terminate();
+  }
+
+  #forget(thread: Worker): void {
+    this.#idle.get(thread)?.cancel();
+    this.#idle.delete(thread);
+  }
+
+  /** The code of a task can send anything here, also after its run has ended. */
+  #receive(thread: Worker, message: ThreadMessage | undefined): void {
+    if (message?.type === 'read') {
+      if (message.port instanceof MessagePort)
+        sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
+      return;
+    }
+    const run = this.#runs.get(thread);
+    if (run === undefined || run.number !== message?.run) {
+      if (message?.type === 'listen' && message.port instanceof MessagePort) message.port.close();
+    } else if (message.type === 'answer') this.#answered(thread, run, message.answer);
+    else if (message.type === 'progress') {
+      if (message.at >= run.at) run.onProgress(message.value, message.at);
+    } else if (message.type === 'begin') run.onBegin?.();
+    else if (message.type === 'end-thread') {
       run.outcome = message.outcome;
-      run.endThread();
-    } else if (message?.type === 'read' && message.port instanceof MessagePort)
-      sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
-    else if (message?.type === 'listen' && message.port instanceof MessagePort) {
-      const run = this.#runs.get(message.run);
-      if (run === undefined) return message.port.close();
+      this.#endThread(run, new Error('the task was aborted'));
+    } else if (message.type === 'listen' && message.port instanceof MessagePort) {
       run.listener?.port.close();
       run.listener = { at: message.at, port: message.port };
     }

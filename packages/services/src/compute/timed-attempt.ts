@@ -31,9 +31,9 @@ export function startTimed(
     timer.cancel();
     timer = clock.after(timeoutMs, expire);
   });
-  const outcome = attempt.outcome.then((own): Outcome => {
+  const outcome = attempt.outcome.then((own): Outcome | undefined => {
     timer.cancel();
-    if (state !== 'timed-out') return own;
+    if (state !== 'timed-out' || own === undefined) return own;
     const failure = failureOf(`the attempt timed out after ${timeoutMs} ms (attemptTimeoutMs)`);
     return ['fail', { ...failure, name: 'TimeoutError' }];
   });

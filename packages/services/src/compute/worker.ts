@@ -94,7 +94,7 @@ export class Worker {
     const lease = await LeaseKeeper.grant(this.#root, terms, call);
     call.endsWith(lease.ended);
     whenAborted(call.signal, () => this.#wakeup.wake());
-    void this.#reviewOften();
+    this.#reviewOften().catch((error: unknown) => call.abort(error));
     this.#dropCancelledOften().catch((error: unknown) => call.abort(error));
     try {
       await this.#exchangeUntilIdle(lease.id);

@@ -38,7 +38,7 @@ export class GradualRemoval {
       // Whoever has another name for the file, or still reads it, needs its content.
       if (nlink > 0 || [...this.openDescriptors].some((open) => fs.fstatSync(open).ino === ino)) return;
       // Otherwise a power failure could bring the name back with a part of the content.
-      syncDirectory(dirname(path));
+      if (!syncDirectory(dirname(path))) return;
       this.#finish();
       this.#file = { descriptor, sizeBytes: size };
       isKept = true;
@@ -88,10 +88,18 @@ function openIfLarge(path: string): number | undefined {
   }
 }
 
-function syncDirectory(directory: string): void {
-  const descriptor = fs.openSync(directory, rulesOf().directoryFlags);
+/** @returns false if no descriptor is free. The file is then freed in one piece, which needs no sync. */
+function syncDirectory(directory: string): boolean {
+  let descriptor: number;
+  try {
+    descriptor = fs.openSync(directory, rulesOf().directoryFlags);
+  } catch (error) {
+    if (['EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
+    throw error;
+  }
   try {
     fs.fsyncSync(descriptor);
+    return true;
   } finally {
     fs.closeSync(descriptor);
   }

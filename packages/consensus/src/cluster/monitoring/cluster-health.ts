@@ -50,6 +50,8 @@ export interface HealthFindings {
   readonly missingModules: readonly string[];
   /** See `HostView.isolationNote`. */
   readonly isolationNote?: string | undefined;
+  /** The descriptors or threads that the app's thread lacks. */
+  readonly shortage?: string | undefined;
   /** Null if the controller was not found. */
   readonly services: ServiceFindings | null;
   /** A write that takes longer counts as hung. */
@@ -66,6 +68,10 @@ const tolerantMembersMin = 3;
 export function judgeHealth(findings: HealthFindings): ClusterHealth {
   const { problems, warnings, groups, working } = judgeNodes(findings);
   if (findings.isolationNote !== undefined) problems.push(findings.isolationNote);
+  const { shortage } = findings;
+  // A node of this process may have reported it already.
+  if (shortage !== undefined && !problems.some((problem) => problem.endsWith(shortage)))
+    problems.push(`this process ${shortage}`);
   const broken = brokenLinks(working);
   for (const [one, other] of broken) problems.push(`the link between nodes ${one} and ${other} is broken`);
   problems.push(...findings.missingModules, ...(findings.services?.problems ?? []));

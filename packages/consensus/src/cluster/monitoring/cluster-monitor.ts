@@ -8,6 +8,7 @@ import { missingModules } from '../../app/member-reports.ts';
 import type { Client } from '../../client/client.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { type ClusterHealth, type HealthFindings, judgeHealth } from './cluster-health.ts';
 import { NodeQuestions } from './node-questions.ts';
 import type { Observer } from './observer.ts';
@@ -234,6 +235,7 @@ export class ClusterMonitor {
       memberCount: host().identity.members.length,
       missingModules: missingModules(reports ?? new Map(), catalog ?? []),
       isolationNote: host().isolationNote,
+      shortage: platformOf(app.clock).shortage?.(),
       services,
       usedGroups: [...clients.groups(), ...(catalog ?? []).map(({ number }) => number)],
       failureOf: (node) => clients.failureOf(node as NodeId) ?? reports?.get(node as NodeId)?.failure,

@@ -2,6 +2,7 @@
 import { type Behavior, defineActor, messageOf } from '@quorate/core';
 import type { MachineMessage, SpawnMessage } from '../../format/node-message.ts';
 import { asServiceActor } from '../../groups/service-actor.ts';
+import { nodeLoader } from '../../node/node-loader.ts';
 import { NodeMachines } from '../../node/node-machines.ts';
 import { hasType, requireApp } from '../../node/run-node.ts';
 import { platformOf } from '../../platform/platform.ts';
@@ -15,7 +16,9 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const { etcd, stateMachine, loadWithinMs: withinMs } = argument;
   const platform = platformOf(context.clock);
   platform.outliveAppErrors(context.log);
-  const machines = new NodeMachines(argument, platform);
+  let isOpen = false;
+  const loader = nodeLoader(context, platform, { isOpen: () => isOpen, isRestartable: true });
+  const machines = new NodeMachines(argument, loader);
   const machine = stateMachine === undefined ? undefined : await machines.loadUrl(stateMachine, { withinMs });
   const node = new EngineNode(context, {
     ...argument,
@@ -28,8 +31,9 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     gauge: platform.memoryGauge(),
     loadMachine: (key) => machines.load(key),
   });
+  isOpen = true;
   const spawn = async ({ name, module, argument: given }: SpawnMessage): Promise<void> =>
-    node.services.spawn(name, asServiceActor((await platform.loadModule(module))['default'], module), given);
+    node.services.spawn(name, asServiceActor((await loader.loadModule(module))['default'], module), given);
   for (const service of argument.services ?? [])
     spawn(service).catch((error) =>
       context.log.error(`${service.name} cannot run`, { error: messageOf(error) }),

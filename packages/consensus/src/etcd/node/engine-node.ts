@@ -10,6 +10,7 @@ import type { ReportMessage } from '../../format/node-message.ts';
 import { localNodeName } from '../../format/on-etcd.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import { type MemoryGauge, MemoryGuard } from '../../node/memory/memory-guard.ts';
+import { shortageProblems } from '../../node/node-report.ts';
 import { ServiceHost } from '../../node/service-host.ts';
 import { Surveyor } from '../../node/surveyor.ts';
 import { NodeBudgets } from '../../replica/node-budgets.ts';
@@ -170,6 +171,7 @@ export class EngineNode {
           ...roles,
           problems: [
             ...(roles.problems ?? []),
+            ...shortageProblems(this.#context.clock),
             ...this.#clocks.problems(),
             ...(this.#memory?.check().problems ?? []),
           ],
@@ -237,7 +239,7 @@ export class EngineNode {
     if (budget === undefined || this.#isTrimming) return;
     if (this.#store.outage !== undefined || this.#options.isTool === true) return;
     this.#isTrimming = true;
-    void this.services.trimHistories(this.#states(), budget).then(() => {
+    void this.services.trimHistories(this.#states(), budget).finally(() => {
       this.#isTrimming = false;
     });
   }

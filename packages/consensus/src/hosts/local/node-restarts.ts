@@ -1,11 +1,11 @@
 /**
  * Brings back nodes whose threads have died, and reconciles that with the app's own `faults.kill` and `faults.restart`.
  *
- * It never ends a thread itself. A replica that has failed in a living thread waits for an operator.
+ * It ends a thread itself only if that has failed to start for lack of descriptors. A replica that has failed in a living thread waits for an operator.
  */
 
 import { type Clock, type ErrorCode, messageOf, type NodeId, type Timer } from '@quorate/core';
-import { backoffMs } from '@quorate/core/internal';
+import { backoffMs, shortageIn, shortagePauseMs } from '@quorate/core/internal';
 import type { ClusterEvents } from '../../app/cluster-events.ts';
 import type { EpochControl } from '../../membership/epoch-control.ts';
 import type { RestartOptions } from '../../options/restart-options.ts';
@@ -32,6 +32,8 @@ export interface NodeRestartsParts {
         readonly replace: (node: NodeId, signal: AbortSignal) => Promise<unknown>;
       }
     | undefined;
+  /** Whether the process lacks descriptors or threads now. */
+  readonly isShort?: () => boolean;
   readonly warn: (message: string) => void;
   readonly givenUp: (node: GivenUpNode) => void;
 }
@@ -43,6 +45,8 @@ interface RestartState {
   upSinceMs: number;
   /** How its thread died last. */
   cause: string;
+  /** The latest attempt has failed for lack of descriptors or threads. That passes, so it does not count. */
+  metShortage: boolean;
   isKilled: boolean;
   isGivenUp: boolean;
   /** The app is restarting the node while it lives, so that end needs no answer. */
@@ -114,6 +118,7 @@ export class NodeRestarts {
     this.#cancelTimer(state);
     if (state.isGivenUp) state.attempts = 0;
     state.isGivenUp = false;
+    state.metShortage = false;
     state.isKilled = false;
     state.upSinceMs = this.#parts.clock.nowMs();
   }
@@ -159,7 +164,9 @@ export class NodeRestarts {
     const state = this.#stateOf(node);
     if (this.#isStopped || state.isKilled || state.isGivenUp) return;
     const obstacle = this.#obstacle(node, options);
-    const delayMs = backoffMs([options.delayMs, options.delayMsMax], state.attempts);
+    const delayMs = state.metShortage
+      ? Math.max(options.delayMs, shortagePauseMs)
+      : backoffMs([options.delayMs, options.delayMsMax], state.attempts);
     this.#cancelTimer(state);
     // Giving up waits for a timer too, so that the app hears of the death first and can restart the node itself.
     state.timer = this.#parts.clock.after(obstacle === undefined ? delayMs : 0, () => {
@@ -170,11 +177,10 @@ export class NodeRestarts {
 
   /** Why no attempt is made. */
   #obstacle(node: NodeId, { max }: Required<RestartOptions>): string | undefined {
-    const { failureOf, inMemory } = this.#parts;
-    const { attempts, cause } = this.#stateOf(node);
-    const failure = failureOf(node);
-    if (failure !== undefined && lastingFailures.includes(failure.code))
-      return `it had failed before it died (${failure.code}: ${failure.message})`;
+    const { inMemory } = this.#parts;
+    const { attempts, cause, metShortage } = this.#stateOf(node);
+    const failure = metShortage ? undefined : this.#lastingFailureOf(node);
+    if (failure !== undefined) return `it had failed before it died (${failure.code}: ${failure.message})`;
     if (inMemory?.hasMajority() === false)
       return `it died (${cause}) with its data in memory, and no majority is left to readmit it`;
     return attempts < max ? undefined : `${attempts} consecutive restarts have failed (${cause})`;
@@ -184,24 +190,41 @@ export class NodeRestarts {
     const { lifecycle, inMemory, warn } = this.#parts;
     const state = this.#stateOf(node);
     if (!lifecycle.nodes.includes(node) || lifecycle.isBeginning(node)) return;
-    if (inMemory === undefined && lifecycle.isUp(node)) return;
+    if (inMemory === undefined && lifecycle.isUp(node) && !state.metShortage) return;
     const obstacle = this.#obstacle(node, options);
     if (obstacle !== undefined) return this.#giveUp(node, obstacle);
+    const hadShortage = state.metShortage;
     state.attempts += 1;
     state.underWay = new AbortController();
     const { signal } = state.underWay;
     const attempt = inMemory?.replace(node, signal) ?? lifecycle.restart(node);
     const failure = await attempt.then(() => undefined, messageOf);
     state.underWay = undefined;
+    state.metShortage = failure !== undefined && this.#isOfShortage(node, failure);
+    if (state.metShortage) state.attempts -= 1;
     if (this.#isStopped || signal.aborted || !lifecycle.nodes.includes(node)) return;
     if (failure === undefined && lifecycle.isUp(node)) return;
     if (failure !== undefined) {
       // Its thread runs and has rejected its data or its modules, as the next one would.
-      if (inMemory === undefined && lifecycle.isUp(node)) return this.#giveUp(node, failure);
+      if (inMemory === undefined && lifecycle.isUp(node) && !state.metShortage)
+        return this.#giveUp(node, failure);
       state.cause = failure;
-      warn(`node ${node} did not come back: ${failure}`);
+      if (!(hadShortage && state.metShortage)) warn(`node ${node} did not come back: ${failure}`);
     }
     this.#plan(node, options);
+  }
+
+  /** Node reports some files that it cannot open as missing, so a module's error need not name the shortage. */
+  #isOfShortage(node: NodeId, failure: string): boolean {
+    if (shortageIn(failure) !== undefined) return true;
+    const code = this.#lastingFailureOf(node)?.code;
+    return (code === undefined || code === 'ERR_MODULE_INVALID') && this.#parts.isShort?.() === true;
+  }
+
+  #lastingFailureOf(node: NodeId): ReturnType<NodeRestartsParts['failureOf']> {
+    const failure = this.#parts.failureOf(node);
+    if (failure === undefined || shortageIn(failure.message) !== undefined) return undefined;
+    return lastingFailures.includes(failure.code) ? failure : undefined;
   }
 
   #giveUp(node: NodeId, why: string): void {
@@ -230,6 +253,7 @@ export class NodeRestarts {
         underWay: undefined,
         upSinceMs: 0,
         cause: '',
+        metShortage: false,
         isKilled: false,
         isGivenUp: false,
         isEndOrdered: false,

@@ -1,6 +1,13 @@
 /** What all hosts that run nodes in the threads of this process share: modules, service actors, warnings and restarts. */
 import { setMaxListeners } from 'node:events';
-import { ActorSystem, CodedError, hasCode, type NodeId, type NodeInspection } from '@quorate/core';
+import {
+  ActorSystem,
+  CodedError,
+  type ErrorData,
+  hasCode,
+  type NodeId,
+  type NodeInspection,
+} from '@quorate/core';
 import type { App } from '../../app/app.ts';
 import { type Emit, warningsOnly } from '../../app/cluster-events.ts';
 import type { Service } from '../../app/host.ts';
@@ -9,6 +16,7 @@ import { nodeActorName } from '../../format/names.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { CheckedOptions } from '../../options/options.ts';
+import { platformOf } from '../../platform/platform.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
 import { NodeModules, type NodeModulesParts } from './node-modules.ts';
 import { NodeRestarts, type NodeRestartsParts } from './node-restarts.ts';
@@ -47,6 +55,10 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
   protected readonly services: ServiceSpawner;
   protected readonly stopped = new AbortController();
   readonly #memories: ServiceMemories;
+  /** For each thread that is up, whether the actor of its node has started. */
+  readonly #started = new Map<NodeId, Promise<boolean>>();
+  /** The errors of the nodes whose threads are being ended because their actors have failed. */
+  readonly #failed = new Map<NodeId, ErrorData>();
   /** Warnings of the nodes are kept during the start, until the app has the cluster and can listen. */
   #early: { readonly node: NodeId; readonly message: string }[] | undefined = [];
 
@@ -70,7 +82,14 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       if (this.#early === undefined) this.nodeWarned(message);
       else this.#early.push({ node, message });
     };
-    system.on('node-down', ({ node, reason, error }) => {
+    system.on('actor-failed', ({ node, address, error }) => {
+      if (address === `${node}/${nodeActorName}`) void this.#endFailed(node, error);
+    });
+    system.on('node-down', ({ node, ...exit }) => {
+      const failure = this.#failed.get(node);
+      const { reason, error } = failure === undefined ? exit : ({ reason: 'error', error: failure } as const);
+      this.#failed.delete(node);
+      this.#started.delete(node);
       this.nodeEnded(node, reason, error === undefined ? reason : `${reason}: ${error.message}`);
       emit('node-down', { node, reason, error: error?.message });
     });
@@ -139,6 +158,7 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       clock: app.clock,
       options: options.restart,
       failureOf: (node) => this.nodes.failureOf(node) ?? app.clients.failureOf(node),
+      isShort: () => platformOf(app.clock).shortage?.() !== undefined,
       warn: (message) => this.warnUnlessStopped(message),
       givenUp: (node) => emit('node-given-up', node),
     });
@@ -163,9 +183,26 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       startedVersions,
       services: this.services.spawned,
     };
-    await this.system.spawn(`${node}/${nodeActorName}`, actor, {
+    const spawning = this.system.spawn(`${node}/${nodeActorName}`, actor, {
       argument,
       mailbox: { capacity: 1_000_000 },
     });
+    this.#started.set(
+      node,
+      spawning.then(
+        () => true,
+        () => false,
+      ),
+    );
+    await spawning;
+  }
+
+  /** A node without its actor does nothing, so its thread is ended, which counts as a death. A start reports its own failure. */
+  async #endFailed(node: NodeId, error: ErrorData): Promise<void> {
+    const started = this.#started.get(node);
+    if (!(await started) || this.#started.get(node) !== started) return;
+    if (this.stopped.signal.aborted || !this.system.isUp(node)) return;
+    this.#failed.set(node, error);
+    await this.system.kill(node);
   }
 }

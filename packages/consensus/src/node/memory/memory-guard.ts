@@ -101,7 +101,10 @@ export class MemoryGuard implements MemoryRoom {
     this.#readAtMs = nowMs + (isFar ? readEveryMs.farFromLimits : readEveryMs.usually);
     const isUrgent = seen >= levels.urgent && this.#level < levels.full;
     const isDue = Math.max(seen, this.#level) > levels.ok && nowMs >= this.#collectAtMs;
-    if ((isUrgent || isDue) && !this.#isCollecting) void this.#collect();
+    if ((isUrgent || isDue) && !this.#isCollecting)
+      void this.#collect().finally(() => {
+        this.#isCollecting = false;
+      });
     this.#freeBuffersIfDue(reading);
     this.#announce();
   }
@@ -181,7 +184,7 @@ export class MemoryGuard implements MemoryRoom {
     if (this.#isFreeingBuffers || this.#isCollecting) return;
     if (bufferBytes - this.#bufferFloorBytes < Math.max(this.budgetBytes, heapBytes / 2)) return;
     this.#isFreeingBuffers = true;
-    void this.#parts.gauge.collect().then(() => {
+    void this.#parts.gauge.collect().finally(() => {
       this.#isFreeingBuffers = false;
       this.#bufferFloorBytes = Number.POSITIVE_INFINITY;
     });
@@ -211,7 +214,6 @@ export class MemoryGuard implements MemoryRoom {
     if (seen >= levels.full && this.#level < levels.full) await this.#confirm();
     const isLowFromData = this.#level === levels.low && !this.#worstUsage(levels.low).isCausedByApp;
     if (this.#level === levels.full || isLowFromData) this.#parts.relieve?.();
-    this.#isCollecting = false;
     this.#collectAtMs = clock.nowMs() + Math.min(pauseMs, pauseMsMax);
   }
 
@@ -222,10 +224,13 @@ export class MemoryGuard implements MemoryRoom {
     this.#announce();
     await new Promise<void>((resolve) => {
       const timer = clock.after(releaseMsMax, resolve);
-      void release().then(() => resolve(timer.cancel()));
+      void release().finally(() => resolve(timer.cancel()));
     });
-    await gauge.collect();
-    this.#isConfirming = false;
+    try {
+      await gauge.collect();
+    } finally {
+      this.#isConfirming = false;
+    }
     this.#raiseTo(Math.min(this.#read(), levels.full));
     this.#announce();
   }

@@ -1,6 +1,8 @@
 /** Loads SQLite's own WebAssembly build, without its JavaScript, and declares the part of its C interface that we call. */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { isMainThread } from 'node:worker_threads';
+import { shortageIn } from '@quorate/core/internal';
 import { metered } from './metering.ts';
 
 // biome-ignore format: a list
@@ -45,9 +47,19 @@ function readBinary(): Uint8Array {
   return readFileSync(createRequire(import.meta.url).resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm'));
 }
 
+/** A node reads it together with this module, because no descriptor may be free when it creates a database. */
+let binary: Uint8Array | undefined;
+try {
+  if (!isMainThread) binary = readBinary();
+} catch (error) {
+  // A thread that only sends queries does not need the file.
+  if (shortageIn(error) !== undefined) throw error;
+}
+
 /** @param ofNode spares a side thread from metering and compiling it again */
 export function compiledModule(ofNode?: object): object {
-  compiled ??= ofNode ?? new WebAssembly.Module(metered(readBinary()));
+  compiled ??= ofNode ?? new WebAssembly.Module(metered(binary ?? readBinary()));
+  binary = undefined;
   return compiled;
 }
 

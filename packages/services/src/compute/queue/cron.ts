@@ -1,7 +1,7 @@
 /** Evaluates cron expressions. This happens outside the state machine, because time zone data differs between machines. */
 import { createRequire } from 'node:module';
-import { type CodedError, messageOf } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { CodedError, messageOf } from '@quorate/core';
+import { descriptorShortage, pause } from '@quorate/core/internal';
 import type { Call } from '../../client/call.ts';
 import type { ServiceGroup } from '../../client/service-group.ts';
 import { checkName, invalid } from '../../limits.ts';
@@ -25,11 +25,24 @@ function isRepeated(atMs: number, timeZone: string): boolean {
   return setBacksMs.some((backMs) => local.format(atMs - backMs) === local.format(atMs));
 }
 
+/**
+ * Loaded on demand because every task thread imports this package, and synchronously because a simulation cannot wait.
+ * @throws CodedError ERR_DISK_FAILED
+ */
+function loadCroner(): Croner {
+  const errno = croner === undefined ? descriptorShortage(1) : undefined;
+  // Node would remember that it has found no `package.json`.
+  if (errno !== undefined)
+    throw new CodedError('ERR_DISK_FAILED', `croner cannot be loaded: ${errno}, too many files are open`, {
+      errno,
+    });
+  croner ??= createRequire(import.meta.url)('croner') as Croner;
+  return croner;
+}
+
 /** The first tick later than `afterMs`, or null if there is none. */
 export function nextTickOf(cron: string, timezone: string, afterMs: number): number | null {
-  // Loaded on demand because every task thread imports this package, and synchronously because a simulation cannot wait.
-  croner ??= createRequire(import.meta.url)('croner') as Croner;
-  const schedule = new croner.Cron(cron, { timezone });
+  const schedule = new (loadCroner().Cron)(cron, { timezone });
   // As in cron(8), only an expression with a wildcard in its minute or hour runs again in a repeated hour.
   const namesTimes = /(^|\s)[^*?\s]+\s+[^*?\s]+(\s+\S+){3}$/.test(cron.trim());
   let tick = schedule.nextRun(new Date(afterMs));
@@ -49,6 +62,7 @@ export function checkCron(cron: unknown, timezone: unknown, afterMs: number): vo
   } catch {
     throw invalid('timezone', timezone, "an IANA time zone, such as 'Europe/Berlin'");
   }
+  loadCroner();
   let nextAtMs: number | null;
   try {
     nextAtMs = nextTickOf(cron, timezone, afterMs);

@@ -1,7 +1,0 @@
-// The file that piscina loads in each task thread. Piscina tries `require` first, and Node 20 aborts the whole process if a
-// thread is terminated while it requires an ES module. It awaits the export, so the module can be imported instead.
-exports.__esModule = true;
-exports.default = import('./dist/compute/task-thread.js').then(
-  (module) => module.default,
-  (error) => () => Promise.reject(error),
-);
