@@ -6,6 +6,7 @@
  */
 import { createContext, Script } from 'node:vm';
 import { systemClock } from '@quorate/core';
+import { descriptorShortage } from '@quorate/core/internal';
 import { describeHandler, type HandlerKind } from '../handlers.ts';
 import { Suspension } from '../message.ts';
 
@@ -13,6 +14,8 @@ const handlerMsMax = 1_000;
 /** No further call or message begins after this long, so each has at least `handlerMsMax` until the timeout. */
 export const entryMsMax = 100;
 const timeoutMsMin = handlerMsMax + 2 * entryMsMax;
+/** Node aborts the process if it cannot open these for the event loop of a timeout. */
+const timeoutDescriptors = 5;
 const banMs = 10_000;
 const culpritsToSuspend = 3;
 /** It is longer than the interval at which timers and messages are retried. */
@@ -53,7 +56,7 @@ export class Watchdog {
   /** @returns false if the work was interrupted, in which case not even its `finally` blocks have run */
   guard(work: () => void): boolean {
     if (this.#culprits.size > 0) this.#expireBans();
-    if (!this.isEnabled || mayBeDebugged) {
+    if (!this.isEnabled || mayBeDebugged || descriptorShortage(timeoutDescriptors) !== undefined) {
       work();
       return true;
     }
