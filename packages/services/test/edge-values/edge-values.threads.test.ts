@@ -28,7 +28,7 @@ const modules = {
 };
 const echo: Echo = (await import(modules.stateMachines.echo.href)).default;
 
-const unchanged = [
+const unchanged: unknown[] = [
   ...[null, false, 0, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.MIN_VALUE],
   ...[2 ** 32, -(2 ** 53), 0n, -(2n ** 70n)],
   ...['', '\0', '\ufeff', `\ufeff${'id,name\n'.repeat(10)}`, '\ufffd😀'],
