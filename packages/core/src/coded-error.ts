@@ -212,7 +212,10 @@ export function errorToData(error: unknown, fallback: ErrorCode = 'ERR_ACTOR_FAI
   return {
     code: isCoded ? boundedText(code) : fallback,
     message: boundedText(messageOf(error)),
-    details: portableDetails(isCoded ? details : codeAndDetails(code, details), detailsLimits),
+    details: portableDetails(
+      isCoded ? details : { ...codeAndDetails(code, details), ...errorsOf(error) },
+      detailsLimits,
+    ),
     ...(typeof stack === 'string' ? { stack: boundedText(stack) } : {}),
     ...(cause === undefined ? {} : { cause: portable(cause, causeLimits) }),
     ...(isCoded && !isKnown ? { isAppCode: true } : {}),
@@ -237,6 +240,12 @@ function portableDetails(details: unknown, limits: PortableLimits): ErrorDetails
 
 function codeAndDetails(code: unknown, details: unknown): ErrorDetails {
   return { ...(code === undefined ? {} : { code }), ...(details === undefined ? {} : { details }) };
+}
+
+/** The reasons in an `AggregateError`. */
+function errorsOf(error: unknown): ErrorDetails {
+  const errors = fieldOf(error, 'errors');
+  return errors === undefined ? {} : { errors };
 }
 
 function boundedText(text: string): string {
@@ -275,5 +284,5 @@ function causeOption(data: unknown): ErrorOptions | undefined {
     name === 'CodedError'
       ? new CodedError(code as ErrorCode, message, {}, causeOption(cause))
       : new Error(message, causeOption(cause));
-  return { cause: Object.assign(error, { name, stack }, codeAndDetails(code, details)) };
+  return { cause: Object.assign(error, { name, stack }, codeAndDetails(code, details), errorsOf(data)) };
 }

@@ -15,7 +15,7 @@ export interface PortableLimits {
 const depthMax = 48;
 const tooLarge = '[too large]';
 /** Other fields of an error are left out, because libraries put whole requests there, with their credentials. */
-const errorFields = ['name', 'message', 'code', 'details', 'stack', 'cause'];
+const errorFields = ['name', 'message', 'code', 'details', 'stack', 'cause', 'errors'];
 
 /** Never throws. An instance of a class becomes a plain object with its fields. */
 export function portable(value: unknown, limits: PortableLimits): unknown {

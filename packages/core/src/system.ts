@@ -133,7 +133,13 @@ export class ActorSystem {
       restart,
       onChange: () => this.#pools.refresh(),
     });
-    this.#stops = new OrderlyStops({ ...parts, ownsLocal: this.#ownsLocal, mesh: this.#mesh, stopTimeoutMs });
+    this.#stops = new OrderlyStops({
+      ...parts,
+      ownsLocal: this.#ownsLocal,
+      finishPools: (withinMs) => this.#pools.finish(withinMs),
+      mesh: this.#mesh,
+      stopTimeoutMs,
+    });
     this.#pools = new Pools({ ...parts, restarts: this.#restarts, stops: this.#stops, warn: this.#warn });
   }
 

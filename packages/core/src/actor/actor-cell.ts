@@ -12,6 +12,7 @@
 import type { NodeId } from '../brand.ts';
 import type { Timer } from '../clock.ts';
 import { CodedError, type ErrorData, errorToData, hasCode } from '../coded-error.ts';
+import { inTime } from '../deadline.ts';
 import { assertNever, invariant } from '../invariant.ts';
 import { type ActorContextHost, contextFor, type Letter, type LifeResources } from './actor-context.ts';
 import { addressOf, nobody } from './address.ts';
@@ -50,8 +51,14 @@ export interface Dispatcher {
   dispatch(letter: Letter, work: Work): void;
 }
 
-/** It limits only failures of the factory and of callbacks; see `#threw`. */
-const memberPolicy: RestartPolicy = { max: 5, withinMs: 10_000 };
+/** Whether a member of a pool is started with the pool, or again with its node. */
+export type Membership = 'founding' | 'returning';
+
+/** It rides out an outage of about a minute. It limits only failures of the factory and of callbacks; see `#threw`. */
+const memberPolicy: RestartPolicy = { max: 60, withinMs: 10_000 };
+
+/** How long a stop waits for callbacks that run beside messages. One may be a loop that only `stopped` ends. */
+const callbackGraceMs = 1_000;
 
 export class Cell {
   readonly name: string;
@@ -66,7 +73,9 @@ export class Cell {
   readonly cleanup: Cleanup;
   readonly #host: CellHost;
   readonly #isSequential: boolean;
-  readonly #isMember: boolean;
+  readonly #hasPool: boolean;
+  /** Set if it is a member of a pool that has no policy of its own. */
+  #membership: Membership | undefined;
   readonly #supervisor: Supervisor;
   state: CellState = 'starting';
   restarts = 0;
@@ -93,34 +102,38 @@ export class Cell {
   #stopsChildren = false;
   #stopDueMs = Infinity;
   #backOff: Timer | undefined;
+  #restartAtMs = 0;
+  #leftCallbacks: readonly unknown[] = [];
   #stopDeadline: Timer | undefined;
+  #callbackGrace: Timer | undefined;
   #settleStarted: { resolve(): void; reject(error: unknown): void } | undefined;
   /** Resolves when the factory has succeeded for the first time; rejects if the cell ends before. */
   readonly started: Promise<void>;
   #tellEnded: (() => void) | undefined;
-  readonly #ended = new Promise<void>((resolve) => {
+  /** @internal */
+  readonly ended = new Promise<void>((resolve) => {
     this.#tellEnded = resolve;
   });
 
-  /** @param isMember whether the actor is a member of a pool */
   constructor(
     host: CellHost,
     name: string,
     definition: ActorDefinition,
     options: SpawnOptions,
     parent: Cell | undefined,
-    isMember = false,
+    membership?: Membership,
   ) {
     this.#host = host;
     this.name = name;
     this.definition = definition;
     this.options = options;
     this.parent = parent;
-    this.#isMember = isMember;
+    this.#hasPool = membership !== undefined;
+    this.#membership = options.restart === undefined ? membership : undefined;
     this.#isSequential =
       options.turns === 'sequential' ||
       (options.turns !== 'interleaved' && definition.options.turns === 'sequential');
-    this.#supervisor = new Supervisor(options.restart ?? (isMember ? memberPolicy : undefined), host.clock);
+    this.#supervisor = new Supervisor(options.restart ?? (membership && memberPolicy), host.clock);
     this.mailbox = new Mailbox(options.mailbox ?? {});
     this.cleanup = new Cleanup(name, host);
     this.started = new Promise((resolve, reject) => {
@@ -137,7 +150,7 @@ export class Cell {
 
   /** @internal Resolves when the cell has ended and released its resources. */
   async gone(): Promise<void> {
-    await this.#ended;
+    await this.ended;
     await this.closed;
   }
 
@@ -255,6 +268,12 @@ export class Cell {
       this.#turnAway(letter);
       return undefined;
     }
+    if (letter.pooled !== undefined && this.state !== 'running') {
+      this.#returnToPool(letter);
+      return undefined;
+    }
+    // A pool's free slots count as room.
+    while (this.dispatcher !== undefined && this.#mayTakeLetter) this.#open(this.mailbox.take() as Letter);
     const displaced = this.mailbox.offer(letter);
     if (displaced?.notice === undefined) return displaced;
     // It was the oldest letter, so it is still in order as a task, which cannot be dropped.
@@ -270,15 +289,15 @@ export class Cell {
     this.#afterLetters(() => this.#behavior?.guestLeft?.(guest));
   }
 
-  /** @internal Resolves when the messages that wait now, and all that is in progress beside them, have been handled. */
+  /** @internal Resolves when the messages that wait or are in progress now have been handled. */
   caughtUp(): Promise<void> {
-    if (this.isEnding && this.mailbox.depth > 0) return this.#ended;
+    if (this.isEnding && this.mailbox.depth > 0) return this.ended;
     const caughtUp = new Promise<void>((resolve) => {
-      const whenSettled = (): void => this.#inProgress.whenSettled(resolve);
-      if (this.mailbox.depth === 0) whenSettled();
-      else this.#afterLetters(whenSettled);
+      const whenAnswered = (): void => this.#inProgress.whenAnswered(resolve);
+      if (this.mailbox.depth === 0) whenAnswered();
+      else this.#afterLetters(whenAnswered);
     });
-    return Promise.race([caughtUp, this.#ended]);
+    return Promise.race([caughtUp, this.ended]);
   }
 
   /** Runs `task` once the actor is idle, and treats an error or a rejection as a failure of the actor. */
@@ -366,7 +385,12 @@ export class Cell {
   }
 
   #continueStop(): void {
-    if (this.state === 'stopped' || this.mailbox.depth > 0 || this.#inProgress.size > 0) return;
+    if (this.state === 'stopped' || this.mailbox.depth > 0) return;
+    if (this.#inProgress.size > 0) {
+      if (this.#isSequential || this.#inProgress.hasLetters) return;
+      this.#callbackGrace ??= this.#host.clock.after(callbackGraceMs, () => this.#leaveCallbacks());
+      return;
+    }
     // A factory that is running is work in progress too.
     if (this.state === 'starting' && this.#resources !== undefined) return;
     if (this.children.size === 0) this.end('stopped', undefined);
@@ -376,14 +400,21 @@ export class Cell {
     }
   }
 
+  /** Continues the stop beside the callbacks. The thread and a successor still wait for them, after `stopped`. */
+  #leaveCallbacks(): void {
+    this.#leftCallbacks = this.#inProgress.takeAll().map(({ promise }) => promise);
+    this.#continueStop();
+  }
+
+  #warnOfCutOff(count: number): void {
+    const line = `actor ${this.#address} was stopped with ${count} of its handlers still running, because they took longer than stopTimeoutMs allows`;
+    if (count > 0) this.#host.log.error(line);
+  }
+
   #cutOff(): void {
     for (const child of [...this.children]) child.#cutOff();
     if (this.state === 'stopped') return;
-    const count = this.#inProgress.size + (this.state === 'starting' ? 1 : 0);
-    if (count > 0) {
-      const line = `actor ${this.#address} was stopped with ${count} of its handlers still running, because they took longer than stopTimeoutMs allows`;
-      this.#host.log.error(line);
-    }
+    this.#warnOfCutOff(this.#inProgress.size + (this.state === 'starting' ? 1 : 0));
     this.end('stopped', undefined);
   }
 
@@ -403,6 +434,13 @@ export class Cell {
     this.#endLife(() => errorToData(stopped));
     this.#backOff?.cancel();
     this.#stopDeadline?.cancel();
+    const left = this.#leftCallbacks;
+    if (left.length > 0) {
+      const settled = Promise.allSettled(left).then(() => {});
+      this.cleanup.waitFor(
+        inTime(this.#host.clock, this.stopMsLeft, settled, () => this.#warnOfCutOff(left.length)),
+      );
+    }
     this.#turnAwayAll(reason);
     const { parent } = this;
     parent?.children.delete(this);
@@ -425,10 +463,20 @@ export class Cell {
     else if (letter.ask === 0) this.#host.lost(letter, this.name, 'stopped');
     else {
       // With this code, a pool knows that another member may take the message.
-      const code = this.#isMember ? 'ERR_DEAD_LETTER' : 'ERR_STOPPED';
+      const code = letter.pooled === undefined ? 'ERR_STOPPED' : 'ERR_DEAD_LETTER';
       const error = new CodedError(code, `actor ${this.name} has ${reason}`);
       this.#host.refuse(letter, this.name, errorToData(error));
     }
+  }
+
+  /** Another member may take the message, and the pool leaves this one alone until its restart is due. */
+  #returnToPool(letter: Letter): void {
+    const details = { backInMs: Math.max(0, this.#restartAtMs - this.#host.clock.nowMs()) };
+    this.#host.refuse(letter, this.name, {
+      code: 'ERR_DEAD_LETTER',
+      message: `actor ${this.name} is restarting`,
+      details,
+    });
   }
 
   #run(behavior: Behavior<unknown, unknown>): void {
@@ -445,6 +493,7 @@ export class Cell {
     this.#behavior = behavior;
     this.state = 'running';
     this.#supervisor.started();
+    this.#membership &&= 'returning';
     this.#settleStarted?.resolve();
     this.#continueStopSoon();
     this.wake();
@@ -533,7 +582,7 @@ export class Cell {
   }
 
   #answer(letter: Letter, value: unknown): void {
-    if (letter.ask !== 0) this.#host.answer(letter, this.name, letter.isTell === true ? undefined : value);
+    if (letter.ask !== 0) this.#host.answer(letter, this.name, letter.pooled === 'tell' ? undefined : value);
   }
 
   #reject(letter: Letter, error: ErrorData, reason: DeadLetter['reason']): void {
@@ -549,9 +598,10 @@ export class Cell {
     resolved: (value: unknown) => void,
     rejected: (error: unknown) => void,
   ): void {
-    const work = life === this.#life ? this.#inProgress.begin(letter, isLate) : undefined;
+    const promise = Promise.resolve(result);
+    const work = life === this.#life ? this.#inProgress.begin(letter, promise, isLate) : undefined;
     if (this.#host.isStandalone) this.#host.handlerWaits();
-    Promise.resolve(result).then(
+    promise.then(
       (value) => this.#settled(work, resolved, value),
       (error: unknown) => this.#settled(work, rejected, error) || this.#failIn(life, error),
     );
@@ -571,8 +621,12 @@ export class Cell {
    * leaving out the ask. Any other error is a failure of the actor.
    */
   #threw(letter: Letter, error: unknown): void {
-    const { data, isCoded } = errorOfHandler(this.#address, error, this.#host.isStandalone || this.#isMember);
-    const isAsk = letter.ask !== 0 && letter.isTell !== true;
+    const { data, isCoded } = errorOfHandler(
+      this.#address,
+      error,
+      this.#host.isStandalone || letter.pooled !== undefined,
+    );
+    const isAsk = letter.ask !== 0 && letter.pooled !== 'tell';
     const rejection = rejectionOf(error);
     if (rejection !== undefined || ((isAsk || letter.isFromGuest === true) && isCoded)) {
       this.#reject(letter, data, rejection ?? 'invalid');
@@ -581,7 +635,7 @@ export class Cell {
     if (isAsk) this.#host.refuse(letter, this.name, data);
     else this.#answer(letter, undefined);
     // One bad message says nothing about the next, so it must not cost a pool its member.
-    if (this.#isMember && this.options.restart === undefined) this.#supervisor.forget();
+    if (this.#membership !== undefined) this.#supervisor.forget();
     this.#fail(error);
   }
 
@@ -608,13 +662,20 @@ export class Cell {
     const { clock, log } = this.#host;
     const judged = this.#supervisor.failed();
     this.#endLife(() => errorOfBystander(this.#address, error));
-    const isNeeded = !this.isEnding || (!this.#skipsLetters && this.mailbox.depth > 0);
+    // The app is waiting for the first start of a pool, and should get the error at once.
+    const isNeeded =
+      this.#membership !== 'founding' && (!this.isEnding || (!this.#skipsLetters && this.mailbox.depth > 0));
     const verdict = judged.type === 'restart' && !isNeeded ? ({ type: 'stop' } as const) : judged;
     log.warn(`actor ${this.name} failed`, { error: errorToData(error), verdict: verdict.type });
     switch (verdict.type) {
       case 'restart':
         this.state = 'backing-off';
         this.#backOff = clock.after(verdict.afterMs, () => void this.#restart());
+        this.#restartAtMs = clock.nowMs() + verdict.afterMs;
+        // A member that is stopping has to handle them itself, because its pool may be stopping too.
+        if (this.#hasPool && !this.isEnding)
+          for (const letter of this.mailbox.takeAll(({ pooled }) => pooled !== undefined))
+            this.#returnToPool(letter);
         this.#host.restarting(this, error);
         break;
       case 'stop':
@@ -656,8 +717,10 @@ export class Cell {
     this.#resources = undefined;
     this.#dueTimers.length = 0;
     this.#stopsChildren = false;
+    this.#callbackGrace?.cancel();
+    this.#callbackGrace = undefined;
     for (const child of [...this.children]) child.end('stopped', undefined);
-    const open = this.#inProgress.takeLetters();
+    const open = this.#inProgress.takeAll().flatMap(({ letter }) => letter ?? []);
     if (resources !== undefined) {
       if (resources.current !== undefined) open.push(resources.current);
       resources.current = undefined;
@@ -666,8 +729,12 @@ export class Cell {
     }
     let error: ErrorData | undefined;
     for (const letter of open) {
-      if (letter.isTell === true) this.#answer(letter, undefined);
-      else if (letter.ask !== 0) {
+      if (letter.ask === 0 || letter.pooled === 'tell') {
+        this.#answer(letter, undefined);
+        // A cluster repeats its own messages, and a pool learns the fate of each from its member.
+        if (this.#host.isStandalone && this.dispatcher === undefined)
+          this.#host.lost(letter, this.name, 'interrupted');
+      } else {
         error ??= errorOfAsks();
         this.#host.refuse(letter, this.name, error);
       }

@@ -27,8 +27,8 @@ export interface Letter {
   readonly message: unknown;
   /** Whether it arrived over the link of a guest. */
   readonly isFromGuest?: boolean;
-  /** @internal Whether it was sent as a tell. That of a pool has an `ask` too, because the pool must learn when the slot is free. */
-  readonly isTell?: boolean;
+  /** @internal Set if a pool has passed it on. It then has an `ask` even if it is a tell. */
+  readonly pooled?: 'tell' | 'ask';
   /** @internal The async context of a sender in the same thread. */
   readonly scope?: AsyncResource | undefined;
   /** @internal Called in place of `receive`. It keeps its place among the messages, and is never dropped. */

@@ -5,8 +5,13 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 
-/** Created when the module loads, so it belongs to no request. No code of the app runs directly in it. */
+/** It belongs to no request. No code of the app runs directly in it. */
 const root = new AsyncResource('QuorateActor');
+// The app may load this module during a request, and Node has no public way to leave all stores. It keeps them under
+// these symbols, the second since Node 22 (lib/internal/async_local_storage/async_hooks.js, lib/async_hooks.js).
+for (const key of Object.getOwnPropertySymbols(root))
+  if (key.description === 'kResourceStore' || key.description === 'context_frame')
+    Reflect.set(root, key, undefined);
 
 /** Captures the caller's context. */
 export function currentScope(): AsyncResource {

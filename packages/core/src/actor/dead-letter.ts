@@ -12,7 +12,8 @@ export interface DeadLetter {
    * - `stopped`: the actor ended before it handled the message.
    * - `overloaded`: its mailbox was full.
    * - `invalid`: it does not accept such a message.
+   * - `interrupted`: the actor or its node ended while the message was in progress. Only this one may have had an effect.
    */
-  readonly reason: 'no-actor' | 'no-link' | 'stopped' | 'overloaded' | 'invalid';
+  readonly reason: 'no-actor' | 'no-link' | 'stopped' | 'overloaded' | 'invalid' | 'interrupted';
   readonly message: unknown;
 }

@@ -122,6 +122,13 @@ export class Mailbox<Letter, Task> {
     return this.#letters.shift();
   }
 
+  /** Removes the letters that match, and keeps the order of the others. */
+  takeAll(matches: (letter: Letter) => boolean): Letter[] {
+    const all = Array.from({ length: this.depth }, () => this.#letters.shift() as Letter);
+    this.putBack(all.filter((letter) => !matches(letter)));
+    return all.filter(matches);
+  }
+
   /** Removes a letter. Returns whether it was waiting. */
   withdraw(letter: Letter): boolean {
     return this.#letters.remove(letter);

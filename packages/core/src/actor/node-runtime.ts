@@ -23,7 +23,7 @@ import type { Random } from '../random.ts';
 import { type Envelope, kinds } from '../wire/envelope.ts';
 import { readErrorData } from '../wire/error-data.ts';
 import { plainMessages, typedMessages } from '../wire/frame.ts';
-import { Cell, type CellHost, type CellState } from './actor-cell.ts';
+import { Cell, type CellHost, type CellState, type Membership } from './actor-cell.ts';
 import type { Letter } from './actor-context.ts';
 import type { ActorRef, AskOptions, Courier } from './actor-ref.ts';
 import { BoundRef } from './actor-ref.ts';
@@ -286,7 +286,7 @@ export class NodeRuntime implements Courier, CellHost {
 
   deliverTell(from: string, to: Party, message: unknown, delivery?: Delivery): void {
     if (to.node === this.node) {
-      this.#deliver(to.name, this.#localLetter(from, 0, message));
+      this.#deliver(to.name, this.#localLetter(from, to.name, 0, message));
     } else if (
       this.#isStopped ||
       !this.#router.post(to.node, [kinds.tell, to.name, from, 0, message], delivery)
@@ -313,7 +313,7 @@ export class NodeRuntime implements Courier, CellHost {
       options,
       (ask) => {
         if (to.node !== this.node) return void this.#post(to, [kinds.ask, to.name, from, ask, message]);
-        const letter = this.#localLetter(from, ask, message);
+        const letter = this.#localLetter(from, to.name, ask, message);
         const cell = this.#deliver(to.name, letter);
         return cell?.dispatcher === undefined ? undefined : () => cell.withdraw(letter);
       },
@@ -321,7 +321,10 @@ export class NodeRuntime implements Courier, CellHost {
     );
   }
 
-  #localLetter(fromName: string, ask: number, message: unknown): Letter {
+  #localLetter(fromName: string, to: string, ask: number, message: unknown): Letter {
+    // A pool's message is for another node, so it is fixed and checked now, like any other that is.
+    if (this.#cells.get(to)?.dispatcher !== undefined)
+      return { fromNode: this.node, fromName, ask, message: this.#router.copyOf(message) };
     const scope = this.isStandalone ? currentScope() : undefined;
     return { fromNode: this.node, fromName, ask, message, scope };
   }
@@ -339,7 +342,13 @@ export class NodeRuntime implements Courier, CellHost {
     // The link determines the sender's node, so a sender on a third node cannot be named.
     const from = letter.fromNode === this.node ? letter.fromName : nobody;
     try {
-      this.#post(to, [letter.ask === 0 ? kinds.tell : kinds.ask, to.name, from, ask, letter.message]);
+      this.#post(to, [
+        letter.ask === 0 ? kinds.pooledTell : kinds.pooledAsk,
+        to.name,
+        from,
+        ask,
+        letter.message,
+      ]);
     } catch (error) {
       this.#asks.fail(ask, to.node, error);
     }
@@ -366,7 +375,7 @@ export class NodeRuntime implements Courier, CellHost {
     name: string,
     definition: ActorDefinition,
     options: SpawnOptions,
-    isMember = false,
+    membership?: Membership,
   ): Cell {
     checkName('name', name);
     if (this.#isStopped || (this.#isStopping && parent === undefined))
@@ -383,7 +392,7 @@ export class NodeRuntime implements Courier, CellHost {
     warnOfSpawnOptions(this.#warn, addressOf(this.node, name), definition, options);
     // Watches are kept by name, so those of an actor that is stopping end when it loses its name.
     if (this.#cells.has(name)) this.#tellWatchers(name, 'stopped');
-    const cell = new Cell(this, name, definition, options, parent, isMember);
+    const cell = new Cell(this, name, definition, options, parent, membership);
     this.#cells.set(name, cell);
     this.#holders.set(name, cell);
     this.#present.add(cell);
@@ -517,12 +526,18 @@ export class NodeRuntime implements Courier, CellHost {
         this.#deliver(to, {
           fromNode: peer,
           fromName: from,
-          ask: kind === kinds.ask || !isFromGuest ? ask : 0,
+          ask: kind === kinds.ask ? ask : 0,
           message: body,
           isFromGuest,
-          isTell: kind === kinds.tell,
         });
         break;
+      case kinds.pooledTell:
+      case kinds.pooledAsk: {
+        if (isFromGuest) throw new CodedError('ERR_FRAME_INVALID', `envelope of kind ${kind} from a guest`);
+        const pooled = kind === kinds.pooledAsk ? 'ask' : 'tell';
+        this.#deliver(to, { fromNode: peer, fromName: from, ask, message: body, pooled });
+        break;
+      }
       case kinds.answer:
         this.#asks.answer(ask, peer, body);
         break;

@@ -5,6 +5,7 @@
  * slot, so limits, dead letters and stops work as for any other actor.
  */
 import type { NodeId } from '../brand.ts';
+import type { Timer } from '../clock.ts';
 import { CodedError, errorToData, hasCode } from '../coded-error.ts';
 import type { Cell, Dispatcher } from './actor-cell.ts';
 import type { Letter } from './actor-context.ts';
@@ -30,14 +31,19 @@ interface Member {
   state: MemberState;
   /** The incarnation in which it was found missing. Its state follows later, because that takes another way. */
   missingIn: number | undefined;
+  /** Set while the actor is restarting. */
+  pause: Timer | undefined;
   inProgress: number;
 }
 
 const reasonsByCode: Readonly<Record<string, DeadLetter['reason']>> = {
   ERR_DEAD_LETTER: 'no-actor',
-  ERR_STOPPED: 'stopped',
+  ERR_STOPPED: 'interrupted',
   ERR_OVERLOADED: 'overloaded',
 };
+
+/** How often a member is tried whose restart is due, but whose factory has not finished. */
+const pauseMsMin = 10;
 
 export class Pool implements Dispatcher {
   readonly #runtime: NodeRuntime;
@@ -56,10 +62,19 @@ export class Pool implements Dispatcher {
   ) {
     this.#runtime = runtime;
     this.#cell = cell;
-    this.#members = nodes.map((node) => ({ node, state: 'returning', missingIn: undefined, inProgress: 0 }));
+    this.#members = nodes.map((node) => ({
+      node,
+      state: 'returning',
+      missingIn: undefined,
+      pause: undefined,
+      inProgress: 0,
+    }));
     this.#concurrency = concurrency;
     this.#stateOf = stateOf;
     cell.dispatcher = this;
+    void cell.ended.then(() => {
+      for (const { pause } of this.#members) pause?.cancel();
+    });
   }
 
   /** Must be called whenever the state of a member may have changed. */
@@ -95,10 +110,21 @@ export class Pool implements Dispatcher {
         member.inProgress--;
         if (!hasCode(error, 'ERR_DEAD_LETTER')) return this.#fail(letter, work, error);
         // Only the runtime gives this code, so no handler has begun, and another member can take the message.
-        member.missingIn = incarnation;
+        const { backInMs } = (error as CodedError).details;
+        if (typeof backInMs === 'number') this.#pause(member, backInMs);
+        else member.missingIn = incarnation;
         if (!this.#runtime.isAwaited(letter) || !this.#cell.putBack(work)) this.#fail(letter, work, error);
       },
     );
+  }
+
+  #pause(member: Member, backInMs: number): void {
+    member.pause?.cancel();
+    if (this.#cell.state === 'stopped') return;
+    member.pause = this.#runtime.clock.after(Math.max(pauseMsMin, backInMs), () => {
+      member.pause = undefined;
+      this.#cell.wake();
+    });
   }
 
   #fail(letter: Letter, work: Work, error: unknown): void {
@@ -114,7 +140,8 @@ export class Pool implements Dispatcher {
     let freest: Member | undefined;
     for (let step = 0; step < members.length; step++) {
       const member = members[(this.#first + step) % members.length] as Member;
-      const isUp = typeof member.state === 'number' && member.state !== member.missingIn;
+      const isUp =
+        typeof member.state === 'number' && member.state !== member.missingIn && member.pause === undefined;
       if (isUp && member.inProgress < (freest?.inProgress ?? this.#concurrency)) freest = member;
     }
     return freest;

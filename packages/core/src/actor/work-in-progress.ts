@@ -4,6 +4,7 @@ import type { Letter } from './actor-context.ts';
 export interface Work {
   /** Undefined for a handler that answers no message, such as a timer's. */
   readonly letter: Letter | undefined;
+  readonly promise: Promise<unknown> | undefined;
   /** Whether it is a callback that began while the actor was stopping. */
   readonly isLate: boolean;
   /** Its index in the list, or -1 when it has ended. A `Set` would make an async ask a tenth slower. */
@@ -13,6 +14,7 @@ export interface Work {
 export class WorkInProgress {
   readonly #open: Work[] = [];
   #lateCount = 0;
+  #letterCount = 0;
   #waiters: { readonly awaited: Set<Work>; readonly done: () => void }[] = [];
 
   get size(): number {
@@ -23,10 +25,15 @@ export class WorkInProgress {
     return this.#open.length === this.#lateCount;
   }
 
-  begin(letter: Letter | undefined, isLate = false): Work {
-    const work = { letter, isLate, at: this.#open.length };
+  get hasLetters(): boolean {
+    return this.#letterCount > 0;
+  }
+
+  begin(letter: Letter | undefined, promise?: Promise<unknown>, isLate = false): Work {
+    const work = { letter, promise, isLate, at: this.#open.length };
     this.#open.push(work);
     if (isLate) this.#lateCount++;
+    if (letter !== undefined) this.#letterCount++;
     return work;
   }
 
@@ -38,22 +45,24 @@ export class WorkInProgress {
     last.at = work.at;
     work.at = -1;
     if (work.isLate) this.#lateCount--;
+    if (work.letter !== undefined) this.#letterCount--;
     if (this.#waiters.length === 0) return true;
     for (const { awaited, done } of this.#waiters) if (awaited.delete(work) && awaited.size === 0) done();
     this.#waiters = this.#waiters.filter(({ awaited }) => awaited.size > 0);
     return true;
   }
 
-  /** Calls `done` when all that is in progress now has ended. */
-  whenSettled(done: () => void): void {
-    if (this.#open.length === 0) done();
-    else this.#waiters.push({ awaited: new Set(this.#open), done });
+  /** Calls `done` when the messages that are in progress now have ended. */
+  whenAnswered(done: () => void): void {
+    const awaited = new Set(this.#open.filter(({ letter }) => letter !== undefined));
+    if (awaited.size === 0) done();
+    else this.#waiters.push({ awaited, done });
   }
 
-  /** Gives up all work, and returns its messages. */
-  takeLetters(): Letter[] {
+  /** Gives up all work. */
+  takeAll(): Work[] {
     const all = [...this.#open];
     for (const work of all) this.end(work);
-    return all.flatMap(({ letter }) => letter ?? []);
+    return all;
   }
 }

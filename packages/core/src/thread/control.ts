@@ -5,6 +5,7 @@
  * Errors cross as data, because a port removes their class and code.
  */
 import type { MessagePort } from 'node:worker_threads';
+import type { Membership } from '../actor/actor-cell.ts';
 import type { SpawnOptions } from '../actor/behavior.ts';
 import type { DeadLetter } from '../actor/dead-letter.ts';
 import type { ActorFailure, NodeInspection } from '../actor/node-runtime.ts';
@@ -43,7 +44,7 @@ export interface NodeControl {
     moduleUrl: string,
     options: SpawnOptions,
     id: number,
-    isMember: boolean,
+    membership: Membership | undefined,
   ): Promise<Outcome<void>>;
   /** Answers when what this node has sent to `peers` has arrived. */
   flush(peers: readonly NodeId[]): Promise<Outcome<void>>;

@@ -18,6 +18,9 @@ interface NodeRestartsParts {
   readonly onChange: () => void;
 }
 
+/** The thread did not start, or could not load a module. */
+const retriedCodes = ['ERR_THREAD_REFUSED', 'ERR_MODULE_INVALID', 'ERR_DISK_FAILED'] as const;
+
 export class NodeRestarts {
   readonly #parts: NodeRestartsParts;
   readonly #supervisors = new Map<NodeId, Supervisor>();
@@ -53,7 +56,7 @@ export class NodeRestarts {
     if (verdict.type === 'restart') this.#restartAfter(node, verdict.afterMs);
     else
       log.error(
-        `node ${node} stays down: it has ended more than ${policy.max} times within ${policy.withinMs} ms`,
+        `node ${node} is not restarted again: it has failed more than ${policy.max} times within ${policy.withinMs} ms`,
       );
   }
 
@@ -63,7 +66,8 @@ export class NodeRestarts {
       // The end of a thread that has started is judged in `down`.
       if (hasCode(error, 'ERR_STOPPED') && !threads.find(node)?.isUp) return;
       log.error(`the restart of node ${node} failed`, { error: errorToData(error) });
-      if (hasCode(error, 'ERR_THREAD_REFUSED')) this.#judge(node);
+      // Node remembers a failed import, so only another thread can try the module again.
+      if (retriedCodes.some((code) => hasCode(error, code))) this.#judge(node);
       onChange();
     };
     const timer = local.clock.after(afterMs, () => {

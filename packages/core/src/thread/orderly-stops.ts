@@ -19,6 +19,7 @@ import type { Threads } from './threads.ts';
 interface OrderlyStopsParts {
   readonly local: NodeRuntime;
   readonly ownsLocal: boolean;
+  readonly finishPools: (withinMs: number) => Promise<void>;
   readonly threads: Threads;
   readonly mesh: PortMesh;
   readonly placements: Placements;
@@ -63,7 +64,7 @@ export class OrderlyStops {
    * The app's actors end last, if the whole system stops and its node is the system's own.
    */
   async drain(all: readonly NodeHandle[], isWhole: boolean): Promise<void> {
-    const { local, ownsLocal, log, stopTimeoutMs } = this.#parts;
+    const { local, ownsLocal, finishPools, log, stopTimeoutMs } = this.#parts;
     const handles = all.filter(({ isUp }) => isUp);
     const nodes = handles.map(({ node }) => node);
     const handlersUntilMs = local.clock.nowMs() + handlersMsOf(stopTimeoutMs);
@@ -80,6 +81,7 @@ export class OrderlyStops {
     };
     // One handler that hangs must leave the other actors time for their `stopped`.
     await wait(catchUp(), this.#msUntil(handlersUntilMs) / 2);
+    if (isWhole) await finishPools(this.#msUntil(handlersUntilMs));
 
     const busy = new Set(nodes);
     const stops = onEach((control) => control.stopActors(this.#msUntil(handlersUntilMs)));

@@ -42,7 +42,10 @@ export class Placements {
     const id = ++this.#lastId;
     const address = addressOf(handle.node, name);
     const start = async (on: NodeHandle): Promise<void> => {
-      await on.call((control) => control.spawn(name, moduleUrl, options, id, isMember));
+      const membership = on === handle ? 'founding' : 'returning';
+      await on.call((control) =>
+        control.spawn(name, moduleUrl, options, id, isMember ? membership : undefined),
+      );
       placement.runsOn = on;
     };
     const placement: Placement = { node: handle.node, address, start, runsOn: undefined };

@@ -77,6 +77,13 @@ export class Pools {
     for (const pool of this.#pools.values()) pool.refresh();
   }
 
+  /** Lets each pool work off its queue for at most `withinMs`. Its members must not be stopped before. */
+  async finish(withinMs: number): Promise<void> {
+    const cells = [...this.#pools.keys()];
+    for (const cell of cells) cell.stop(withinMs);
+    await Promise.all(cells.map(({ ended }) => ended));
+  }
+
   /** Ends the pools of a system that has stopped, even if the app's node outlives it. */
   end(): void {
     for (const cell of this.#pools.keys()) cell.end('stopped', undefined);

@@ -1,4 +1,5 @@
 /** The inside of a node's thread: creates the runtime and answers the control plane. */
+import type { Membership } from '../actor/actor-cell.ts';
 import { type ActorDefinition, isActorDefinition, type SpawnOptions } from '../actor/behavior.ts';
 import { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
@@ -46,10 +47,10 @@ export function serveNode(
     moduleUrl: string,
     options: SpawnOptions,
     id: number,
-    isMember: boolean,
+    membership: Membership | undefined,
   ): Promise<void> {
     const spawning = loadActor(platform, moduleUrl).then((definition) =>
-      runtime.spawnUnder(undefined, name, definition, options, isMember),
+      runtime.spawnUnder(undefined, name, definition, options, membership),
     );
     loading.set(spawning, name);
     const cell = await spawning.finally(() => loading.delete(spawning));

@@ -42,7 +42,7 @@ export class Threads {
   readonly #nextIncarnation = new Map<NodeId, number>();
   readonly #restarting = new Map<NodeId, Promise<void>>();
   /** Nodes that are being removed, and so must not be restarted. */
-  readonly #removing = new Set<NodeId>();
+  readonly #removing = new Map<NodeId, Promise<void>>();
   /** Threads that were told to end but hang in a system call. */
   readonly #hanging = new Set<NodeHandle>();
   /** Threads that are up but have not answered a call. */
@@ -144,9 +144,15 @@ export class Threads {
     if (this.#isStopped) throw new CodedError('ERR_STOPPED', 'the system has stopped');
   }
 
+  /** Joins a removal that is in progress, because a second one could outlast it and remove the next node of that name. */
   async remove(node: string): Promise<void> {
     const handle = this.handle(node);
-    this.#removing.add(handle.node);
+    const removing = this.#removing.get(handle.node) ?? this.#remove(handle);
+    this.#removing.set(handle.node, removing);
+    await removing;
+  }
+
+  async #remove(handle: NodeHandle): Promise<void> {
     try {
       await this.#stopThreads([handle], false);
       await this.#announceDown(handle, { reason: 'stopped', exitCode: 1 });

@@ -8,7 +8,6 @@
 import { schemaViolation } from './schema.ts';
 
 export const kinds = {
-  /** With an `ask`, which a pool sets, it is answered when its handler has ended. */
   tell: 0,
   ask: 1,
   /** The answer to `ask`. */
@@ -22,6 +21,9 @@ export const kinds = {
   terminated: 6,
   /** `from` rejected a message of `to` because its mailbox is full. */
   overloaded: 7,
+  /** From a pool to a member in the same process. Even a tell is answered, so that the pool learns when the slot is free. */
+  pooledTell: 8,
+  pooledAsk: 9,
 } as const;
 
 /** One message between two nodes, as it is encoded in a frame. */

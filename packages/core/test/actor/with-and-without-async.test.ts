@@ -236,6 +236,50 @@ test('a stop waits for handlers and the timers that they need, but not for perio
   expect(clock.timerCount).toBe(0);
 });
 
+test('a stop soon calls `stopped` beside a loop that only this ends, and then waits for the loop', async () => {
+  const { a, clock, sleep, errors } = setUp();
+  const steps: string[] = [];
+  const poller = defineActor((context) => {
+    let isOn = true;
+    steps.push('started');
+    context.timers.after(0, async () => {
+      while (isOn) await sleep(300);
+      steps.push('loop ended');
+    });
+    return {
+      receive: context.stop,
+      stopped() {
+        isOn = false;
+      },
+    };
+  });
+  const ref = a.spawn('poller', poller);
+  await clock.advance(0);
+  ref.tell('quit');
+  await clock.advance(1_000);
+  a.spawn('poller', poller);
+  await clock.advance(300);
+  expect([steps, errors]).toEqual([['started', 'loop ended', 'started'], []]);
+});
+
+test('the reasons of an AggregateError reach the caller, also as a cause', async () => {
+  const { a, b, clock } = setUp();
+  const reasons = new AggregateError([new Error('refused')]);
+  a.spawn(
+    'x',
+    defineActor(() => ({
+      receive: () => Promise.reject(new AggregateError(reasons.errors, 'all', { cause: reasons })),
+    })),
+  );
+  const asked = b
+    .ref('a/x')
+    .ask('go')
+    .catch((error: unknown) => error);
+  await clock.settle();
+  const errors = [{ message: 'refused' }];
+  expect(await asked).toMatchObject({ details: { errors }, cause: { errors } });
+});
+
 test('a stop gives up a handler that never settles, and says so', async () => {
   const { a, clock, errors } = setUp();
   const stuck = defineActor((context) => ({ receive: () => new Promise<void>(context.stop) }));

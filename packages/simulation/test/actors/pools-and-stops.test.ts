@@ -122,7 +122,7 @@ test('messages wait for a node that crashed, until its policy gives it up', () =
       outcomes.push(await outcomeOf(pool.ask({ id })));
     }
     expect(outcomes).toEqual(['a', 'a', 'ERR_DEAD_LETTER']);
-    expect(errors).toEqual([expect.stringContaining('node a stays down')]);
+    expect(errors).toEqual([expect.stringContaining('node a is not restarted again')]);
   }));
 
 test('a pool that cannot start leaves nothing behind', () =>
@@ -173,8 +173,44 @@ test('what a stop cannot finish in time is reported', () =>
     for (const id of ids(5)) pool.tell({ id, ms: 1_000 });
     await system.stop();
     expect(await asked).toBe('ERR_STOPPED');
-    expect(steps.filter((step) => /^-/.test(step)).length + lost.length).toBe(5);
-    expect(errors).toEqual([expect.stringContaining('a/slow was stopped with 1')]);
+    expect(steps.filter((step) => /^\+[0-4]/.test(step))).toEqual(['+0', '+1', '+2']);
+    expect(lost.sort()).toEqual(['interrupted', 'stopped', 'stopped']);
+    expect(errors).toContainEqual(expect.stringContaining('a/slow was stopped with 1'));
+  }));
+
+test('a pool fixes a message at the call, and its free slots count as room', () =>
+  run({}, async (system, { steps }) => {
+    const pool = await system.pool<Job, string>('worker', url, { mailbox: { capacity: 1 } });
+    const job = { id: 0 };
+    await Promise.all(ids(3).map((id) => pool.ask(Object.assign(job, { id }))));
+    expect(steps.filter((step) => step.startsWith('+')).sort()).toEqual(['+0', '+1', '+2']);
+    expect(() => pool.tell({ id: Symbol() as never })).toThrow('symbol');
+  }));
+
+test('no message waits for a member that is restarting, and the member rides out an outage', () =>
+  run({}, async (system, { broken, sleep, lost }) => {
+    const pool = await system.pool<Job, string>('worker', url, { concurrency: 2 });
+    broken.add('a/worker');
+    for (const job of [{ id: 0, ms: 50 }, { id: 1 }, { id: 2, does: 'throw' } as const]) pool.tell(job);
+    await sleep(100);
+    expect(lost).toEqual(['interrupted']);
+    const nodes = () => Promise.all(ids(2).map((id) => pool.ask({ id }, { timeoutMs: 100 })));
+    expect(await nodes()).toEqual(['b', 'b']);
+    await sleep(30_000);
+    broken.clear();
+    await sleep(2_000);
+    expect((await nodes()).sort()).toEqual(['a', 'b']);
+  }));
+
+test("a stop gives a pool's queue as much time as an actor's", () =>
+  run({}, async (system) => {
+    const pool = await system.pool<Job, string>('worker', url);
+    const asks = ids(14).map((id) => outcomeOf(pool.ask({ id, ms: 1_500 }, { timeoutMs: 60_000 })));
+    await system.stop();
+    expect((await Promise.all(asks)).slice(9)).toEqual([
+      expect.stringMatching(/^[ab]$/),
+      ...ids(4).map(() => 'ERR_STOPPED'),
+    ]);
   }));
 
 test('a restart starts each actor that can, and names the others', () =>

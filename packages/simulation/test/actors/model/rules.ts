@@ -33,12 +33,17 @@ const rules: Readonly<Record<string, Rule>> = {
 
   *'a message is handled once, or reported'(journal) {
     for (const message of journal.messages) {
-      const fates = message.handlings.length + message.deadLetters.length;
-      // A pool cannot know whether a member that is gone has handled its tell.
-      const mayBeBoth =
-        isPool(journal, message.to) && (metDeath(journal, message) || journal.hasSlowHandlers);
-      if (message.handlings.length > 1 || fates > (mayBeBoth ? 2 : 1))
-        yield `${show(message)} has ${fates} fates`;
+      const fates =
+        message.handlings.length + message.deadLetters.filter((reason) => reason !== 'interrupted').length;
+      const isInterrupted = message.deadLetters.includes('interrupted');
+      if (
+        isInterrupted &&
+        message.handlings.length === 0 &&
+        !message.wasStashed &&
+        !metDeath(journal, message)
+      )
+        yield `${show(message)} was interrupted before it began`;
+      if (fates > 1 || message.deadLetters.length > 1) yield `${show(message)} has ${fates} fates`;
       if (fates === 0 && message.kind === 'tell' && !metDeath(journal, message))
         yield `${show(message)} vanished`;
     }
