@@ -14,7 +14,8 @@ export interface JobTerms {
   readonly hash: string;
 }
 
-export type Put = readonly [key: string, value: StoredValue];
+/** `ttlMs` is never sent in a report: the worker writes such a put in a transaction. */
+export type Put = readonly [key: string, value: StoredValue, ttlMs?: number];
 
 /** What a task threw, or why it ended without that. */
 export interface Failure {

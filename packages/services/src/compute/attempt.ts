@@ -2,7 +2,9 @@
 import { Readable } from 'node:stream';
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, encodeValue, messageOf } from '@quorate/core';
+import { warnOfSurplus, warnOfUnknown, warnOnce } from '@quorate/core/internal';
 import { AwaitedReads } from '../client/awaited-reads.ts';
+import { keyTtlMsOf } from '../client/conditions.ts';
 import type { ByteRange } from '../files/download.ts';
 import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options.ts';
 import { failureOf, type Outcome, type Put } from '../job-messages.ts';
@@ -29,7 +31,7 @@ export async function runAttempt(
   input: StoredValue,
   host: AttemptHost,
 ): Promise<Outcome> {
-  const puts = new Map<string, StoredValue>();
+  const puts = new Map<string, Put>();
   let putBytes = 0;
   let hasEnded = false;
   const awaitedReads = new AwaitedReads();
@@ -41,14 +43,15 @@ export async function runAttempt(
     get signal() {
       return host.signal;
     },
-    progress(value) {
+    progress(value, surplus?: unknown) {
+      warnOfSurplus(warnOnce, "a task's progress", surplus);
       if (!hasEnded) host.progress(toStored(value, progressBytesMax));
     },
-    put(key, value) {
+    put(key, value, options) {
       if (hasEnded) throw new CodedError('ERR_STOPPED', 'put was called after its task had ended', { key });
       checkName('key', key);
       const stored = toStored(value);
-      const former = puts.get(key);
+      const former = puts.get(key)?.[1];
       const bytes = putBytes + bytesOf(stored) + (former === undefined ? bytesOf(key) : -bytesOf(former));
       if (bytes > putBytesMax || (former === undefined && puts.size === putsMax))
         throw invalid(
@@ -57,7 +60,8 @@ export async function runAttempt(
           `at most ${putsMax} keys and ${putBytesMax} bytes`,
           'the task has put too much data',
         );
-      puts.set(key, stored);
+      const ttlMs = ttlMsOfPut(options);
+      puts.set(key, ttlMs === undefined ? [key, stored] : [key, stored, ttlMs]);
       putBytes = bytes;
     },
   };
@@ -66,11 +70,23 @@ export async function runAttempt(
     // The puts that follow such a read would be lost, while the earlier ones were written.
     if (awaitedReads.hasAny && puts.size > 0)
       return ['fail', failureOf('the task returned while readFile was in flight: await every read')];
-    return completion(result, [...puts]);
+    return completion(result, [...puts.values()]);
   } catch (error) {
     return outcomeOfThrown(error);
   } finally {
     hasEnded = true;
+  }
+}
+
+/** Released tasks may pass anything here, so nothing is rejected. `keys.forEach(put)` passes an array. */
+function ttlMsOfPut(options: Parameters<TaskContext['put']>[2]): number | undefined {
+  if (typeof options !== 'object' || options === null || Array.isArray(options)) return undefined;
+  warnOfUnknown(warnOnce, "a task's put", options, ['ttlMs']);
+  try {
+    return keyTtlMsOf({ ttlMs: options.ttlMs });
+  } catch (error) {
+    warnOnce(`a task's put: ${messageOf(error)}. The key does not expire.`);
+    return undefined;
   }
 }
 
@@ -91,7 +107,8 @@ function readingThrough(
 ): Pick<TaskContext, 'readFile' | 'createReadStream'> {
   function readFile(path: string): Promise<Buffer>;
   function readFile(path: string, encoding: BufferEncoding): Promise<string>;
-  function readFile(path: string, given?: BufferEncoding): Promise<Buffer | string> {
+  function readFile(path: string, given?: BufferEncoding, surplus?: unknown): Promise<Buffer | string> {
+    warnOfSurplus(warnOnce, "a task's readFile", surplus);
     return awaitedReads.track(readWhole(path, given), (content) => content);
   }
   async function readWhole(path: string, given?: BufferEncoding): Promise<Buffer | string> {

@@ -324,5 +324,9 @@ function mayFollow(first: Assignment, next: Assignment): boolean {
 function withTypesMarked(news: News): News {
   if (news[0] === 'progress') return ['progress', fromThread(news[1])];
   if (news[0] !== 'complete') return news;
-  return ['complete', fromThread(news[1]), news[2].map(([key, value]) => [key, fromThread(value)])];
+  return [
+    'complete',
+    fromThread(news[1]),
+    news[2].map(([key, value, ...ttlMs]) => [key, fromThread(value), ...ttlMs]),
+  ];
 }

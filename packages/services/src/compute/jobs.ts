@@ -1,10 +1,13 @@
 /** The public API of jobs. */
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
-import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError, hasCode } from '@quorate/core';
-import { Call } from '../client/call.ts';
+import { environmentOf } from '@quorate/consensus/internal';
+import { CodedError, hasCode, inTime } from '@quorate/core';
+import { copyOfOptions } from '@quorate/core/internal';
+import type { Call } from '../client/call.ts';
+import { cleanUp } from '../client/cleanup.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
-import { callOptionsOf, type ServiceGroup } from '../client/service-group.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import { discard, isAsyncIterable, isSourceData, Source, type SourceData } from '../client/source.ts';
 import type { JobTerms } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
@@ -230,7 +233,7 @@ export class Jobs implements AsyncDisposable {
   /**
    * Runs a task once for each input, and yields the results. The job starts when you begin iterating, and
    * reads at most 2,048 inputs ahead of your loop. Leaving the loop, or any error, cancels the remaining
-   * tasks.
+   * tasks and closes `inputs`.
    *
    * @param task The URL of a module whose default export was created by {@link defineTask}.
    * @throws The errors of {@link run}, from the iterator. For `ERR_TASK_FAILED`, `details.index` is the index
@@ -247,18 +250,26 @@ export class Jobs implements AsyncDisposable {
     inputs: Iterable<unknown> | AsyncIterable<unknown>,
     options: MapOptions = {},
   ): AsyncIterable<Out> {
-    const work = this.#admit(task, options, allowed.map);
-    const isObject = typeof inputs === 'object' && inputs !== null;
-    if (!isObject || !(Symbol.iterator in inputs || Symbol.asyncIterator in inputs))
-      throw invalid('inputs', inputs, 'an array, or another iterable or async iterable object');
-    if (options.ordered !== undefined) checkFlag('ordered', options.ordered);
-    return this.#map(work, inputs, options);
+    try {
+      const work = this.#admit(task, options, allowed.map);
+      if (!isSourceData(inputs))
+        throw invalid('inputs', inputs, 'an array, or another iterable or async iterable object');
+      if (options.ordered !== undefined) checkFlag('ordered', options.ordered);
+      // An asynchronous source may be running already, and would emit lines or errors before the loop begins.
+      return this.#map(work, isAsyncIterable(inputs) ? new Source(inputs) : inputs, copyOfOptions(options));
+    } catch (error) {
+      discard(inputs);
+      throw error;
+    }
   }
 
   /**
    * Stores a job, and resolves with its id as soon as the job is durable. The job outlives its caller.
    *
    * With `transaction`, the call resolves immediately, and the job exists if and only if that transaction commits.
+   * If the call rejects and nothing handles that, the transaction fails with the same error.
+   *
+   * If `id` belongs to a cancelled or failed job, nothing runs, and the cluster emits a `warning`.
    *
    * @param task The URL of a module whose default export was created by {@link defineTask}.
    * @throws `ERR_CONFLICT` if a job with this `id` exists with a different task or input.
@@ -397,7 +408,8 @@ export class Jobs implements AsyncDisposable {
    * Jobs of this object that have no `id` and have not finished by then are cancelled.
    *
    * Without `drainMs`, the workers keep running if others may depend on them: while another `Jobs` of this cluster is
-   * open, and in a shared directory. The next {@link Jobs.open} starts drained workers again.
+   * open, and in a shared directory. With `drainMs` they stop for every `Jobs` of this process, until the next
+   * {@link Jobs.open}. `signal` and `timeoutMs` limit only the wait.
    *
    * @example
    * ```ts
@@ -406,17 +418,28 @@ export class Jobs implements AsyncDisposable {
    * ```
    */
   async close(options: JobsCloseOptions = {}): Promise<void> {
-    timeoutMsOf(options, allowed.close);
-    const { drainMs } = options;
-    if (drainMs !== undefined) checkWhole('drainMs', drainMs, 0, drainMsMax);
-    const limits = callOptionsOf(options);
-    const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
-    this.#isReleased = true;
-    this.#lifetime.stopAdmitting();
-    const drains = isLast || drainMs !== undefined || this.#workers instanceof ProcessWorker;
-    const drained = drains ? this.#drain(drainMs ?? 0, limits) : undefined;
-    if (drainMs) await drained?.catch(() => undefined);
-    await Promise.all([drained, this.#cancelCalls(limits)]);
+    let isDraining = false;
+    const start = async (own: CallOptions): Promise<void> => {
+      const { drainMs } = options;
+      const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
+      this.#isReleased = true;
+      this.#lifetime.stopAdmitting();
+      isDraining = isLast || drainMs !== undefined || this.#workers instanceof ProcessWorker;
+      const drained = isDraining
+        ? this.#drain(drainMs ?? 0).finally(() => {
+            isDraining = false;
+          })
+        : undefined;
+      if (drainMs) await drained?.catch(() => undefined);
+      await Promise.all([drained, this.#cancelCalls(own)]);
+    };
+    if (options?.drainMs !== undefined) checkWhole('drainMs', options.drainMs, 0, drainMsMax);
+    try {
+      await cleanUp(this.#lifetime.group.clock, options, start, allowed.close);
+    } catch (error) {
+      if (!isDraining || !hasCode(error, 'ERR_OUTCOME_UNKNOWN')) throw error;
+      throw new CodedError('ERR_ASK_TIMEOUT', 'timed out waiting for the running tasks to end', {});
+    }
   }
 
   /** Like {@link close}, but never rejects. Jobs that could not be cancelled end when their lease expires. */
@@ -426,17 +449,12 @@ export class Jobs implements AsyncDisposable {
   }
 
   /** The calls in flight continue meanwhile. */
-  async #drain(drainMs: number, options: CallOptions): Promise<void> {
+  async #drain(drainMs: number): Promise<void> {
     const { clock, stopped } = this.#lifetime.group;
-    using call = new Call(clock, options);
-    call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', 'timed out waiting for the running tasks to end', {});
     const workers = this.#workers;
-    await call.unlessAborted(async () =>
-      workers instanceof ProcessWorker ? workers.close(drainMs) : this.#ownWorkers?.drain(drainMs),
-    );
+    await (workers instanceof ProcessWorker ? workers.close(drainMs) : this.#ownWorkers?.drain(drainMs));
     if (drainMs > 0 && this.#calls > 0 && !stopped.aborted)
-      await call.atMost(lastResultsMsMax, this.#callsEnded.changed());
+      await inTime(clock, lastResultsMsMax, this.#callsEnded.changed(), () => undefined);
   }
 
   async #cancelCalls(options: CallOptions): Promise<void> {
@@ -476,20 +494,19 @@ export class Jobs implements AsyncDisposable {
     return { module: this.#queues.moduleOf(task), retries, attemptTimeoutMs };
   }
 
-  async *#map<Out>(
-    work: Work,
-    inputs: Iterable<unknown> | AsyncIterable<unknown>,
-    options: MapOptions,
-  ): AsyncGenerator<Out> {
+  async *#map<Out>(work: Work, inputs: Source | SourceData, options: MapOptions): AsyncGenerator<Out> {
+    using source = inputs instanceof Source ? inputs : new Source(inputs);
     const { ordered = true, onProgress } = options;
     using call = this.#lifetime.call(options);
     using _counted = this.#countCall();
+    call.throwIfAborted();
+    source.readAhead();
     if (this.#mayLackWorkers) await requireWorkers(this.#lifetime.group, call);
     const job = new JobClient(this.#lifetime, { ...(await this.#ownedByLease(call)), ...work }, [], call);
     const threads =
       this.#concurrency * (this.#workers instanceof ProcessWorker ? 1 : this.#workers.nodes.length);
     const { clock } = this.#lifetime.group;
-    yield* new Mapping({ job, call, clock, ordered, onProgress, threads }).over<Out>(inputs);
+    yield* new Mapping({ job, call, clock, ordered, onProgress, threads }).over<Out>(source);
   }
 
   /** All jobs of this object without an id share one lease. If it is lost, the next job gets a new one. */

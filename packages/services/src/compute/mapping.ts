@@ -5,6 +5,7 @@
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
+import type { Source } from '../client/source.ts';
 import { firstBatch } from '../state/batch.ts';
 import { bytesOf, fromStored, type StoredValue, sizeOf, toStored } from '../value.ts';
 import type { Finished, JobClient, OnProgress } from './job-client.ts';
@@ -42,13 +43,14 @@ export class Mapping {
     this.#parts = parts;
   }
 
-  async *over<Out>(inputs: Iterable<unknown> | AsyncIterable<unknown>): AsyncGenerator<Out> {
+  async *over<Out>(inputs: Source): AsyncGenerator<Out> {
     const { job, call } = this.#parts;
     const counts = this.#counts;
     let cancelled: Promise<void> | undefined;
     // Here and not below, because the loop of the caller may be busy when its signal aborts.
     whenAborted(call.signal, () => {
       cancelled = job.cancel();
+      inputs[Symbol.dispose]();
       this.#wakeup.wake();
     });
     void this.#read(inputs);
@@ -82,20 +84,23 @@ export class Mapping {
     );
   }
 
-  async #read(inputs: Iterable<unknown> | AsyncIterable<unknown>): Promise<void> {
+  async #read(inputs: Source): Promise<void> {
     const { signal } = this.#parts.call;
     const counts = this.#counts;
     try {
-      for await (const input of inputs) {
-        this.#unsent.push(this.#measured(toStored(input)));
+      while (!signal.aborted) {
+        const { done, value } = await inputs.next();
+        if (done === true) break;
+        // As in `for await`, the promises in an array are awaited.
+        this.#unsent.push(this.#measured(toStored(inputs.isAsync ? value : await value)));
         counts.read += 1;
         this.#wakeup.wake();
         while (!signal.aborted && counts.read - counts.yielded >= this.window()) await this.#wakeup.changed();
-        if (signal.aborted) return;
       }
-      this.#endOfInputs = {};
+      // An abort closes the source, which must not look like the end of the inputs.
+      if (!signal.aborted) this.#endOfInputs = {};
     } catch (error) {
-      this.#endOfInputs = { error };
+      if (!signal.aborted) this.#endOfInputs = { error };
     }
     this.#wakeup.wake();
   }

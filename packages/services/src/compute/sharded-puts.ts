@@ -1,6 +1,7 @@
 /**
- * The puts of tasks in a sharded store. The worker writes them in a transaction whose decision also completes the task, and
- * which is rejected if the attempt is no longer the current one. So they are written exactly once.
+ * The puts of tasks that a report cannot carry: those into a sharded store, and those with an expiry. The worker writes them
+ * in a transaction whose decision also completes the task, and which is rejected if the attempt is no longer the current one.
+ * So they are written exactly once.
  */
 import type { GroupSource } from '@quorate/consensus';
 import { hasCode, seededRandom } from '@quorate/core';
@@ -48,7 +49,7 @@ export class ShardedPuts {
       const shards = await Shards.open(this.#cluster, this.#root, {}, this.#call);
       this.#store = { shards, recovery: new Recovery(shards, this.#call.signal) };
     }
-    return this.#store.shards.isRootAlone ? [] : withPuts;
+    return this.#store.shards.isRootAlone ? withPuts.filter(hasExpiry) : withPuts;
   }
 
   /** Never rejects. @returns what the worker still has to report of the attempt, if anything */
@@ -78,4 +79,8 @@ export class ShardedPuts {
       (transaction as Attempt).complete([job, index, attempt, ['complete', news[1], []]], news[2]),
     );
   }
+}
+
+function hasExpiry({ 3: news }: Report): boolean {
+  return news[0] === 'complete' && news[2].some((put) => put[2] !== undefined);
 }

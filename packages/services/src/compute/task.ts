@@ -1,6 +1,7 @@
 /** The API for writing tasks. */
 import type { Readable } from 'node:stream';
 import { moduleInvalid } from '@quorate/core';
+import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
 import type { ReadStreamOptions } from '../files/options.ts';
 import { checkFunction } from '../limits.ts';
 
@@ -23,11 +24,11 @@ export interface TaskContext {
   progress(value: unknown): void;
   /**
    * Writes a key of the {@link Kv} atomically with the completion of the task. The write is applied exactly
-   * once, and a failed attempt writes nothing.
+   * once, and a failed attempt writes nothing. With `ttlMs`, the key expires that long after the completion.
    *
    * A task can put up to 1,000 keys and 4 MiB. With shards, they are written in one two-phase commit.
    */
-  put(key: string, value: unknown): void;
+  put(key: string, value: unknown, options?: { readonly ttlMs?: number | undefined }): void;
   /**
    * Reads a file through the node that runs the task, as {@link Files.readFile} does. The app must have
    * opened `Files` since the cluster started.
@@ -94,7 +95,12 @@ export interface TaskDefinition<In = unknown, Out = unknown> {
  */
 export function defineTask<In, Out>(
   run: (input: In, context: TaskContext) => Out | Promise<Out>,
+): TaskDefinition<In, Out>;
+export function defineTask<In, Out>(
+  run: (input: In, context: TaskContext) => Out | Promise<Out>,
+  surplus?: unknown,
 ): TaskDefinition<In, Out> {
+  warnOfSurplus(warnOnce, 'defineTask', surplus, 'pass options to run, map, enqueue or schedule');
   checkFunction('run', run);
   return { [definitionMark]: true, run };
 }

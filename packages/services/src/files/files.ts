@@ -1,11 +1,12 @@
 /** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
 import type { ActorSource, CallOptions } from '@quorate/consensus';
-import { environmentOf, notOnEtcd, timeoutMsOf } from '@quorate/consensus/internal';
+import { environmentOf, notOnEtcd } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { copyOfOptions, Turns, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
-import { conditionsOf } from '../client/conditions.ts';
+import { cleanUp } from '../client/cleanup.ts';
+import { conditionsOf, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
 import { checkFlag, checkFunction, invalid } from '../limits.ts';
@@ -35,7 +36,7 @@ import {
 import type { Repairer } from './repair/repairer.ts';
 import { type FileStore, openFileStore } from './repair/upkeep.ts';
 import { SmallFiles } from './small-files.ts';
-import { noteWritten, pour } from './sources.ts';
+import { discardSource, noteWritten, pour } from './sources.ts';
 import { FileReadStream, FileWriteStream } from './streams.ts';
 import { Upload, type UploadParts } from './upload.ts';
 import { UploadLeases } from './upload-leases.ts';
@@ -143,7 +144,8 @@ export class Files implements AsyncDisposable {
 
   /**
    * Atomically creates or replaces a file. Resolves once every block is durable on a majority of its
-   * replicas. If `data` is a stream or iterable that throws, the call rejects with that error.
+   * replicas. If `data` is a stream or iterable that throws, the call rejects with that error. If the
+   * call fails, it closes such a source.
    *
    * @param options The options, or just an encoding.
    * @returns The new metadata of the file.
@@ -163,7 +165,7 @@ export class Files implements AsyncDisposable {
     data: FileData,
     options: WriteFileOptions | BufferEncoding = {},
   ): Promise<FileInfo> {
-    const { call, encoding, ifRevision } = this.#admitWrite(path, options, data);
+    const { call, encoding, ifRevision } = this.#admitWrite('files.writeFile', path, options, data);
     using upload = new Upload(this.#parts, call);
     await pour(data, encoding, upload, call, this.#parts);
     const info = await upload.replace(path, ifRevision);
@@ -185,7 +187,7 @@ export class Files implements AsyncDisposable {
     data: FileData,
     options: WriteFileOptions | BufferEncoding = {},
   ): Promise<FileInfo> {
-    const { call, encoding, ifRevision } = this.#admitWrite(path, options, data);
+    const { call, encoding, ifRevision } = this.#admitWrite('files.appendFile', path, options, data);
     using upload = new Upload(this.#parts, call);
     await pour(data, encoding, upload, call, this.#parts);
     const turns = this.#appends.get(path) ?? new Turns(1);
@@ -202,6 +204,7 @@ export class Files implements AsyncDisposable {
   /**
    * Returns a stream that atomically creates or replaces a file, as {@link writeFile} does. The file appears
    * just before the stream emits `finish`. Destroying the stream before it ends leaves the file unchanged.
+   * If it is destroyed later, as by the `signal` of a `pipeline`, the file may have been written.
    *
    * @example
    * ```ts
@@ -212,7 +215,7 @@ export class Files implements AsyncDisposable {
    * ```
    */
   createWriteStream(path: string, options: WriteFileOptions | BufferEncoding = {}): Writable {
-    const { call, encoding, ifRevision } = this.#admitWrite(path, options);
+    const { call, encoding, ifRevision } = this.#admitWrite('files.createWriteStream', path, options);
     const upload = new Upload(this.#parts, call);
     return new FileWriteStream(upload, () => upload.replace(path, ifRevision), encoding, call, this.#parts);
   }
@@ -250,6 +253,7 @@ export class Files implements AsyncDisposable {
   async readFile(path: string, given: ReadFileOptions | BufferEncoding = {}): Promise<Buffer | string> {
     const options = optionsOf(given);
     this.#admit(path, options, allowed.read);
+    warnOfUndefinedConditions('files.readFile', options);
     const encoding = encodingOf(options);
     const { ifRevision } = conditionsOf(options);
     await using download = new Download(this.#parts, path, this.#lifetime.call(options), ifRevision);
@@ -285,6 +289,7 @@ export class Files implements AsyncDisposable {
   createReadStream(path: string, given: ReadStreamOptions | BufferEncoding = {}): Readable {
     const options: ReadStreamOptions = optionsOf(given);
     this.#admit(path, options, allowed.readStream);
+    warnOfUndefinedConditions('files.createReadStream', options);
     checkRange(options);
     const encoding = encodingOf(options);
     const { ifRevision } = conditionsOf(options);
@@ -403,9 +408,10 @@ export class Files implements AsyncDisposable {
 
   /** Closes this object. Its calls in flight and its open streams fail with `ERR_STOPPED`. */
   async close(options: CallOptions = {}): Promise<void> {
-    timeoutMsOf(options);
-    this.#lifetime.close();
-    await this.#parts.leases.revokeAll(options);
+    await cleanUp(this.#parts.clock, options, (own) => {
+      this.#lifetime.close();
+      return this.#parts.leases.revokeAll(own);
+    });
   }
 
   /** Like {@link close}, but never rejects. A lease that could not be revoked is left to expire. */
@@ -419,16 +425,27 @@ export class Files implements AsyncDisposable {
     checkPath(path);
   }
 
-  #admitWrite(path: string, given: WriteFileOptions | BufferEncoding, data?: FileData): AdmittedWrite {
-    const options: WriteFileOptions = optionsOf(given);
-    this.#admit(path, options, allowed.write);
-    const encoding = encodingOf(options);
-    if (typeof data === 'string' || ArrayBuffer.isView(data)) {
-      const size = typeof data === 'string' ? Buffer.byteLength(data, encoding) : data.byteLength;
-      checkBlockCount(Math.ceil(size / this.#parts.blockBytes));
+  #admitWrite(
+    name: string,
+    path: string,
+    given: WriteFileOptions | BufferEncoding,
+    data?: FileData,
+  ): AdmittedWrite {
+    try {
+      const options: WriteFileOptions = optionsOf(given);
+      this.#admit(path, options, allowed.write);
+      warnOfUndefinedConditions(name, options);
+      const encoding = encodingOf(options);
+      if (typeof data === 'string' || ArrayBuffer.isView(data)) {
+        const size = typeof data === 'string' ? Buffer.byteLength(data, encoding) : data.byteLength;
+        checkBlockCount(Math.ceil(size / this.#parts.blockBytes));
+      }
+      const { ifRevision } = conditionsOf(options);
+      return { ifRevision, encoding, call: this.#lifetime.call(options) };
+    } catch (error) {
+      discardSource(data);
+      throw error;
     }
-    const { ifRevision } = conditionsOf(options);
-    return { ifRevision, encoding, call: this.#lifetime.call(options) };
   }
 }
 

@@ -2,12 +2,11 @@
 import { Readable } from 'node:stream';
 import { CodedError } from '@quorate/core';
 import type { Call } from '../client/call.ts';
+import { discard, isAsyncIterable, isSourceData, Source } from '../client/source.ts';
 import { invalid } from '../limits.ts';
 import { type IdleLimits, IdleTimer, uploadTimedOut } from './idle-timer.ts';
 import type { FileData } from './options.ts';
 import type { Upload } from './upload.ts';
-
-type Source = Iterator<unknown> | AsyncIterator<unknown>;
 
 const allowedData = 'a string, bytes, or a stream or iterable of these';
 
@@ -28,10 +27,15 @@ export async function pour(
   encoding: BufferEncoding | undefined,
   upload: Upload,
   call: Call,
-  limits: IdleLimits,
+  limits: IdleLimits & { readonly blockBytes: number },
 ): Promise<void> {
-  if (typeof data === 'string' || ArrayBuffer.isView(data)) return upload.write(bytesOf(data, encoding));
-  const source = take(data);
+  if (typeof data === 'string') return upload.write(bytesOf(data, encoding));
+  if (ArrayBuffer.isView(data)) {
+    const bytes = bytesOf(data, encoding);
+    // The upload copies only the first block during the call, and the app may reuse its buffer after that.
+    return upload.write(bytes.length > limits.blockBytes ? bytes.slice() : bytes);
+  }
+  using source = take(data);
   // The app may have read a header from a stream and pass the rest, so a used source is rejected only if it is empty.
   let seemsConsumed = haveGivenData.has(data) || (data instanceof ReadableStream && wasRead(data));
   using idle = new IdleTimer(limits, (idleMs) => {
@@ -39,19 +43,23 @@ export async function pour(
   });
   try {
     for (;;) {
-      const { done, value } = await call.unlessAborted(async () => source.next());
+      const { done, value } = await call.unlessAborted(() => source.next());
       if (done === true) break;
       seemsConsumed = false;
       if (isAsyncIterable(data)) haveGivenData.add(data);
       await idle.during(upload.write(bytesOf(value, encoding)));
     }
   } catch (error) {
-    // Not awaited: a generator returns only after the item that it waits for.
-    void Promise.resolve(source.return?.()).catch(() => undefined);
+    // This includes the request of a server, so that a sender that has stalled loses its connection.
     if (data instanceof Readable) data.destroy();
     throw error;
   }
   if (seemsConsumed) throw consumedSource();
+}
+
+/** Closes the source of a write whose arguments were rejected. A retry with it is rejected too. */
+export function discardSource(data: FileData | undefined): void {
+  if (!ArrayBuffer.isView(data)) discard(data, take);
 }
 
 /** The next write from this source is no retry, so it may be empty, as a queue that was drained is. */
@@ -81,37 +89,13 @@ function wasRead(stream: object): boolean {
 }
 
 function take(data: object): Source {
-  if (!isAsyncIterable(data) && !isIterable(data)) throw invalid('data', data, allowedData);
-  if (isConsumed(data)) throw consumedSource();
+  if (!isSourceData(data)) throw invalid('data', data, allowedData);
+  if (isConsumed(data) || (data instanceof ReadableStream && data.locked)) throw consumedSource();
   const isStream = data instanceof ReadableStream || 'readableEnded' in data;
-  const source = iteratorOf(data);
-  if (taken.has(source)) throw consumedSource();
-  taken.add(isStream ? data : source);
+  const source = new Source(data);
+  if (taken.has(source.iterator)) throw consumedSource();
+  taken.add(isStream ? data : source.iterator);
   return source;
-}
-
-function iteratorOf(data: Iterable<unknown> | AsyncIterable<unknown>): Source {
-  // Unlike its iterator, its reader can be cancelled while it waits.
-  if (data instanceof ReadableStream) {
-    if (data.locked) throw consumedSource();
-    const reader = data.getReader();
-    return {
-      next: async () => {
-        const { done, value } = await reader.read();
-        return { done, value };
-      },
-      return: () => reader.cancel().then(() => ({ done: true, value: undefined })),
-    };
-  }
-  return isAsyncIterable(data) ? data[Symbol.asyncIterator]() : data[Symbol.iterator]();
-}
-
-function isAsyncIterable(data: unknown): data is AsyncIterable<unknown> {
-  return typeof data === 'object' && data !== null && Symbol.asyncIterator in data;
-}
-
-function isIterable(data: unknown): data is Iterable<unknown> {
-  return typeof data === 'object' && data !== null && Symbol.iterator in data;
 }
 
 function bytesOf(chunk: unknown, encoding: BufferEncoding | undefined): Uint8Array {

@@ -8,6 +8,7 @@ import { abortedBy } from '@quorate/core/internal';
 import { Batcher } from '../../client/batcher.ts';
 import type { Call } from '../../client/call.ts';
 import type { Lifetime } from '../../client/lifetime.ts';
+import { Outcome } from '../../client/outcome.ts';
 import { callOptionsOf, type ServiceGroup } from '../../client/service-group.ts';
 import { checkFunction, checkName, checkWhole, invalid } from '../../limits.ts';
 import { type Command, commandKind, type Query } from '../../message.ts';
@@ -60,6 +61,7 @@ import {
   startOf,
   termsOf,
 } from './queue-options.ts';
+import { SpentIds } from './spent-ids.ts';
 
 const pageJobsMax = 1_000;
 /** The id of a tick's job is the name, an @ and a time, and has to be a valid id. */
@@ -76,6 +78,7 @@ export class QueueClient {
   readonly #root: ServiceGroup;
   readonly #orders: Batcher<JobOrder, JobOrder>;
   readonly #waits: JobWaits;
+  readonly #spentIds: SpentIds;
   readonly #environment: Environment;
   /** The caller makes the ids, because a job in a transaction has one before it exists. */
   readonly #idPrefix: string;
@@ -91,6 +94,7 @@ export class QueueClient {
     this.#environment = environment;
     this.#idPrefix = createHash('sha256').update(environment.nonce()).digest('hex').slice(0, 20);
     this.#waits = new JobWaits(root);
+    this.#spentIds = new SpentIds(root);
     this.#orders = new Batcher<JobOrder, JobOrder>({
       clock: root.clock,
       outstandingMax: defaultSessionLimitsOfClient.outstandingMax,
@@ -111,8 +115,8 @@ export class QueueClient {
   }
 
   enqueue(task: URL, input: unknown, options: EnqueueOptions): Promise<string> {
-    // An error in the executor rejects the promise. The job joins a transaction before this returns.
-    return new Promise((resolve, reject) => {
+    // Not async, because the job has to join a transaction before this returns.
+    try {
       const timeoutMs = this.#lifetime.admit(options, allowedOptions.enqueue);
       const terms = termsOf(this.moduleOf(task), options);
       const { 0: delayMs, 1: runAtMs } = startOf(options);
@@ -121,13 +125,16 @@ export class QueueClient {
       const { id = `${this.#idPrefix}-${(++this.#lastId).toString(36)}`, transaction, signal } = options;
       const hash = options.id === undefined ? '' : hashOfJob(terms[termAt.module], stored);
       const order = [id, hash, stored, delayMs, runAtMs, terms] as const;
-      if (transaction === undefined)
-        return this.#orders.add(
-          order,
-          { resolve: () => resolve(id), reject },
-          this.#root.clock.nowMs() + timeoutMs,
-          signal,
-        );
+      if (transaction === undefined) {
+        const enqueued = new Outcome<string>();
+        const receiver = {
+          resolve: () => enqueued.resolve(id),
+          reject: (error: unknown) => enqueued.reject(error),
+        };
+        if (options.id !== undefined) this.#spentIds.check(id, enqueued.promise);
+        this.#orders.add(order, receiver, this.#root.clock.nowMs() + timeoutMs, signal);
+        return enqueued.promise;
+      }
       if (!(transaction instanceof Attempt) || !transaction.belongsTo(this.#root))
         throw invalid(
           'transaction',
@@ -136,8 +143,12 @@ export class QueueClient {
         );
       if (signal?.aborted === true) throw abortedBy(signal);
       transaction.enqueue(order);
-      resolve(id);
-    });
+      if (options.id !== undefined) this.#spentIds.check(id);
+      return Promise.resolve(id);
+    } catch (error) {
+      const transaction = options?.transaction;
+      return transaction instanceof Attempt ? transaction.rejectWrite(error) : Promise.reject(error);
+    }
   }
 
   /** Creates the jobs of an outbox that have not been created before. It is safe to repeat. */
@@ -268,7 +279,8 @@ export class QueueClient {
     }
     const order = { name, hash: hashOf(fields), ...fields };
     const unplanned = await this.#propose<Unplanned | null>([commandKind.schedule, order], call.remaining());
-    if (unplanned) await planTick(this.#root, unplanned, call);
+    // The schedule is stored, so the call has succeeded. If its first tick is not planned here, a worker plans it.
+    if (unplanned) await planTick(this.#root, unplanned, call).catch(() => undefined);
   }
 
   async unschedule(name: string, options: CallOptions): Promise<boolean> {
@@ -319,8 +331,10 @@ export class QueueClient {
 
   /** After the jobs that were enqueued before, even if those calls were not awaited. */
   #propose<Result>(command: Command, options: CallOptions): Promise<Result> {
-    this.#orders.flush();
-    return this.#root.propose(command, callOptionsOf(options));
+    return this.#spentIds.inOrder(() => {
+      this.#orders.flush();
+      return this.#root.propose(command, callOptionsOf(options));
+    });
   }
 }
 

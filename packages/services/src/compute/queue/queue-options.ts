@@ -31,7 +31,7 @@ export interface QueuedJobOptions extends CallOptions {
 
 /** Options for {@link Jobs.enqueue}. */
 export interface EnqueueOptions extends QueuedJobOptions {
-  /** Deduplicates the job: while a job with this id exists, no other is created. Default: a new unique id. */
+  /** Deduplicates the job: while a job with this id is kept, in any state, the call changes nothing. Default: a new unique id. */
   readonly id?: string;
   /** The argument of a {@link Kv.transact} function. The job exists if and only if that transaction commits. */
   readonly transaction?: Transaction;
