@@ -23,6 +23,7 @@ export interface Plan {
   readonly parent?: Life;
   readonly pool?: Pool;
   readonly isSequential: boolean;
+  readonly hasSmallMailbox: boolean;
   readonly escalates: boolean;
 }
 

@@ -51,6 +51,7 @@ export class Script {
     const plan = {
       ...place,
       isSequential: turns === 'sequential',
+      hasSmallMailbox: mailbox !== undefined,
       escalates: restart?.beyond === 'escalate',
     };
     const argument = this.journal.plans.push(plan) - 1;
