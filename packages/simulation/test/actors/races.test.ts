@@ -91,7 +91,7 @@ test.each(['plain', 'async'])(
 test('a factory that never settles delays the restart of its parent by at most stopTimeoutMs', () => {
   let starts = 0;
   const parent = defineActor((context) => {
-    if (++starts === 1) context.spawn(defineActor(() => new Promise<never>(() => {})));
+    if (++starts === 1) context.spawn(defineActor<unknown>(() => new Promise<never>(() => {})));
     return { receive: failing };
   });
   return run(parent, async (system, { sleep }) => {
