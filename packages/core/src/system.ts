@@ -10,7 +10,7 @@ import { type Address, checkName, parseAddress } from './actor/address.ts';
 import type { SpawnOptions } from './actor/behavior.ts';
 import { checkMailboxOptions } from './actor/mailbox.ts';
 import { type NodeInspection, NodeRuntime } from './actor/node-runtime.ts';
-import { warnOfUnknown } from './actor/option-warnings.ts';
+import { warnOfSurplus, warnOfUnknown } from './actor/option-warnings.ts';
 import type { PoolOptions } from './actor/pool.ts';
 import { checkRestartPolicy } from './actor/supervision.ts';
 import type { NodeId } from './brand.ts';
@@ -154,7 +154,7 @@ export class ActorSystem {
     checkSystemOptions(options);
     const system = new ActorSystem(options);
     try {
-      const nodes = options.nodes as readonly NodeId[];
+      const nodes = [...options.nodes] as NodeId[];
       await Promise.all(nodes.map((node) => system.#threads.start(node)));
       const pairs = nodes.flatMap((node, at) => nodes.slice(0, at).map((peer) => [node, peer] as const));
       for (const [node, peer] of pairs) await system.#mesh.connect(node, peer);
@@ -220,7 +220,7 @@ export class ActorSystem {
       // The caller gets the same error as from a worker.
       unwrap(await outcomeOfAsync(() => cell.started));
     } else {
-      await this.#placements.spawn(this.#threads.handle(node), name, url, options);
+      await this.#placements.spawn(this.#threads.handle(node), name, url, this.#fixed(options));
     }
     return this.local.ref<M, R>(address);
   }
@@ -244,7 +244,7 @@ export class ActorSystem {
     moduleUrl: URL | string,
     options: PoolOptions = {},
   ): Promise<ActorRef<M, R>> {
-    return this.local.ref<M, R>(await this.#pools.start(name, String(moduleUrl), options));
+    return this.local.ref<M, R>(await this.#pools.start(name, String(moduleUrl), this.#fixed(options)));
   }
 
   /**
@@ -379,7 +379,9 @@ export class ActorSystem {
    * It does not wait for a thread that hangs in a system call; see {@link threadsEnded}. If the process exits while
    * such a thread still hangs, it ends itself with SIGKILL, because Node would wait for the thread forever.
    */
-  stop(): Promise<void> {
+  stop(): Promise<void>;
+  stop(surplus?: unknown): Promise<void> {
+    warnOfSurplus(this.#warn, 'system.stop', surplus, 'pass stopTimeoutMs to ActorSystem.start');
     this.#stopping ??= this.#stop();
     return this.#stopping;
   }
@@ -404,6 +406,17 @@ export class ActorSystem {
     await stopping;
     this.#pools.end();
     if (this.#ownsLocal) await this.local.stop();
+  }
+
+  /** The argument is sent later, and again at each restart. A cluster does not change the arguments that it passes. */
+  #fixed<Options extends { readonly argument?: unknown }>(options: Options): Options {
+    if (!this.local.isStandalone || typeof options?.argument !== 'object') return options;
+    try {
+      return { ...options, argument: structuredClone(options.argument) };
+    } catch {
+      // The spawn reports an argument that cannot be cloned.
+      return options;
+    }
   }
 
   #has(node: string): boolean {

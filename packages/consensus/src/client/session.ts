@@ -4,6 +4,7 @@
  * Commands are collected until the end of the turn and sent as batches. A batch is encoded once and retried with the
  * same bytes until it is answered or no caller waits for it.
  */
+
 import {
   abortReasonOf,
   CodedError,
@@ -16,6 +17,7 @@ import {
 import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
 import { encodeBatch, sessionNameLengthMax } from '../format/payload.ts';
 import { isShortageOfMixedBatch } from '../format/recognized-texts.ts';
+import { cleanUp } from './cleanup.ts';
 import type { ClientRequest, RequestProgress } from './client-requests.ts';
 import { Queries, type QueryOptions, queryOptionNames, routeOf } from './queries.ts';
 import { type BatchCount, largeBatchCommands, type SessionLimitsOfClient } from './session-limits.ts';
@@ -167,13 +169,14 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   /**
    * Closes the session once the earlier calls have finished. Later calls fail with `ERR_SESSION_EXPIRED`. Resolves when
    * the cluster has removed the session and its name. A session that is never closed is removed after it has been idle
-   * for an hour, or when ten thousand others have been opened.
+   * for an hour, or when ten thousand others have been opened. `signal` and `timeoutMs` limit only the wait.
    *
    * @throws CodedError `ERR_OUTCOME_UNKNOWN`, `ERR_NO_QUORUM`, `ERR_OVERLOADED`, `ERR_ABORTED` or `ERR_STOPPED`. The
    *   cluster may then still have the session. This object rejects calls regardless, and you can retry `close()`.
    */
-  close(options: CallOptions = {}): Promise<void> {
-    return this.#registration.close(options, (call) => this.#watch(call));
+  close(options?: CallOptions): Promise<void> {
+    const start = (own: CallOptions) => this.#registration.close(own, (call) => this.#watch(call));
+    return options === undefined ? start({}) : cleanUp(this.#parts.clock, options, start);
   }
 
   /** Closes the session at the end of an `await using` block. */

@@ -446,8 +446,8 @@ describe('the end of a session', () => {
     hand.answerOpening();
     hand.answerBatch(hand.next(), ['rx']);
     await first;
-    const closed = outcomeOf(hand.session.close({ timeoutMs: 2_000 }));
-    hand.clock.advance(2_100);
+    const closed = outcomeOf(hand.session.close({ timeoutMs: 6_000 }));
+    hand.clock.advance(6_100);
     expect(hand.asked.length).toBeGreaterThan(1);
     expect(await closed).toBe('ERR_OUTCOME_UNKNOWN');
     hand.asked = [];
@@ -476,7 +476,7 @@ describe('the end of a session', () => {
     hand.answerBatch(hand.next(), ['rx']);
     await first;
     const unanswered = outcomeOf(hand.session.close({ timeoutMs: 100 }));
-    hand.clock.advance(200);
+    hand.clock.advance(5_100);
     expect(await unanswered).toBe('ERR_OUTCOME_UNKNOWN');
     hand.asked = [];
     const closed = hand.session.close();
@@ -491,9 +491,21 @@ describe('the end of a session', () => {
     const before = outcomeOf(hand.session.propose('x', { timeoutMs: 5_000 }));
     const closed = outcomeOf(hand.session.close({ timeoutMs: 500 }));
     hand.clock.advance(600);
-    expect(await closed).toBe('ERR_NO_QUORUM');
+    expect(await closed).toBe('ERR_OUTCOME_UNKNOWN');
     hand.clock.advance(5_000);
     expect(await before).toBe('ERR_NO_QUORUM');
+  });
+
+  test('continues after its caller has stopped waiting', async () => {
+    hand.leads('a');
+    const first = hand.session.propose('x');
+    const closed = outcomeOf(hand.session.close({ timeoutMs: -1 }));
+    hand.clock.advance(2);
+    expect(await closed).toBe('ERR_OUTCOME_UNKNOWN');
+    hand.answerOpening();
+    hand.answerBatch(hand.next(), ['rx']);
+    await first;
+    answerClose();
   });
 
   test('is given up with everything else when the client stops', async () => {

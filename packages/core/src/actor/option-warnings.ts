@@ -29,8 +29,8 @@ export function warnOfSurplus(warn: Warn, call: string, surplus: unknown, advice
   const prototype: unknown = Object.getPrototypeOf(surplus);
   // The test is not against `Object.prototype`, because a test runner such as Jest has its own.
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return;
-  for (const name of Object.keys(surplus))
-    warn(`${call} takes no options, so ${name} is ignored${advice === undefined ? '' : `: ${advice}`}.`);
+  const names = Object.keys(surplus).slice(0, 5).join(', ');
+  if (names !== '') warn(`${call} takes no options, so ${names} is ignored${advice ? `: ${advice}` : ''}.`);
 }
 
 export function warnOfInvalid(

@@ -1,10 +1,9 @@
 /** The public API of jobs. */
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+import { cleanUp, environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode, inTime } from '@quorate/core';
 import { copyOfOptions } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
-import { cleanUp } from '../client/cleanup.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { discard, isAsyncIterable, isSourceData, Source, type SourceData } from '../client/source.ts';
@@ -155,7 +154,7 @@ export class Jobs implements AsyncDisposable {
     if (typeof cluster.spawn !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
     const queues = options.work === undefined ? undefined : queueNamesOf(options.work);
-    const argument = await settingsOf(cluster, options, call);
+    const argument = await settingsOf(cluster, copyOfOptions(options), call);
     const root = await openRoot(cluster, call);
     if (!isClient(cluster)) await suspendEarlierJobs(root, call);
     const module = new URL('./threaded-worker.js', import.meta.url);

@@ -1,11 +1,10 @@
 /** The public API of the file store. */
 import type { Readable, Writable } from 'node:stream';
 import type { ActorSource, CallOptions } from '@quorate/consensus';
-import { environmentOf, notOnEtcd } from '@quorate/consensus/internal';
+import { cleanUp, environmentOf, notOnEtcd } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
 import { copyOfOptions, Turns, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
-import { cleanUp } from '../client/cleanup.ts';
 import { conditionsOf, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { OwnLeases } from '../lease/own-leases.ts';

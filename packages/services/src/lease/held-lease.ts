@@ -4,10 +4,10 @@
  */
 
 import type { CallOptions } from '@quorate/consensus';
+import { cleanUp } from '@quorate/consensus/internal';
 import { type Clock, CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
-import { cleanUp } from '../client/cleanup.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Lease } from './lease.ts';

@@ -1,10 +1,9 @@
 /** A granted lock on the client's side: it notifies the app before the lock can be lost. */
 import type { CallOptions } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { cleanupLimitsOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';
-import { cleanupLimitsOf } from '../client/cleanup.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import type { LockWish } from '../message.ts';

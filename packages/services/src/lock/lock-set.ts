@@ -1,8 +1,8 @@
 /** Several locks that are acquired and released together. */
 import type { CallOptions } from '@quorate/consensus';
+import { cleanupLimitsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
-import { cleanupLimitsOf } from '../client/cleanup.ts';
 import type { Lock } from './lock.ts';
 
 /** The locks that {@link Locks.acquireAll} has acquired. Release them with `release()` or `await using`. */

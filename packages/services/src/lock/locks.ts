@@ -1,10 +1,9 @@
 /** The public API of locks, semaphores and barriers. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+import { cleanUp, environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode } from '@quorate/core';
 import { copyOfOptions, warnOfSurplus, warnOnce } from '@quorate/core/internal';
 import type { Call, CallLimits } from '../client/call.ts';
-import { cleanUp } from '../client/cleanup.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { pagesOf } from '../client/pages.ts';
 import type { ServiceGroup } from '../client/service-group.ts';

@@ -1,7 +1,7 @@
 /** The public API of the name service: a tree of small files with advisory locks, as in Chubby. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
+import { cleanUp } from '@quorate/consensus/internal';
 import type { CallLimits } from '../client/call.ts';
-import { cleanUp } from '../client/cleanup.ts';
 import { conditionsOf, type GuardOptions, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { pagesOf } from '../client/pages.ts';

@@ -1,5 +1,6 @@
 /** What the function of a transaction gets. */
 
+import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
 import { firstKeywordOf } from '../engine/allowed.ts';
 import { objectsOf, type SqlParameters, type SqlResult, type SqlRow } from '../engine/values.ts';
 import { failed } from '../side/failure.ts';
@@ -19,6 +20,8 @@ export interface SqlTransaction {
 type Run = OpenTransaction['run'];
 type Scope = { readonly isOpen: boolean };
 
+const whereOptionsBelong = 'pass options to db.transaction';
+
 /** Gives `body` a `tx` that ends with it, so that no late statement outlives the rollback of its savepoint. */
 export async function withTransaction<T>(
   runInParent: Run,
@@ -35,7 +38,8 @@ export async function withTransaction<T>(
           }),
         )
       : runInParent(text, values);
-  const runOwn: Run = async (text, values) => {
+  const runOwn = async (text: string, values?: SqlParameters, surplus?: unknown): ReturnType<Run> => {
+    warnOfSurplus(warnOnce, 'a statement of tx', surplus, whereOptionsBelong);
     const isConcurrent = hasSavepoint && !enclosing.getStore()?.includes(savepoints.at(-1) as Scope);
     if (isConcurrent && firstKeywordOf(text) !== 'select')
       throw failed({
@@ -44,7 +48,8 @@ export async function withTransaction<T>(
       });
     return run(text, values);
   };
-  const transaction: SqlTransaction['transaction'] = async (nested) => {
+  const transaction: SqlTransaction['transaction'] = async (nested, surplus?: unknown) => {
+    warnOfSurplus(warnOnce, 'tx.transaction', surplus, whereOptionsBelong);
     // Otherwise the rollback of one would silently undo writes of the other.
     if (hasSavepoint)
       throw failed({
@@ -69,7 +74,7 @@ export async function withTransaction<T>(
     const result = await body({
       run: runOwn,
       transaction,
-      query: async (text, values) => objectsOf(await runOwn(text, values)),
+      query: async (text, values, surplus?: unknown) => objectsOf(await runOwn(text, values, surplus)),
     });
     if (hasSavepoint)
       throw failed({

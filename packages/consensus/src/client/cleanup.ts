@@ -1,0 +1,49 @@
+/** `release`, `revoke` and `close` always start. The caller's signal and deadline limit only the wait for them. */
+import { atDeadline, type Clock, CodedError, type Timer } from '@quorate/core';
+import { abortedBy, whenAborted } from '@quorate/core/internal';
+import { type CallOptions, callTimeoutMsDefault, timeoutMsOf } from './waiting-call.ts';
+
+/**
+ * Checks the options of a cleanup, starts it at once, and waits for it as long as they allow.
+ * @param start gets the options for its own calls, which have no signal and at least the default timeout
+ * @param names the options that the call has, if it has more than `timeoutMs` and `signal`
+ * @throws CodedError ERR_ABORTED or ERR_OUTCOME_UNKNOWN if the wait ends first; ERR_OPTION_INVALID before the start
+ */
+export async function cleanUp(
+  clock: Clock,
+  options: CallOptions,
+  start: (own: CallOptions) => Promise<unknown>,
+  names?: readonly string[],
+): Promise<void> {
+  const { timeoutMs, signal } = cleanupLimitsOf(options, names);
+  const running = start({ timeoutMs: Math.max(timeoutMs ?? 0, callTimeoutMsDefault) });
+  let timer: Timer | undefined;
+  let stopListening: (() => void) | undefined;
+  try {
+    await new Promise((resolve, reject) => {
+      running.then(resolve, reject);
+      if (timeoutMs !== undefined) timer = atDeadline(clock, timeoutMs, () => reject(cleanupUnanswered()));
+      // The rejection is deferred, so that a cleanup which has nothing to wait for succeeds.
+      const abort = (): void => clock.defer(() => reject(abortedBy(signal, abortedLine)));
+      if (signal !== undefined) stopListening = whenAborted(signal, abort);
+    });
+  } finally {
+    timer?.cancel();
+    stopListening?.();
+  }
+}
+
+/** A computed `timeoutMs` may have run out, which must not prevent the cleanup. @throws CodedError ERR_OPTION_INVALID */
+export function cleanupLimitsOf(options: CallOptions, names?: readonly string[]): CallOptions {
+  const hasRunOut = typeof options?.timeoutMs === 'number' && options.timeoutMs <= 0;
+  const limits = hasRunOut ? { ...options, timeoutMs: 1 } : options;
+  timeoutMsOf(limits, names);
+  return limits;
+}
+
+const abortedLine = 'the wait was aborted, and the cleanup continues in the background';
+
+function cleanupUnanswered(): CodedError {
+  const line = 'timed out waiting for the cleanup, which continues in the background';
+  return new CodedError('ERR_OUTCOME_UNKNOWN', line, {});
+}

@@ -1,0 +1,116 @@
+/** An app with every service, on the real `Cluster` in a simulated process. */
+import { type ClusterOptions, defineServiceActor, defineStateMachine } from '@quorate/consensus';
+import { Database } from '@quorate/consensus/sql';
+import { databaseService } from '@quorate/consensus/sql/internal';
+import { defineActor } from '@quorate/core';
+import type { World } from '@quorate/simulation/internal';
+import {
+  AvailableKv,
+  DurableActors,
+  defineDurableActor,
+  defineTask,
+  Files,
+  Jobs,
+  Kv,
+  Locks,
+  Names,
+} from '../../src/index.ts';
+import { builtInServices, simulatedWorkerModules } from '../../src/internal.ts';
+
+export const patient = { timeoutMs: 60_000 };
+export const ttlMs = 5_000;
+export const etcd = { endpoints: ['http://etcd:2379'], prefix: '/app' };
+
+export const urls = {
+  journal: new URL('simulated:journal'),
+  box: new URL('simulated:box'),
+  echo: new URL('simulated:echo'),
+  serviceEcho: new URL('simulated:service-echo'),
+  /** Stores its input under the input's id, and returns it. */
+  keep: new URL('keep.js', import.meta.url),
+  fail: new URL('fail.js', import.meta.url),
+};
+
+export const machines = {
+  stateMachine: urls.journal,
+  stateMachines: { journal: urls.journal, box: urls.box },
+};
+
+export interface Value {
+  readonly id: string;
+  readonly items: number[];
+}
+
+const journal = defineStateMachine({ version: 1 }, () => {
+  let values = new Map<string, Value>();
+  return {
+    apply: (value: Value) => void values.set(value.id, value),
+    query: ({ id }: Pick<Value, 'id'>) => values.get(id) ?? false,
+    snapshot: () => [...values],
+    restore(saved) {
+      values = new Map(saved as [string, Value][]);
+    },
+  };
+});
+
+export const box = defineDurableActor({
+  state: { value: false as Value | false },
+  methods: {
+    keep({ state }, value: Value) {
+      state.value = value;
+    },
+  },
+});
+
+const echo = ({ argument }: { readonly argument: unknown }) => ({
+  receive: (message: unknown) => message ?? argument,
+});
+
+const modules = {
+  [urls.journal.href]: journal,
+  [urls.box.href]: box,
+  [urls.echo.href]: defineActor(echo),
+  [urls.serviceEcho.href]: defineServiceActor(echo),
+  ...simulatedWorkerModules([
+    [
+      urls.keep,
+      defineTask((value: Value, { put }) => {
+        put(value.id, value);
+        return value;
+      }),
+    ],
+    [urls.fail, defineTask(() => Promise.reject(new Error('it always fails')))],
+  ]),
+};
+
+export interface Setting {
+  readonly storage: NonNullable<ClusterOptions['storage']>;
+  readonly shards?: number;
+}
+
+export type App = Awaited<ReturnType<typeof startApp>>;
+
+export async function startApp(world: World, { storage, shards }: Setting, warn: (line: string) => void) {
+  const spawn = () =>
+    world.machine('host').spawn({
+      modules,
+      services: [...builtInServices, databaseService],
+      onEvent: ({ event }, line) => event === 'warning' && warn(line),
+    });
+  const process = spawn();
+  const cluster = await process.start({ storage, ...machines });
+  const withPeers = <T>(open: () => Promise<T>) => (cluster.isOnEtcd ? (undefined as never) : open());
+  const kv = await Kv.open(cluster, { ...patient, ...(shards && { shards }) });
+  const [locks, names, jobs, boxes, db, group, files, available] = await Promise.all([
+    Locks.open(cluster, { ...patient, ttlMs }),
+    Names.open(cluster, { ...patient, ttlMs }),
+    Jobs.open(cluster, { ...patient, ttlMs, concurrency: 4 }),
+    DurableActors.open(cluster, 'box', box, patient),
+    Database.open(cluster, 'db', patient),
+    cluster.openGroup('journal', { ...patient, stateMachine: urls.journal }),
+    withPeers(() => Files.open(cluster, { ...patient, ttlMs, blockBytes: 1_024, smallFileBytes: 0 })),
+    withPeers(() => AvailableKv.open(cluster, patient)),
+  ]);
+  await db.run('create table if not exists t (id, bytes)', [], patient);
+  return { world, spawn, process, cluster, kv, locks, names, jobs, boxes, db, group, files, available };
+}
