@@ -20,14 +20,11 @@ export async function reportOnEtcd(
   return inTime(systemClock, timeoutMs, report, late).finally(() => store.close());
 }
 
-export function etcdReportLines({
-  prefix,
-  clusterId,
-  state,
-  instances,
-  groups,
-  problems,
-}: PrefixReport): string[] {
+/** @param more lines for the end of the summary */
+export function etcdReportLines(
+  { prefix, clusterId, state, instances, groups, problems }: PrefixReport,
+  more: readonly string[] = [],
+): string[] {
   const instanceRows = instances.map(({ name, release = '0.1.0', versions }) => [
     name,
     versions.join(', ') || '-',
@@ -44,6 +41,7 @@ export function etcdReportLines({
     ...field('Cluster', clusterId),
     ...field('State', state),
     ...field('Instances', String(instances.length)),
+    ...more,
     ...(instances.length === 0 ? [] : ['', ...table([['instance', 'versions', 'quorate'], ...instanceRows])]),
     '',
     ...table([['group', 'records', 'in snapshot', 'snapshot size'], ...groupRows]),

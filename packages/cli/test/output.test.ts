@@ -19,13 +19,16 @@ test('the status fits into 80 columns, and has no control characters', () => {
       warnings: [`node a ${escapes}`],
     },
     releases: { a: '0.2.0' },
+    rollbackTo: ['0.2.0', '0.3.0'],
     nodes: {
       a: { ...numbers, role: 'leader', address: `${'long.'.repeat(20)}example:7400` },
       b: { ...numbers, role: 'unreachable', address: escapes },
     },
   });
   expect(lines.filter((line) => line.length > 80 || unprintable.test(line))).toEqual([]);
-  expect(lines.join('\n')).toMatch(/\nTolerates +1 failure\n.*\nWarning +node a/s);
+  expect(lines.join('\n')).toMatch(
+    /\nTolerates +1 failure\nRollback +possible, to Quorate 0.2.0 or 0.3.0\n.*\nWarning +node a/s,
+  );
   expect(lines.join('\n')).toMatch(
     /leader +2 +9 +8 +120 +0\.2\.0\n[\s\S]*unreachable +- +- +- +- +-\n\nProblem +node b has failed/,
   );

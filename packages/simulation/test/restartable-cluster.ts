@@ -12,7 +12,10 @@ export const names = ['a', 'b', 'c'] as NodeId[];
 export const [a, b, c] = names as [NodeId, NodeId, NodeId];
 
 export interface Code
-  extends Pick<OpenNodeOptions, 'levelMax' | 'hasRemoteMembers' | 'nodeVersion' | 'acceptReplayedState'> {
+  extends Pick<
+    OpenNodeOptions,
+    'levelMax' | 'loadMachine' | 'hasRemoteMembers' | 'nodeVersion' | 'acceptReplayedState'
+  > {
   /** Whether a command is returned instead of being added, and `date` returns a Date. Default false. */
   readonly echoes?: boolean;
   /** What a command adds. */
@@ -104,8 +107,15 @@ export function restartableCluster(algorithm: string, setup: Setup = {}) {
       code = given;
       failures.clear();
       for (const node of nodes) cluster.begin(node);
-      const { levelMax, hasRemoteMembers, nodeVersion, acceptReplayedState } = given;
-      const told = { diskId: undefined, levelMax, hasRemoteMembers, nodeVersion, acceptReplayedState };
+      const { levelMax, loadMachine, hasRemoteMembers, nodeVersion, acceptReplayedState } = given;
+      const told = {
+        diskId: undefined,
+        levelMax,
+        loadMachine,
+        hasRemoteMembers,
+        nodeVersion,
+        acceptReplayedState,
+      };
       await finish(Promise.allSettled(nodes.map((node) => cluster.node(node).open(told))));
     },
     kill(nodes = names): void {

@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import type { EtcdData } from '../config/cluster-options.ts';
 import { counted, field, table } from '../layout.ts';
 import { print } from '../output.ts';
+import { type RollbackTo, rollbackLines, rollbackOf } from '../rollback.ts';
 import { type ClientFlags, clientCommand, type Limits, withCluster } from './client-command.ts';
 
 const help = `
@@ -13,6 +14,7 @@ client secret is enough; QUORATE_SECRET takes precedence over the file.
 With three or more members, the health ok means that any one of them may stop
 now. "Tolerates" is the number of members that may still fail before the
 weakest shard loses its quorum or a file loses its last copy.
+"Rollback" says whether an earlier release of Quorate can still open the data.
 
 The table describes the default group, except for "behind": the entries that a
 member has yet to apply in all groups, if it needs more than a moment for them.
@@ -61,40 +63,48 @@ async function statusOfMembers(
   { timeoutMs = healthMsMax, signal }: Limits,
 ): Promise<Status> {
   const withinMs = Math.max(healthMsMin, Math.min(timeoutMs, healthMsMax));
-  const [health, releases] = await Promise.all([
+  const [health, surveys] = await Promise.all([
     cluster.health({ timeoutMs: withinMs, signal }),
-    releasesOf(cluster, withinMs / 2),
+    surveysOf(cluster, withinMs / 2),
   ]);
-  const report = { health, ...cluster.status(), releases };
+  // Only 0.1.0 does not tell its release.
+  const releases = Object.fromEntries(surveys.map(([node, survey]) => [node, survey?.release ?? '0.1.0']));
+  // Without a quorum, the members that answer may have missed the upgrade.
+  const rollbackTo =
+    health.status === 'unavailable' ? null : await rollbackOf(surveys.map(([, survey]) => survey?.formats));
+  const report = { health, ...cluster.status(), releases, rollbackTo };
   const { lostMajorityAdvice } = await import('../lost-majority.ts');
   const advice = health.status === 'unavailable' ? lostMajorityAdvice(report) : undefined;
   const lines = [...statusLines(report), ...(advice === undefined ? [] : field('Next', advice))];
   return { report, lines, isOk: health.status === 'ok' };
 }
 
-/** The version of Quorate of each member that answers. Only 0.1.0 does not tell its own. */
-async function releasesOf(cluster: Cluster, timeoutMs: number): Promise<Releases> {
+/** Of each member that answers. */
+async function surveysOf(cluster: Cluster, timeoutMs: number) {
   const { observerOf } = await import('@quorate/consensus/internal');
   const answers = [...(await observerOf(cluster).survey([0], timeoutMs))];
-  return Object.fromEntries(
-    answers.flatMap(([node, answer]) =>
-      typeof answer === 'string' ? [] : [[node, answer.survey?.release ?? '0.1.0']],
-    ),
+  return answers.flatMap(([node, answer]) =>
+    typeof answer === 'string' ? [] : [[node, answer.survey] as const],
   );
 }
 
 async function statusOnEtcd({ etcd }: EtcdData, limits: Limits): Promise<Status> {
   const { etcdReportLines, reportOnEtcd } = await import('../etcd-report.ts');
   const report = await reportOnEtcd(etcd, { verifies: false, timeoutMs: etcdMsMax, ...limits });
+  const rollbackTo = await rollbackOf(report.instances.map(({ formatsInUse }) => formatsInUse));
   return {
-    report,
-    lines: etcdReportLines(report),
+    report: { ...report, rollbackTo },
+    lines: etcdReportLines(report, rollbackLines(rollbackTo)),
     isOk: report.state === 'open' && report.problems.length === 0,
   };
 }
 
 export function statusLines(
-  report: ClusterStatus & { readonly health: ClusterHealth; readonly releases: Releases },
+  report: ClusterStatus & {
+    readonly health: ClusterHealth;
+    readonly releases: Releases;
+    readonly rollbackTo: RollbackTo;
+  },
 ): string[] {
   const { health, leader, epoch, algorithm, members, nodes, releases } = report;
   const { problems, warnings = [], failuresTolerated = 0 } = health;
@@ -115,6 +125,7 @@ export function statusLines(
     ...field('Leader', leader ?? 'none'),
     ...field('Epoch', `${epoch}: ${algorithm} on ${members.join(', ')}`),
     ...field('Tolerates', counted(failuresTolerated, 'failure')),
+    ...rollbackLines(report.rollbackTo),
     '',
     ...table([['node', 'role', 'term', 'committed', 'applied', 'behind', 'quorate'], ...rows]),
     ...(problems.length + warnings.length === 0 ? [] : ['']),

@@ -1,6 +1,6 @@
 /** The processes of a cluster under test: members, clients and an operator, each with its own release. */
 import { execFileSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspectDirectory } from '@quorate/consensus';
@@ -158,12 +158,7 @@ export class Deployment {
 
   /** The distinct levels and versions of all replicas, as `quorate inspect` reads them from the disks. */
   async inForce(): Promise<{ levels: number[]; app: number[]; services: number[] }> {
-    const reports = await Promise.all(
-      this.members.map(({ name }) => inspectDirectory(this.#directoryOf(name))),
-    );
-    const replicas = reports.flatMap((report) =>
-      report.kind === 'cluster' ? report.nodes.flatMap(({ groups }) => groups) : [],
-    );
+    const replicas = await this.#replicas();
     const distinct = (numbers: number[]): number[] => [...new Set(numbers)].sort();
     return {
       levels: distinct(replicas.map(({ level }) => level)),
@@ -174,12 +169,35 @@ export class Deployment {
     };
   }
 
+  /** The line of `quorate status` about the way back. */
+  async rollback(): Promise<string | undefined> {
+    const status = this.command('status');
+    await status.ended;
+    return readFileSync(join(this.#options.folder, 'commands.log'), 'utf8')
+      .match(/(?<=^Rollback +)\S.*/gm)
+      ?.at(-1);
+  }
+
+  /** The members of each group, such as `a b c`. */
+  async placements(): Promise<string[]> {
+    return (await this.#replicas()).map(({ members }) => members.join(' '));
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.#children].map((child) => child.end('SIGKILL')));
   }
 
   get #nodes(): Record<string, string | undefined> {
     return Object.fromEntries(this.members.map(({ name, address }) => [name, address]));
+  }
+
+  async #replicas() {
+    const reports = await Promise.all(
+      this.members.map(({ name }) => inspectDirectory(this.#directoryOf(name))),
+    );
+    return reports.flatMap((report) =>
+      report.kind === 'cluster' ? report.nodes.flatMap(({ groups }) => groups) : [],
+    );
   }
 
   #directoryOf(name: string): string {
@@ -224,7 +242,7 @@ export class Deployment {
     return {
       options: role === 'embedded' ? { ...member, stateMachine: pathToFileURL(stateMachine) } : connection,
       ...upkeep,
-      kv: { lostAfterMs, shards: 3, replicas: 3 },
+      kv: { lostAfterMs, shards: this.members.length, replicas: 3 },
       usesCents: app === 2,
       ttlMs,
     };

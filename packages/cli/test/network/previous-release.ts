@@ -8,22 +8,24 @@ import { promisify } from 'node:util';
 export const workingTree = resolve(import.meta.dirname, '../../../..');
 
 export interface Release {
+  readonly name: string;
   readonly commit: string;
   readonly level: number;
   readonly servicesVersion: number;
   readonly hasSqlTransactions: boolean;
 }
 
-/** 0.3.0 */
 export const previous: Release = {
+  name: '0.3.0',
   commit: 'a29eb0ae',
   level: 4,
   servicesVersion: 5,
   hasSqlTransactions: true,
 };
 
-/** 0.2.0, the oldest release whose members and clients are supported. */
+/** The oldest release whose members and clients are supported. */
 export const oldest: Release = {
+  name: '0.2.0',
   commit: '4c789949',
   level: 3,
   servicesVersion: 4,

@@ -15,6 +15,7 @@ const timeoutMs = 30_000;
 
 async function underLoad(
   algorithm: string,
+  names: string,
   members: Omit<Machine, 'name'>,
   clients: readonly Machine[],
   previousBuild?: string,
@@ -27,9 +28,9 @@ async function underLoad(
       console.log([...deployment.problems, `logs and data: ${folder}`].join('\n'));
     else rmSync(folder, { recursive: true });
   });
-  const addresses = await freeAddresses(3);
+  const addresses = await freeAddresses(names.length);
   await deployment.found([
-    ...addresses.map((address, at) => ({ ...members, name: 'abc'.charAt(at), address })),
+    ...addresses.map((address, at) => ({ ...members, name: names.charAt(at), address })),
     ...clients,
   ]);
   const load = new Load(deployment, seededRandom(1), [timeoutMs]);
@@ -69,6 +70,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     const client: Machine = { name: 'client', role: 'client', ...release };
     const { deployment, restart, expectNoFailure } = await underLoad(
       algorithm,
+      'abc',
       { role: 'embedded', ...release },
       [client],
     );
@@ -87,7 +89,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     ['previous', previous],
     ['oldest supported', oldest],
   ] as const)(
-    'no call of an old or a new client fails during an upgrade from the %s release',
+    'no call of an old or a new client fails during rollbacks and an upgrade from the %s release',
     async ([, release], { skip }) => {
       const build = await buildRelease(release);
       skip(build === undefined, withoutHistory);
@@ -95,6 +97,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       const newClient: Machine = { ...oldClient, name: 'new-client', quorate: 'current' };
       const { deployment, restart, expectNoFailure } = await underLoad(
         algorithm,
+        'abcd',
         { role: 'serve', quorate: 'previous', app: 0 },
         [oldClient, newClient],
         build,
@@ -107,7 +110,17 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         expect(await newClient.child?.call('raiseInTransaction', { timeoutMs: 3_000 })).toMatchObject({
           code: 'ERR_UPGRADE_PENDING',
         });
-      for (const member of deployment.members)
+      const { members } = deployment;
+      // The members of this shard all have the new release before the last member of the cluster does.
+      expect(await deployment.placements()).toContain('a b c');
+      for (let count = 1; count < members.length; count++) {
+        const updated = members.slice(0, count);
+        for (const member of updated) await restart(member, { quorate: 'current' });
+        expect(await deployment.rollback()).toMatch(`possible, to Quorate ${release.name}`);
+        expect(await deployment.inForce()).toEqual(before);
+        for (const member of updated.toReversed()) await restart(member, { quorate: 'previous' });
+      }
+      for (const member of members)
         await restart(member, { quorate: 'current' }, async () => {
           expect(await deployment.inForce()).toEqual(before);
           if (!release.hasSqlTransactions) return;
@@ -118,6 +131,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
             });
         });
       await expect.poll(() => deployment.inForce(), soon).toEqual(after);
+      expect(await deployment.rollback()).toMatch('only from a backup');
       console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 
       // A client of the previous release can also start after the upgrade.

@@ -3,6 +3,7 @@
  * between releases.
  */
 import { type Clock, checkName, optionInvalid } from '@quorate/core';
+import { databaseKey, newestFormats } from '../format/formats.ts';
 import type { GroupMachine, GroupMachines } from '../groups/named-groups.ts';
 import { processServices, type ServiceRegistry } from '../groups/service-registry.ts';
 import { checkModule } from '../options/options.ts';
@@ -13,9 +14,9 @@ import type { Host } from './host.ts';
 
 /** The state machine of `Database`. It is loaded only where a database exists. */
 export const databaseMachine = {
-  key: 'quorate-sql',
+  key: databaseKey,
   /** The newest. */
-  version: 2,
+  version: newestFormats.database,
   module: new URL('../sql/database-machine.js', import.meta.url),
 } as const;
 

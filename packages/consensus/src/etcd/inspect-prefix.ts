@@ -1,5 +1,6 @@
 /** Describes the data under a prefix for `quorate status` and `quorate inspect`. It changes nothing and loads no module. */
 import { type Clock, CodedError, hasCode } from '@quorate/core';
+import type { Formats } from '../format/formats.ts';
 import { describeGroup } from '../format/names.ts';
 import type { LogIndex } from '../protocol.ts';
 import { type Keys, keysOf } from './format/keys.ts';
@@ -21,6 +22,8 @@ export interface PrefixReport {
     readonly name: string;
     readonly release?: string | undefined;
     readonly versions: readonly number[];
+    /** The highest ones that its groups have reached. Absent from releases up to 0.3.0. */
+    readonly formatsInUse?: Formats | undefined;
   }[];
   /** The names of groups are in the state of group 0, which is not loaded. */
   readonly groups: readonly GroupInEtcd[];
@@ -120,11 +123,12 @@ async function verifyRecords(store: StoreRequests, keys: Keys, id: Guard): Promi
 async function instancesIn(store: StoreRequests, keys: Keys): Promise<PrefixReport['instances']> {
   const instances = [];
   for await (const stored of store.scan(keys.instances, { pageKeys: 256 })) {
-    const { name, release, groups } = decodePresence(stored);
+    const { name, release, groups, formatsInUse } = decodePresence(stored);
     // Version 0 stands for no state machine.
     instances.push({
       name,
       release,
+      ...(formatsInUse && { formatsInUse }),
       versions: (new Map(groups).get(0) ?? []).filter((version) => version > 0),
     });
   }

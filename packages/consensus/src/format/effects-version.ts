@@ -4,8 +4,6 @@
 export const effectsVersion = 2 ** 30;
 /** From this version on, a state keeps objects without a prototype. */
 export const newestEffectsVersion: number = effectsVersion + 1;
-/** Every release that has this level also has `newestEffectsVersion`. */
-export const levelOfNewestEffects = 5;
 
 export function logsEffects(version: number | undefined): boolean {
   return version === effectsVersion || version === newestEffectsVersion;

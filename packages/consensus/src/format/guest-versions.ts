@@ -6,6 +6,9 @@ export type Versions = readonly (readonly [key: string, version: number])[];
 /** The key under which `Versions` holds the newest level of the process. Releases up to 0.2.0 omit and ignore it. */
 export const levelKey = '#level';
 
+/** The key for the newest version of durable actors without `version`. Releases up to 0.3.0 omit and ignore it. */
+export const actorsKey = '#actors';
+
 /** Null for a guest of an earlier release of Quorate, which does not tell its versions. */
 export type GuestVersions = readonly (readonly [guest: string, versions: Versions | null])[];
 

@@ -3,6 +3,7 @@
 import type { ErrorCode, ErrorData, NodeId } from '@quorate/core';
 import type { DiskConditions } from '@quorate/storage';
 import type { FirstEpoch } from './epoch.ts';
+import type { Formats } from './formats.ts';
 import type { ReplicaStatus } from './message.ts';
 import type { NodeNetwork } from './roster.ts';
 import type { ReplicaTuning } from './tuning.ts';
@@ -122,6 +123,8 @@ export const surveyedGroupsMax = 256;
 export interface Survey {
   /** The node's version of Quorate. Absent on etcd, and from 0.1.0. */
   readonly release?: string;
+  /** The highest ones that its data has reached. Absent on etcd, and from releases up to 0.3.0. */
+  readonly formats?: Formats;
   /** Of those groups, as far as the node has a replica of them. */
   readonly positions: readonly ReplicaPosition[];
   /**

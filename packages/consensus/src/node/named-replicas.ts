@@ -126,7 +126,7 @@ export class NamedReplicas {
     const isVacant = mayBeElsewhere && logs.length <= 1 && !record.epoch.members.includes(context.node);
     // Written without waiting for the state machine: once this node has left group 0, it cannot tell its role any more.
     if (found === undefined && !isVacant) log.append([epochLogRecord(number, record)], () => undefined);
-    this.#spawn({ name, number, placement, record, isVacant, machine: loadMachine(key) });
+    this.#spawn({ name, number, key, placement, record, isVacant, machine: loadMachine(key) });
   }
 
   #spawn(group: Omit<ReplicaSlotParts, keyof SharedSlotParts>): void {

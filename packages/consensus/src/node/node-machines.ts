@@ -1,6 +1,7 @@
 /** The state machines of the named groups, in the thread of a node. `hosts/local/node-modules.ts` is the app's side. */
 import type { LoadOptions } from '@quorate/core';
-import { type GuestsMessage, levelKey } from '../format/guest-versions.ts';
+import { logsEffects } from '../format/effects-version.ts';
+import { actorsKey, type GuestsMessage, levelKey } from '../format/guest-versions.ts';
 import { foundingLevel, newestLevel } from '../format/level.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
 import { realPlatform } from '../platform/platform.ts';
@@ -124,7 +125,8 @@ export class NodeMachines {
     const older = this.#guests.guests.filter(([, versions]) =>
       keys.some((key) => {
         // A guest may open a group of the app later, with any version. It cannot bring other services than its release has.
-        const unopened = untold === undefined ? from : to;
+        const ofRelease = logsEffects(from) ? new Map(versions).get(actorsKey) : undefined;
+        const unopened = untold === undefined ? (ofRelease ?? from) : to;
         const version =
           versions === null ? (untold ?? from) : (new Map([['', 0], ...versions]).get(key) ?? unopened);
         return version >= from && version < to;

@@ -76,9 +76,15 @@ export class NodeReporter {
     const actorsOf = (group: number) => this.#replicas.get(group)?.state.actorTotals();
     const run = this.#replicas.get(0)?.replica.run;
     const sent = run && { epoch: run.epoch.number, algorithm: run.epoch.algorithm, counts: [...run.sent] };
+    const formats = this.#replicas.get(0)?.decision.inUse;
     return {
       ...this.#metrics(),
-      survey: { ...this.#surveyor.survey(statuses, groups, actorsOf), release, ...(sent && { sent }) },
+      survey: {
+        ...this.#surveyor.survey(statuses, groups, actorsOf),
+        release,
+        ...(sent && { sent }),
+        ...(formats && { formats }),
+      },
     };
   }
 

@@ -25,6 +25,7 @@ import { nodeActorName, replicaActorName } from '../format/names.ts';
 import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
 import type { Protocol } from '../protocol.ts';
+import { ClusterDecision } from '../replica/cluster-decision.ts';
 import { NodeBudgets } from '../replica/node-budgets.ts';
 import {
   type OpenedReplica,
@@ -179,6 +180,10 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     admission: options.admission,
     disk: options.disk,
     budgets: new NodeBudgets(clock),
+    decision: new ClusterDecision(
+      () => replicas.get(0)?.replica.run.epoch.members ?? [],
+      () => host?.wakeAll(),
+    ),
     clockComparison: new ClockComparison(clock, (message) => context.log.warn(message)),
   };
   const { firstVersion = machine.version } = options;

@@ -5,6 +5,7 @@
 import {
   type ActorContext,
   type ActorRef,
+  type Address,
   type Behavior,
   CodedError,
   type ErrorCode,
@@ -15,8 +16,11 @@ import {
   type Timer,
 } from '@quorate/core';
 import { type EpochRecord, epochLogRecord, isEstablished, type NextEpoch } from '../format/epoch.ts';
+import { builtInKindOf, newestFormats } from '../format/formats.ts';
 import type { GroupId } from '../format/group-catalog.ts';
 import type { ReplicaMessage, ReplicaStatus } from '../format/message.ts';
+import { encodeReplicaMessage } from '../format/message-codec.ts';
+import { replicaActorName } from '../format/names.ts';
 import { RejectedMessages } from '../format/rejected-messages.ts';
 import type { LogIndex, Reign } from '../protocol.ts';
 import { answerAsStopped, HandledRequests, StatusWatchers } from '../replica/clients.ts';
@@ -27,6 +31,7 @@ import {
   type SharedReplicaOptions,
   written,
 } from '../replica/open-replica.ts';
+import { versionsOf } from '../state/machine-versions.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import type { GroupHost } from './group-host.ts';
 import { invitesTo, isNeeded, nowhere, tombstoneAt } from './placement.ts';
@@ -50,7 +55,8 @@ export interface ReplicaSlotParts extends SharedSlotParts, GroupId {
   readonly record: EpochRecord;
   /** Whether the record is a tombstone, and the log has nothing else. */
   readonly isVacant: boolean;
-  /** Undefined for a removed group. */
+  /** These two are undefined for a removed group. */
+  readonly key?: string;
   readonly machine: Promise<StateMachineDefinition> | undefined;
 }
 
@@ -75,6 +81,8 @@ export class ReplicaSlot {
   #failure: ReplicaStatus['failure'];
   /** Set once it has settled. */
   #machine: Promise<StateMachineDefinition> | undefined;
+  /** Of the state machine, once it is loaded. */
+  #versions: readonly number[] = [];
   #waiting: { readonly wire: unknown; readonly from: ActorRef }[] = [];
   #invitation = { epoch: 0, untilMs: 0 };
   #reportedEpoch = 0;
@@ -93,8 +101,10 @@ export class ReplicaSlot {
     this.#phase = isVacant ? 'dropping' : 'stored';
     // A crash may have come between the tombstone and the removal of the files.
     if (isVacant) void this.#dropSnapshots();
-    void Promise.allSettled([machine]).then(() => {
+    void Promise.allSettled([machine]).then(([loaded]) => {
       this.#machine = machine;
+      if (loaded.status === 'fulfilled' && loaded.value !== undefined)
+        this.#versions = versionsOf(loaded.value);
       this.#review();
     });
     this.#review();
@@ -156,7 +166,20 @@ export class ReplicaSlot {
     if (this.#open !== undefined) this.#open.behavior.receive(wire, from);
     else if (this.#phase === 'opening') {
       if (this.#waiting.length < waitingMax) this.#waiting.push({ wire, from });
-    } else if (this.#phase === 'failed' || !this.#isPlacedHere) this.#sendOn(message, from);
+    } else if (message.type === 'ask-versions' && !this.#isPlacedHere) this.#tellVersions(nodeOf(from));
+    else if (this.#phase === 'failed' || !this.#isPlacedHere) this.#sendOn(message, from);
+  }
+
+  /** A built-in state machine waits for the nodes without a replica too. They need not have its module. */
+  #tellVersions(leader: NodeId): void {
+    const { key, number: group } = this.#parts;
+    // Under a key of the app, only durable actors have versions of Quorate, and the app's module has no say in those.
+    const kind = builtInKindOf(key, 1) ?? 'actors';
+    const versions =
+      kind === 'actors' || this.#versions.length === 0 ? [newestFormats[kind]] : this.#versions;
+    this.#context
+      .actor(`${leader}/${replicaActorName(group)}` as Address)
+      .tell(encodeReplicaMessage({ type: 'versions', group, versions, level: newestFormats.level }));
   }
 
   #guestLeft(guest: NodeId): void {
@@ -267,6 +290,7 @@ export class ReplicaSlot {
         ...shared,
         group,
         groupName: name,
+        key: this.#parts.key,
         machine: await machine,
         firstRecord: this.#record,
         isOneOfMany: true,

@@ -7,10 +7,14 @@
  *
  * It raises the level (`level.ts`) in the same way, once all members have a higher one. That needs no migration, so one
  * entry does it, and neither the epoch ends nor do calls wait.
+ *
+ * The level and the versions of built-in state machines also follow `cluster-decision.ts`. They wait for that decision even
+ * if all members of the group are ready, and after it they do not wait for a member that is down.
  */
 import { type Clock, messageOf, type NodeId, type Random } from '@quorate/core';
 import type { Epoch } from '../format/epoch.ts';
-import { keepsTypes, newestLevel } from '../format/level.ts';
+import { builtInKindOf } from '../format/formats.ts';
+import { foundingLevel, keepsTypes, newestLevel } from '../format/level.ts';
 import type { EpochChange, ReplicaMessage } from '../format/message.ts';
 import { encodeStop } from '../format/payload.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
@@ -18,6 +22,7 @@ import { canUpgrade } from '../state/machine-versions.ts';
 import { noMachine } from '../state/no-machine.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ApplyQueue } from './apply-queue.ts';
+import type { ClusterDecision } from './cluster-decision.ts';
 import type { EpochRun } from './epoch-run.ts';
 import type { Epochs } from './epochs.ts';
 
@@ -31,6 +36,9 @@ export interface UpgradeParts {
   /** Default: the newest level. */
   readonly levelMax?: number | undefined;
   readonly guestsLevel?: (() => number) | undefined;
+  readonly decision: ClusterDecision;
+  /** Of the state machine of a named group. */
+  readonly key?: string | undefined;
   readonly applyQueue: Pick<ApplyQueue, 'isReadable'>;
   readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs'>;
   readonly warn: (message: string) => void;
@@ -76,6 +84,10 @@ const holdTimeouts = 100;
 /** The protocol may refuse a STOP, so it is proposed again. Only the first one in the log counts. */
 const stopAgainTimeouts = 2;
 
+const awaitsCluster =
+  'the cluster upgrades once every member has run this release of Quorate. Start each with it; if one is permanently ' +
+  'lost, replace() it or reconfigure() without it';
+
 export class Upgrade {
   readonly #parts: UpgradeParts & { readonly electionTimeoutMs: number };
   #attempt: Attempt | undefined;
@@ -106,13 +118,45 @@ export class Upgrade {
   get supported(): Supported {
     const { state } = this.#parts;
     return {
-      versions: state.versions.filter((version) => state.holdOn(version) === undefined),
-      level: Math.min(this.#levelMax, this.#parts.guestsLevel?.() ?? newestLevel),
+      versions: state.versions.filter((version) => this.#holdOn(version) === undefined),
+      level: Math.min(this.#levelWanted, this.#parts.guestsLevel?.() ?? newestLevel),
     };
   }
 
   get #levelMax(): number {
     return this.#parts.levelMax ?? newestLevel;
+  }
+
+  /** Group 0 takes the decision, and the other groups follow it. Every peer has the founding level, so that needs none. */
+  get #levelWanted(): number {
+    const { group, decision } = this.#parts;
+    return group === 0 ? this.#levelMax : Math.min(this.#levelMax, Math.max(foundingLevel, decision.level));
+  }
+
+  /** The highest version that the whole cluster is known to have. Undefined if `version` is one of the app. */
+  #decidedFor(version: number): number | undefined {
+    const { key, decision } = this.#parts;
+    const kind = builtInKindOf(key, version);
+    return kind && decision.versionOf(kind, this.#levelMax);
+  }
+
+  #isUndecided(version: number): boolean {
+    return version > Math.max(this.#parts.state.version, this.#decidedFor(version) ?? version);
+  }
+
+  #awaitsLevel(version: number): boolean {
+    return this.#parts.decision.level < this.#levelMax && this.#isUndecided(version);
+  }
+
+  #holdOn(version: number): string | undefined {
+    return this.#parts.state.holdOn(version) ?? (this.#awaitsLevel(version) ? awaitsCluster : undefined);
+  }
+
+  /** The members that have to confirm `version`. */
+  #membersFor(version: number, { run }: Attempt): readonly NodeId[] {
+    const { members } = run.epoch;
+    if (!this.#isUndecided(version) || this.#awaitsLevel(version)) return members;
+    return [...new Set([...members, ...this.#parts.decision.members])];
   }
 
   /** Why the trial has failed here. It is not repeated until the node restarts. */
@@ -124,13 +168,14 @@ export class Upgrade {
   /** What the upgrade waits for, and the way out; undefined if this replica does not lead it. */
   get obstacle(): string | undefined {
     const attempt = this.#attempt;
-    if (attempt === undefined) return undefined;
     const { node, state } = this.#parts;
+    if (attempt === undefined)
+      return this.#awaitsLevel(state.newestVersion) ? this.#holdOn(state.newestVersion) : undefined;
     if (attempt.readySinceMs !== undefined) return `${node} is trying the migration`;
-    const hold = state.holdOn(state.newestVersion);
+    const hold = this.#holdOn(state.newestVersion);
     if (hold !== undefined) return hold;
-    const lacking = attempt.run.epoch.members.flatMap((member) => {
-      const versions = this.#supportedBy(member, attempt)?.versions;
+    const lacking = this.#membersFor(state.newestVersion, attempt).flatMap((member) => {
+      const versions = this.#answerOf(member, attempt)?.versions;
       if (versions === undefined) return [`${member} does not answer`];
       if ((versions.at(-1) ?? noMachine.version) === noMachine.version)
         return [`${member} has no stateMachine`];
@@ -153,7 +198,7 @@ export class Upgrade {
     if (attempt === undefined) return undefined;
     const hasWaited = clock.nowMs() - attempt.beganAtMs > electionTimeoutMs;
     const lacking = attempt.run.epoch.members.flatMap((member) => {
-      const level = this.#supportedBy(member, attempt)?.level;
+      const level = this.#answerOf(member, attempt)?.level;
       if (level === undefined) return hasWaited ? [`${member} has not confirmed its release`] : [];
       return keepsTypes(level) ? [] : [`${member} runs an earlier release`];
     });
@@ -202,12 +247,14 @@ export class Upgrade {
 
   get #isVersionDue(): boolean {
     const { state } = this.#parts;
-    return state.version < state.newestVersion && this.failure === undefined;
+    if (state.version >= state.newestVersion || this.failure !== undefined) return false;
+    // A group rests while it waits for the level of the cluster, which can take as long as a rollout.
+    return state.versions.some((version) => version > state.version && !this.#awaitsLevel(version));
   }
 
   get #isDue(): boolean {
     const { epochs } = this.#parts;
-    if (!this.#isVersionDue && epochs.level >= this.#levelMax) return false;
+    if (!this.#isVersionDue && epochs.level >= this.#levelWanted) return false;
     return !epochs.isMoving && epochs.run.status().role === 'leader';
   }
 
@@ -233,18 +280,27 @@ export class Upgrade {
 
   /** Often at first, since the other replicas may be about to open, and then once in an election timeout. */
   #ask(attempt: Attempt, nowMs: number): void {
-    const { node, group, electionTimeoutMs, replica } = this.#parts;
+    const { node, group, state, electionTimeoutMs, replica } = this.#parts;
     attempt.askAtMs = nowMs + Math.min((nowMs - attempt.beganAtMs) / 2, electionTimeoutMs);
-    for (const member of attempt.run.epoch.members)
+    for (const member of this.#membersFor(state.newestVersion, attempt))
       if (member !== node) replica.send(member, { type: 'ask-versions', group });
   }
 
-  #supportedBy(member: NodeId, { answers }: Attempt): Supported | undefined {
+  #answerOf(member: NodeId, { answers }: Attempt): Supported | undefined {
     const { node, clock, electionTimeoutMs } = this.#parts;
     if (member === node) return this.supported;
     const answer = answers.get(member);
     if (answer === undefined) return undefined;
     return clock.nowMs() - answer.atMs < answerTimeouts * electionTimeoutMs ? answer : undefined;
+  }
+
+  /** Its answer. If it has had time for one and is silent, it has what the cluster has decided on. */
+  #supportedBy(member: NodeId, attempt: Attempt): Supported | undefined {
+    const { clock, electionTimeoutMs, decision, state } = this.#parts;
+    const answer = this.#answerOf(member, attempt);
+    if (answer !== undefined || clock.nowMs() - attempt.beganAtMs <= electionTimeoutMs) return answer;
+    const decided = this.#decidedFor(state.version) ?? 0;
+    return { versions: state.versions.filter((version) => version <= decided), level: decision.level };
   }
 
   /** Proposes the highest level that every member has, if that is above the one in force. */
@@ -261,7 +317,7 @@ export class Upgrade {
   #commonVersion(attempt: Attempt): number | undefined {
     const { state } = this.#parts;
     const isCommon = (version: number): boolean =>
-      attempt.run.epoch.members.every((member) =>
+      this.#membersFor(version, attempt).every((member) =>
         canUpgrade(this.#supportedBy(member, attempt)?.versions ?? [], state.version, version),
       );
     return state.versions.findLast((version) => version > state.version && isCommon(version));

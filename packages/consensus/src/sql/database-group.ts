@@ -25,12 +25,14 @@ export class DatabaseGroup {
   /** Whether version 2 is known to be in force. */
   isUpgraded = false;
   readonly #calls: Calls;
+  readonly #cluster: Pick<GroupSource, 'members'>;
 
   constructor(cluster: GroupSource, calls: Calls) {
     this.clock = cluster.clock;
     this.stopped = cluster.stopped;
     this.environment = environmentOf(cluster);
     this.#calls = calls;
+    this.#cluster = cluster;
   }
 
   propose<Result>(command: unknown, options?: CallOptions): Promise<Result> {
@@ -57,11 +59,19 @@ export class DatabaseGroup {
     const deadlineMs = this.clock.nowMs() + (options.timeoutMs ?? callTimeoutMsDefault);
     const leftMs = (): number => Math.max(1, deadlineMs - this.clock.nowMs());
     while (!(await this.checkUpgrade({ ...options, timeoutMs: leftMs() }))) {
-      const line =
-        'this call needs version 2 of the database. Every member, and every process of a shared directory, has to be running this release of Quorate';
-      if (leftMs() < 3 * askEveryMs)
-        throw new CodedError('ERR_UPGRADE_PENDING', line, { needed: 2, inForce: 1 });
+      if (leftMs() < 3 * askEveryMs) throw await this.#upgradePending(Math.ceil(leftMs() / 2));
       await pause(this.clock, askEveryMs, options.signal);
     }
+  }
+
+  async #upgradePending(timeoutMs: number): Promise<CodedError> {
+    const members = await this.#cluster.members({ timeoutMs }).catch(() => []);
+    const silent = members.flatMap(({ name, silentForMs }) =>
+      silentForMs > 0 ? [`${name} does not answer`] : [],
+    );
+    const line =
+      'this call needs version 2 of the database. Every member, and every process of a shared directory, has to be running this release of Quorate';
+    const but = silent.length === 0 ? '' : `, but ${silent.join(', ')}`;
+    return new CodedError('ERR_UPGRADE_PENDING', line + but, { needed: 2, inForce: 1 });
   }
 }

@@ -3,6 +3,7 @@ import { type ActorRef, type Clock, type NodeId, seededRandom } from '@quorate/c
 import { faultyFileSystem, MemoryFileSystem, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { defaultTuning } from '../../src/format/tuning.ts';
 import type { Effect, Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocol.ts';
+import { ClusterDecision } from '../../src/replica/cluster-decision.ts';
 import { Epochs } from '../../src/replica/epochs.ts';
 import { Replica } from '../../src/replica/replica.ts';
 import { ReplicatedState } from '../../src/state/replicated-state.ts';
@@ -94,6 +95,10 @@ export async function scriptedReplica(state = new ReplicatedState(machine, first
   const replica = new Replica({
     node: 'a' as NodeId,
     group: 0,
+    decision: new ClusterDecision(
+      () => [],
+      () => undefined,
+    ),
     clock,
     random: seededRandom(1),
     log,

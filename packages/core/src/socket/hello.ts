@@ -93,6 +93,12 @@ export function decodeHello(frame: Uint8Array): Hello {
     const line = `the two processes have no wire version in common (${ranges}); update Quorate in the process with the lower one, which cannot run beside the other`;
     throw new CodedError('ERR_INCOMPATIBLE', line);
   }
+  // Only 0.1.0 also speaks version 1. The later releases speak its version 2, but follow other rules in a cluster.
+  if (lowest < wireVersions[0]) {
+    const line =
+      'one of the two processes runs Quorate 0.1.0, and the other supports only peers of 0.2.0 or later. Update the first to 0.2.0, or stop all processes and update them together';
+    throw new CodedError('ERR_INCOMPATIBLE', line);
+  }
   return {
     role: shortText(role, 'hello.role'),
     name: nodeName(name, 'hello.name'),

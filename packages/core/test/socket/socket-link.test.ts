@@ -130,13 +130,14 @@ describe('the handshake', () => {
   test.each([
     [{}, undefined],
     [{ wire: [1, 1] }, 'ERR_INCOMPATIBLE'],
+    [{ wire: [1, 2] }, 'ERR_INCOMPATIBLE'],
     [{ wire: [3, 4] }, 'ERR_INCOMPATIBLE'],
     [{ role: 'member' }, 'ERR_NOT_ALLOWED'],
     [{ name: 'app~/x' }, 'ERR_FRAME_INVALID'],
     [{ wire: [2, 3], later: 'ignored' }, undefined],
   ])('answers a hello with %o by %s', async (change, code) => {
     const { clock, raw } = world();
-    const hello = { wire: [1, 2], role: 'guest', name: 'app~1', peer: 'a', ...change };
+    const hello = { wire: [2, 2], role: 'guest', name: 'app~1', peer: 'a', ...change };
     const { received } = raw(encodeControlFrame(frameTypes.hello, hello));
     await clock.settle();
     const read = () => decodeAnswer(received[0] as Uint8Array);

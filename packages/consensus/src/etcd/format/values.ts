@@ -16,6 +16,7 @@ import {
   tuple,
 } from '@quorate/core';
 import type { Epoch } from '../../format/epoch.ts';
+import type { Formats } from '../../format/formats.ts';
 import { foundingLevel } from '../../format/level.ts';
 import { type HashValue, hashValueSchema } from '../../format/message.ts';
 import type { Entry, LogIndex, Proposal, Reign } from '../../protocol.ts';
@@ -99,6 +100,9 @@ export interface Presence {
   readonly release?: string | undefined;
   /** The highest level that its release of Quorate supports. */
   readonly level: number;
+  /** Those of its release, and the highest ones that its groups have reached. Absent from releases up to 0.3.0. */
+  readonly formats?: Formats | undefined;
+  readonly formatsInUse?: Formats | undefined;
   /** For each group that it runs, the versions of the state machine that it has, ascending. */
   readonly groups: readonly (readonly [group: number, versions: readonly number[]])[];
   /** The groups that have stopped there with an error. */
@@ -180,7 +184,15 @@ const snapshotsSchema = list(
   2,
 );
 const markSchema = fields<Mark>({ count: integer(), hash: hashValueSchema, code: optional(text(64)) });
+const formatsSchema = fields<Formats>({
+  level: integer(),
+  services: integer(),
+  database: integer(),
+  actors: integer(),
+});
 const presenceSchema = fields<Presence>({
+  formats: optional(formatsSchema),
+  formatsInUse: optional(formatsSchema),
   release: optional(text(64)),
   name: text(1_024),
   level: integer(1),

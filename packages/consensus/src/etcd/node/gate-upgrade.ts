@@ -6,7 +6,7 @@
  * their guard. Each step follows from the gate alone, so it does not matter where an attempt was interrupted.
  */
 import { type Clock, messageOf } from '@quorate/core';
-import { effectsVersion, levelOfNewestEffects } from '../../format/effects-version.ts';
+import { builtInKindOf, formatsAtLevel, newestFormats } from '../../format/formats.ts';
 import { newestLevel } from '../../format/level.ts';
 import { encodeStop } from '../../format/payload.ts';
 import type { LogTime } from '../../replica/wall-time/log-time.ts';
@@ -21,6 +21,8 @@ import type { Connection, SharedLog } from './shared-log.ts';
 export interface GateUpgradeParts {
   readonly clock: Clock;
   readonly group: number;
+  /** Of the state machine of a named group. */
+  readonly key?: string | undefined;
   readonly writer: string;
   readonly firstVersion: number;
   /** See `EngineArgument.isTool`. Default false. */
@@ -30,7 +32,9 @@ export interface GateUpgradeParts {
   readonly state: ReplicatedState;
   readonly log: Pick<SharedLog, 'append' | 'changeGate'>;
   readonly logTime: Pick<LogTime, 'stampMs'>;
-  readonly instances: Pick<Instances, 'list'>;
+  readonly instances: Pick<Instances, 'list' | 'reached'>;
+  /** Proposes an entry that only raises the level. */
+  readonly proposeLevel: (level: number) => void;
   readonly warn: (message: string) => void;
 }
 
@@ -113,6 +117,8 @@ export class GateUpgrade {
 
   /** To be called between two records while the replica leads. */
   tick(): void {
+    const { instances, key, state } = this.#parts;
+    instances.reached(key, this.level, state.version);
     const connection = this.#connection;
     if (this.#isBusy || connection === undefined) return;
     const step = this.#nextStep(connection);
@@ -127,7 +133,7 @@ export class GateUpgrade {
   }
 
   #nextStep(connection: Connection): Promise<void> | undefined {
-    const { clock, state, log, writer } = this.#parts;
+    const { clock, group, state, log, writer, proposeLevel } = this.#parts;
     const nowMs = clock.nowMs();
     const { gate } = connection;
     if (gate.state === 'held') {
@@ -140,9 +146,12 @@ export class GateUpgrade {
     }
     if (this.#parts.isTool === true) return undefined;
     const isVersionDue = state.version < state.newestVersion && this.failure === undefined;
-    const isLevelDue = this.level < newestLevel;
+    // Other groups take the level with their next entry. Group 0 may never have one, and it is what keeps an earlier release out.
+    const isUnrecorded = group === 0 && state.epoch.level < this.#commonLevel && state.appliedIndex > 0;
+    const isLevelDue = this.level < newestLevel || isUnrecorded;
     if (!(isVersionDue || isLevelDue) || nowMs < this.#lookAtMs) return undefined;
     this.#lookAtMs = nowMs + lookEveryMs;
+    if (isUnrecorded) proposeLevel(this.#commonLevel);
     return this.#look(connection, isVersionDue);
   }
 
@@ -197,15 +206,17 @@ export class GateUpgrade {
 
   /** Describes an instance that holds up the upgrade to `version`. */
   #lacking(other: LivingInstance, version: number): string | undefined {
-    const { group, state, writer } = this.#parts;
+    const { group, key, state, writer } = this.#parts;
     const { name, groups, failedGroups = [] } = other;
     const versions = groups.find(([number]) => number === group)?.[1];
     if (versions !== undefined) return canUpgrade(versions, state.version, version) ? undefined : name;
     if (other.writer === writer || failedGroups.includes(group) || failedGroups.includes(0)) return undefined;
-    // An instance that never imports the services must not keep the others from using them.
-    if (state.isVersionedByQuorate && other.startRevision !== undefined) return undefined;
-    // Whichever durable actors it opens later, its release gives them this version.
-    if (state.version === effectsVersion && other.level >= levelOfNewestEffects) return undefined;
+    // Its release decides the version of a built-in state machine, whether or not it ever opens the group.
+    const kind = builtInKindOf(key, state.version);
+    if (kind !== undefined) {
+      const formats = other.formats ?? formatsAtLevel(other.level);
+      return formats[kind] >= Math.min(version, newestFormats[kind]) ? undefined : name;
+    }
     // Its age says nothing about its release: a rollback or a crash starts the old release after the new one.
     return `${name} (presumably: it has not opened the group; stop it, or add the module to its option stateMachines)`;
   }

@@ -132,6 +132,7 @@ export class GroupSlot {
       ...this.#parts,
       ...opened,
       group,
+      key: entry?.key,
       keys,
       prefix,
       foundingLevel: (entry?.firstEpoch ?? foundingEpoch).level,

@@ -1,10 +1,18 @@
 /** Announces this instance under the prefix, and lists the others. That decides when to upgrade, and is never needed for safety. */
 
+import { CodedError } from '@quorate/core';
+import {
+  type Formats,
+  newestFormats,
+  noFormats,
+  releasesThatOpen,
+  withReached,
+} from '../../format/formats.ts';
 import { newestLevel } from '../../format/level.ts';
 import { release } from '../../format/release.ts';
 import type { Keys } from '../format/keys.ts';
 import { decodePresence, encodeJson, type Presence, type ShownClock } from '../format/values.ts';
-import type { Store } from '../store.ts';
+import { presenceMs, type Store } from '../store.ts';
 
 export interface InstancesParts {
   readonly store: Pick<Store, 'showPresence' | 'scan' | 'transact'>;
@@ -21,6 +29,7 @@ export class Instances {
   #clock: ShownClock | undefined;
   readonly #failedGroups = new Set<number>();
   #startRevision: number | undefined;
+  #inUse: Formats | undefined;
   #showing: Promise<void> = Promise.resolve();
   /** The announcement that waits for the one in flight. All callers share it. */
   #next: Promise<void> | undefined;
@@ -30,10 +39,31 @@ export class Instances {
     this.#parts = parts;
   }
 
-  /** To be called before `runs`. etcd's revision orders the starts, whatever the clocks say. @throws the errors of the store */
+  /**
+   * To be called before `runs`. etcd's revision orders the starts, whatever the clocks say.
+   * @throws CodedError ERR_INCOMPATIBLE beside an instance of an unsupported release; the errors of the store
+   */
   async noteStart(): Promise<void> {
     const { store, keys } = this.#parts;
-    this.#startRevision ??= (await store.transact([], [{ get: keys.id }])).revision;
+    if (this.#startRevision !== undefined) return;
+    const [{ revision }, living] = await Promise.all([store.transact([], [{ get: keys.id }]), this.list()]);
+    const names = living.flatMap((other) => (other.release === undefined ? [other.name] : []));
+    if (names.length > 0) {
+      const line =
+        `Quorate 0.1.0 runs on ${names.join(', ')}, and this release supports only peers of 0.2.0 or later. Update ` +
+        `those instances to 0.2.0, or stop them and wait ${presenceMs / 1_000} seconds`;
+      throw new CodedError('ERR_INCOMPATIBLE', line, { names });
+    }
+    this.#startRevision ??= revision;
+  }
+
+  /** Notes the formats of a group for `quorate status`. Only a change of the way back is announced before the next `renew`. */
+  reached(key: string | undefined, level: number, version: number): void {
+    const before = this.#inUse;
+    this.#inUse = withReached(before ?? noFormats, key, level, version);
+    if (this.#inUse === before) return;
+    if (before === undefined || releasesThatOpen([before]).length > releasesThatOpen([this.#inUse]).length)
+      this.renew();
   }
 
   /** Whether `other` was started before this instance. An earlier release does not tell, and counts as older. */
@@ -73,6 +103,8 @@ export class Instances {
         name,
         release,
         level: newestLevel,
+        formats: newestFormats,
+        formatsInUse: this.#inUse,
         groups: [...this.#groups],
         failedGroups: [...this.#failedGroups],
         startRevision: this.#startRevision,

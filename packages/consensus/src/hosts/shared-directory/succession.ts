@@ -9,11 +9,10 @@ import { CodedError, hasCode, messageOf, type NodeId, type Random } from '@quora
 import type { ByteStream } from '@quorate/core/internal';
 import { abortedBy, backoffMs } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
-import { databaseMachine } from '../../app/app-modules.ts';
 import { Changes } from '../../app/changes.ts';
 import type { HostCalls } from '../../app/host.ts';
-import { type GuestVersions, levelKey, type Versions } from '../../format/guest-versions.ts';
-import { newestLevel } from '../../format/level.ts';
+import { databaseKey, newestFormats, servicesKey } from '../../format/formats.ts';
+import { actorsKey, type GuestVersions, levelKey, type Versions } from '../../format/guest-versions.ts';
 import { joinError, refusalOf } from './join-errors.ts';
 import { NodeLinks } from './node-links.ts';
 import { OwnerLink } from './owner-link.ts';
@@ -337,7 +336,14 @@ export class Succession {
       const version = app.modules.loaded(module).at(-1);
       return version === undefined ? [] : [[key, version] as const];
     });
-    // A process can run databases even if it has not loaded their module, so it must not delay their upgrade.
-    return [[databaseMachine.key, databaseMachine.version], ...machines, [levelKey, newestLevel]];
+    // The release decides the versions of the built-in state machines, whether or not the process has loaded them.
+    const { level, services, database, actors } = newestFormats;
+    return [
+      [servicesKey, services],
+      [databaseKey, database],
+      ...machines,
+      [actorsKey, actors],
+      [levelKey, level],
+    ];
   }
 }

@@ -1,0 +1,21 @@
+/** Whether a cluster can still go back to an earlier release of Quorate, for `quorate status`. */
+import type { Formats } from '@quorate/consensus/internal';
+import { field } from './layout.ts';
+
+/** The earlier releases that can open the data, the oldest first; null if that is not known. */
+export type RollbackTo = readonly string[] | null;
+
+/** @param told by each member or instance; undefined from a release that does not tell */
+export async function rollbackOf(told: readonly (Formats | undefined)[]): Promise<RollbackTo> {
+  const { releasesThatOpen } = await import('@quorate/consensus/internal');
+  const inUse = told.filter((formats) => formats !== undefined);
+  return inUse.length === 0 ? null : releasesThatOpen(inUse);
+}
+
+export function rollbackLines(releases: RollbackTo): string[] {
+  if (releases === null)
+    return field('Rollback', 'unknown: that needs a working cluster with this release in it');
+  if (releases.length === 0)
+    return field('Rollback', 'only from a backup: no earlier release of Quorate can open the data');
+  return field('Rollback', `possible, to Quorate ${releases.join(' or ')}`);
+}

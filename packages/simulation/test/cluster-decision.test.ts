@@ -1,0 +1,109 @@
+/** No group takes the formats of a release before all members of the cluster run it, and none waits for a member afterwards. */
+import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
+import { effectsVersion, newestFormats, releasesThatOpen, servicesKey } from '@quorate/consensus/internal';
+import type { NodeId } from '@quorate/core';
+import { describe, expect, test } from 'vitest';
+import { a, b, type Code, c, restartableCluster } from './restartable-cluster.ts';
+
+function machineOf(versions: readonly number[]): StateMachineDefinition {
+  const previous = versions.length > 1 && { previous: machineOf(versions.slice(0, -1)) };
+  return defineStateMachine({ version: versions.at(-1) as number, ...previous }, () => ({
+    apply: () => null,
+    query: () => null,
+    snapshot: () => null,
+    restore: () => undefined,
+  }));
+}
+
+function releaseOf(levelMax: number, versions: readonly number[]): Code {
+  const machine = machineOf(versions);
+  return { levelMax, hasRemoteMembers: true, loadMachine: async () => machine };
+}
+
+async function clusterOf(release: Code, key: string, version: number) {
+  const run = restartableCluster('raft');
+  await run.start(release);
+  await run.pass(2_000);
+  return {
+    ...run,
+    async create(name: string, members?: readonly NodeId[]): Promise<number> {
+      const client = await run.cluster.addClient('client' as NodeId, 0);
+      const group = await run.finish(
+        client.createGroup({ name, key, version }, { timeoutMs: 5_000 }, members),
+      );
+      await run.pass(3_000);
+      return group.number;
+    },
+    async roll(to: Code, nodes: readonly NodeId[]): Promise<void> {
+      for (const node of nodes) {
+        run.kill([node]);
+        await run.start(to, [node]);
+        await run.pass(5_000);
+        expect([...run.failures.values()]).toEqual([]);
+      }
+    },
+    /** The level and the version of a group on `a`. */
+    formatsOf(group: number) {
+      const opened = run.cluster.node(a).openedOf(group);
+      return [opened?.replica.level, opened?.state.version];
+    },
+    wayBack: () => releasesThatOpen([run.cluster.node(a).opened?.decision.inUse ?? expect.unreachable()]),
+  };
+}
+
+const { level, services } = newestFormats;
+
+describe.each([
+  ['the level and the services', servicesKey, [3, 4], [4, 5]],
+  ['the level and the database', 'quorate-sql', [3, 1], [4, 2]],
+  ['the level and durable actors', 'carts', [4, effectsVersion], [5, effectsVersion + 1]],
+  ['only the services', servicesKey, [level, services], [level, services + 1]],
+] as const)('a release that raises %s', (_, key, before, after) => {
+  const earlier = releaseOf(before[0], [before[1]]);
+  const later = releaseOf(after[0], [before[1], after[1]]);
+
+  test('can be rolled back on all members of a placed group, until the last member of the cluster has it', async () => {
+    const run = await clusterOf(earlier, key, before[1]);
+    const placed = await run.create('placed', [a, b]);
+    const wayBack = run.wayBack();
+    await run.roll(later, [a, b]);
+    const created = await run.create('created', [a, b]);
+    expect([placed, created].map(run.formatsOf)).toEqual([before, before]);
+    expect(run.wayBack()).toEqual(wayBack);
+    await run.roll(earlier, [b, a]);
+
+    await run.roll(later, [a, b, c]);
+    expect([placed, created].map(run.formatsOf)).toEqual([after, after]);
+    expect(run.wayBack()).toEqual(wayBack.slice(1));
+  });
+
+  test('is in force in a group that is created while a member is down', async () => {
+    const run = await clusterOf(later, key, before[1]);
+    await run.create('first');
+    run.kill([c]);
+    const created = await run.create('created');
+    expect(run.formatsOf(created)).toEqual(after);
+    await run.start(later, [c]);
+    await run.pass(5_000);
+    expect(run.cluster.node(c).openedOf(created)?.state.version).toBe(after[1]);
+  });
+
+  test('is not put in force while the member that lacks it is down', async () => {
+    const run = await clusterOf(earlier, key, before[1]);
+    await run.roll(later, [a, b]);
+    run.kill([c]);
+    const groups = [await run.create('placed', [a, b]), await run.create('everywhere')];
+    expect(groups.map(run.formatsOf)).toEqual([before, before]);
+  });
+});
+
+test("a version of the app's state machine waits for all members of its group, and for no other", async () => {
+  const run = await clusterOf(releaseOf(4, [1]), 'app', 1);
+  const groups = [await run.create('placed', [a, b]), await run.create('everywhere')];
+  run.kill([c]);
+  await run.roll(releaseOf(5, [1, 2]), [a, b]);
+  expect(groups.map(run.formatsOf)).toEqual([
+    [4, 2],
+    [4, 1],
+  ]);
+});
