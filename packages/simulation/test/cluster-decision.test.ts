@@ -1,19 +1,10 @@
+// @module-tag slow
 /** No group takes the formats of a release before all members of the cluster run it, and none waits for a member afterwards. */
-import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
 import { effectsVersion, newestFormats, releasesThatOpen, servicesKey } from '@quorate/consensus/internal';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { machineOf } from './blank-versions.ts';
 import { a, b, type Code, c, restartableCluster } from './restartable-cluster.ts';
-
-function machineOf(versions: readonly number[]): StateMachineDefinition {
-  const previous = versions.length > 1 && { previous: machineOf(versions.slice(0, -1)) };
-  return defineStateMachine({ version: versions.at(-1) as number, ...previous }, () => ({
-    apply: () => null,
-    query: () => null,
-    snapshot: () => null,
-    restore: () => undefined,
-  }));
-}
 
 function releaseOf(levelMax: number, versions: readonly number[]): Code {
   const machine = machineOf(versions);

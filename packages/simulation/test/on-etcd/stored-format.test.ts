@@ -3,24 +3,33 @@
  * Group 0 was upgraded and has snapshots, the group `kept` has only records, and the group `gone` was removed.
  */
 import { readFileSync } from 'node:fs';
+import { newestFormats, releasesThatOpen, servicesKey } from '@quorate/consensus/internal';
 import { expect, test } from 'vitest';
 import { decodeMark, decodePresence } from '../../../consensus/src/etcd/format/values.ts';
-import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import { machineOf } from '../blank-versions.ts';
 import { type first, second } from '../journal-versions.ts';
+import { keys } from './ledger.ts';
 
 type Row = readonly [key: string, revision: number, version: number, value: string];
 
+/** @param presence of another instance, which never expires */
+function restoreFirstFormat({ etcd }: Pick<InstancesRun, 'etcd'>, presence?: object): void {
+  const rows: Row[] = JSON.parse(readFileSync(new URL('./format-1.json', import.meta.url), 'utf8'));
+  if (presence !== undefined) rows.push([`${keys.instances}other`, 2, 1, btoa(JSON.stringify(presence))]);
+  const stored = rows.map(([key, revision, version, value]) => ({
+    key,
+    revision,
+    version,
+    value: Buffer.from(value, 'base64'),
+  }));
+  const revision = Math.max(...stored.map((one) => one.revision));
+  etcd.restore({ keys: new Map(stored.map((one) => [one.key, one])), revision });
+}
+
 test('keys of format 1 open whole, and replay to the hashes of their marks', () =>
   simulateInstances({ seed: 1, stateMachine: second, stateMachines: { journal: second } }, async (run) => {
-    const rows: Row[] = JSON.parse(readFileSync(new URL('./format-1.json', import.meta.url), 'utf8'));
-    const stored = rows.map(([key, revision, version, value]) => ({
-      key,
-      revision,
-      version,
-      value: Buffer.from(value, 'base64'),
-    }));
-    const revision = Math.max(...stored.map((one) => one.revision));
-    run.etcd.restore({ keys: new Map(stored.map((one) => [one.key, one])), revision });
+    restoreFirstFormat(run);
     const instance = await run.start();
     const idsIn = async (group: typeof instance.group) =>
       (await group.query('rows')).rows.map(([id]) => id).join();
@@ -30,6 +39,47 @@ test('keys of format 1 open whole, and replay to the hashes of their marks', () 
     expect(await idsIn(await open('gone'))).toBe('');
     expect(instance.warnings).toEqual([]);
   }));
+
+test.each([
+  ['0.2.0', { release: '0.2.0', level: 3 }, [3, 4, 1], ['0.2.0', '0.3.0']],
+  ['0.3.0', { release: '0.3.0', level: 4 }, [4, 5, 2], ['0.3.0']],
+  [
+    'a release that differs only in a version',
+    { release: '0.4.0', level: newestFormats.level, formats: { ...newestFormats, services: 4 } },
+    [newestFormats.level, 4, 2],
+    [],
+  ],
+])(
+  'an instance of %s that has opened no group limits all groups to its formats',
+  (_, other, formats, wayBack) => {
+    const stateMachines = { [servicesKey]: machineOf([1, 4, 5]), 'quorate-sql': machineOf([1, 2]) };
+    return simulateInstances({ seed: 1, stateMachine: second, stateMachines }, async (run) => {
+      restoreFirstFormat(run, { name: 'other', groups: [], ...other });
+      const instance = await run.start();
+      await run.sleep(3_000);
+      // Nothing was written to group 0, and it has recorded the decision all the same.
+      const found = [instance.replicas.get(0)?.state.epoch.level];
+      for (const key of Object.keys(stateMachines)) {
+        const group = await instance.openGroup(key, { stateMachine: key, version: 1 });
+        await run.sleep(3_000);
+        found.push(await group.followVersion(9));
+      }
+      expect(found).toEqual(formats);
+      const told = run.etcd.data
+        .under(keys.instances)
+        .flatMap((one) => decodePresence(one).formatsInUse ?? []);
+      expect(releasesThatOpen(told)).toEqual(wayBack);
+    });
+  },
+);
+
+test('an instance does not start beside one of 0.1.0', async () => {
+  const started = simulateInstances({ seed: 1, stateMachine: second }, (run) => {
+    restoreFirstFormat(run, { name: 'web-1', level: 3, groups: [] });
+    return run.start();
+  });
+  await expect(started).rejects.toThrow(/ERR_INCOMPATIBLE.*Quorate 0.1.0 runs on web-1/);
+});
 
 test('a mark with a hash of the code is read whole', () => {
   const json = '{"count":3,"hash":"00112233aabbccdd","code":"0123456789abcdef"}';
