@@ -3,7 +3,7 @@ import { CodedError, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { defaultTuning } from '../../src/format/tuning.ts';
 import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { LogIndex, Protocol, ProtocolOptions } from '../../src/protocol.ts';
+import type { Input, LogIndex, Protocol, ProtocolOptions } from '../../src/protocol.ts';
 import { raft } from '../../src/raft/raft.ts';
 import { obstacleToSwap } from '../../src/replica/custom/protocol-trial.ts';
 import { breakProtocol } from '../conformance/broken-protocols.ts';
@@ -29,10 +29,53 @@ function fail(): never {
   throw new Error('a typo');
 }
 
+/** A new kind of input does not compile until it is listed here, and then fails until the trial gives it. */
+const inputTypes = Object.keys({
+  tick: true,
+  receive: true,
+  propose: true,
+  persisted: true,
+  read: true,
+  'peer-down': true,
+  'peer-silent': true,
+  transfer: true,
+  seal: true,
+  announce: true,
+  compacted: true,
+  'snapshot-received': true,
+  'snapshot-sent': true,
+} satisfies Record<Input<unknown>['type'], true>);
+
 describe.each([raft, multiPaxos] as Protocol<unknown, unknown>[])('$name', (base) => {
   test.each([1, 2, 3, 5, 31])('passes on %i members', (count) => {
     expect(obstacleOf(base, count)).toBeUndefined();
   });
+
+  test.each(inputTypes)('is rejected with a typo in its handling of %s', (type) => {
+    const broken = breakProtocol({ base, input: (input) => (input.type === type ? fail() : input) });
+    for (const count of [2, 3]) expect(obstacleOf(broken, count)).toMatch(/threw: a typo/);
+  });
+
+  test.each(['send-snapshot', 'install', 'refused'])('is rejected with a typo where it emits %s', (type) => {
+    const effects: Breaker['effects'] = (all) => (all.some((one) => one.type === type) ? fail() : all);
+    expect(obstacleOf(breakProtocol({ base, effects }))).toMatch(/threw: a typo/);
+  });
+
+  test('is rejected with a typo that shows only while it is quiesced', () => {
+    const step: typeof base.step = (state, ...rest) =>
+      base.status(state).rests ? fail() : base.step(state, ...rest);
+    expect(obstacleOf({ ...base, step })).toMatch(/threw: a typo/);
+  });
+
+  test('is rejected if it cannot start from a snapshot', () => {
+    const start: Breaker['start'] = (_, { snapshot }) => (snapshot.reign > 0 ? fail() : {});
+    expect(obstacleOf(breakProtocol({ base, start }))).toMatch(/restart from a snapshot: start\(\)/);
+  });
+
+  test.each(['peer-down', 'peer-silent', 'transfer', 'compacted', 'snapshot-received', 'snapshot-sent'])(
+    'passes although it ignores %s',
+    (type) => expect(obstacleOf(breakProtocol({ ...deafTo(type), base }))).toBeUndefined(),
+  );
 
   test.each<Partial<ProtocolOptions>>([
     { electionTimeoutMs: [150, 151], heartbeatMs: 75 },
@@ -48,10 +91,12 @@ describe.each([raft, multiPaxos] as Protocol<unknown, unknown>[])('$name', (base
 
   test.each<[string, Breaker]>([
     [
-      'forgets everything at a restart',
+      'forgets everything at a restart before its first snapshot',
       {
-        start: (_, { entries }) =>
-          entries.length > 0 ? { recovered: { hardState: undefined, entries: [] } } : {},
+        start: (_, { entries, snapshot }) =>
+          entries.length > 0 && snapshot.reign === 0
+            ? { recovered: { hardState: undefined, entries: [] } }
+            : {},
       },
     ],
     ['forgets its log', { start: () => ({ recovered: { entries: [] } }) }],

@@ -1,14 +1,14 @@
 /**
  * The trial of a custom protocol before a swap. A swap back is a read and a proposal in the new protocol, so a protocol that
- * cannot make progress could never be left. The trial runs all members in memory and in virtual time, without faults.
- * It checks no safety property, because an experiment may break one on purpose.
+ * cannot make progress could never be left. The trial runs all members in memory and in virtual time, and gives them
+ * every kind of input. It checks no safety property, because an experiment may break one on purpose.
  */
 import { type CodedError, encodableText, messageOf, type NodeId, seededRandom } from '@quorate/core';
 import { type Epoch, firstEpochRecord } from '../../format/epoch.ts';
-import type { LogIndex, Protocol, ProtocolOptions } from '../../protocol.ts';
+import type { Input, LogIndex, Protocol, ProtocolOptions } from '../../protocol.ts';
 import { majoritySize } from '../../quorum/majority.ts';
 import { type CustomProtocol, describeProtocol, namingFailures } from './protocol-failure.ts';
-import { TrialMember, type TrialWorld } from './trial-member.ts';
+import { type TrialDisk, TrialMember, type TrialWorld } from './trial-member.ts';
 
 /** Plain data, so that it can be sent to another thread. */
 export interface TrialPlan extends CustomProtocol {
@@ -16,11 +16,16 @@ export interface TrialPlan extends CustomProtocol {
   readonly options: Omit<ProtocolOptions, 'self' | 'seed'>;
 }
 
+/** A request to the leader. It is repeated once per election timeout, as a client would retry. */
+type Ask = (leader: TrialMember) => void;
+
 /** An epoch that begins with a swap never begins at index 0. */
 const base = 1_000 as LogIndex;
 /** Each stage may take so many election timeouts, and at least `stageMsMin` in case the protocol has its own timeouts. */
 const stageTimeouts = 30;
 const stageMsMin = 30_000;
+/** The length of a stage whose goal is optional. */
+const attemptTimeouts = 4;
 /** Ticks are spaced wider if a stage would have more, which needs a heartbeat far below the election timeout. */
 const stageTicksMax = 10_000;
 /** Ends a stage in which messages cause ever more messages. */
@@ -51,7 +56,9 @@ class Trial implements TrialWorld {
   readonly members = new Map<NodeId, TrialMember>();
   stage = 'start';
   readonly #random = seededRandom(1);
+  readonly #stageMs: number;
   #nowMs = 0;
+  #reads = 0;
   #events: (() => void)[] = [];
   #eventsLeft = stageEventsMax;
   #dropped: CodedError | undefined;
@@ -61,6 +68,7 @@ class Trial implements TrialWorld {
     const { epoch } = firstEpochRecord({ number: 2, algorithm, acceptQuorum, members }, 'voter', 1);
     this.protocol = protocol;
     this.options = options;
+    this.#stageMs = Math.max(stageTimeouts * options.electionTimeoutMs[1], stageMsMin);
     this.epoch = { ...epoch, base, designatedLeader: members[0] };
   }
 
@@ -73,6 +81,12 @@ class Trial implements TrialWorld {
     this.#startAll();
     this.#elect('elect a leader after a restart');
     this.#read('confirm a read after a restart');
+    this.#pause();
+    this.#transfer();
+    this.#loseLeader();
+    this.#shareSnapshot();
+    this.stage = 'restart from a snapshot';
+    this.#startAll();
     this.#commit('commit a proposal after a restart and a seal', { isSealed: true });
   }
 
@@ -92,36 +106,103 @@ class Trial implements TrialWorld {
 
   #startAll(): void {
     this.#events = [];
-    for (const self of this.options.members) {
-      const seed = this.#random.below(2 ** 32);
-      this.members.set(self, new TrialMember(this, { self, seed }, this.members.get(self)?.disk));
-    }
+    for (const self of this.options.members) this.#start(self, this.members.get(self)?.disk);
   }
 
-  #elect(stage: string): void {
+  #start(self: NodeId, disk: TrialDisk | undefined): TrialMember {
+    const member = new TrialMember(this, { self, seed: this.#random.below(2 ** 32) }, disk);
+    this.members.set(self, member);
+    return member;
+  }
+
+  #elect(stage: string): TrialMember {
     this.#until(stage, () => this.#leader() !== undefined);
+    return this.#leader() as TrialMember;
   }
 
   #commit(stage: string, { isSealed } = { isSealed: false }): void {
+    this.#until(stage, ...this.#committing(stage, isSealed));
+  }
+
+  #committing(text: string, isSealed = false): [isDone: () => boolean, ask: Ask] {
     const members = [...this.members.values()];
-    const payload = new TextEncoder().encode(stage);
-    this.#until(
-      stage,
-      () => members.filter(({ committed }) => committed.has(stage)).length >= majoritySize(members.length),
+    const majority = majoritySize(this.options.members.length);
+    return [
+      () => members.filter(({ committed }) => committed.has(text)).length >= majority,
       ({ run, committed }) => {
-        if (committed.has(stage)) return run.input({ type: 'announce' });
+        if (committed.has(text)) return run.input({ type: 'announce' });
         if (isSealed) run.input({ type: 'seal' });
-        run.input({ type: 'propose', proposals: [{ timeMs: Math.floor(this.#nowMs), payload }] });
+        run.input(this.#proposal(text));
       },
-    );
+    ];
+  }
+
+  #proposal(text: string): Input<unknown> {
+    const payload = new TextEncoder().encode(text);
+    return { type: 'propose', proposals: [{ timeMs: Math.floor(this.#nowMs), payload }] };
+  }
+
+  /** An idle group may quiesce. The calls that end the pause also reach members that do not lead. */
+  #pause(): void {
+    this.#attempt('stay idle', () => false);
+    this.stage = 'take calls on every member';
+    this.#tellAll({ type: 'read', read: ++this.#reads, mayUseLease: true });
+    this.#tellAll(this.#proposal(this.stage));
+    this.#commit('commit a proposal after a pause');
+    this.#leader()?.run.input({ type: 'announce' });
+  }
+
+  #transfer(): void {
+    const leader = this.#elect('keep a leader');
+    const to = this.options.members.find((member) => member !== leader.self);
+    if (to === undefined) return;
+    this.stage = 'transfer its leadership';
+    leader.run.input({ type: 'transfer', to });
+    this.#attempt(this.stage, () => this.#leader()?.self === to);
+    this.#commit('commit a proposal after a transfer');
+  }
+
+  /** The others go on and compact their logs, so the former leader needs a snapshot when it returns. */
+  #loseLeader(): void {
+    const { self: peer, run, disk } = this.#elect('keep a leader');
+    this.stage = 'lose its leader';
+    run.stop();
+    this.members.delete(peer);
+    this.#tellAll({ type: 'peer-down', peer });
+    this.#attempt(this.stage, () => this.#leader() !== undefined);
+    this.#tellAll({ type: 'peer-silent', peer });
+    this.#attempt('commit without a member', ...this.#committing('without a member'));
+    this.#compact();
+    this.stage = 'take a member back';
+    const returned = this.#start(peer, disk);
+    const stage = 'commit a proposal after a member has returned';
+    this.#commit(stage);
+    this.#attempt('bring a member up to date', () => returned.committed.has(stage));
+  }
+
+  /** A member may also be sent a snapshot that it does not need. */
+  #shareSnapshot(): void {
+    this.#compact();
+    const leader = this.#elect('keep a leader');
+    for (const to of this.members.keys()) if (to !== leader.self) leader.sendSnapshot(to);
+    this.#commit('commit a proposal after sending a snapshot');
+  }
+
+  #compact(): void {
+    this.stage = 'compact its log';
+    for (const member of this.members.values()) member.compact();
+    this.#deliver();
+  }
+
+  #tellAll(input: Input<unknown>): void {
+    for (const { run } of this.members.values()) run.input(input);
   }
 
   #read(stage: string): void {
-    let read = 0;
     this.#until(
       stage,
       () => [...this.members.values()].some(({ hasRead }) => hasRead),
-      ({ run }) => run.input({ type: 'read', read: ++read }),
+      ({ run }) => run.input({ type: 'read', read: ++this.#reads }),
     );
   }
 
@@ -131,33 +212,43 @@ class Trial implements TrialWorld {
       .sort((one, other) => other.run.status().reign - one.run.status().reign)[0];
   }
 
-  /** @param ask is repeated once per election timeout, as a client would retry */
-  #until(stage: string, isDone: () => boolean, ask?: (leader: TrialMember) => void): void {
+  #until(stage: string, isDone: () => boolean, ask?: Ask): void {
+    if (this.#runFor(this.#stageMs, stage, isDone, ask)) return;
+    const hint = this.#dropped && `, and decodeMessage() rejected its own message: ${this.#dropped.message}`;
+    throw new Error(`it made no progress in ${this.#stageMs} ms of virtual time${hint ?? ''}`);
+  }
+
+  /** For a goal that a working protocol may miss, because it lacks the feature or its quorum needs every member. */
+  #attempt(stage: string, isDone: () => boolean, ask?: Ask): void {
+    this.#runFor(attemptTimeouts * this.options.electionTimeoutMs[1], stage, isDone, ask);
+  }
+
+  #runFor(limitMs: number, stage: string, isDone: () => boolean, ask?: Ask): boolean {
     this.stage = stage;
     this.#eventsLeft = stageEventsMax;
-    const { heartbeatMs, electionTimeoutMs } = this.options;
-    const limitMs = Math.max(stageTimeouts * electionTimeoutMs[1], stageMsMin);
-    const tickMs = Math.max(heartbeatMs / 5, limitMs / stageTicksMax);
+    const { heartbeatMs, electionTimeoutMs, members } = this.options;
+    const tickMs = Math.max(heartbeatMs / 5, this.#stageMs / stageTicksMax);
     const endMs = this.#nowMs + limitMs;
     let askAtMs = this.#nowMs;
     while (!isDone()) {
-      if (this.#nowMs > endMs) {
-        const hint =
-          this.#dropped && `, and decodeMessage() rejected its own message: ${this.#dropped.message}`;
-        throw new Error(`it made no progress in ${limitMs} ms of virtual time${hint ?? ''}`);
-      }
+      if (this.#nowMs > endMs) return false;
       const leader = this.#nowMs >= askAtMs ? this.#leader() : undefined;
       if (leader !== undefined) {
         askAtMs = this.#nowMs + electionTimeoutMs[1];
         ask?.(leader);
       }
       // Members tick one after the other, because in lockstep they could split every vote.
-      for (const { run } of this.members.values()) {
-        this.#nowMs += tickMs / this.members.size;
-        run.input({ type: 'tick' });
-        for (let hop = 0; hop < hopsPerTick && this.#events.length > 0; hop++)
-          for (const event of this.#events.splice(0)) event();
+      for (const member of members) {
+        this.#nowMs += tickMs / members.length;
+        this.members.get(member)?.run.input({ type: 'tick' });
+        this.#deliver();
       }
     }
+    return true;
+  }
+
+  #deliver(): void {
+    for (let hop = 0; hop < hopsPerTick && this.#events.length > 0; hop++)
+      for (const event of this.#events.splice(0)) event();
   }
 }

@@ -2,14 +2,17 @@
 import { CodedError, decodeValue, encodeValue, type NodeId } from '@quorate/core';
 import type { LogRecord } from '@quorate/storage';
 import { beginOf, type Epoch, foundingHardState } from '../../format/epoch.ts';
-import type { Entry, Protocol, ProtocolOptions } from '../../protocol.ts';
-import { type EpochReplica, EpochRun } from '../epoch-run.ts';
+import type { Entry, Protocol, ProtocolOptions, RecoveredState } from '../../protocol.ts';
+import { type EpochReplica, EpochRun, type InstallEffect } from '../epoch-run.ts';
+
+type Place = RecoveredState['snapshot'];
 
 /** What the members of a trial share. */
 export interface TrialWorld {
   readonly protocol: Protocol<unknown, unknown>;
   readonly epoch: Epoch;
   readonly options: Omit<ProtocolOptions, 'self' | 'seed'>;
+  /** Those that are running. */
   readonly members: ReadonlyMap<NodeId, TrialMember>;
   nowMs(): number;
   /** Queues the arrival of a message or the end of a write. */
@@ -21,10 +24,12 @@ export interface TrialWorld {
 /** What a member has recorded, and finds again at a restart. */
 export class TrialDisk {
   hardState: Uint8Array | undefined;
+  snapshot: Place;
   readonly entries = new Map<number, Entry>();
 
   constructor({ epoch, protocol }: TrialWorld) {
     this.hardState = foundingHardState(epoch, beginOf(epoch), protocol);
+    this.snapshot = beginOf(epoch).snapshot;
   }
 
   write(record: LogRecord): void {
@@ -34,15 +39,22 @@ export class TrialDisk {
     if (record.type === 'truncate')
       for (const index of this.entries.keys()) if (index > record.after) this.entries.delete(index);
   }
+
+  keepSnapshot(snapshot: Place, discardsLog = false): void {
+    this.snapshot = snapshot;
+    for (const index of this.entries.keys())
+      if (discardsLog || index <= snapshot.index) this.entries.delete(index);
+  }
 }
 
 export class TrialMember {
+  readonly self: NodeId;
   readonly run: EpochRun;
   readonly disk: TrialDisk;
   /** The payloads that were committed since this start, as text. */
   readonly committed = new Set<string>();
   readonly #world: TrialWorld;
-  #appliedIndex: number;
+  #applied: Place;
   #readIndex = Number.POSITIVE_INFINITY;
 
   /** @param disk of the member before its restart */
@@ -50,13 +62,14 @@ export class TrialMember {
     const { protocol, epoch, options } = world;
     this.#world = world;
     this.disk = disk ?? new TrialDisk(world);
-    this.#appliedIndex = epoch.base;
+    this.self = self;
+    this.#applied = this.disk.snapshot;
     const hasJustBegun = disk === undefined;
     const protocolState = protocol.start(
       { ...options, self, seed, isAppointed: hasJustBegun && self === epoch.designatedLeader },
       {
         hardState: this.disk.hardState,
-        snapshot: beginOf(epoch).snapshot,
+        snapshot: this.disk.snapshot,
         entries: [...this.disk.entries.values()].sort((one, other) => one.index - other.index),
       },
       world.nowMs(),
@@ -78,7 +91,7 @@ export class TrialMember {
       protocol,
       protocolState,
       epochs: this,
-      replica: this.#asReplica(self),
+      replica: this.#asReplica(),
     });
   }
 
@@ -87,10 +100,40 @@ export class TrialMember {
 
   /** Whether a read was confirmed, and could be served. */
   get hasRead(): boolean {
-    return this.#readIndex <= this.#appliedIndex;
+    return this.#readIndex <= this.#applied.index;
   }
 
-  #asReplica(self: NodeId): EpochReplica {
+  /** Takes a snapshot of what was applied. */
+  compact(): void {
+    const snapshot = this.#applied;
+    const { index } = snapshot;
+    this.#world.later(() => {
+      if (index > this.disk.snapshot.index) this.disk.keepSnapshot(snapshot);
+      if (index > this.run.status().snapshotIndex) this.run.input({ type: 'compacted', index });
+    });
+  }
+
+  sendSnapshot(to: NodeId): void {
+    const { reign, role } = this.run.status();
+    const last = this.disk.snapshot;
+    const offer = { from: this.self, reign, leads: role === 'leader', last };
+    this.#world.later(() => {
+      const peer = last.index > this.#world.epoch.base ? this.#world.members.get(to) : undefined;
+      peer?.run.input({ type: 'snapshot-received', ...offer });
+      this.run.input({ type: 'snapshot-sent', to, delivered: peer !== undefined });
+    });
+  }
+
+  #install(effect: InstallEffect): void {
+    this.#applied = effect.snapshot;
+    this.#world.later(() => {
+      this.disk.keepSnapshot(effect.snapshot, effect.discardsLog);
+      this.run.durable(effect);
+    });
+  }
+
+  #asReplica(): EpochReplica {
+    const { self } = this;
     const ignore = (): void => undefined;
     const world = this.#world;
     const ready = (_: number, index: number): void => {
@@ -100,9 +143,8 @@ export class TrialMember {
       applyQueue: { entries: (entries) => this.#apply(entries), acknowledged: ignore },
       proposals: { accepted: ignore, refused: ignore },
       reads: { ready, refused: ignore },
-      // Nothing is compacted in a trial, so no member needs a snapshot.
-      exchange: { sendTo: ignore },
-      install: ignore,
+      exchange: { sendTo: (to) => this.sendSnapshot(to) },
+      install: (_, effect) => this.#install(effect),
       roleChanged: ignore,
       transferFailed: ignore,
       send(to, message) {
@@ -126,11 +168,11 @@ export class TrialMember {
   }
 
   #apply(entries: readonly Entry[]): void {
-    for (const { index, payload } of entries) {
-      if (index <= this.#appliedIndex) continue;
-      if (index !== this.#appliedIndex + 1)
-        throw new Error(`it committed index ${index} after index ${this.#appliedIndex}`);
-      this.#appliedIndex = index;
+    for (const { index, reign, payload } of entries) {
+      if (index <= this.#applied.index) continue;
+      if (index !== this.#applied.index + 1)
+        throw new Error(`it committed index ${index} after index ${this.#applied.index}`);
+      this.#applied = { index, reign };
       this.committed.add(new TextDecoder().decode(payload));
     }
   }
