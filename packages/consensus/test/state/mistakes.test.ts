@@ -206,7 +206,7 @@ test('a loop that deletes from a SnapshotMap visits each entry once', () => {
 describe('a query that changes the state', () => {
   function warningsAbout(create: Create<number, boolean>, harmlessQueries = 3): string[] {
     const [state, warnings] = [stateOf(create), [] as string[]];
-    state.checkQueries((message) => warnings.push(message));
+    state.checkQueries({ nowMs: () => 0 }, (message) => warnings.push(message));
     apply(state, 1, 2, 3);
     for (let count = 0; count < harmlessQueries; count++) state.query([false]);
     expect(warnings).toEqual([]);
@@ -251,6 +251,46 @@ describe('a query that changes the state', () => {
       };
     };
     expect(warningsAbout(create)).toEqual(once);
+  });
+
+  test('is reported if it changes the end of 100 KB', () => {
+    const create: Create<number, boolean> = () => {
+      const machine = list()();
+      return { ...machine, snapshot: () => ['x'.repeat(100_000), machine.snapshot()] };
+    };
+    expect(warningsAbout(create)).toEqual(once);
+  });
+
+  const large = 'x'.repeat(300_000);
+
+  test.for([
+    { why: 'a large snapshot', saved: large, snapshots: 1 },
+    { why: 'a slow snapshot', snapshotMs: 700, snapshots: 1 },
+    { why: 'snapshots that are slow together', snapshotMs: 10, snapshots: 3 },
+    { why: 'large commands', command: large, snapshots: 0 },
+    { why: 'slow commands', applyMs: 50, snapshots: 0 },
+    { why: 'restoring a large snapshot', saved: large, restores: true, snapshots: 0 },
+  ])('is not looked for after $why', async (given) => {
+    const { saved = '', command = '', applyMs = 0, snapshotMs = 0 } = given;
+    let [nowMs, snapshots] = [0, 0];
+    const state = stateOf(() => ({
+      apply: () => (nowMs += applyMs),
+      query: () => null,
+      *snapshot() {
+        snapshots += 1;
+        nowMs += snapshotMs;
+        yield Buffer.from(saved);
+      },
+      async restore(chunks) {
+        for await (const _ of chunks as AsyncIterable<Uint8Array>);
+      },
+    }));
+    state.checkQueries({ nowMs: () => nowMs }, expect.unreachable);
+    apply(state, command);
+    if (given.restores) await state.restore(state.blankCopy(1).snapshot());
+    snapshots = 0;
+    for (let count = 0; count < 100; count++) state.query([null]);
+    expect(snapshots).toBe(given.snapshots);
   });
 
   test('is not inferred from a snapshot that differs at each call', () => {

@@ -317,9 +317,10 @@ async function restored(
   { base, isTried, isRetry, checksDigest }: Route,
   found: RecoveryParts,
 ): Promise<ReplicatedState> {
-  const { node, group, epochRecord, snapshots, machine, sessionLimits } = found;
+  const { node, group, epochRecord, snapshots, machine, sessionLimits, clock, warn } = found;
   const begin = epochRecord.previousEpochs.length === 0 ? epochRecord.epoch : firstEpoch(epochRecord);
   const state = new ReplicatedState(machine, begin, sessionLimits, epochRecord.machineVersion, group);
+  if (clock !== undefined) state.checkQueries(clock, (line) => warn(line, undefined));
   state.settle({ folder: found.folder });
   if (base === undefined && isRetry) await state.trials.resetSharedState();
   if (found.countFrom !== undefined) state.countFrom(found.countFrom);
