@@ -19,9 +19,11 @@ const packages = resolve(import.meta.dirname, '../..');
 /** Modules that are not simulated, by reason. One stays listed if a run calls only a minor function of it. */
 const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'real threads, and the loading of modules': [
+    'consensus/platform/guarded-pool.js',
     'consensus/platform/protocol-code.js',
     'consensus/platform/side-pool.js',
     'consensus/platform/side-thread.js',
+    'consensus/platform/thread-flags.js',
     'consensus/platform/thread-memory.js',
     'core/link/message-port.js',
     'core/link/ring.js',
@@ -144,9 +146,9 @@ const scripts = `
   await meetRareCases();
 `;
 
-test('the modules that are not simulated have at most 5,200 lines', () => {
+test('the modules that are not simulated have at most 5,250 lines', () => {
   const sources = listed.map((module) => readFileSync(sourceOf(module), 'utf8'));
-  expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_200);
+  expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_250);
 });
 
 test('the simulator executes every production module but those that touch the operating system', {

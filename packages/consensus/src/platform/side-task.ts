@@ -28,3 +28,6 @@ export interface SideOrder {
   /** Gets what the task yields. The task pauses until this resolves. */
   take(piece: unknown): Promise<void> | void;
 }
+
+/** The side threads for SQL on each node. A command never waits for a read, nor a query for a paused stream. */
+export const threadsMax = { write: 2, query: 4, stream: 16, draft: 8 } as const;

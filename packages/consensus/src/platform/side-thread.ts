@@ -1,10 +1,10 @@
-/** The entry of a side thread: runs one `SideTask` after the other. A task that throws ends the thread. */
+/** Runs a `SideTask` in a thread of the pool. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { type MessagePort, parentPort, receiveMessageOnPort } from 'node:worker_threads';
+import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { loadModule, systemClock } from '@quorate/core';
 import type { SideOrder, SideTask } from './side-task.ts';
 
-export type SideMessage = 'begin' | 'end' | { readonly request: unknown } | { readonly piece: unknown };
+export type SideMessage = 'begin' | { readonly request: unknown } | { readonly piece: unknown };
 
 export interface ThreadOrder extends Pick<SideOrder, 'module' | 'appModule' | 'input'> {
   readonly path: string | undefined;
@@ -13,20 +13,11 @@ export interface ThreadOrder extends Pick<SideOrder, 'module' | 'appModule' | 'i
   readonly gate: Int32Array;
 }
 
-parentPort?.on('message', (order: ThreadOrder) => {
-  // An error thrown outside of the promise ends the thread, whatever `--unhandled-rejections` says.
-  runTask(order).catch((error: unknown) =>
-    systemClock.defer(() => {
-      throw error;
-    }),
-  );
-});
-
-async function runTask(order: ThreadOrder): Promise<void> {
+export default async function runTask(order: ThreadOrder): Promise<void> {
   const { module, appModule, input, port, gate } = order;
   let { path } = order;
-  const appExport = appModule && (await loadModule(appModule))['default'];
-  const task: SideTask = (await import(module)).default;
+  const appExport = appModule && (await loadModule(appModule).catch(endThread))['default'];
+  const task: SideTask = (await import(module).catch(endThread)).default;
   const send = (message: SideMessage): Uint8Array | undefined => {
     Atomics.store(gate, 0, 0);
     port.postMessage(message);
@@ -53,5 +44,13 @@ async function runTask(order: ThreadOrder): Promise<void> {
   } finally {
     if (file !== undefined) closeSync(file);
   }
-  port.postMessage('end' satisfies SideMessage);
+}
+
+/** Node remembers a failed import, so the pool must not use this thread again. Its task fails with `error`. */
+function endThread(error: unknown): Promise<never> {
+  return new Promise(() =>
+    systemClock.defer(() => {
+      throw error;
+    }),
+  );
 }

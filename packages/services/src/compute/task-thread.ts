@@ -31,7 +31,6 @@ export interface ThreadOrder {
 
 /** `listen`: the attempt has looked at its signal, and an `AbortCause` on the port aborts that. */
 export type ThreadMessage =
-  | { readonly type: 'answer'; readonly run: number; readonly answer: ThreadAnswer }
   | { readonly type: 'begin'; readonly run: number }
   | { readonly type: 'end-thread'; readonly run: number; readonly outcome?: Outcome }
   | { readonly type: 'progress'; readonly run: number; readonly at: number; readonly value: StoredValue }
@@ -49,15 +48,7 @@ const abortMessages: Readonly<Record<AbortCause, string>> = {
 
 const loaded = new Map<string, TaskDefinition>();
 
-parentPort?.on('message', (order: ThreadOrder) => {
-  runOrder(order)
-    .then((answer) => tellNode({ type: 'answer', run: order.run, answer }))
-    .catch((error: unknown) =>
-      tellNode({ type: 'end-thread', run: order.run, outcome: ['fail', failureOfThrown(error)] }),
-    );
-});
-
-async function runOrder({
+export default async function runOrder({
   run,
   module,
   inputs,

@@ -1,11 +1,10 @@
-/**
- * Runs attempts in threads beside a node, one at a time in each. The worker limits its attempts, so each gets a thread at once.
- * `task-thread.ts` is the thread's side.
- */
+/** Runs attempts in a piscina pool beside a node, one at a time in each thread. `task-thread.ts` is the thread's side. */
+import { EventEmitter } from 'node:events';
 import { MessagePort, type Worker } from 'node:worker_threads';
-import { environmentOf } from '@quorate/consensus/internal';
-import { messageOf, startThread, type Timer } from '@quorate/core';
-import { blameShortage, heapLimitsOf, pause, shortagePauseMs } from '@quorate/core/internal';
+import { environmentOf, GuardedPool } from '@quorate/consensus/internal';
+import { messageOf, type Timer } from '@quorate/core';
+import { blameShortage, heapLimitsOf, pause, shortageIn, shortagePauseMs } from '@quorate/core/internal';
+import { Piscina } from 'piscina';
 import type { Outcome } from '../job-messages.ts';
 import { ownCopyOf, type StoredValue } from '../value.ts';
 import { failureOfThrown } from './failure.ts';
@@ -20,12 +19,7 @@ import type { WorkerSettings } from './worker-settings.ts';
 interface Run {
   readonly onProgress: (value: StoredValue, at: number) => void;
   readonly onBegin: (() => void) | undefined;
-  /** Set while it has a thread. */
-  thread?: Worker | undefined;
-  readonly module: string;
-  readonly number: number;
-  resolve?: (answer: ThreadAnswer) => void;
-  reject?: (error: unknown) => void;
+  readonly endThread: () => void;
   /** The place of the task that began last. It is 0 until the series is cut. */
   at: number;
   /** To the signal of the latest task that has looked at its own. */
@@ -37,7 +31,6 @@ interface Run {
 
 /** How long an aborted task can keep running before its thread is terminated. */
 const graceMs = 1_000;
-const idleThreadMs = 5_000;
 
 /** The modules of the tasks whose threads were terminated and have not exited. They can outlast their pool. */
 const ending = new Map<Worker, string>();
@@ -51,9 +44,17 @@ export class ThreadPool implements TaskRunner {
   readonly #context: TaskHost;
   readonly #settings: WorkerSettings;
   readonly #files: NodeFiles;
-  readonly #runs = new Map<Worker, Run>();
-  /** With the timers that end them. */
-  readonly #idle = new Map<Worker, Timer>();
+  readonly #runs = new Map<number, Run>();
+  readonly #pool = new GuardedPool<ThreadOrder, ThreadAnswer>((options) =>
+    new Piscina<ThreadOrder, ThreadAnswer>({
+      ...options,
+      filename: new URL('../../task-entry.cjs', import.meta.url).href,
+      maxThreads: this.#settings.concurrency,
+      resourceLimits: heapLimitsOf(this.#settings.heapMiB),
+    })
+      .on('message', (message: ThreadMessage | undefined) => this.#receive(message))
+      .on('error', (error: unknown) => this.#warn(error)),
+  );
   #lastRun = 0;
 
   constructor(context: TaskHost, settings: WorkerSettings) {
@@ -75,8 +76,9 @@ export class ThreadPool implements TaskRunner {
       const outcome = Promise.resolve<Outcome>(['invalid', failureOfThrown(error)]);
       return { outcome, cut: () => [], abort: () => undefined };
     }
-    const run: Run = { onProgress, onBegin, module, number: ++this.#lastRun, at: 0 };
-    const endThread = (): void => this.#endThread(run, new Error('the task was aborted'));
+    const signal = new EventEmitter();
+    const endThread = (): void => this.#endThread(signal, module);
+    const run: Run = { onProgress, onBegin, endThread, at: 0 };
     const series = inputs.length > 1 ? new Series() : undefined;
     let earlier: Outcome[] | undefined;
     const cut = (): Outcome[] => {
@@ -84,7 +86,7 @@ export class ThreadPool implements TaskRunner {
       return earlier;
     };
     const order: ThreadOrder = {
-      run: run.number,
+      run: ++this.#lastRun,
       module,
       // A view would take the whole message that it is part of to the thread.
       inputs: inputs.map(([input]) => ownCopyOf(input)),
@@ -96,7 +98,7 @@ export class ThreadPool implements TaskRunner {
       hasBegun: new Int32Array(new SharedArrayBuffer(4)),
     };
     return {
-      outcome: this.#run(order, run).then((answer) => {
+      outcome: this.#run(order, run, signal).then((answer) => {
         const at = cut().length;
         series?.close();
         return answer && outcomeOf(answer, run, at);
@@ -110,27 +112,33 @@ export class ThreadPool implements TaskRunner {
     };
   }
 
-  async close(): Promise<void> {
-    await Promise.all([...this.#idle.keys()].map((thread) => this.#endIdle(thread)));
+  close(): Promise<void> {
+    return this.#pool.close();
+  }
+
+  #endThread(signal: EventEmitter, module: string): void {
+    const before = this.#pool.threads;
+    signal.emit('abort');
+    const after = new Set(this.#pool.threads);
+    for (const thread of before.filter((one) => !after.has(one)))
+      ending.set(
+        thread.once('exit', () => ending.delete(thread)),
+        module,
+      );
   }
 
   /** @returns undefined if the order has not begun for lack of descriptors or threads, which is no failure of its task */
-  async #run(order: ThreadOrder, run: Run): Promise<ThreadAnswer | undefined> {
+  async #run(order: ThreadOrder, run: Run, signal: EventEmitter): Promise<ThreadAnswer | undefined> {
+    this.#runs.set(order.run, run);
     try {
-      return await new Promise<ThreadAnswer>((resolve, reject) => {
-        // The latest comes first, so that the surplus after a burst ends.
-        const thread = [...this.#idle.keys()].at(-1) ?? this.#newThread();
-        thread.postMessage(order, order.series === undefined ? [] : [order.series.port]);
-        this.#forget(thread);
-        thread.ref();
-        this.#runs.set(thread, Object.assign(run, { thread, resolve, reject }));
-      });
+      return await this.#pool.run(order, order.series === undefined ? [] : [order.series.port], signal);
     } catch (error) {
       const outcome = run.outcome ?? ['fail', failureOfThrown(error)];
       const cause = run.outcome === undefined || outcome[0] === 'complete' ? error : outcome[1].message;
       if (Atomics.load(order.hasBegun, 0) === 1 || !blameShortage(cause))
         return { outcome, progress: undefined };
     } finally {
+      this.#runs.delete(order.run);
       run.grace?.cancel();
       run.listener?.port.close();
     }
@@ -138,79 +146,30 @@ export class ThreadPool implements TaskRunner {
     return undefined;
   }
 
-  #newThread(): Worker {
-    const thread = startThread(new URL('./task-thread.js', import.meta.url), {
-      name: 'quorate-task',
-      resourceLimits: heapLimitsOf(this.#settings.heapMiB),
-    });
-    const fail = (error: unknown): void => {
-      const run = this.#runs.get(thread);
-      if (run !== undefined) this.#endThread(run, error);
-      this.#forget(thread);
-    };
-    thread.on('message', (message: ThreadMessage | undefined) => this.#receive(thread, message));
-    thread.on('error', (error) => {
-      if (this.#idle.has(thread))
-        this.#context.log.warn('a task thread failed while it was not running a task', {
-          error: messageOf(error),
-        });
-      fail(error);
-    });
-    return thread.on('exit', (code) => {
-      fail(new Error(`worker exited with code: ${code}`));
-      ending.delete(thread);
+  #warn(error: unknown): void {
+    // The health reports a shortage, which would otherwise cause a warning at each retry.
+    if (shortageIn(error) !== undefined) return;
+    this.#context.log.warn('a task thread failed while it was not running a task', {
+      error: messageOf(error),
     });
   }
 
-  #endThread(run: Run, error: unknown): void {
-    const { thread } = run;
-    if (thread === undefined) return;
-    run.thread = undefined;
-    this.#runs.delete(thread);
-    ending.set(thread, run.module);
-    void thread.terminate();
-    run.reject?.(error);
-  }
-
-  #answered(thread: Worker, run: Run, answer: ThreadAnswer): void {
-    run.thread = undefined;
-    this.#runs.delete(thread);
-    thread.unref();
-    this.#idle.set(
-      thread,
-      this.#context.clock.after(idleThreadMs, () => void this.#endIdle(thread)),
-    );
-    run.resolve?.(answer);
-  }
-
-  #endIdle(thread: Worker): Promise<unknown> {
-    this.#forget(thread);
-    return thread.terminate();
-  }
-
-  #forget(thread: Worker): void {
-    this.#idle.get(thread)?.cancel();
-    this.#idle.delete(thread);
-  }
-
-  /** The code of a task can send anything here, also after its run has ended. */
-  #receive(thread: Worker, message: ThreadMessage | undefined): void {
-    if (message?.type === 'read') {
-      if (message.port instanceof MessagePort)
-        sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
-      return;
-    }
-    const run = this.#runs.get(thread);
-    if (run === undefined || run.number !== message?.run) {
-      if (message?.type === 'listen' && message.port instanceof MessagePort) message.port.close();
-    } else if (message.type === 'answer') this.#answered(thread, run, message.answer);
-    else if (message.type === 'progress') {
-      if (message.at >= run.at) run.onProgress(message.value, message.at);
-    } else if (message.type === 'begin') run.onBegin?.();
-    else if (message.type === 'end-thread') {
+  /** The code of a task can send anything here. */
+  #receive(message: ThreadMessage | undefined): void {
+    if (message?.type === 'progress') {
+      const run = this.#runs.get(message.run);
+      if (run !== undefined && message.at >= run.at) run.onProgress(message.value, message.at);
+    } else if (message?.type === 'begin') this.#runs.get(message.run)?.onBegin?.();
+    else if (message?.type === 'end-thread') {
+      const run = this.#runs.get(message.run);
+      if (run === undefined) return;
       run.outcome = message.outcome;
-      this.#endThread(run, new Error('the task was aborted'));
-    } else if (message.type === 'listen' && message.port instanceof MessagePort) {
+      run.endThread();
+    } else if (message?.type === 'read' && message.port instanceof MessagePort)
+      sendBytes(message.port, (signal) => this.#files.read(message.path, message.range, signal));
+    else if (message?.type === 'listen' && message.port instanceof MessagePort) {
+      const run = this.#runs.get(message.run);
+      if (run === undefined) return message.port.close();
       run.listener?.port.close();
       run.listener = { at: message.at, port: message.port };
     }

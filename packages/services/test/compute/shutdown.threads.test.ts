@@ -72,7 +72,9 @@ describe('on one cluster', () => {
   test('a thread requires no ES module, because terminating it meanwhile would abort Node 20', async () => {
     await using jobs = await open();
     const required = await jobs.run<string[]>(task, ['required']);
-    expect(required.filter((path) => path.includes('/packages/services/'))).toEqual([]);
+    expect(required.filter((path) => path.includes('/packages/services/'))).toEqual([
+      expect.stringMatching(/\.cjs$/),
+    ]);
   });
 
   test('a thread has the environment of its start, and a young generation that Node 24 can end it with', async () => {

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { threadFlagsOf } from '@quorate/consensus/internal';
 import { heapLimitWarning } from '@quorate/core/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { cpuQuota } from '../../src/compute/process/usable-cores.ts';
@@ -38,6 +39,20 @@ test.each<[string, number, string, Record<string, string>]>([
   write('proc/self/cgroup', `${groups}\n`);
   for (const [path, text] of Object.entries(files)) write(`sys/fs/cgroup/${path}`, text);
   expect(cpuQuota(root)).toBe(cores);
+});
+
+test('threads inherit all flags, except in an app with --input-type', () => {
+  const kept = ['--import', 'tsx', '--allow-fs-read=/app'];
+  const execArgv = ['--max-old-space-size=99', ...kept, '--eval', 'code'];
+  expect(threadFlagsOf({ execArgv, env: {} })).toEqual({});
+  expect(threadFlagsOf({ execArgv: ['--input-type', 'module', ...execArgv], env: {} }).execArgv).toEqual(
+    kept,
+  );
+  const env = { HOME: '/home', NODE_OPTIONS: '--no-warnings --input-type=module' };
+  expect(threadFlagsOf({ execArgv, env })).toEqual({
+    execArgv: kept,
+    env: { HOME: '/home', NODE_OPTIONS: '--no-warnings ' },
+  });
 });
 
 test.each(['--max-old-space-size=2048', '--max_old_space_size=2048', '--max-heap-size=2048'])(

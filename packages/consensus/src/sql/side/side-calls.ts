@@ -1,12 +1,10 @@
 /** Starts the long calls of one replica in side threads, each on an image of the pages. */
 import { platformOf } from '../../platform/platform.ts';
+import { threadsMax } from '../../platform/side-task.ts';
 import type { SideHost } from '../../state/pages/side-host.ts';
 import { compiledModule } from '../engine/binary.ts';
 import type { PageImage } from '../page-image.ts';
 import type { PageRequest, SharedImage } from './thread-pages.ts';
-
-/** For each node. A command never waits for a read, nor a query for a paused stream. */
-export const threadsMax = { write: 2, query: 4, stream: 16, draft: 8 } as const;
 
 export interface SideCall<Input, Piece> {
   readonly kind: keyof typeof threadsMax;
