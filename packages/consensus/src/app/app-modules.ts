@@ -143,6 +143,15 @@ export async function importVersions(
   return servedVersionsOf(await importMachine(module, withinMs, clock));
 }
 
+/** For a process that is running, which has to outlast a lack of descriptors: Node would remember the failed import. */
+export function patientVersionLoader(withinMs: number, clock: Clock): Host['versionsOf'] {
+  return async (module, signal) => {
+    const platform = platformOf(clock);
+    if (platform.untilDescriptorsFree) await platform.untilDescriptorsFree(signal);
+    return importVersions(module, withinMs, clock);
+  };
+}
+
 function requireSameModule(
   option: string,
   key: string,

@@ -1,12 +1,13 @@
 /** Background work of the controller, with the options that the app has given in this process or else the defaults. */
 import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
-import { type Clock, CodedError } from '@quorate/core';
+import { CodedError, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';
 
 /** How long a controller has to start the work before an open service does it instead. */
 const controllerStartsMs = 1_000;
+const retryAfterMs = 5_000;
 
 export class TunedWork<Settings extends Record<string, number>> {
   #settings: Settings;
@@ -34,14 +35,21 @@ export class TunedWork<Settings extends Record<string, number>> {
 
   /** @param work continues until its call ends, and never rejects */
   async run(
-    clock: Clock,
+    cluster: Pick<GroupSource, 'clock' | 'stopped'>,
     signal: AbortSignal,
     work: (settings: Settings, call: Call) => Promise<void>,
   ): Promise<void> {
+    const { clock } = cluster;
     while (!signal.aborted) {
       using call = new Call(clock, {}).endsWith(signal);
       this.#calls.add(call);
-      await work(this.#settings, call);
+      try {
+        await work(this.#settings, call);
+      } catch (error) {
+        if (!call.signal.aborted)
+          environmentOf(cluster).warn(`restarting the background repair after an error: ${messageOf(error)}`);
+        await pause(clock, retryAfterMs, call.signal);
+      }
       this.#calls.delete(call);
     }
   }
@@ -59,6 +67,6 @@ export class TunedWork<Settings extends Record<string, number>> {
     const { clock } = cluster;
     if (this.#calls.size > 0 || environmentOf(cluster).hasRemoteMembers) return;
     await pause(clock, controllerStartsMs, signal);
-    if (this.#calls.size === 0) await this.run(clock, signal, work);
+    if (this.#calls.size === 0) await this.run(cluster, signal, work);
   }
 }

@@ -27,7 +27,7 @@ export async function startShardUpkeep(
     ...opening.remaining(),
     waitForLeader: false,
   });
-  void shardUpkeepOf(root).run(clock, signal, async ({ lostAfterMs }, call) => {
+  void shardUpkeepOf(root).run(cluster, signal, async ({ lostAfterMs }, call) => {
     // The pause comes first, because the app may still be creating the other shards.
     await pause(clock, lostAfterMs / checksPerLoss, call.signal);
     const shards = Shards.of(root) ?? (await openShards(cluster, root, call));

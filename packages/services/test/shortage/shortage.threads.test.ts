@@ -61,3 +61,13 @@ test.skipIf(process.platform === 'win32')(
     });
   },
 );
+
+test.skipIf(process.platform === 'win32')(
+  "a state machine can be opened after its import in the app's thread has lacked descriptors",
+  { tags: ['slow'] },
+  async () => {
+    const app = [process.execPath, join(import.meta.dirname, 'importing-app.mjs'), join(folder, 'importing')];
+    const { stdout } = await promisify(execFile)('sh', ['-c', 'ulimit -n 256; exec "$@"', 'sh', ...app]);
+    expect(stdout).toBe('opened\n');
+  },
+);

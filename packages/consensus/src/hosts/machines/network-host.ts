@@ -33,7 +33,7 @@ export interface NetworkHostParts extends Pick<HostView, 'identity' | 'tuning'> 
   /** Undefined for a process that is only a client. */
   readonly nearby: { readonly host: Host; readonly nodes: readonly NodeId[] } | undefined;
   /** Imports a state machine in the app's thread, for a process without nodes. */
-  readonly loadVersions: (module: string) => Promise<readonly number[]>;
+  readonly loadVersions: (module: string, signal: AbortSignal) => Promise<readonly number[]>;
 }
 
 /** How long a start waits for its first attempts to reach the other members. */
@@ -163,7 +163,7 @@ export class NetworkHost implements Host {
   }
 
   versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]> {
-    return this.#own?.versionsOf(module, signal) ?? this.#parts.loadVersions(module);
+    return this.#own?.versionsOf(module, signal) ?? this.#parts.loadVersions(module, signal);
   }
 
   /** No module crosses the network: each process supplies its own nodes. */

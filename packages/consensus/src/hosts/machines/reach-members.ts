@@ -2,7 +2,7 @@
 import type { NodeId } from '@quorate/core';
 import { accessOf, CertificateFiles, clientPrefix, guestPrefix } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
-import { importVersions } from '../../app/app-modules.ts';
+import { patientVersionLoader } from '../../app/app-modules.ts';
 import type { Host } from '../../app/host.ts';
 import type { Credentials } from '../../format/roster.ts';
 import { platformOf } from '../../platform/platform.ts';
@@ -65,6 +65,6 @@ function clientOf(app: App, { secrets, tls }: Credentials) {
     app,
     transport: platform.transport(secrets, files),
     self: `${prefix}${platform.randomBytes(12).toString('hex')}` as NodeId,
-    loadVersions: (module: string) => importVersions(module, loadMsMax, app.clock),
+    loadVersions: patientVersionLoader(loadMsMax, app.clock),
   };
 }

@@ -2,7 +2,7 @@
 import type { CodedError, NodeId } from '@quorate/core';
 import { guestPrefix } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
-import { importVersions } from '../../app/app-modules.ts';
+import { patientVersionLoader } from '../../app/app-modules.ts';
 import type { CheckedOptions, ClusterStorage } from '../../options/options.ts';
 import { platformOf } from '../../platform/platform.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
@@ -49,7 +49,7 @@ export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirect
     stateMachine: nodes?.options.stateMachine?.href,
     connect: async (socket) => connectIn(platform, await locate(), socket),
     claim: nodes && ((isTakeover) => claim(nodes, isTakeover)),
-    loadVersions: (module) => importVersions(module, withinMs, app.clock),
+    loadVersions: patientVersionLoader(withinMs, app.clock),
   });
 }
 

@@ -22,7 +22,7 @@ const reportMs = 1_000;
 
 export interface SharedHostParts extends SuccessionParts {
   /** Imports a state machine in the app's thread, because a guest has no other. */
-  readonly loadVersions: (module: string) => Promise<readonly number[]>;
+  readonly loadVersions: (module: string, signal: AbortSignal) => Promise<readonly number[]>;
 }
 
 /** For the calls that have no deadline of their own. */
@@ -90,8 +90,8 @@ export class SharedHost implements Host {
     return known;
   }
 
-  versionsOf(module: string): Promise<readonly number[]> {
-    return this.#parts.loadVersions(module);
+  versionsOf(module: string, signal: AbortSignal): Promise<readonly number[]> {
+    return this.#parts.loadVersions(module, signal);
   }
 
   supply(key: string, module: string): void {

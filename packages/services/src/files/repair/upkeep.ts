@@ -53,7 +53,7 @@ export async function startUpkeep(
   const store = await openFileStore(cluster, opening);
   const { repairer, background } = store;
   if (!isForHandOver)
-    void background.run(cluster.clock, signal, (settings, call) => repairer.keepRepaired(settings, call));
+    void background.run(cluster, signal, (settings, call) => repairer.keepRepaired(settings, call));
   return {
     handOver: (step) => new BlockHandOver({ ...store, settings: background.settings }, step).run(),
     async problems(timeoutMs) {
