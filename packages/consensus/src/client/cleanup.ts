@@ -1,13 +1,13 @@
 /** `release`, `revoke` and `close` always start. The caller's signal and deadline limit only the wait for them. */
 import { atDeadline, type Clock, CodedError, type Timer } from '@quorate/core';
-import { abortedBy, whenAborted } from '@quorate/core/internal';
+import { abortedBy, delayMsMax, whenAborted } from '@quorate/core/internal';
 import { type CallOptions, callTimeoutMsDefault, timeoutMsOf } from './waiting-call.ts';
 
 /**
- * Checks the options of a cleanup, starts it at once, and waits for it as long as they allow.
+ * Starts a cleanup at once, and waits for it as long as the options allow.
  * @param start gets the options for its own calls, which have no signal and at least the default timeout
  * @param names the options that the call has, if it has more than `timeoutMs` and `signal`
- * @throws CodedError ERR_ABORTED or ERR_OUTCOME_UNKNOWN if the wait ends first; ERR_OPTION_INVALID before the start
+ * @throws CodedError ERR_ABORTED or ERR_OUTCOME_UNKNOWN if the wait ends first; ERR_OPTION_INVALID, but the cleanup starts
  */
 export async function cleanUp(
   clock: Clock,
@@ -15,8 +15,11 @@ export async function cleanUp(
   start: (own: CallOptions) => Promise<unknown>,
   names?: readonly string[],
 ): Promise<void> {
+  const givenMs = options?.timeoutMs;
+  const isLonger = typeof givenMs === 'number' && givenMs > callTimeoutMsDefault && givenMs <= delayMsMax;
+  const running = start({ timeoutMs: isLonger ? givenMs : callTimeoutMsDefault });
+  running.catch(() => undefined);
   const { timeoutMs, signal } = cleanupLimitsOf(options, names);
-  const running = start({ timeoutMs: Math.max(timeoutMs ?? 0, callTimeoutMsDefault) });
   let timer: Timer | undefined;
   let stopListening: (() => void) | undefined;
   try {

@@ -1,6 +1,9 @@
 /** A stream or iterable that the app has passed to a call. From then on the call receives its errors and has to close it. */
 import { EventEmitter } from 'node:events';
-import { Readable } from 'node:stream';
+import { ReadStream } from 'node:fs';
+import { Interface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { whenAborted } from '@quorate/core/internal';
 
 export type SourceData = Iterable<unknown> | AsyncIterable<unknown>;
 type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>;
@@ -13,13 +16,19 @@ export class Source implements Disposable {
   readonly #data: SourceData;
   #ahead: Promise<IteratorResult<unknown>> | undefined;
   #isOpen = true;
+  #stopListening: (() => void) | undefined;
 
   constructor(data: SourceData) {
     this.#data = data;
     this.isAsync = isAsyncIterable(data);
     this.iterator = iteratorOf(data);
     // The iterator of a stream listens only from its first read on, and then throws the error that the stream has kept.
-    if (data instanceof Readable) data.on('error', ignore);
+    if (isStream(data)) data.on('error', ignore);
+  }
+
+  /** For a call whose work may never begin. */
+  closeAtAbort(signal: AbortSignal): void {
+    this.#stopListening = whenAborted(signal, () => this[Symbol.dispose]());
   }
 
   /** Starts the next read now, because a generator listens to whatever it wraps only once it runs. */
@@ -36,13 +45,20 @@ export class Source implements Disposable {
 
   /** Closes a source that has not ended. It does not wait, because a generator returns only after the item that it waits for. */
   [Symbol.dispose](): void {
+    this.#stopListening?.();
     if (!this.#isOpen) return;
     this.#isOpen = false;
     const data = this.#data;
     // A file that is still being opened can fail later, and an error without a listener would end the process.
     if (data instanceof EventEmitter) data.on('error', ignore);
     new Promise((resolve) => resolve(this.iterator.return?.())).catch(ignore);
-    if (data instanceof Readable && !isServerRequest(data)) data.destroy();
+    if (isStream(data) && !isServerRequest(data)) data.destroy();
+    if (data instanceof Interface) {
+      data.close();
+      // The interface leaves its input open. Anything but a file, such as the terminal, may have other readers.
+      const input: unknown = Reflect.get(data, 'input');
+      if (input instanceof ReadStream && input.path !== undefined) input.on('error', ignore).destroy();
+    }
   }
 
   async #read(): Promise<IteratorResult<unknown>> {
@@ -58,6 +74,23 @@ export function isSourceData(data: unknown): data is SourceData {
 
 export function isAsyncIterable(data: unknown): data is AsyncIterable<unknown> {
   return typeof data === 'object' && data !== null && Symbol.asyncIterator in data;
+}
+
+/** An array or set with its items as they are now, because the app may reuse both after the call. Other data is left. */
+export function withFixedItems(data: SourceData, copyOf: (item: object) => unknown): SourceData {
+  if (!Array.isArray(data) && !(data instanceof Set)) return data;
+  // An item that is listed many times is copied once.
+  const copies = new Map<object, unknown>();
+  return Array.from(data as Iterable<unknown>, (item) => {
+    if (typeof item !== 'object' || item === null) return item;
+    if (!copies.has(item)) copies.set(item, copyOf(item));
+    return copies.get(item);
+  });
+}
+
+/** The streams of the package readable-stream are no instances of Node's class. */
+function isStream(data: object): data is Readable {
+  return data instanceof EventEmitter && 'pipe' in data && 'destroy' in data;
 }
 
 /** For a call that rejects its arguments. A source that cannot even be opened must not hide that error. */

@@ -1,4 +1,5 @@
 /** The public API of jobs. */
+
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
 import { cleanUp, environmentOf } from '@quorate/consensus/internal';
 import { CodedError, hasCode, inTime } from '@quorate/core';
@@ -6,7 +7,14 @@ import { copyOfOptions } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { discard, isAsyncIterable, isSourceData, Source, type SourceData } from '../client/source.ts';
+import {
+  discard,
+  isAsyncIterable,
+  isSourceData,
+  Source,
+  type SourceData,
+  withFixedItems,
+} from '../client/source.ts';
 import type { JobTerms } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
@@ -255,7 +263,9 @@ export class Jobs implements AsyncDisposable {
         throw invalid('inputs', inputs, 'an array, or another iterable or async iterable object');
       if (options.ordered !== undefined) checkFlag('ordered', options.ordered);
       // An asynchronous source may be running already, and would emit lines or errors before the loop begins.
-      return this.#map(work, isAsyncIterable(inputs) ? new Source(inputs) : inputs, copyOfOptions(options));
+      const source = isAsyncIterable(inputs) ? new Source(inputs) : withFixedItems(inputs, copyOfInput);
+      if (source instanceof Source && options.signal !== undefined) source.closeAtAbort(options.signal);
+      return this.#map(work, source, copyOfOptions(options));
     } catch (error) {
       discard(inputs);
       throw error;
@@ -418,8 +428,10 @@ export class Jobs implements AsyncDisposable {
    */
   async close(options: JobsCloseOptions = {}): Promise<void> {
     let isDraining = false;
+    // A computed time may have run out, or have a fraction.
+    const givenMs = options?.drainMs;
+    const drainMs = typeof givenMs === 'number' ? Math.max(0, Math.ceil(givenMs)) : givenMs;
     const start = async (own: CallOptions): Promise<void> => {
-      const { drainMs } = options;
       const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
       this.#isReleased = true;
       this.#lifetime.stopAdmitting();
@@ -432,7 +444,7 @@ export class Jobs implements AsyncDisposable {
       if (drainMs) await drained?.catch(() => undefined);
       await Promise.all([drained, this.#cancelCalls(own)]);
     };
-    if (options?.drainMs !== undefined) checkWhole('drainMs', options.drainMs, 0, drainMsMax);
+    if (drainMs !== undefined) checkWhole('drainMs', drainMs, 0, drainMsMax);
     try {
       await cleanUp(this.#lifetime.group.clock, options, start, allowed.close);
     } catch (error) {
@@ -541,6 +553,15 @@ export function queueClientOf(jobs: Jobs): QueueClient {
 /** Whether this process runs no member of a cluster with addresses, and therefore no worker. */
 function isClient(cluster: Pick<ActorSource, 'stopped'>): boolean {
   return environmentOf(cluster).ownMembers?.length === 0;
+}
+
+/** An input that cannot be encoded fails the loop at its place, after the results before it. */
+function copyOfInput(input: object): unknown {
+  try {
+    return fromStored(toStored(input));
+  } catch {
+    return input;
+  }
 }
 
 function isEnqueued(error: unknown): boolean {

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { CodedError } from '@quorate/core';
 import type { Call } from '../client/call.ts';
-import { discard, isAsyncIterable, isSourceData, Source } from '../client/source.ts';
+import { discard, isAsyncIterable, isSourceData, Source, withFixedItems } from '../client/source.ts';
 import { invalid } from '../limits.ts';
 import { type IdleLimits, IdleTimer, uploadTimedOut } from './idle-timer.ts';
 import type { FileData } from './options.ts';
@@ -35,7 +35,9 @@ export async function pour(
     // The upload copies only the first block during the call, and the app may reuse its buffer after that.
     return upload.write(bytes.length > limits.blockBytes ? bytes.slice() : bytes);
   }
-  using source = take(data);
+  const copyOf = (chunk: object): unknown =>
+    ArrayBuffer.isView(chunk) ? bytesOf(chunk, encoding).slice() : chunk;
+  using source = take(withFixedItems(data, copyOf));
   // The app may have read a header from a stream and pass the rest, so a used source is rejected only if it is empty.
   let seemsConsumed = haveGivenData.has(data) || (data instanceof ReadableStream && wasRead(data));
   using idle = new IdleTimer(limits, (idleMs) => {

@@ -52,8 +52,8 @@ export class HeldLock implements Lock {
 
   async release(options: CallOptions = noOptions): Promise<void> {
     // This follows the rule of `cleanUp` without its promises, which show in the throughput.
-    const { timeoutMs = defaultTimeoutMs, signal } = cleanupLimitsOf(options);
     if (this.#state === 'held') this.#startRelease();
+    const { timeoutMs = defaultTimeoutMs, signal } = cleanupLimitsOf(options);
     if (this.#state === 'released') return;
     const call = new Call(this.#grant.clock, { timeoutMs, signal });
     try {

@@ -31,7 +31,7 @@ describe('on one cluster', () => {
   test('close with drainMs rejects new calls, and delivers the result of a running task', async () => {
     const [jobs, file] = [await open(), join(directory, 'go')];
     const { outcome } = await begin(jobs, ['untilExists', file]);
-    await expect(jobs.close({ drainMs: -1 })).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+    await expect(jobs.close({ drainMs: Number.NaN })).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
     const closed = jobs.close({ drainMs: 600_000 });
     await expect(jobs.run(task, ['echo', 1])).rejects.toMatchObject({ code: 'ERR_STOPPED' });
     writeFileSync(file, '');

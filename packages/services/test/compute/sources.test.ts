@@ -1,5 +1,6 @@
 /** `map` and the writes of files take a source at once, pass on its errors, and close it on every failure. */
 import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -102,3 +103,18 @@ test('a server can still answer a request that a call has rejected', async () =>
   upload.destroy();
   expect(response.statusCode).toBe(400);
 });
+
+test('map fixes the items of an array at the call, and closes a file behind lines at an early abort', () =>
+  simulateJobs(calm, async ({ open, task }) => {
+    await using jobs = await open();
+    const echo = task((input) => input);
+    const batch = [{ n: 1 }, { n: 2 }];
+    const results = jobs.map(echo, batch, { timeoutMs: 20_000 });
+    Object.assign(batch.pop() as object, { n: 3 });
+    expect(await take(results)).toEqual([{ n: 1 }, { n: 2 }]);
+
+    const [input, stop] = [createReadStream(new URL(import.meta.url)), new AbortController()];
+    jobs.map(echo, createInterface({ input }), { signal: stop.signal });
+    stop.abort();
+    expect(input.destroyed).toBe(true);
+  }));

@@ -7,7 +7,7 @@
 
 import { CodedError, hasCode, messageOf, type NodeId, type Random } from '@quorate/core';
 import type { ByteStream } from '@quorate/core/internal';
-import { abortedBy, backoffMs } from '@quorate/core/internal';
+import { abortedBy, backoffMs, blameShortage, shortageIn } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { Changes } from '../../app/changes.ts';
 import type { HostCalls } from '../../app/host.ts';
@@ -176,7 +176,9 @@ export class Succession {
       } catch (error) {
         if (stopped.aborted) return;
         app.emit('warning', { message: `this process cannot take over ${directory}: ${messageOf(error)}` });
-        notBeforeMs = app.clock.nowMs() + backoffMs(failedMs, failures++);
+        // A shortage passes, and the health names it only while attempts keep meeting it.
+        const isShortage = shortageIn(error) !== undefined && blameShortage(error);
+        notBeforeMs = app.clock.nowMs() + backoffMs(failedMs, isShortage ? 0 : failures++);
       }
     }
   }

@@ -1,13 +1,18 @@
 /** What the function of a transaction gets. */
 
+import type { Clock } from '@quorate/core';
 import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
+import { UnseenWrites } from '../../client/unseen-writes.ts';
 import { firstKeywordOf } from '../engine/allowed.ts';
 import { objectsOf, type SqlParameters, type SqlResult, type SqlRow } from '../engine/values.ts';
 import { failed } from '../side/failure.ts';
 import { enclosing } from './enclosing.ts';
 import type { OpenTransaction } from './open-transaction.ts';
 
-/** An open transaction. Its statements run in the order of the calls, and it can continue after one has failed. */
+/**
+ * An open transaction. Its statements run in the order of the calls. It can continue after one has failed, but is rolled
+ * back if its function returns without having seen that error.
+ */
 export interface SqlTransaction {
   /** Runs any statement, and returns its rows as objects. */
   query<Row = SqlRow>(text: string, values?: SqlParameters): Promise<Row[]>;
@@ -25,6 +30,7 @@ const whereOptionsBelong = 'pass options to db.transaction';
 /** Gives `body` a `tx` that ends with it, so that no late statement outlives the rollback of its savepoint. */
 export async function withTransaction<T>(
   runInParent: Run,
+  clock: Clock,
   body: (tx: SqlTransaction) => T | PromiseLike<T>,
   savepoints: Scope[] = [],
 ): Promise<T> {
@@ -62,7 +68,7 @@ export async function withTransaction<T>(
     try {
       await run(`savepoint ${name}`);
       return await enclosing
-        .run([...(enclosing.getStore() ?? []), scope], () => withTransaction(run, nested, savepoints))
+        .run([...(enclosing.getStore() ?? []), scope], () => withTransaction(run, clock, nested, savepoints))
         .catch((error: unknown) => run(`rollback to ${name}`).then(() => Promise.reject(error)))
         .finally(() => run(`release ${name}`));
     } finally {
@@ -71,11 +77,15 @@ export async function withTransaction<T>(
     }
   };
   try {
+    const statements = new UnseenWrites();
     const result = await body({
-      run: runOwn,
+      run: (text, values, surplus?: unknown) => statements.track(runOwn(text, values, surplus)),
       transaction,
-      query: async (text, values, surplus?: unknown) => objectsOf(await runOwn(text, values, surplus)),
+      query: <Row>(text: string, values?: SqlParameters, surplus?: unknown) =>
+        statements.track(runOwn(text, values, surplus).then((rows) => objectsOf<Row>(rows))),
     });
+    const failure = hasSavepoint ? undefined : await statements.failure(clock);
+    if (failure !== undefined) throw failure.reason;
     if (hasSavepoint)
       throw failed({
         code: 'SQLITE_MISUSE',

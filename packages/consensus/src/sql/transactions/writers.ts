@@ -53,7 +53,7 @@ export class Writers {
     const untrack = trackEnclosing();
     try {
       result = await open.deadline.race(
-        enclosing.run([...outer, open], () => withTransaction(open.run.bind(open), body)),
+        enclosing.run([...outer, open], () => withTransaction(open.run.bind(open), this.#group.clock, body)),
       );
     } catch (error) {
       await open.rollback();

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { CallOptions } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient, type Environment } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
-import { abortedBy } from '@quorate/core/internal';
+import { abortedBy, warnOnce } from '@quorate/core/internal';
 import { Batcher } from '../../client/batcher.ts';
 import type { Call } from '../../client/call.ts';
 import type { Lifetime } from '../../client/lifetime.ts';
@@ -126,6 +126,10 @@ export class QueueClient {
       const hash = options.id === undefined ? '' : hashOfJob(terms[termAt.module], stored);
       const order = [id, hash, stored, delayMs, runAtMs, terms] as const;
       if (transaction === undefined) {
+        if ('transaction' in options)
+          warnOnce(
+            'jobs.enqueue: transaction is undefined, so the job is stored at once. Omit it if you mean that.',
+          );
         const enqueued = new Outcome<string>();
         const receiver = {
           resolve: () => enqueued.resolve(id),
