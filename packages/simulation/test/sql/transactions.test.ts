@@ -213,17 +213,12 @@ describe.each(Object.keys(storages) as Way[])('on %s', (way) => {
 });
 
 test(
-  'only transactions wait for a member whose release is unknown',
+  'a new database has transactions while a member is down',
   play('machines', async ({ cluster }, shop) => {
     shop.world.machine('c').killAll();
     const db = await Database.open(cluster, 'new', patient);
     await db.run('create table t as select 1 id, 7 v');
-    await expect(db.transaction(valuesIn, { timeoutMs: 2_000 })).rejects.toMatchObject({
-      code: 'ERR_UPGRADE_PENDING',
-    });
-    const waiting = db.transaction(valuesIn);
-    await shop.start('c');
-    expect(await waiting).toEqual([7]);
+    expect(await db.transaction(valuesIn)).toEqual([7]);
   }),
 );
 
