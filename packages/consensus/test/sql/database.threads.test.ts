@@ -14,6 +14,7 @@ import { blob, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { drizzle } from 'drizzle-orm/sqlite-proxy';
 import { migrate } from 'drizzle-orm/sqlite-proxy/migrator';
 import * as kysely from 'kysely';
+import { Migrator } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { withLongMergeDue } from './long-merge.ts';
 
@@ -208,7 +209,7 @@ test('the code of the guide migrates with both libraries', async () => {
   await migrate(orm, drizzleMigrator(db, { limits: { work: 20 } }), { migrationsFolder });
 
   const queries = new kysely.Kysely<Tables>({ dialect: kyselyDialect(db, kysely) });
-  const migrator = new kysely.Migrator({
+  const migrator = new Migrator({
     db: new kysely.Kysely({ dialect: kyselyDialect(db, kysely, { limits: { work: 20 } }) }),
     provider,
   });

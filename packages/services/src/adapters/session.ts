@@ -33,6 +33,17 @@ export interface SessionStore {
   clear?(done?: (error?: unknown) => void): void;
 }
 
+/** `@fastify/session` needs this method from 11.2 on. */
+export interface FastifySessionStore extends SessionStore {
+  /** Replaces the session if it exists and has this generation. Otherwise the error has the code `ENOENT`. */
+  compareAndSet(
+    id: string,
+    generation: string,
+    session: StoredSession,
+    done?: (error?: unknown) => void,
+  ): void;
+}
+
 /**
  * Returns a store for `@fastify/session` that keeps sessions in `kv`, as JSON, until their cookies expire.
  *
@@ -41,7 +52,7 @@ export interface SessionStore {
  * await app.register(fastifySession, { secret, store: fastifySessionStore(kv) });
  * ```
  */
-export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): SessionStore {
+export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): FastifySessionStore {
   warnOfUnknown(warnOnce, 'the session store', options, ['prefix', 'ttlMs']);
   const { prefix = 'sessions/', ttlMs = 24 * 3_600_000 } = options;
   checkName('prefix', prefix);
@@ -67,6 +78,20 @@ export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): 
     });
   }
 
+  /** A conflict alone is retried, because at `ENOENT` the library clears the cookie. */
+  async function compareAndSet(id: string, generation: string, session: StoredSession): Promise<void> {
+    for (;;) {
+      const found = await read(id);
+      if (found === undefined || (found.session.__fastifySessionMetadata?.generation ?? id) !== generation)
+        throw Object.assign(new Error('the session has ended or was regenerated'), { code: 'ENOENT' });
+      try {
+        return await write(id, session, { ifRevision: found.revision });
+      } catch (error) {
+        if (!hasCode(error, 'ERR_CONFLICT')) throw error;
+      }
+    }
+  }
+
   async function all() {
     const sessions = [];
     for await (const { key, value } of kv.list<string>(prefix))
@@ -81,6 +106,7 @@ export function fastifySessionStore(kv: Kv, options: SessionStoreOptions = {}): 
         done,
       ),
     set: (id, session, done) => report(write(id, session), done),
+    compareAndSet: (id, generation, session, done) => report(compareAndSet(id, generation, session), done),
     touch: (id, session, done) => report(touch(id, session), done),
     destroy: (id, done) => report(kv.delete(prefix + id), done),
     all: (done) => report(all(), done),

@@ -155,3 +155,16 @@ test('a stored session keeps its expiry, and sessions are listed, counted and cl
   await promisify(store.clear)();
   expect(await kv.count('logins/')).toBe(0);
 });
+
+test('compareAndSet retries a conflict, and brings back no session that has ended or was regenerated', async () => {
+  const store = fastifySessionStore(kv, { prefix: 'compared/' });
+  const replace = (generation: string, fields: object = {}) =>
+    promisify(store.compareAndSet)('id', generation, fields);
+  await expect(replace('id')).rejects.toMatchObject({ code: 'ENOENT' });
+  await promisify(store.set)('id', {});
+  await Promise.all([replace('id'), replace('id'), replace('id')]);
+  await replace('id', { __fastifySessionMetadata: { generation: 'next' } });
+  await expect(replace('id')).rejects.toMatchObject({ code: 'ENOENT' });
+  await replace('next', { visits: 1 });
+  expect(await promisify(store.get)('id')).toEqual({ visits: 1 });
+});

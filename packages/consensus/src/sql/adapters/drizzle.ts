@@ -13,7 +13,7 @@ import type { SqlTransaction } from '../transactions/sql-transaction.ts';
  * @param options apply to each statement or batch
  */
 export function drizzleCallbacks(database: Database, options?: SqlCallOptions) {
-  return [
+  const callbacks = [
     async (text: string, values: SqlParameter[], method: string) =>
       shaped(await database.execute(text, values, options), method),
     async (queries: { sql: string; params: SqlParameter[]; method: string }[]) => {
@@ -24,6 +24,15 @@ export function drizzleCallbacks(database: Database, options?: SqlCallOptions) {
       return results.map((result, at) => shaped(result, queries[at]?.method));
     },
   ] as const;
+  // Only the releases that take other arguments read an option from the second one, and no query would work in them.
+  Object.defineProperty(callbacks[1], 'logger', { get: rejectRelease });
+  return callbacks;
+}
+
+function rejectRelease(): never {
+  const line =
+    'this release of Drizzle is not supported, because its sqlite-proxy takes executors, as in 1.0: install drizzle-orm@0.45';
+  throw new CodedError('ERR_OPTION_INVALID', line, { option: 'drizzle' });
 }
 
 type Callbacks = ReturnType<typeof drizzleCallbacks>;

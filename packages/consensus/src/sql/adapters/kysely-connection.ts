@@ -1,4 +1,5 @@
 /** A connection of Kysely. It lasts for one statement, for `connection()`, for a transaction, or for a run of migrations. */
+import { whenAborted } from '@quorate/core/internal';
 import {
   type Database,
   requireNoSetting,
@@ -6,7 +7,7 @@ import {
   withoutLimits,
   writersOf,
 } from '../database.ts';
-import { firstKeywordOf } from '../engine/allowed.ts';
+import { firstKeywordOf, mayOnlyRead } from '../engine/allowed.ts';
 import {
   objectsOf,
   quotedName,
@@ -24,6 +25,12 @@ import type { OpenTransaction } from '../transactions/open-transaction.ts';
 /** Kysely begins a run of migrations by reading its table of records, and ends each migration by writing to it. */
 const readOfRecords = /^select "name", "timestamp" from (\S+)/;
 const writeOfRecord = /^(?:insert into|delete from) (\S+)/;
+
+type Query = { readonly sql: string; readonly parameters: readonly unknown[] };
+/** Kysely passes these from 0.29 on. */
+type QueryOptions = { readonly signal?: AbortSignal | undefined };
+
+const nothing: SqlResult = { columns: [], rows: [], changes: 0, lastId: 0 };
 
 type Control = 'begin' | 'commit' | 'rollback';
 
@@ -53,9 +60,11 @@ export function kyselyConnection(database: Database, options: SqlCallOptions | u
   let [statements, lastText] = [0, ''];
   let transaction: OpenTransaction | undefined;
   let ended: OpenTransaction | undefined;
+  /** Ends the latest query that has a signal. */
+  let cancellation: AbortController | undefined;
 
-  const send = (text: string, values: SqlParameter[]) =>
-    transaction?.run(text, values) ?? database.execute(text, values, options);
+  const send = (text: string, values: SqlParameter[], callOptions: SqlCallOptions | undefined) =>
+    transaction?.run(text, values) ?? database.execute(text, values, callOptions);
   // Only a command can have the raised limits of the migration.
   const run = <T>(check: Check<T>): Promise<T> =>
     runCheck(
@@ -72,11 +81,11 @@ export function kyselyConnection(database: Database, options: SqlCallOptions | u
     return results;
   }
 
-  async function execute(text: string, values: SqlParameter[]): Promise<SqlResult> {
+  async function execute(text: string, values: SqlParameter[], callOptions = options): Promise<SqlResult> {
     const keyword = firstKeywordOf(text);
     if (statements === 1) records = readOfRecords.exec(text)?.[1];
     if (keyword === 'pragma' || records !== undefined) guard ??= new StepwiseGuard();
-    if (guard === undefined) return send(text, values);
+    if (guard === undefined) return send(text, values, callOptions);
     if (records !== undefined && statements === 1) {
       copies = new CopyWatch();
       await run(loadNotes(guard.notes));
@@ -94,12 +103,47 @@ export function kyselyConnection(database: Database, options: SqlCallOptions | u
     if (copies !== undefined) batch.unshift(...(await run(copies.before(text))), ...storeNotes(notes));
     for (const sequence of notes.sequences)
       batch.push(['update sqlite_sequence set seq = ?2 where lower(name) = ?1 and seq < ?2', ...sequence]);
-    if (batch.length === 1 || keyword === 'select') return send(text, values);
+    if (batch.length === 1 || keyword === 'select') return send(text, values, callOptions);
     return (await sendAll(batch))[batch.indexOf(statement)] as SqlResult;
   }
 
+  /** The options of a call that ends at the dialect's signal, at this one, and at `cancelQuery`. */
+  function following(signal: AbortSignal | undefined) {
+    const own = new AbortController();
+    const stops = [options?.signal, signal].map(
+      (one) => one && whenAborted(one, () => own.abort(one.reason)),
+    );
+    cancellation = own;
+    return {
+      options: { ...options, signal: own.signal },
+      [Symbol.dispose]() {
+        for (const stop of stops) stop?.();
+      },
+    };
+  }
+
+  /** Kysely's default is to let an aborted query continue, which nobody can observe of a read. */
+  async function executeAbortable(
+    text: string,
+    values: SqlParameter[],
+    signal: AbortSignal,
+  ): Promise<SqlResult> {
+    const isRead = mayOnlyRead(text);
+    using call = following(isRead ? signal : undefined);
+    return await execute(text, values, call.options).catch((error: unknown) => {
+      // Kysely has already rejected the query, and would print this error to the console.
+      if (isRead && signal.aborted) return nothing;
+      throw error;
+    });
+  }
+
   return {
-    async executeQuery<Row>(query: { readonly sql: string; readonly parameters: readonly unknown[] }) {
+    /** A statement of a transaction ends only with that transaction. */
+    async cancelQuery(): Promise<void> {
+      cancellation?.abort();
+      await transaction?.rollback();
+    },
+    async executeQuery<Row>(query: Query, { signal }: QueryOptions = {}) {
       const control = controls.get(query);
       if (control === 'begin') transaction = await writersOf(database).beginAroundCaller(options);
       else if (control !== undefined) {
@@ -109,21 +153,27 @@ export function kyselyConnection(database: Database, options: SqlCallOptions | u
       }
       statements += 1;
       lastText = query.sql;
+      const values = query.parameters as SqlParameter[];
       const result = control
-        ? { columns: [], rows: [], changes: 0, lastId: 0 }
-        : await execute(query.sql, query.parameters as SqlParameter[]);
+        ? nothing
+        : await (signal ? executeAbortable(query.sql, values, signal) : execute(query.sql, values));
       return {
         rows: objectsOf<Row>(result),
         numAffectedRows: BigInt(result.changes),
         insertId: BigInt(result.lastId),
       };
     },
-    async *streamQuery<Row>(query: { readonly sql: string; readonly parameters: readonly unknown[] }) {
+    async *streamQuery<Row>(query: Query, _chunkSize?: number, { signal }: QueryOptions = {}) {
       const values = query.parameters as SqlParameter[];
+      using call = following(signal);
       const rows = transaction
         ? rowsOf<Row>(transaction.stream(query.sql, values))
-        : database.stream<Row>(query.sql, values, withoutLimits(options));
-      for await (const row of rows) yield { rows: [row] };
+        : database.stream<Row>(query.sql, values, withoutLimits(call.options));
+      try {
+        for await (const row of rows) yield { rows: [row] };
+      } catch (error) {
+        if (signal?.aborted !== true) throw error;
+      }
     },
     release(): void {
       // Older releases of Kysely let a transaction send late statements, which must not commit by themselves.
