@@ -135,6 +135,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       'queue-messages.ts',
       'command-batch.ts',
       'adds-data.ts',
+      'command-shapes.ts',
       'versions.ts',
       'collections',
     ],

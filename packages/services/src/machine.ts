@@ -1,8 +1,16 @@
 /** The state machine of the services, as the module that each node loads. */
+
 import { defineStateMachine, registerNeededFiles, type StateMachineDefinition } from '@quorate/consensus';
-import { type BuiltIn, builtInKey, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
+import {
+  type BuiltIn,
+  builtInKey,
+  checkCommandKey,
+  type WallTimeUser,
+  wallTimeKey,
+} from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { addsData } from './adds-data.ts';
+import { checkCommand } from './command-shapes.ts';
 import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
 import type { Command, HistoryLimits, Query } from './message.ts';
 import { defaultHistoryLimits } from './state/history.ts';
@@ -62,6 +70,7 @@ export function defineServices(
     };
     return {
       [builtInKey]: builtIn,
+      [checkCommandKey]: checkCommand,
       // Releases that have only the first version cannot decode an entry with wall time.
       ...(version > firstVersion && { [wallTimeKey]: wallTime }),
       apply(command, context) {

@@ -158,6 +158,8 @@ export interface Layout {
   readonly replicas: number | null;
 }
 
+export const shardsMax = 256;
+
 export const unsharded: Layout = { shards: 1, replicas: null };
 
 export interface HistoryLimits {

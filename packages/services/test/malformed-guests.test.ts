@@ -28,7 +28,7 @@ import { encodeHello, type Hello } from '../../core/src/socket/hello.ts';
 import { kinds } from '../../core/src/wire/envelope.ts';
 import { encodeControlFrame, frameBytesMax, frameTypeOf, frameTypes } from '../../core/src/wire/frame.ts';
 import { MemoryStream } from '../../core/test/socket/memory-stream.ts';
-import { mutated } from '../../core/test/wire/fuzzing.ts';
+import { misshapen, mutated } from '../../core/test/wire/fuzzing.ts';
 import { WorkloadRun } from '../../simulation/src/workload/workload-run.ts';
 import { MemoryFileSystem } from '../../storage/src/index.ts';
 import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
@@ -190,21 +190,6 @@ function kindOf(body: unknown): string {
   return `${body[0]} ${typeof body[0] === 'number' || body[0] === 'backup' ? inner?.[0] : ''}`;
 }
 
-const oddValues = [null, true, -1, 0, 1, 2, 0.5, 2 ** 32, 2 ** 53 - 1, 1e300, '', 'a', 'app', '../x', [], {}];
-
-/** Changes one place in `value`. The result is valid MessagePack, so it gets further than most damaged bytes do. */
-function changed(value: unknown, random: Random): unknown {
-  if (value instanceof Uint8Array && random.chance(0.9)) return mutated(value, [value], random);
-  if (typeof value === 'number' && random.chance(0.5)) return value + random.below(5) - 1;
-  const fields = typeof value === 'object' && value !== null ? Object.entries(value) : [];
-  if (fields.length === 0 || random.chance(0.1)) return oddValues[random.below(oddValues.length)];
-  const at = random.below(fields.length);
-  const [key, field] = fields[at] as [string, unknown];
-  if (random.chance(0.85)) fields[at] = [key, changed(field, random)];
-  else fields.splice(at, 1, ...Array(random.below(2) * 2).fill([key, field]));
-  return Array.isArray(value) ? fields.map(([, one]) => one) : Object.fromEntries(fields);
-}
-
 /** The bytes that one guest sends: its hello and one frame, of which something is wrong. */
 function damaged(hello: Uint8Array, envelope: Envelope, random: Random): readonly Uint8Array[] {
   const packed = encodeValue(envelope);
@@ -213,17 +198,20 @@ function damaged(hello: Uint8Array, envelope: Envelope, random: Random): readonl
     case 0:
       return [mutated(hello, [frame], random), frame];
     case 1:
-      return [encodeControlFrame(frameTypes.hello, changed(decodeValue(hello.subarray(16)), random)), frame];
+      return [
+        encodeControlFrame(frameTypes.hello, misshapen(decodeValue(hello.subarray(16)), random)),
+        frame,
+      ];
     case 2:
       return [hello, mutated(frame, [hello], random)];
     case 3:
       return [hello, frameOf(mutated(packed, [hello], random))];
     case 4:
-      return [hello, frameOf(encodeValue(changed(envelope, random)))];
+      return [hello, frameOf(encodeValue(misshapen(envelope, random)))];
     default: {
       const [kind, to, from, ask, body] = envelope;
       const [sentAs, number] = random.chance(0.3) ? [random.below(2), 1] : [kind, ask];
-      const message = random.chance(0.1) ? body : changed(body, random);
+      const message = random.chance(0.1) ? body : misshapen(body, random);
       return [hello, frameOf(encodeValue([sentAs, to, from, number, message]))];
     }
   }

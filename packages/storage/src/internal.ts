@@ -2,6 +2,6 @@
 
 export { marginBytesOf } from './disk/disk-reserve.ts';
 export { startPatientDiskThread } from './disk/disk-thread.ts';
-export { knownSpace } from './disk/file-system.ts';
+export { knownSpace, privateMode } from './disk/file-system.ts';
 export { checkFileName } from './disk/platform-calls.ts';
 export { openPlace } from './lock/lock-claim.ts';

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
-import { type Cluster, CodedError } from '@quorate/consensus';
+import { type Cluster, type ClusterHealth, CodedError } from '@quorate/consensus';
 import { messageOf, printable } from '@quorate/core';
 import type { ListenAddress } from '@quorate/core/internal';
 import { metricsText } from './metrics.ts';
@@ -25,10 +25,20 @@ const timeoutMs = 800;
 const connectionsMax = 256;
 const idleMs = 10_000;
 
+/**
+ * A problem has what comes from the app or its data in parentheses, and only the code of an error is kept of that. The
+ * detail may contain parentheses itself, so it reaches to the last one.
+ */
+function withoutDetail(problem: string): string {
+  return problem.replace(/ \((ERR_[A-Z_]+(?=[:)]))?(?:.*\)|.*)/s, (_, code?: string) =>
+    code ? ` (${code})` : '',
+  );
+}
+
 const text = (status: number, line: string): Answer => [
   status,
   'text/plain; charset=utf-8',
-  `${printable(line)}\n`,
+  `${printable(withoutDetail(line))}\n`,
 ];
 
 const routes: Readonly<Record<string, (probed: Probed) => Promise<Answer>>> = {
@@ -39,8 +49,16 @@ const routes: Readonly<Record<string, (probed: Probed) => Promise<Answer>>> = {
     await cluster.ready({ timeoutMs });
     return text(200, 'ready');
   },
-  async '/health'({ cluster, hindrance }) {
-    const health = (await cluster?.health({ timeoutMs })) ?? { status: 'unavailable', problems: [hindrance] };
+  async '/health'({ cluster, hindrance = '' }) {
+    const found: ClusterHealth = (await cluster?.health({ timeoutMs })) ?? {
+      status: 'unavailable',
+      problems: [hindrance],
+    };
+    const health = {
+      ...found,
+      problems: found.problems.map(withoutDetail),
+      warnings: found.warnings?.map(withoutDetail),
+    };
     return [
       health.status === 'unavailable' ? 503 : 200,
       'application/json',

@@ -3,7 +3,9 @@
  * them: repair, garbage collection, and their part in a change of members. Two controllers at the same time are harmless,
  * so a service has to fence its own work. With addresses, only the process whose member leads group 0 is the controller.
  */
+
 import { CodedError, inTime, messageOf, onAbort } from '@quorate/core';
+import { reservedKeyOf } from '../format/names.ts';
 import type { ServiceFindings } from '../format/node-message.ts';
 import type { NamedGroups } from '../groups/named-groups.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
@@ -45,7 +47,7 @@ export class Controller {
     const { stopped } = this.#cluster;
     const isActive = !stopped.aborted && !this.#isRetired && this.#isActive();
     for (const [name, start] of this.#starts) {
-      const group = isActive ? this.#named.numberOf(name) : undefined;
+      const group = isActive ? this.#named.numberOf(name, reservedKeyOf(name)) : undefined;
       const running = this.#running.get(name);
       if (running?.group === group) continue;
       running?.ending.abort(stopped.reason ?? endOfWork(isActive));
@@ -73,7 +75,7 @@ export class Controller {
     const steps = new Map<string, HandOverStep>();
     for (const [name, start] of this.#starts) {
       const step = stepOf((signal) => start(this.#cluster, signal, { isForHandOver: true }));
-      if (this.#named.numberOf(name) !== undefined) steps.set(name, step);
+      if (this.#named.numberOf(name, reservedKeyOf(name)) !== undefined) steps.set(name, step);
     }
     return steps;
   }
@@ -113,7 +115,7 @@ export class Controller {
         const problems = (await started.problems?.(Math.max(0, untilMs - clock.nowMs()))) ?? [];
         return { problems, copies: started.copies ? [started.copies()] : [] };
       } catch (error) {
-        return uncounted(`cannot run: ${messageOf(error)}`);
+        return uncounted(`cannot run (${messageOf(error)})`);
       }
     };
     const found = await Promise.all([...this.#running].map(findingsOf));

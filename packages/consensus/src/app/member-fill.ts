@@ -2,7 +2,9 @@
  * Keeps a member with an address from being ready until it has its share of the services' data. This is checked once
  * after each start, in the background, because it can take longer than a readiness probe waits.
  */
+
 import { inTime, messageOf, type NodeId } from '@quorate/core';
+import { hasForeignName } from '../format/names.ts';
 import type { NamedGroups } from '../groups/named-groups.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { ServiceDefinition, ServiceRegistry } from '../groups/service-registry.ts';
@@ -39,12 +41,13 @@ export class MemberFill {
   async #run(node: NodeId): Promise<void> {
     if (!this.#reasons.has(node)) this.#reasons.set(node, 'is checking whether it has its share of the data');
     try {
-      for (const { name } of await this.#named.refresh({ timeoutMs: catalogTimeoutMs }))
+      const groups = await this.#named.refresh({ timeoutMs: catalogTimeoutMs });
+      for (const { name } of groups.filter((group) => !hasForeignName(group)))
         for await (const reason of this.#checks.get(name)?.(this.#cluster, node) ?? [])
           this.#reasons.set(node, reason);
       this.#reasons.delete(node);
     } catch (error) {
-      this.#reasons.set(node, `cannot check whether it has its share of the data: ${messageOf(error)}`);
+      this.#reasons.set(node, `cannot check whether it has its share of the data (${messageOf(error)})`);
       this.#runs.delete(node);
     }
   }

@@ -414,7 +414,9 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
         return true;
       },
       rejected: (refusal, mayHaveHappened) => {
-        if (isShortageOfMixedBatch(refusal) && !mayHaveHappened) return this.#sendInHalves(batch);
+        const hasMalformed = refusal.code === 'ERR_FRAME_INVALID' && batch.calls.length > 1;
+        if ((hasMalformed || isShortageOfMixedBatch(refusal)) && !mayHaveHappened)
+          return this.#sendInHalves(batch);
         const hasExpired = refusal.code === 'ERR_SESSION_EXPIRED';
         if (hasExpired) this.#registration.lost(batch.session);
         const error = refusalError(refusal.code, refusal.message, mayHaveHappened);
@@ -436,7 +438,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     };
   }
 
-  /** Only the leader knows which commands add data, so the batch is halved until they are apart from the others. */
+  /** Only the leader knows which commands add data or are malformed, so the batch is halved until they are apart from the others. */
   #sendInHalves(batch: Batch): void {
     const waiting = batch.calls.filter((call) => !call.isSettled);
     if (this.#registration.id === batch.session) {

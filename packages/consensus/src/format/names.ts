@@ -59,3 +59,13 @@ export const nodeActorName = 'node';
 export function replicaActorName(group: number): string {
   return `replica-${group}`;
 }
+
+/** The key that a group of this name must have, if the built-in services keep their data under that name. */
+export function reservedKeyOf(name: string): string | undefined {
+  return /^quorate-(files|services(-\d+)?)$/.test(name) ? 'quorate-services' : undefined;
+}
+
+/** Whether the group has the name of a built-in service, but another state machine. Earlier releases created those. */
+export function hasForeignName({ name, key }: { readonly name: string; readonly key: string }): boolean {
+  return (reservedKeyOf(name) ?? key) !== key;
+}

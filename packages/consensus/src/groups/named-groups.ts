@@ -147,9 +147,10 @@ export class NamedGroups {
     return this.#byNumber.get(group)?.key;
   }
 
-  /** Of the group of this name, if it is known to exist. */
-  numberOf(name: string): number | undefined {
-    return this.#known(name)?.number;
+  /** Of the group of this name, if it is known to exist and, with `key`, to have that state machine. */
+  numberOf(name: string, key?: string): number | undefined {
+    const group = this.#known(name);
+    return key === undefined || group?.key === key ? group?.number : undefined;
   }
 
   /** See `Environment.openedVersionOf`. */

@@ -35,7 +35,10 @@ interface MemberActor {
 export interface ControlledService {
   /** It has to stop waiting for a silent node on its own, because even a forced change lets it finish. */
   readonly handOver?: HandOverStep;
-  /** What is wrong, in sentences for `health()`. It resolves within `timeoutMs`. */
+  /**
+   * What is wrong, in sentences for `health()`. It resolves within `timeoutMs`. Put data and the messages of errors in
+   * parentheses, which the HTTP endpoints leave out.
+   */
   problems?(timeoutMs: number): Promise<readonly string[]>;
   /**
    * The count behind the latest `problems`, or null if there is none yet. `missing` is the number of copies that still

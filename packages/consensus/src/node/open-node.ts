@@ -66,6 +66,7 @@ export interface OpenNodeOptions {
   readonly loadMachine?: ((key: string) => Promise<StateMachineDefinition>) | undefined;
   /** See `ReplicaExtras.canRun`. */
   readonly canRun?: ReplicaExtras['canRun'];
+  readonly hasMachine?: ReplicaExtras['hasMachine'];
   readonly memory?: ReplicaExtras['memory'];
   /** Whether there is room to continue the copy of a group that is moving here. If not, it may call `drop`. Default: true. */
   readonly mayCopy?: ((group: number, drop: () => void) => boolean) | undefined;
@@ -202,6 +203,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
           isOneOfMany: groups > 1,
           onApplied: group === 0 ? () => named?.followCatalog() : undefined,
           canRun: options.canRun,
+          hasMachine: options.hasMachine,
           memberStatuses: () => host?.peerWatch.memberStatuses(),
         });
         opened.push(one);

@@ -4,6 +4,7 @@
  * Each state is rebuilt as at a start. Then the rest of the logs is applied too, because a survivor may be the only one
  * left that has accepted an entry, and it cannot learn any more whether that entry was committed.
  */
+
 import {
   type Clock,
   CodedError,
@@ -25,7 +26,7 @@ import {
 } from '../format/epoch.ts';
 import type { CatalogEntry } from '../format/group-catalog.ts';
 import { requireKnownLevel } from '../format/level.ts';
-import { describeGroup } from '../format/names.ts';
+import { describeGroup, hasForeignName } from '../format/names.ts';
 import { encodeStop } from '../format/payload.ts';
 import { defaultTuning } from '../format/tuning.ts';
 import type { LogIndex, Reign } from '../protocol.ts';
@@ -61,6 +62,8 @@ export interface SurvivingGroup {
   readonly number: number;
   /** Undefined for a numbered group. */
   readonly name: string | undefined;
+  /** See `hasForeignName`. */
+  readonly isForeign: boolean;
   readonly isPlaced: boolean;
   /** Whether no survivor has any of the data. The snapshot is then that of a state which rejects every call. */
   readonly isLost: boolean;
@@ -132,6 +135,7 @@ export async function* survivingGroups(
         append(state, encodeStop({ ...state.epoch, number: state.epoch.number + 1 }, 'recovered'));
       yield {
         ...{ number, name: entry?.name, isPlaced: entry?.placement !== undefined, isLost, isComplete },
+        isForeign: entry !== undefined && hasForeignName(entry),
         ...{ index: state.appliedIndex, position: state.position, timeMs: state.timeMs },
         epoch: { ...state.epoch, level: Math.max(state.epoch.level, record.epoch.level) },
         foundingVersion: record.machineVersion,

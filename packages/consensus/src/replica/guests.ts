@@ -5,7 +5,7 @@ import { hasClientSecret, needsFullSecret } from '../format/access.ts';
 import type { WantedGroup } from '../format/group-catalog.ts';
 import { type EpochChange, isClientRequest, type ReplicaMessage } from '../format/message.ts';
 import { decodeReplicaMessage } from '../format/message-codec.ts';
-import { checkAcceptQuorum, checkNodes } from '../format/names.ts';
+import { checkAcceptQuorum, checkNodes, hasForeignName } from '../format/names.ts';
 import { type Asker, refuse, reject } from './clients.ts';
 
 /** @throws CodedError ERR_FRAME_INVALID; ERR_NOT_ALLOWED if a guest has sent a message of members */
@@ -22,16 +22,29 @@ export function mayAdminister(asker: Asker, what: string): boolean {
   return false;
 }
 
+/** See `ReplicaExtras`. */
+export interface KnownMachines {
+  readonly canRun?: ((key: string, version: number) => boolean | undefined) | undefined;
+  readonly hasMachine?: ((key: string) => boolean) | undefined;
+}
+
 /**
  * Whether the client may create this group. If not, it has been told why. With the client secret it may create only what
  * the leader can run, because a group that cannot run blocks backups and changes, and it could not remove the group.
+ * For the same reason it may not take the key of another state machine as a name, because durable actors need that.
  */
 export function mayCreate(
   asker: Asker,
   { name, key, version }: WantedGroup,
-  canRun: ((key: string, version: number) => boolean | undefined) | undefined,
+  { canRun, hasMachine }: KnownMachines,
 ): boolean {
-  const isRunnable = canRun === undefined || !hasClientSecret(asker.client) || canRun(key, version);
+  const isClient = hasClientSecret(asker.client);
+  if (hasForeignName({ name, key }) || (isClient && name !== key && hasMachine?.(name) === true)) {
+    const line = `group ${name} was not created: its name belongs to a service or another state machine. Choose another name`;
+    reject(asker, 'ERR_NOT_ALLOWED', line);
+    return false;
+  }
+  const isRunnable = canRun === undefined || !isClient || canRun(key, version);
   if (isRunnable === undefined)
     refuse(asker, 'ERR_OVERLOADED', `the state machine ${key} is loading`, undefined);
   else if (!isRunnable)

@@ -120,6 +120,10 @@ export class MachineView {
     return this.#machine.hasMemoryGuard;
   }
 
+  get checkCommand(): ((command: unknown) => void) | undefined {
+    return this.#machine.checkCommand;
+  }
+
   addsData(command: unknown, hasReserve: boolean): boolean {
     return this.#machine.addsData(command, hasReserve);
   }

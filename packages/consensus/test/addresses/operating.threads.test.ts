@@ -123,6 +123,12 @@ test.concurrent(
     unchecked.mockRestore();
     await both.openGroup('named', { ...patient, stateMachine: ledger });
     const placed = await client.openGroup('named', { ...patient, stateMachine: ledger });
+    // The members know `second` as the key of a state machine, so a client cannot give that name to another one.
+    await both.openGroup('second', { ...patient, stateMachine: ledger });
+    await both.removeGroup('second', patient);
+    await expect(client.openGroup('second', { ...patient, stateMachine: 'named' })).rejects.toThrow(
+      'its name belongs to',
+    );
     const denied = [
       () => client.transferLeadership('a', patient),
       () => client.removeGroup('named', patient),

@@ -145,3 +145,37 @@ function found(label: string, mutation: number, bytes: Uint8Array, cause: unknow
   const hex = Buffer.from(bytes).toString('hex');
   return new Error(`${label}, seed ${seed}, mutation ${mutation}: ${hex}: ${String(cause)}`, { cause });
 }
+
+const oddValues = [null, true, -1, 0, 1, 2, 0.5, 2 ** 32, 2 ** 53 - 1, 1e300, '', 'a', 'app', '../x', [], {}];
+/** A command or query can also hold these. */
+export const oddTypedValues = [
+  ...oddValues,
+  ...[
+    undefined,
+    Number.NaN,
+    Number.POSITIVE_INFINITY,
+    2n ** 70n,
+    new Date(0),
+    new Map([[1, 2]]),
+    Uint8Array.of(0),
+    [[]],
+  ],
+];
+
+/** Changes one place in `value`. The result is valid MessagePack, so it gets further than most damaged bytes do. */
+export function misshapen(value: unknown, random: Random, odd: readonly unknown[] = oddValues): unknown {
+  if (value instanceof Uint8Array && random.chance(0.9)) return mutated(value, [value], random);
+  if (typeof value === 'number' && random.chance(0.5)) return value + random.below(5) - 1;
+  const fields = typeof value === 'object' && value !== null ? Object.entries(value) : [];
+  if (fields.length === 0 || random.chance(0.1)) return odd[random.below(odd.length)];
+  const at = random.below(fields.length);
+  const [key, field] = fields[at] as [string, unknown];
+  if (random.chance(0.85)) fields[at] = [key, misshapen(field, random, odd)];
+  else fields.splice(at, 1, ...Array(random.below(2) * 2).fill([key, field]));
+  return Array.isArray(value) ? fields.map(([, one]) => one) : Object.fromEntries(fields);
+}
+
+/** The randomness of a test that is not a loop of `fuzz`. */
+export function fuzzRandom(label: string): Random {
+  return seededRandom(seed).fork(label);
+}

@@ -67,5 +67,5 @@ export function problemOf(lacking: readonly LackingBlock[]): string | null {
   if (gone.size === 0) return `${counted} copies`;
   const advice =
     'Bring back the members that had them. If those are lost, write the files again or remove them';
-  return `${counted} copies; these files cannot be read from the reachable members: ${namedPaths([...gone])}. ${advice}`;
+  return `${counted} copies; some files cannot be read from the reachable members (${namedPaths([...gone])}). ${advice}`;
 }

@@ -8,7 +8,7 @@ import { hasCode } from '@quorate/core';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { checkWhole, invalid } from '../limits.ts';
-import { commandKind, type Layout, unsharded } from '../message.ts';
+import { commandKind, type Layout, shardsMax, unsharded } from '../message.ts';
 
 /**
  * The layout of a new store. It cannot be changed later: for an existing store, omit these options or pass
@@ -21,7 +21,6 @@ export interface LayoutOptions {
   readonly replicas?: number;
 }
 
-const shardsMax = 256;
 const defaultReplicas = 3;
 
 /** By root group; null while it was not fixed when last asked. */

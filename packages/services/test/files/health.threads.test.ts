@@ -29,7 +29,7 @@ test('after a start, blocks are repaired and health() names the file that is los
   const soon = { timeout: 30_000, interval: 200 };
   await vi.waitFor(async () => expect(await readdir(folderOf('a', kept))).toEqual(blockNamesOf(kept)), soon);
   const problems = [
-    '1 file block is missing copies; these files cannot be read from the reachable members: "/lost". Bring back the members that had them. If those are lost, write the files again or remove them',
+    '1 file block is missing copies; some files cannot be read from the reachable members ("/lost"). Bring back the members that had them. If those are lost, write the files again or remove them',
   ];
   await vi.waitFor(
     async () => expect(await cluster.health()).toMatchObject({ status: 'degraded', problems }),

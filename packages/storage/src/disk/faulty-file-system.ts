@@ -87,7 +87,8 @@ export function faultyFileSystem(inner: FileSystem, options: FaultyOptions): Fau
         faultyFile(await inner.open(path, mode), path, faults),
       ),
     list: (directory) => through('list', directory, () => inner.list(directory)),
-    makeDirectory: (directory) => through('make-directory', directory, () => inner.makeDirectory(directory)),
+    makeDirectory: (directory, mode) =>
+      through('make-directory', directory, () => inner.makeDirectory(directory, mode)),
     rename: (from, to) => through('rename', from, () => inner.rename(from, to)),
     remove: (path) => through('remove', path, () => inner.remove(path)),
     syncDirectory: (directory) => through('sync-directory', directory, () => inner.syncDirectory(directory)),

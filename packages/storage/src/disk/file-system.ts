@@ -60,8 +60,11 @@ export interface FileSystem {
   open(path: string, mode: OpenMode): Promise<File>;
   /** Lists the names in a directory, sorted. Resolves with an empty array if the directory does not exist. */
   list(directory: string): Promise<readonly string[]>;
-  /** Creates a directory and its parents. They are durable when the promise resolves. */
-  makeDirectory(directory: string): Promise<void>;
+  /**
+   * Creates a directory and its parents. They are durable when the promise resolves.
+   * @param mode the permissions of the directory itself, if it is new and the file system has any
+   */
+  makeDirectory(directory: string, mode?: number): Promise<void>;
   /** Renames atomically, replacing `to`. The rename is durable only after `syncDirectory` on the parent. */
   rename(from: string, to: string): Promise<void>;
   /** Removes a file or an empty directory, if it exists. */
@@ -83,3 +86,6 @@ export async function knownSpace(fileSystem: FileSystem, path: string): Promise<
   const space = await fileSystem.space?.(path).catch(() => undefined);
   return space?.totalBytes === 0 ? undefined : space;
 }
+
+/** For the top folder of any data. The folders below keep the default, so an operator can grant access in one place. */
+export const privateMode = 0o700;

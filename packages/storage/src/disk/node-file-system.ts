@@ -152,9 +152,9 @@ export function nodeFileSystem(calls: SystemCalls = poolCalls): FileSystem {
     }
   };
 
-  const makeOne = async (directory: string): Promise<'made' | 'exists' | 'no-parent'> => {
+  const makeOne = async (directory: string, mode?: number): Promise<'made' | 'exists' | 'no-parent'> => {
     try {
-      await coded('make-directory', directory, naming.makeDirectory(directory));
+      await coded('make-directory', directory, naming.makeDirectory(directory, mode));
       return 'made';
     } catch (error) {
       const errno = errnoOf(error);
@@ -168,14 +168,15 @@ export function nodeFileSystem(calls: SystemCalls = poolCalls): FileSystem {
 
   // Syncs each parent in which a directory was made. Not `recursive: true`, which on Node 20 never returns where a
   // directory cannot be made (`/proc/x`).
-  const makeDirectory = async (directory: string): Promise<void> => {
-    const made = await makeOne(directory);
+  const makeDirectory = async (directory: string, mode?: number): Promise<void> => {
+    const made = await makeOne(directory, mode);
     if (made === 'exists') return;
     if (made === 'no-parent') {
       const parent = dirname(directory);
       if (parent === directory) throw diskError('ENOENT', 'make-directory', directory);
       await makeDirectory(parent);
-      if ((await makeOne(directory)) === 'no-parent') throw diskError('ENOENT', 'make-directory', directory);
+      if ((await makeOne(directory, mode)) === 'no-parent')
+        throw diskError('ENOENT', 'make-directory', directory);
     }
     await syncDirectory(dirname(directory));
   };

@@ -46,7 +46,7 @@ export function namingCalls(calls: SystemCalls): NamingCalls {
     !(await calls.isDirectory(path).catch(() => false));
   return {
     open: (path, flags) => retried(() => calls.open(checked(path), flags), isTransient),
-    makeDirectory: async (path) => calls.makeDirectory(checked(path)),
+    makeDirectory: async (path, mode) => calls.makeDirectory(checked(path), mode),
     rename: (from, to) => retried(() => calls.rename(from, checked(to)), isTransient),
     remove: (path) =>
       retried(

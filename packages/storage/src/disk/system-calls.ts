@@ -23,7 +23,7 @@ export interface SystemCalls {
   close(descriptor: number): Promise<void>;
   list(directory: string): Promise<string[]>;
   isDirectory(path: string): Promise<boolean>;
-  makeDirectory(path: string): Promise<void>;
+  makeDirectory(path: string, mode?: number): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
   removeDirectory(path: string): Promise<void>;
@@ -75,7 +75,7 @@ export const poolCalls: SystemCalls = {
   close: (descriptor) => run((done) => fs.close(descriptor, done)),
   list: (directory) => call((done) => fs.readdir(directory, done)),
   isDirectory: async (path) => (await call<fs.Stats>((done) => fs.stat(path, done))).isDirectory(),
-  makeDirectory: (path) => run((done) => fs.mkdir(path, done)),
+  makeDirectory: (path, mode) => run((done) => fs.mkdir(path, { mode: mode ?? 0o777 }, done)),
   rename: (from, to) => run((done) => fs.rename(from, to, done)),
   remove: (path) => run((done) => fs.unlink(path, done)),
   removeDirectory: (path) => run((done) => fs.rmdir(path, done)),

@@ -88,7 +88,8 @@ export function tracingFileSystem(
         path,
       ),
     list: (directory) => plain('list', directory, () => inner.list(directory)),
-    makeDirectory: (directory) => plain('make-directory', directory, () => inner.makeDirectory(directory)),
+    makeDirectory: (directory, mode) =>
+      plain('make-directory', directory, () => inner.makeDirectory(directory, mode)),
     rename: (from, to) =>
       traced({ kind: 'rename', path: from, bytes: 0 }, { to }, () => inner.rename(from, to)),
     remove: (path) => plain('remove', path, () => inner.remove(path)),

@@ -21,12 +21,14 @@
  * Windows and macOS have a kernel lock, which is taken first (`kernel-lock.ts`). macOS then takes the lock above as well,
  * because earlier releases know only that one.
  */
+
 import { readFile, readlink, rm, symlink, unlink, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { CodedError, systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { asDiskError } from '../disk/disk-error.ts';
+import { privateMode } from '../disk/file-system.ts';
 import { nodeFileSystem } from '../disk/node-file-system.ts';
 import { rulesOf } from '../disk/platform.ts';
 import { takeKernelLock } from './kernel-lock.ts';
@@ -96,7 +98,7 @@ export async function lockDirectory(
 ): Promise<DirectoryLock> {
   const path = resolve(directory);
   try {
-    await nodeFileSystem().makeDirectory(path);
+    await nodeFileSystem().makeDirectory(path, privateMode);
     return await lockPath(path, takeOverLock);
   } catch (error) {
     throw asDiskError(error, 'lock', path);

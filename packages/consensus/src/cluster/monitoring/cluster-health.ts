@@ -14,7 +14,10 @@ export interface ClusterHealth {
    * groups can commit, but there are `problems`. `unavailable`: at least one group cannot commit for this app.
    */
   readonly status: 'ok' | 'degraded' | 'unavailable';
-  /** Human-readable descriptions of the problems; empty if the status is `ok`. */
+  /**
+   * Human-readable descriptions of the problems; empty if the status is `ok`. Only the detail in parentheses may quote the
+   * app's errors or data.
+   */
   readonly problems: readonly string[];
   /**
    * How many more members may fail now, whichever they are, while the weakest group or shard keeps its quorum and every

@@ -6,6 +6,7 @@ import { fsyncSync } from 'node:fs';
 import { type ActorSystem, CodedError, hasCode, inTime, type NodeId, systemClock } from '@quorate/core';
 import { abortedBy, CertificateFiles, whenAborted } from '@quorate/core/internal';
 import { DiskReserve, type FileSystem } from '@quorate/storage';
+import { privateMode } from '@quorate/storage/internal';
 import { swapAdvice } from '../../algorithm.ts';
 import type { App } from '../../app/app.ts';
 import { importMachine } from '../../app/app-modules.ts';
@@ -52,7 +53,7 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
   const { takeOverLock = false } = storage;
   const { fileSystem } = platform;
   const placeOf = async (path: string): Promise<string> => {
-    await fileSystem.makeDirectory(path);
+    await fileSystem.makeDirectory(path, privateMode);
     return platform.realPath(path);
   };
   const directory = await placeOf(storage.directory);

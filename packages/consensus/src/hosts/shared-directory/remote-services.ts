@@ -2,10 +2,12 @@
  * The hand-over and the backup of a service are functions in the process that has spawned it, which may be a guest. The
  * owner borrows them from a guest when its own process lacks them.
  */
+
 import { CodedError, type NodeId } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { callTimeoutMsMax } from '../../client/waiting-call.ts';
+import { reservedKeyOf } from '../../format/names.ts';
 import type { MemorySaving, ServiceMemory } from '../../groups/service-actor.ts';
 import type { HandOver, HandOverStep } from '../../groups/service-hand-over.ts';
 import type { LapsingStep } from '../../membership/hand-over.ts';
@@ -196,7 +198,8 @@ export class BorrowedServices {
     const { named } = this.#app.connection;
     const steps = new Map<string, LapsingStep>();
     for (const needed of this.#needed.values()) {
-      if (needed.isControlled && named.numberOf(needed.name) === undefined) continue;
+      if (needed.isControlled && named.numberOf(needed.name, reservedKeyOf(needed.name)) === undefined)
+        continue;
       let latest: Run | undefined;
       const step: HandOverStep = async (handOver) => {
         latest = undefined;

@@ -6,12 +6,14 @@ import type { FileSystem } from '@quorate/storage';
 import type { MemorySources } from '../../app/service-memories.ts';
 import { callTimeoutMsMax, timeoutMsOf } from '../../client/waiting-call.ts';
 import { holdMsMax } from '../../format/backup-message.ts';
+import { reservedKeyOf } from '../../format/names.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { ServiceRegistry } from '../../groups/service-registry.ts';
 import { Attempt } from './attempt.ts';
 import { BackupFolder } from './backup-folder.ts';
 import { copyFiles, copyGroups, copyMemories } from './copy.ts';
 import { type CutParts, takeCut } from './cut.ts';
+import type { BackupGroup } from './manifest.ts';
 import { type BackupSummary, checkMembers, type Manifest, summaryOf } from './manifest.ts';
 import { requireNeededFiles } from './needed-files.ts';
 import { type BackupOptions, type BackupProgress, checkPath, checkProgressListener } from './options.ts';
@@ -144,7 +146,10 @@ class Backup {
     const manifest = { clusterId, timeMs, members: cut.members, groups, ...(await copyFiles(copy, cut)) };
     // Once it is abandoned, all nodes count as missing.
     operation.check();
-    await requireNeededFiles(manifest, folder, this.#parts.registry).catch((error: unknown) => {
+    const isForeign = ({ name = '', number }: BackupGroup): boolean =>
+      named.numberOf(name) === number && named.numberOf(name, reservedKeyOf(name)) === undefined;
+    const checked = { ...manifest, groups: groups.filter((group) => !isForeign(group)) };
+    await requireNeededFiles(checked, folder, this.#parts.registry).catch((error: unknown) => {
       if (hasCode(error, 'ERR_DATA_LOST') && manifest.missingNodes.length > 0)
         this.#lack = { error, nodes: manifest.missingNodes };
       throw error;

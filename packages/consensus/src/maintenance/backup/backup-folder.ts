@@ -1,5 +1,7 @@
 /** Writes a backup. The folder is a backup only once it has its manifest, which is written when all else is durable. */
+
 import { errnoOf, type File, type FileSystem, writeSealed } from '@quorate/storage';
+import { privateMode } from '@quorate/storage/internal';
 import {
   type Chunks,
   type Content,
@@ -22,7 +24,7 @@ export class BackupFolder {
 
   /** Of two that claim one folder concurrently, one is rejected. @throws CodedError ERR_FOREIGN_DATA if it holds something */
   static async claim(fileSystem: FileSystem, folder: string): Promise<BackupFolder> {
-    await fileSystem.makeDirectory(folder);
+    await fileSystem.makeDirectory(folder, privateMode);
     const [found] = await namesIn(fileSystem, folder);
     if (found !== undefined) throw notEmpty(folder, found, 'a backup');
     const contents = await fileSystem.open(`${folder}/${contentsName}`, 'create').catch((error: unknown) => {

@@ -237,13 +237,21 @@ async function survey(
   const folder = await BackupFolder.claim(fileSystem, scratch);
   try {
     await folder.beginCopy();
-    const groups: (BackupGroup & Omit<SurvivingGroup, 'snapshot'>)[] = [];
+    const groups: (BackupGroup & Omit<SurvivingGroup, 'snapshot' | 'isForeign'>)[] = [];
+    const foreign = new Set<number>();
     const damaged: string[] = [];
-    for await (const { snapshot, ...group } of survivingGroups(survivors, (line) => damaged.push(line))) {
+    for await (const { snapshot, isForeign, ...group } of survivingGroups(survivors, (line) =>
+      damaged.push(line),
+    )) {
       requireWanted(signal);
+      if (isForeign) foreign.add(group.number);
       groups.push({ ...group, ...(await folder.add(snapshot)) });
     }
-    const needed = neededFiles(groups, folder, first.platform.services);
+    const needed = neededFiles(
+      groups.filter(({ number }) => !foreign.has(number)),
+      folder,
+      first.platform.services,
+    );
     const read = (root: string, path?: string) => serviceFiles(fileSystem, root, path);
     const { files, lostFiles } = await survivingFiles(
       { ...survivor, read },

@@ -7,6 +7,7 @@
 
 import { CodedError, type NodeId } from '@quorate/core';
 import { errnoOf, moveDirectory, readNodeDirectory } from '@quorate/storage';
+import { privateMode } from '@quorate/storage/internal';
 import { isKey } from '../../algorithm.ts';
 import { namesIn, notEmpty, syncParents } from '../../app/content.ts';
 import { isMemoryFile } from '../../app/service-memories.ts';
@@ -84,7 +85,7 @@ async function checkedDiskOf({ platform, directory, identity }: Move, node: Node
 async function prepareOut({ fileSystem, directory, out }: Move): Promise<void> {
   const found = (await namesIn(fileSystem, out)).find((name) => name !== probeName);
   if (found !== undefined) throw notEmpty(out, found, 'a split');
-  await fileSystem.makeDirectory(out);
+  await fileSystem.makeDirectory(out, privateMode);
   await syncParents(fileSystem, out);
   const probe = `${directory}/${probeName}`;
   await fileSystem.remove(probe);
@@ -105,7 +106,7 @@ async function moveMember({ fileSystem, directory, out, identity }: Move, node: 
   const target = `${out}/${node}`;
   const names = await fileSystem.list(directory);
   if (names.includes(node)) {
-    await fileSystem.makeDirectory(target);
+    await fileSystem.makeDirectory(target, privateMode);
     const found = (await namesIn(fileSystem, target)).find((name) => name !== node);
     if (found !== undefined) throw notEmpty(target, found, 'a split');
     await moveDirectory(fileSystem, `${directory}/${node}`, `${target}/${node}`);

@@ -22,7 +22,7 @@ export function servesFetch(side: SideHost | undefined, asker: Asker, queries: U
     });
   const cursor = side.calls.get(fetch.quorateCursor);
   answer(asker, { type: 'waiting', request });
-  if (cursor?.fetch === undefined) reply(null);
+  if (cursor?.fetch === undefined || !isWellFormed(fetch)) reply(null);
   else cursor.fetch(fetch, reply);
   return true;
 }
@@ -33,4 +33,8 @@ function fetchIn(queries: Uint8Array): Fetch | undefined {
   } catch {
     return undefined;
   }
+}
+
+function isWellFormed({ piece = 0, leftMs = 0 }: Fetch): boolean {
+  return Number.isSafeInteger(piece) && piece >= 0 && Number.isFinite(leftMs);
 }

@@ -53,9 +53,8 @@ export class Drafts {
       if (this.#near?.pages !== pages) this.#near = new Draft(pages);
       return this.#near.step(query, seed, short);
     } catch (error) {
+      // A draft writes no pages, so only this query fails. The pages report their own damage.
       this.#near = undefined;
-      // If V8 has refused memory or stack, only this query fails.
-      if (!(error instanceof RangeError)) pages.fail(error);
       throw error;
     }
   }

@@ -3,6 +3,7 @@
 import { invariant } from '@quorate/core';
 import type { Ticket } from '../../state/pages/page-format.ts';
 import { type CommandContext, NotYet } from '../../state-machine.ts';
+import { checkWriterQuery } from '../database-shapes.ts';
 import type { Write } from '../database-statements.ts';
 import { checkedValue, digestWith } from '../engine/values.ts';
 import { Cursor } from '../side/cursor.ts';
@@ -47,6 +48,7 @@ export class WriterQueue {
   }
 
   query(query: WriterQuery): unknown {
+    checkWriterQuery(query);
     const { pages, home } = this.#state;
     const [holder] = pages.tickets;
     if (query.op === 'turn')

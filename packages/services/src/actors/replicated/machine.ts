@@ -1,10 +1,18 @@
 /** Presents durable actors as an ordinary state machine, which is all that nodes, backups and the simulation see. */
+
 import type { CommandContext, StateMachine } from '@quorate/consensus';
-import { type BuiltIn, builtInKey, keepsDictionaries, wallTimeKey } from '@quorate/consensus/internal';
+import {
+  type BuiltIn,
+  builtInKey,
+  checkCommandKey,
+  keepsDictionaries,
+  wallTimeKey,
+} from '@quorate/consensus/internal';
 import { messageOf, optionInvalid } from '@quorate/core';
 import type { Handlers } from '../handlers.ts';
 import { type ActorCommand, type ActorQuery, actorCommandKind } from '../message.ts';
 import type { Actor } from './actor-table.ts';
+import { checkCommand } from './command-shapes.ts';
 import { GroupState } from './group-state.ts';
 import { countsOf } from './inspection.ts';
 import { type PackedState, packState, unpackState } from './packed-state.ts';
@@ -19,12 +27,14 @@ export type ActorMachine<Command = ActorCommand, Time = Scheduler> = StateMachin
 > & {
   readonly [wallTimeKey]: Time;
   readonly [builtInKey]: BuiltIn<GroupState>;
+  readonly [checkCommandKey]: (command: unknown) => void;
 };
 
 export function createMachine(handlers: Handlers, initialState: PackedState): ActorMachine {
   const scheduler = new Scheduler(handlers, initialState);
   return {
     [wallTimeKey]: scheduler,
+    [checkCommandKey]: checkCommand,
     [builtInKey]: {
       // No code of the app takes part in a snapshot, so a trial would only double the memory.
       skipsTrials: true,

@@ -191,7 +191,7 @@ export class RepairRound {
     const unprotected =
       single.size === 0
         ? null
-        : `these files were written with replicas: 1, so one member has the only copy of a block: ${namedPaths([...single])}`;
+        : `some files were written with replicas: 1, so one member has the only copy of a block (${namedPaths([...single])})`;
     const problem = problemOf(lacking)?.concat(this.#survey.lackOfRoom) ?? unprotected;
     return { problem, copies: { missing, fewest } };
   }

@@ -1,0 +1,17 @@
+/** The fields of the commands of durable actors that `apply` trusts. It checks the other commands itself. */
+import { anything, integer, text } from '@quorate/core';
+import { each, row, type Shape } from '@quorate/core/internal';
+import { actorCommandKind as kind } from '../message.ts';
+
+const name = text(Number.MAX_SAFE_INTEGER);
+const whole = integer();
+
+const shapes = new Map<unknown, Shape>([
+  [kind.call, row([whole, name, name, each(anything)])],
+  [kind.dropRelayed, row([whole, whole])],
+]);
+
+/** @throws CodedError ERR_FRAME_INVALID */
+export function checkCommand(command: unknown): void {
+  shapes.get((command as unknown[] | undefined)?.[0])?.(command, 'command');
+}
