@@ -116,7 +116,10 @@ test('members are shown, rebalanced, exchanged and replaced', async () => {
     stderr: expect.stringMatching(/^Catching up in the default group: \d+ of \d+$/m),
   });
   await first.end('SIGKILL');
-  expect(await folder.run('replace b', env)).toMatchObject({ code: 0, stdout: 'b votes again.\n' });
+  expect(await folder.run('replace b', env)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^b has its vote already/),
+  });
 }, 600_000);
 
 test('a member keeps waiting after startTimeoutMs, and a second one at its HTTP address fails', async () => {

@@ -65,10 +65,15 @@ export function addReplace(program: Command): void {
     .argument('<node>', 'the member')
     .addHelpText('after', replaceHelp)
     .action(async (node: string, flags: ChangeFlags) => {
-      await withCluster(flags, (cluster, limits) =>
-        change(cluster, flags, limits, (options) => cluster.replace(node, options)),
-      );
-      print(flags, { replaced: node }, wrapped(`${node} votes again.`));
+      const hadVote = await withCluster(flags, async (cluster, limits) => {
+        await cluster.members(limits);
+        const { epoch } = cluster.status();
+        return epoch === (await change(cluster, flags, limits, (options) => cluster.replace(node, options)));
+      });
+      const outcome = hadVote
+        ? `${node} has its vote already. To rebuild it, stop it, and start it on an empty directory first.`
+        : `${node} votes again.`;
+      print(flags, { replaced: node }, wrapped(outcome));
     });
 }
 

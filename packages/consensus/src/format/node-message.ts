@@ -152,6 +152,10 @@ export interface NodeFindings {
 export interface NodeRoles extends NodeFindings {
   /** The other members that it does not hear. */
   readonly unheard?: readonly string[];
+  /** Set if its disk is too full or too slow to carry a quorum. One of the `problems` says which. */
+  readonly hasUnfitDisk?: boolean;
+  /** The named groups from this number on are so new that they may not have their first leader yet. */
+  readonly newGroupsFrom?: number;
   /** Its wall clock, when it answered. */
   readonly wallMs?: number;
   /** How far the clocks of its peers were ahead of its own when they last answered. See `withClocks`. */
@@ -175,6 +179,9 @@ export interface NodeRoles extends NodeFindings {
   readonly failure: { readonly code: ErrorCode; readonly message: string } | null;
   readonly syncingForMs: number;
 }
+
+/** For how long after its creation a group without a leader counts as starting. See `NodeRoles.newGroupsFrom`. */
+export const groupStartMsMax = 10_000;
 
 /** The answer to each question. */
 export interface NodeReports {

@@ -1,12 +1,13 @@
 /**
  * Measures how much the databases of a node may still grow. A node that is near its limit tells its peers, because it has
- * to store whatever their leaders accept. docs/design/sql.md has the reasons.
+ * to store whatever their leaders accept. docs/design/sql.md has the reasons. A node without a database measures its
+ * disk only for the health.
  */
 import { type ActorContext, finite, type NodeId } from '@quorate/core';
 import type { DiskSpace } from '@quorate/storage';
 import { marginBytesOf } from '@quorate/storage/internal';
 import { nodeActorName } from '../format/names.ts';
-import type { DiskReading, NodeFindings, ReportMessage } from '../format/node-message.ts';
+import type { DiskReading, NodeRoles, ReportMessage } from '../format/node-message.ts';
 import type { DiskRoom } from '../replica/pages/disk-gate.ts';
 import { pageBytes } from '../state/pages/page-format.ts';
 import { mebibytes, transferBytesOf } from '../state/pages/page-space.ts';
@@ -18,6 +19,8 @@ export interface DiskGuardParts {
   readonly replicas: () => Iterable<{ readonly state: ReplicatedState }>;
   /** How many nodes write to this disk. */
   readonly nodesOnDisk: () => number;
+  /** Called once a second, so that other checks of the disk need no timer that wakes an idle node. */
+  readonly onTick?: () => void;
 }
 
 const measureEveryMs = { min: 5, max: 1_000 };
@@ -32,20 +35,29 @@ export class DiskGuard implements DiskRoom {
   /** Only of the nodes without ample room, including this one. */
   readonly #readings = new Map<NodeId, DiskReading & { readonly untilMs: number }>();
   #problem: string | undefined;
+  #isFull = false;
   #measureAtMs = Number.NEGATIVE_INFINITY;
   #isMeasuring = false;
 
   constructor(parts: DiskGuardParts) {
     this.#parts = parts;
-    parts.context.timers.every(measureEveryMs.max, () => void this.#measure());
+    parts.context.timers.every(measureEveryMs.max, () => {
+      void this.#measure();
+      parts.onTick?.();
+    });
+  }
+
+  /** Brings {@link check} up to date. */
+  examine(): Promise<void> {
+    return this.#measure(true);
   }
 
   review(): void {
     if (this.#parts.context.clock.nowMs() >= this.#measureAtMs) void this.#measure();
   }
 
-  check(): NodeFindings {
-    return this.#problem === undefined ? {} : { problems: [this.#problem] };
+  check(): Pick<NodeRoles, 'problems' | 'hasUnfitDisk'> {
+    return this.#problem === undefined ? {} : { problems: [this.#problem], hasUnfitDisk: this.#isFull };
   }
 
   /** @throws CodedError ERR_FRAME_INVALID */
@@ -69,17 +81,18 @@ export class DiskGuard implements DiskRoom {
     return undefined;
   }
 
-  async #measure(): Promise<void> {
+  async #measure(isAsked = false): Promise<void> {
     if (this.#isMeasuring) return;
     const { context, replicas } = this.#parts;
     const databases = Array.from(replicas(), ({ state }) => state).filter(({ pages }) => pages !== undefined);
-    if (databases.length === 0) {
-      this.#problem = undefined;
-      return;
-    }
+    if (databases.length === 0 && !isAsked) return;
     this.#isMeasuring = true;
     const space = await this.#parts.space();
     this.#isMeasuring = false;
+    if (databases.length === 0) {
+      this.#problem = space && this.#problemWith(space, databases);
+      return;
+    }
     if (space !== undefined) this.#judge(space, databases);
     const pauseMs = Math.max(measureEveryMs.min, this.growthBytes / growthBytesPerMs);
     this.#measureAtMs = context.clock.nowMs() + pauseMs;
@@ -110,8 +123,10 @@ export class DiskGuard implements DiskRoom {
     // The log allocates and frees whole segments, which must not make the problem come and go.
     const freeBytes = space.freeBytes - (this.#problem === undefined ? 0 : marginBytes / 2);
     const beginning = `is low on disk space: ${mebibytes(space.freeBytes)} are free`;
-    if (freeBytes < 1.5 * marginBytes || this.growthBytes <= 0)
-      return `${beginning}, and SQL writes stop before the last ${mebibytes(marginBytes)}. Enlarge the disk`;
+    this.#isFull = freeBytes < 1.5 * marginBytes || (databases.length > 0 && this.growthBytes <= 0);
+    if (this.#isFull)
+      return `${beginning}, and ${databases.length > 0 ? 'SQL' : 'file'} writes stop before the last ${mebibytes(marginBytes)}. Enlarge the disk`;
+    if (databases.length === 0) return undefined;
     // A transfer in progress has its second copy on the disk already.
     if (databases.some(({ folder, pages }) => pages?.hasSecondCopy || folder?.space.reservedBytes))
       return undefined;

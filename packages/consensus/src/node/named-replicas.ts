@@ -16,8 +16,10 @@ import {
 import type { CatalogEntry } from '../format/group-catalog.ts';
 import type { ReplicaStatus } from '../format/message.ts';
 import { replicaActorName } from '../format/names.ts';
+import { groupStartMsMax } from '../format/node-message.ts';
 import { groupsMax } from '../format/tuning.ts';
 import type { LogIndex } from '../protocol.ts';
+import { majoritySize } from '../quorum/majority.ts';
 import { replicaMailbox } from '../replica/open-replica.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { nowhere, tombstoneAt } from './placement.ts';
@@ -49,6 +51,8 @@ export class NamedReplicas {
   readonly #slots = new Map<number, ReplicaSlot>();
   /** The groups that the log had at the start, and that have no slot yet. */
   readonly #unclaimed: Set<number>;
+  /** The groups that the log did not have when they got their slots, oldest first. */
+  readonly #new: { readonly entry: CatalogEntry; readonly untilMs: number }[] = [];
   #changesSeen = 0;
   #isStopped = false;
 
@@ -63,6 +67,23 @@ export class NamedReplicas {
   /** Of the first group that could not be opened. */
   get failure(): ReplicaStatus['failure'] {
     return [...this.#slots.values()].find(({ failure }) => failure !== undefined)?.failure;
+  }
+
+  /** See `NodeRoles.newGroupsFrom`. A group whose majority is silent will not get a leader, so it does not count. */
+  get newGroupsFrom(): number {
+    const { host, first } = this.#parts;
+    this.#forgetOld();
+    const starting = this.#new.find(
+      ({
+        entry: {
+          firstEpoch: { members },
+        },
+      }) => {
+        const heard = members.filter((node) => !host.peerWatch.isSilent(node));
+        return heard.length >= majoritySize(members.length);
+      },
+    );
+    return starting?.entry.number ?? first.state.catalog.nextNumber;
   }
 
   /** To be called whenever group 0 has applied something. */
@@ -95,6 +116,11 @@ export class NamedReplicas {
     this.#isStopped = true;
   }
 
+  #forgetOld(): void {
+    const nowMs = this.#parts.context.clock.nowMs();
+    while (this.#new[0] !== undefined && this.#new[0].untilMs <= nowMs) this.#new.shift();
+  }
+
   #removedAmong(groups: Iterable<number>): readonly number[] {
     const { catalog } = this.#parts.first.state;
     const listed = new Set([...catalog.entries()].map(({ number }) => number));
@@ -122,6 +148,8 @@ export class NamedReplicas {
     const logs = log.recovered.filter(({ group }) => group === number);
     const found = recoverEpochRecord(logs, number);
     const record = found ?? this.#firstRecordOf(entry);
+    this.#forgetOld();
+    if (found === undefined) this.#new.push({ entry, untilMs: context.clock.nowMs() + groupStartMsMax });
     const mayBeElsewhere = placement !== undefined || record.epoch.number === nowhere.number;
     const isVacant = mayBeElsewhere && logs.length <= 1 && !record.epoch.members.includes(context.node);
     // Written without waiting for the state machine: once this node has left group 0, it cannot tell its role any more.

@@ -28,7 +28,7 @@ const controllerMsMax = 60_000;
 
 /** Adds to the health and the metrics of a node. It is called for each report, so it has to be cheap. */
 export type NodeCheck = () => NodeFindings &
-  Pick<NodeRoles, 'unheard'> & { readonly metrics?: Partial<NodeMetrics> };
+  Pick<NodeRoles, 'unheard' | 'hasUnfitDisk' | 'newGroupsFrom'> & { readonly metrics?: Partial<NodeMetrics> };
 
 export class NodeReporter {
   readonly #clock: Clock;
@@ -150,6 +150,7 @@ export class NodeReporter {
     if (saveFailure !== undefined) found.push({ problems: [`cannot save a database (${saveFailure})`] });
     if (receiveFailure !== undefined)
       found.push({ problems: [`has failed to receive a snapshot that it needs (${receiveFailure})`] });
+    const newGroupsFrom = found.find((one) => one.newGroupsFrom !== undefined)?.newGroupsFrom;
     return {
       voting,
       leading,
@@ -160,6 +161,8 @@ export class NodeReporter {
       wallMs: this.#clock.wallMs(),
       syncingForMs: this.#log?.writingForMs ?? 0,
       unheard: found.flatMap(({ unheard = [] }) => unheard),
+      ...(found.some(({ hasUnfitDisk }) => hasUnfitDisk) && { hasUnfitDisk: true }),
+      ...(newGroupsFrom !== undefined && { newGroupsFrom }),
       problems: found.flatMap(({ problems = [] }) => problems),
       warnings: found.flatMap(({ warnings = [] }) => warnings),
     };

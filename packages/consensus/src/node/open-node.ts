@@ -122,6 +122,8 @@ export interface OpenedNode extends Behavior<unknown, void> {
   epoch(): Epoch;
   /** See `NamedReplicas.failure`. */
   openingFailure(): NamedReplicas['failure'];
+  /** See `NodeRoles.newGroupsFrom`. Empty if the node opens no named groups. */
+  newGroups(): { readonly newGroupsFrom?: number };
   /** Whether nothing has been heard from `peer` for an election timeout. */
   isSilent(peer: NodeId): boolean;
   /** Stops all replicas permanently. */
@@ -277,6 +279,7 @@ export async function openNode(context: ActorContext, options: OpenNodeOptions):
     isBackingUp: () => backups.isBackingUp,
     epoch: () => first.replica.run.epoch,
     openingFailure: () => named?.failure,
+    newGroups: () => (named === undefined ? {} : { newGroupsFrom: named.newGroupsFrom }),
     isSilent: (peer) => groupHost.peerWatch.isSilent(peer),
     fail: (error) => groupHost.fail(error),
     handOverLeads: (isLinked, withinMs) => groupHost.handOverLeads(isLinked, withinMs),

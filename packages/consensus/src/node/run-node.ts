@@ -7,6 +7,7 @@ import {
   type ActorRef,
   type Behavior,
   CodedError,
+  inTime,
   type NodeId,
   nodeOf,
   text,
@@ -30,6 +31,7 @@ import type { RoomMessage } from '../format/room-message.ts';
 import type { OpenedReplica } from '../replica/open-replica.ts';
 import { CopyAdmission } from './copy-admission.ts';
 import { DiskGuard } from './disk-guard.ts';
+import { LogWatch } from './log-watch.ts';
 import {
   type MemoryGauge,
   MemoryGuard,
@@ -63,6 +65,9 @@ export interface RunningNode {
   readonly services: Pick<ServiceHost, 'spawn'>;
 }
 
+/** A question about the roles waits so long for a check of the disk. A later result goes into the next answer. */
+const examineMsMax = 100;
+
 /** @throws CodedError as `openNode` */
 export async function runNode(context: ActorContext, options: RunNodeOptions): Promise<RunningNode> {
   const { fileSystem, directory, tuning, isOnDisk = true, isStarting = false } = options;
@@ -95,6 +100,7 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
     });
   const admission = room && new CopyAdmission(context, room);
   if (admission !== undefined) reporter.addCheck(() => ({ problems: admission.problems }));
+  let logWatch: LogWatch | undefined;
   const disk =
     fileSystem.space &&
     new DiskGuard({
@@ -102,6 +108,7 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
       space: () => knownSpace(fileSystem, directory),
       replicas: () => reporter.replicas,
       nodesOnDisk: nodesInProcess,
+      onTick: () => logWatch?.review(),
     });
   if (disk !== undefined) reporter.addCheck(() => disk.check());
   const opened = await openNode(context, {
@@ -130,6 +137,25 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
     },
   });
   isSilent = opened.isSilent;
+  logWatch = new LogWatch({
+    clock: context.clock,
+    log: opened.store.log,
+    directory,
+    syncMsMax: tuning.electionTimeoutMs[1],
+    fail: opened.fail,
+  });
+  reporter.addCheck(() => {
+    const slowness = logWatch.slowness();
+    return slowness === undefined ? {} : { problems: [slowness], hasUnfitDisk: true };
+  });
+  reporter.addCheck(() => opened.newGroups());
+  const answer = (message: ReportMessage): unknown => {
+    if (message.type !== 'report-roles') return reporter.answer(message);
+    const checks = [logWatch.trySync(), disk?.examine(), disk && logWatch.requireFile()].filter(Boolean);
+    if (checks.length === 0) return reporter.answer(message);
+    const examined = inTime<unknown>(context.clock, examineMsMax, Promise.all(checks), () => undefined);
+    return examined.then(() => reporter.answer(message));
+  };
   services = new ServiceHost(context, {
     memory,
     fileSystem,
@@ -180,7 +206,7 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
       if (hasType<RoomMessage>(message, reportTypes)) {
         if (message.room && !hasClientSecret(from)) return room?.answer(message.room);
         if (message.disk && !isFromGuest(from)) return disk?.heard(nodeOf(from), message.disk);
-        if (message.shortage === undefined || isFromGuest(from)) return reporter.answer(message);
+        if (message.shortage === undefined || isFromGuest(from)) return answer(message);
         return memory?.heard(
           nodeOf(from),
           message.shortage === null ? null : checkShortage(message.shortage),

@@ -31,6 +31,8 @@ const changesDisk: ReadonlySet<DiskOperation['kind']> = new Set([
 ]);
 
 export class DiskDrive {
+  /** Each sync of a file below `folder` takes `ms` longer. */
+  slowSyncs: { readonly folder: string; readonly ms: number } | undefined;
   readonly #options: DiskDriveOptions;
   #atWrite: { left: number; readonly strike: () => void } | undefined;
   #diskChanges = 0;
@@ -95,10 +97,12 @@ export class DiskDrive {
     });
   }
 
-  #latencyMs({ kind }: DiskOperation, random: Random): number {
+  #latencyMs({ kind, path }: DiskOperation, random: Random): number {
     const { writeMs, datasyncMs, slowRate } = this.#options.latency;
     const [min, max] = kind === 'datasync' || kind === 'sync-directory' ? datasyncMs : writeMs;
     const drawnMs = min + (max - min) * random.next();
-    return random.chance(slowRate) ? 10 * drawnMs : drawnMs;
+    const slow = kind === 'datasync' ? this.slowSyncs : undefined;
+    const addedMs = slow !== undefined && path.startsWith(`${slow.folder}/`) ? slow.ms : 0;
+    return addedMs + (random.chance(slowRate) ? 10 * drawnMs : drawnMs);
   }
 }

@@ -1,12 +1,43 @@
 /** A disk that can be moved from one simulated node to another; the node decides how long each operation takes. */
-import { type DiskOperation, MemoryFileSystem, writeDurably } from '@quorate/storage';
+import {
+  type DiskOperation,
+  diskError,
+  type FileSystem,
+  MemoryFileSystem,
+  writeDurably,
+} from '@quorate/storage';
+
+const totalBytes = 2 ** 40;
+
+function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}
 
 export class SimulatedDisk {
   readonly content: MemoryFileSystem;
+  /** The folder whose volume reports no free space. Writes succeed, as they do while a prepared log lasts. */
+  fullFolder: string | undefined;
   #settle: (operation: DiskOperation) => Promise<void> = () => Promise.resolve();
 
   constructor() {
     this.content = new MemoryFileSystem({ settle: (operation) => this.#settle(operation) });
+  }
+
+  /** Adds `space` to the view of one thread. It takes no virtual time, and fails for a path that has no file. */
+  mountWithSize(): FileSystem {
+    const space = async (path: string) => {
+      if (!this.content.paths().some((file) => isWithin(file, path)))
+        throw diskError('ENOENT', 'space', path);
+      const isFull = this.fullFolder !== undefined && isWithin(path, this.fullFolder);
+      return { totalBytes, freeBytes: isFull ? 0 : totalBytes };
+    };
+    return { space, ...this.content.mount() };
+  }
+
+  /** Deletes the files below `folder`. Those that are open can still be written. */
+  async empty(folder: string): Promise<void> {
+    const paths = this.content.paths().filter((path) => isWithin(path, folder));
+    await Promise.all(paths.map((path) => this.content.remove(path)));
   }
 
   /** @param settle resolves when the node that now has the disk lets an operation end */

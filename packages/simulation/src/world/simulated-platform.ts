@@ -85,7 +85,8 @@ function fileSystemOf(thread: SimulatedThread): FileSystem {
         (...given: unknown[]) => thread.call(() => call(...given)),
       ]),
     ) as Calls;
-  const disk = thread.kernel.disk.content.mount();
+  const { kernel } = thread;
+  const disk = kernel.world.disksHaveSize ? kernel.disk.mountWithSize() : kernel.disk.content.mount();
   return inThread<FileSystem>({
     ...disk,
     open: (path, mode) =>

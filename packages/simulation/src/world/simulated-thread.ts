@@ -12,6 +12,7 @@ import type { SimulatedSockets, SocketsParts } from './simulated-sockets.ts';
 export interface Surroundings extends SocketsParts {
   readonly routes: SimulatedRoutes;
   readonly etcd: SimulatedEtcd;
+  readonly disksHaveSize: boolean;
 }
 
 /** What all processes of a machine share. */

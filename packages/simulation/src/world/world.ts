@@ -25,6 +25,8 @@ export class World {
   readonly random: Random;
   readonly routes: SimulatedRoutes;
   readonly etcd: SimulatedEtcd;
+  /** Whether the threads that start from now on can ask their disks for free space. */
+  disksHaveSize = false;
   /** Called after every step. Returns what does not hold. */
   check: () => string | undefined = () => undefined;
   /** Describes the state for the message of a wait that does not end. */

@@ -5,6 +5,7 @@
  * it rejects, nothing is known about the commit, and the writer must not be used again.
  */
 
+import { errnoOf } from '../disk/disk-error.ts';
 import { writeDurably } from '../disk/file-system.ts';
 import type { Catalog, Pinning } from './catalog.ts';
 import { type DiskRoom, isDiskFull } from './disk-room.ts';
@@ -19,6 +20,7 @@ import {
   type SegmentHeader,
   type SegmentPlace,
   segmentHeaderBytes,
+  segmentName,
   segmentPath,
   segmentSize,
 } from './segment.ts';
@@ -209,6 +211,18 @@ export class SegmentWriter {
     }
     this.#headerBefore = marked;
     return true;
+  }
+
+  /** See `WriteAheadLog.isRemoved`. */
+  async isRemoved(): Promise<boolean> {
+    const { fileSystem, directory } = this.#place;
+    const active = this.#active;
+    if (active === undefined) return false;
+    // This call needs no descriptor. Not every file system supports it, so a listing has to confirm its error.
+    const error = await fileSystem.space?.(segmentPath(directory, active.sequence)).catch(errnoOf);
+    if (error !== 'ENOENT') return false;
+    const names = await fileSystem.list(directory).catch(() => undefined);
+    return names?.includes(segmentName(active.sequence)) === false && active === this.#active;
   }
 
   /** Stops the background work and closes the files. Errors no longer matter, because everything is synced. */

@@ -183,6 +183,8 @@ export class WriteAheadLog {
   #atOnceInRow = 0;
   #onIdle: (() => void) | undefined;
   #commitMs = 0;
+  #lastSyncMs = 0;
+  #syncBeforeMs = 0;
   #inFlightSinceMs = 0;
   #idleTimer: Timer | undefined;
   /** Whether there was a commit since the timer was set. */
@@ -350,6 +352,23 @@ export class WriteAheadLog {
     return this.#inFlight === undefined ? 0 : (this.#clock.nowMs?.() ?? 0) - this.#inFlightSinceMs;
   }
 
+  /** @internal How long the last two syncs took, including those of an idle log. */
+  get latestSyncsMs(): readonly [before: number, last: number] {
+    return [this.#syncBeforeMs, this.#lastSyncMs];
+  }
+
+  /** @internal Like an `append` without records, but an idle log first repeats the sync that marks its end. */
+  syncAgain(onDurable: () => void): void {
+    if (this.#failure !== undefined || this.#closed !== undefined) return;
+    this.#markIfIdle();
+    this.#afterEarlier(onDurable);
+  }
+
+  /** @internal Whether the file that is being written is known to be gone from its path. Needs `FileSystem.space`. */
+  async isRemoved(): Promise<boolean> {
+    return (await this.#writer.isRemoved()) && this.#closed === undefined;
+  }
+
   /** A number that grows with every commit. It never falls, even across restarts, unless the disk has lost data. */
   get syncedPosition(): number {
     return this.#writer.syncedPosition;
@@ -424,11 +443,14 @@ export class WriteAheadLog {
     this.#idleTimer = this.#clock.after?.(idleMs, () => {
       this.#idleTimer = undefined;
       if (this.#hasCommitted) this.#markWhenIdle();
-      else if (this.#inFlight === undefined && this.#queue.length === 0) {
-        this.#batchToFill();
-        this.#wake();
-      }
+      else this.#markIfIdle();
     });
+  }
+
+  #markIfIdle(): void {
+    if (this.#inFlight !== undefined || this.#queue.length > 0) return;
+    this.#batchToFill();
+    this.#wake();
   }
 
   /**
@@ -460,12 +482,14 @@ export class WriteAheadLog {
     const isIdle = batch.records.length === 0;
     if (this.#late.size > 0) this.#addLateRecords(this.#queue.at(-1) ?? batch, isIdle);
     while (this.#reading !== undefined) await this.#reading;
+    const beganMs = this.#clock.nowMs?.() ?? 0;
     try {
       if (isIdle) {
         this.#writing = this.#mark(batch);
         await this.#writing;
+        this.#syncBeforeMs = this.#lastSyncMs;
+        this.#lastSyncMs = (this.#clock.nowMs?.() ?? 0) - beganMs;
       } else {
-        const beganMs = this.#clock.nowMs?.() ?? 0;
         const writing = this.#writer.commit(batch);
         this.#writing = writing;
         this.#committed(await writing, beganMs);
@@ -489,6 +513,8 @@ export class WriteAheadLog {
   #committed(bytes: number, beganMs: number): void {
     this.#syncedBytes += bytes;
     this.#commitMs = (this.#clock.nowMs?.() ?? 0) - beganMs;
+    this.#syncBeforeMs = this.#lastSyncMs;
+    this.#lastSyncMs = this.#commitMs;
     this.#groupCommits++;
     this.#onSynced?.(this.#commitMs);
     this.#markWhenIdle();

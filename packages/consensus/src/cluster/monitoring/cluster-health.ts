@@ -4,6 +4,7 @@ import { describeGroup } from '../../format/names.ts';
 import type { NodeRoles, ServiceFindings } from '../../format/node-message.ts';
 import { describeSkew } from '../../state/wall-time.ts';
 import { brokenLinks, type GroupTolerance, toleranceOfGroups } from './failure-tolerance.ts';
+import { isLate } from './node-questions.ts';
 import type { Lag } from './replica-lag.ts';
 import type { WrongClock } from './wrong-clocks.ts';
 
@@ -59,6 +60,11 @@ export interface HealthFindings {
   readonly services: ServiceFindings | null;
   /** A write that takes longer counts as hung. */
   readonly hungAfterMs: number;
+  /**
+   * Set if there is no time to look again. A group that is about to get a leader is then a problem, and not an outage.
+   * `slowNodes` are those that `slowNodesOf` has found during this check.
+   */
+  readonly lastLook?: { readonly slowNodes: ReadonlySet<string> };
   /** These two take time, so they are measured only for a cluster that is available. */
   readonly lag?: Lag;
   readonly wrongClocks?: ReadonlyMap<string, WrongClock>;
@@ -82,16 +88,19 @@ export function judgeHealth(findings: HealthFindings): ClusterHealth {
   const unreliable = judgeLagAndClocks(working, broken.flat(), findings);
   problems.push(...unreliable.problems);
   const canStandIn = (node: string, group: number): boolean =>
-    !(lag?.get(node)?.has(group) || wrongClocks?.has(node));
+    !(lag?.get(node)?.has(group) || wrongClocks?.has(node) || working.get(node)?.hasUnfitDisk);
   const tolerances = toleranceOfGroups(working, broken, canStandIn);
   const served = new Set(tolerances.map(({ group }) => group));
   if (!findings.isConfirmed) served.delete(0);
-  const unserved = [...groups].filter((group) => !served.has(group));
+  const leaderless = [...groups].filter((group) => !served.has(group));
+  const awaited = leaderless.filter(isAwaitedBy(working, findings));
+  const unserved = leaderless.filter((group) => !awaited.includes(group));
+  if (awaited.length > 0) problems.push(`no leader has reported yet in ${listed(awaited, findings)}`);
   const outages = [
     ...(unserved.length === 0 ? [] : [`no leader with a quorum in ${listed(unserved, findings)}`]),
     ...otherVersions([...working.values()], findings),
   ];
-  if (served.has(0)) problems.push(...lostMajorities(unserved, working, findings));
+  if (served.has(0)) problems.push(...lostMajorities(unserved, findings));
   const { failuresTolerated, missingCopies } = totalOf(tolerances, findings.services?.copies ?? [null]);
   const rest = {
     ...(missingCopies > 0 && { missingCopies }),
@@ -102,6 +111,7 @@ export function judgeHealth(findings: HealthFindings): ClusterHealth {
     return { status: 'unavailable', problems: [...outages, ...problems], failuresTolerated: 0, ...rest };
   // A node or a link that is down weakens most groups, and listing them would only hide the cause.
   if (problems.length === 0) problems.push(...weaknesses(tolerances, findings));
+  if (awaited.length > 0) return { status: 'degraded', problems, failuresTolerated: 0, ...rest };
   return { status: problems.length === 0 ? 'ok' : 'degraded', problems, failuresTolerated, ...rest };
 }
 
@@ -176,18 +186,41 @@ function stepToReplace(node: string, { members }: HealthFindings): string {
   return `: if its data is lost or damaged, replace ${node}. See "A lost machine" in the runbook`;
 }
 
-/** `replace` needs a quorum in every group, so it cannot help one that has lost the disks of its majority. */
-function lostMajorities(
-  unserved: readonly number[],
+/** A group is awaited if it is being created, or if a slow answer is all that keeps it from showing its quorum. */
+function isAwaitedBy(
   working: ReadonlyMap<string, NodeRoles>,
   findings: HealthFindings,
-): readonly string[] {
-  const voters = [...working.values()].filter(({ voting }) => voting.includes(0));
-  // A failed `replace` gives a blank member its vote in group 0, but not in the group without a majority.
-  const lacksVoter = (group: number): boolean =>
-    voters.length < findings.memberCount || voters.some(({ learning }) => learning.includes(group));
-  const surviving = new Set(voters.flatMap(({ voting }) => voting));
-  const stranded = unserved.filter((group) => surviving.has(group) && lacksVoter(group));
+): (group: number) => boolean {
+  const { lastLook, nodes } = findings;
+  const answers = [...working.values()];
+  if (lastLook === undefined || answers.length <= nodes.size / 2) return () => false;
+  const absent = [...nodes.keys()].filter((node) => !working.has(node));
+  const isOneSlow =
+    absent.length === 1 && absent.every((node) => lastLook.slowNodes.has(node) && isLate(nodes.get(node)));
+  // A node that is behind takes old groups for new ones, so the highest number counts.
+  const numbers = answers.flatMap(({ newGroupsFrom }) => newGroupsFrom ?? []);
+  const newFrom = numbers.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...numbers);
+  return (group) =>
+    !answers.some(({ failed, learning }) => failed.includes(group) || learning.includes(group)) &&
+    (isOneSlow || group >= newFrom);
+}
+
+/**
+ * `replace` needs a quorum in every group, so it cannot help one that has lost the disks of its majority. That is possible
+ * only if at least as many members are down or blank as still vote in the group. A slow member has its disk.
+ */
+function lostMajorities(unserved: readonly number[], findings: HealthFindings): readonly string[] {
+  const answers = [...findings.nodes.values()];
+  const voters = answers
+    .filter((roles) => typeof roles !== 'string')
+    .filter(({ voting }) => voting.includes(0));
+  const absent = Math.max(0, findings.memberCount - voters.length - answers.filter(isLate).length);
+  const stranded = unserved.filter((group) => {
+    const surviving = voters.filter(({ voting }) => voting.includes(group)).length;
+    // A failed `replace` gives a blank member its vote in group 0, but not in the group without a majority.
+    const blank = voters.filter(({ learning }) => learning.includes(group)).length;
+    return surviving > 0 && absent + blank >= surviving;
+  });
   if (stranded.length === 0) return [];
   return [
     `if most disks of ${listed(stranded, findings)} are lost for good, use \`quorate recover\`: see "A shard without a majority" in the runbook`,

@@ -10,7 +10,7 @@ import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
 import { platformOf } from '../../platform/platform.ts';
 import { type ClusterHealth, type HealthFindings, judgeHealth } from './cluster-health.ts';
-import { NodeQuestions } from './node-questions.ts';
+import { NodeQuestions, slowNodesOf } from './node-questions.ts';
 import type { Observer } from './observer.ts';
 import { type ReadyOptions, reasonsNotReady } from './readiness.ts';
 import { catchUpMsMax, LagWatch, type TimedRoles } from './replica-lag.ts';
@@ -120,11 +120,13 @@ export class ClusterMonitor {
     const { clock, stopped } = this.#parts.app;
     const withinMs = withinMsOf(options);
     const deadlineMs = clock.nowMs() + withinMs;
+    const slowNodes = new Set<string>();
     try {
       for (;;) {
         const lookMs = Math.max(1, Math.min(withinMs / 2, deadlineMs - clock.nowMs()));
         const findings = await this.#unlessEnded(options, () => this.#look(lookMs));
         const health = judgeHealth(findings);
+        for (const node of slowNodesOf(findings.nodes)) slowNodes.add(node);
         // With less time left, nodes that work would be taken for hung.
         const isLast = deadlineMs - clock.nowMs() < pauseMs + withinMs / 4;
         if (health.status !== 'unavailable' && (findings.services !== null || isLast)) {
@@ -134,7 +136,7 @@ export class ClusterMonitor {
             ...(await this.#lagAndClocks(findings.nodes, untilMs, options)),
           });
         }
-        if (isLast) return health;
+        if (isLast) return judgeHealth({ ...findings, lastLook: { slowNodes } });
         await this.#pause(options, pauseMs);
       }
     } catch (error) {

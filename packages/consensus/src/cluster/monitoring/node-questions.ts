@@ -3,13 +3,34 @@ import type { NodeId } from '@quorate/core';
 import type { App } from '../../app/app.ts';
 import type { HostView } from '../../app/host.ts';
 import { nodeActorName } from '../../format/names.ts';
-import { type NodeReports, type ReportMessage, surveyedGroupsMax } from '../../format/node-message.ts';
+import {
+  type NodeReports,
+  type NodeRoles,
+  type ReportMessage,
+  surveyedGroupsMax,
+} from '../../format/node-message.ts';
 import type { TimedRoles } from './replica-lag.ts';
 
 type Question<Type> = ReportMessage & { readonly type: Type };
 
 /** The time that a node gets to compare its clock with those of its peers. */
 const comparisonMs = 100;
+
+const lateAnswer = 'has not answered within';
+
+/** Whether a node has missed the deadline of a question, but is not known to be down or unreachable. */
+export function isLate(answer: NodeRoles | string | undefined): boolean {
+  return typeof answer === 'string' && answer.startsWith(lateAnswer);
+}
+
+/** The late nodes that all others still hear, if those others are a majority. */
+export function slowNodesOf(nodes: ReadonlyMap<string, NodeRoles | string>): readonly string[] {
+  const answers = [...nodes.values()].filter((answer) => typeof answer !== 'string');
+  if (answers.length <= nodes.size / 2) return [];
+  const isHeard = (node: string): boolean =>
+    answers.every(({ unheard }) => unheard?.includes(node) === false);
+  return [...nodes.keys()].filter((node) => isLate(nodes.get(node)) && isHeard(node));
+}
 
 export class NodeQuestions {
   readonly #app: Pick<App, 'clock' | 'runtime' | 'isOnEtcd'>;
@@ -92,7 +113,7 @@ export class NodeQuestions {
     return this.#app.runtime
       .ref<ReportMessage, NodeReports[Type]>(`${node}/${nodeActorName}`)
       .ask(question, { timeoutMs })
-      .catch(() => lifecycle.outageOf(node) ?? `has not answered within ${Math.round(timeoutMs)} ms`);
+      .catch(() => lifecycle.outageOf(node) ?? `${lateAnswer} ${Math.round(timeoutMs)} ms`);
   }
 }
 

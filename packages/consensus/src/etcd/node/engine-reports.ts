@@ -43,6 +43,8 @@ export function rolesOf(slots: readonly GroupSlot[], store: WatchedStore): NodeR
       leading.push([group, 1, replica.state.version, replica.state.servedVersions]);
     failure ??= status.failure ?? null;
   }
+  const starting = slots.filter(({ isStarting }) => isStarting).map(({ group }) => group);
+  const next = slots.find(({ group }) => group === 0)?.replica?.state.catalog.nextNumber;
   const outage = failure === null ? store.outage : undefined;
   return (
     outage ?? {
@@ -51,6 +53,7 @@ export function rolesOf(slots: readonly GroupSlot[], store: WatchedStore): NodeR
       learning: [],
       failed,
       failure,
+      ...(next !== undefined && { newGroupsFrom: Math.min(next, ...starting) }),
       syncingForMs: 0,
       problems: slots.flatMap(({ replica }) => replica?.state.wakeProblem ?? []).slice(0, 1),
       warnings: store.quota.warnings,

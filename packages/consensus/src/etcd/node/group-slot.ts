@@ -11,6 +11,7 @@ import type { CatalogEntry } from '../../format/group-catalog.ts';
 import { isClientRequest, type ReplicaStatus } from '../../format/message.ts';
 import { decodeReplicaMessage } from '../../format/message-codec.ts';
 import { describeGroup } from '../../format/names.ts';
+import { groupStartMsMax } from '../../format/node-message.ts';
 import { localNodeName } from '../../format/on-etcd.ts';
 import type { LogIndex, Reign } from '../../protocol.ts';
 import { answerAsStopped, HandledRequests, StatusWatchers } from '../../replica/clients.ts';
@@ -50,6 +51,7 @@ export class GroupSlot {
   /** The epoch and the reign of the last replica. A client ignores a status with lower ones. */
   #last = { epoch: 1, reign: 0 as Reign };
   #failure: ReplicaStatus['failure'];
+  readonly #madeAtMs: number;
   #isRemoved = false;
   #isEnded = false;
 
@@ -57,12 +59,19 @@ export class GroupSlot {
     this.group = parts.group;
     this.#context = context;
     this.#parts = parts;
+    this.#madeAtMs = context.clock.nowMs();
     this.#open().catch((error: unknown) => this.#fail(error));
   }
 
   /** Undefined before it is open, and after it has stopped. */
   get replica(): EngineReplica | undefined {
     return this.#replica;
+  }
+
+  /** Whether this is a named group that the instance has only just begun to open. */
+  get isStarting(): boolean {
+    const isNew = this.#context.clock.nowMs() < this.#madeAtMs + groupStartMsMax;
+    return isNew && this.group !== 0 && !this.#isEnded && this.status().role !== 'leader';
   }
 
   behavior(): Behavior<unknown, void> {

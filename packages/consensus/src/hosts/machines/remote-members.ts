@@ -2,6 +2,8 @@
 import { CodedError, type NodeId } from '@quorate/core';
 import type { App } from '../../app/app.ts';
 import type { HostView } from '../../app/host.ts';
+import { nodeActorName } from '../../format/names.ts';
+import type { NodeRoles, ReportMessage } from '../../format/node-message.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import type { GroupFollower } from '../../membership/group-follower.ts';
 import { HandOvers } from '../../membership/hand-over.ts';
@@ -15,6 +17,7 @@ interface RemoteMembersParts {
 }
 
 const wipeAdvice = 'start its process on an empty directory, then call replace() again';
+const answerMs = 1_000;
 const joinAdvice = 'first start each new member, with all members in nodes';
 
 export function remoteMembers(parts: RemoteMembersParts): MemberChangeParts {
@@ -66,7 +69,16 @@ function remoteSteps(
     async blank(node) {
       await requireRunning([node], wipeAdvice);
       const all = [0, ...(await groups.others())];
-      if (all.every((group) => app.clients.of(group).statuses.get(node)?.role !== 'failed')) return { node };
+      // The question makes the node look for its log, which may have been deleted under it.
+      const roles = await operation.wait(() =>
+        app.runtime
+          .ref<ReportMessage, NodeRoles>(`${node}/${nodeActorName}`)
+          .ask({ type: 'report-roles' }, { timeoutMs: answerMs })
+          .catch(() => undefined),
+      );
+      const hasFailed = (group: number): boolean =>
+        roles?.failed.includes(group) || app.clients.of(group).statuses.get(node)?.role === 'failed';
+      if (!all.some(hasFailed)) return { node };
       const line = `${node} has failed, and cannot be wiped from here: ${wipeAdvice}`;
       throw new CodedError('ERR_NO_QUORUM', line, { node });
     },
