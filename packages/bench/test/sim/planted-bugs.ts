@@ -54,6 +54,24 @@ export const plantedBugs: readonly PlantedBug[] = [
     red: /the health is ok although nothing gets from/,
   },
   {
+    bug: 'the health ignores a slow disk',
+    removals: [method('consensus/src/node/log-watch.ts#LogWatch#slowness', () => () => undefined)],
+    lastingFault: 'slowDisk',
+    red: /the health .* although each sync of/,
+  },
+  {
+    bug: 'the health ignores a full disk without a database',
+    removals: [method('consensus/src/node/disk-guard.ts#DiskGuard#examine', () => async () => undefined)],
+    lastingFault: 'fullDisk',
+    red: /the health .* although the disk of \w+ is full/,
+  },
+  {
+    bug: 'a member keeps writing to a deleted log',
+    removals: [method('consensus/src/node/log-watch.ts#LogWatch#requireFile', () => async () => undefined)],
+    lastingFault: 'deletedDisk',
+    red: /the health .* although the data of \w+ is deleted/,
+  },
+  {
     bug: 'the health ignores a full heap',
     removals: [method('consensus/src/node/memory/memory-guard.ts#MemoryGuard#check', () => () => ({}))],
     way: 'machines',

@@ -46,12 +46,16 @@ export class DirectorySite extends MemberSite {
     return () => owner.withCluster((cluster) => cluster.faults.restart(name));
   }
 
+  folderOf(member: string): string {
+    return `${this.#directory}/${member}`;
+  }
+
   destroy(member: string): Promise<void> {
     return this.run.persist(`the loss of ${member}`, async () => {
       await this.serverOf(member).withCluster((cluster) => cluster.faults.kill(member));
       // The folder is gone from the moment of the call, even if the power fails before that returns.
       await Promise.allSettled([
-        this.terminal.disk.content.rename(`${this.#directory}/${member}`, `/lost-${this.run.nowMs}`),
+        this.terminal.disk.content.rename(this.folderOf(member), `/lost-${this.run.nowMs}`),
       ]);
     });
   }

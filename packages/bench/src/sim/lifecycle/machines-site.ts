@@ -29,6 +29,10 @@ export class MachinesSite extends MemberSite {
     return process.start({ ...this.optionsOf(configuration), nodes, here, secret, storage: { directory } });
   }
 
+  folderOf(): string {
+    return directory;
+  }
+
   async destroy(member: string): Promise<void> {
     const server = this.servers.find(({ name }) => name === member);
     if (server !== undefined) this.#leftBehind.set(member, server.configuration);

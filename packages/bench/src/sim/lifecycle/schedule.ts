@@ -7,10 +7,12 @@ import type { Way } from './site.ts';
 
 export type Drill = (typeof drillCycles)[Way][number];
 
+export type DiskFault = (typeof diskFaults)[number];
+
 export interface Schedule {
   readonly way: Way;
   readonly drill: Drill;
-  readonly lastingFault: keyof typeof strikes | undefined;
+  readonly lastingFault: keyof typeof strikes | DiskFault | undefined;
 }
 
 /** Most can go wrong on several machines, so they get half of the seeds. */
@@ -39,13 +41,27 @@ const lastingFaultCycles: Record<Way, readonly Schedule['lastingFault'][]> = {
   etcd: ['drift', 'appMemory', undefined],
 };
 
+const diskFaults = ['slowDisk', 'fullDisk', 'deletedDisk'] as const;
+
+/** Three of 13 seeds get one of these in place of their other lasting fault, unless they run on etcd. */
+const diskFaultsByRemainder: Readonly<Record<number, DiskFault>> = {
+  9: 'slowDisk',
+  11: 'fullDisk',
+  12: 'deletedDisk',
+};
+
+export function isDiskFault(fault: Schedule['lastingFault']): fault is DiskFault {
+  return diskFaults.some((one) => one === fault);
+}
+
 export function scheduleOf(seed: number): Schedule {
   const way = inTurn(wayCycle, seed);
   const turn = Math.floor((seed * wayCycle.filter((one) => one === way).length) / wayCycle.length);
+  const diskFault = way === 'etcd' ? undefined : diskFaultsByRemainder[seed % 13];
   return {
     way,
     drill: inTurn<Drill>(drillCycles[way], turn),
-    lastingFault: inTurn(lastingFaultCycles[way], turn),
+    lastingFault: diskFault ?? inTurn(lastingFaultCycles[way], turn),
   };
 }
 

@@ -2,6 +2,7 @@
 import { drawWeighted, type MachinesResult, oneOf } from '@quorate/simulation/internal';
 import { crashAnyMember } from './crash.ts';
 import { DirectorySite } from './directory-site.ts';
+import { endureDiskFault } from './disk-faults.ts';
 import {
   askDeposedLeader,
   crowded,
@@ -27,7 +28,7 @@ import {
   swapAlgorithm,
 } from './procedures.ts';
 import { describeError, Run } from './run.ts';
-import { type Schedule, scheduleOf } from './schedule.ts';
+import { isDiskFault, type Schedule, scheduleOf } from './schedule.ts';
 import { MemberSite, type Site, type Way } from './site.ts';
 
 export interface LifecycleResult extends MachinesResult {
@@ -68,6 +69,7 @@ export async function simulateLifecycle(options: {
   const { world, story, ledger } = run;
   const schedule = scheduleOf(seed);
   const { way } = schedule;
+  world.disksHaveSize = !proceduresOnly && isDiskFault(schedule.lastingFault);
   const algorithm = way === 'etcd' ? 'etcd' : oneOf(run.random, ['raft', 'multi-paxos']);
   const violation = await world
     .complete('the operator', play(run, way, algorithm, proceduresOnly ? undefined : schedule), virtualMsMax)
@@ -119,7 +121,9 @@ async function checkGuarantees(operator: Operator, { drill, lastingFault }: Sche
     operator.anyServer.withApp((app) => app.writeEachKind().then(() => app.audit())),
   );
   await operator.reconcile();
-  if (lastingFault !== undefined) await endureLastingFault(operator, lastingFault);
+  if (lastingFault === undefined) return;
+  if (!isDiskFault(lastingFault)) await endureLastingFault(operator, lastingFault);
+  else if (hasMembers(operator)) await endureDiskFault(operator, lastingFault);
 }
 
 function hasMembers(operator: Operator): operator is Operator<MemberSite> {

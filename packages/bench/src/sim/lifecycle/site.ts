@@ -157,6 +157,8 @@ export abstract class MemberSite extends Site {
     return String.fromCharCode(97 + this.#names++);
   }
 
+  /** The folder with the data of a member, on the machine of its server. */
+  abstract folderOf(member: string): string;
   /** Ends a member, and erases its data. */
   abstract destroy(member: string): Promise<void>;
   /** Runs `recover` on the stopped survivors, and starts the member that it makes. */
