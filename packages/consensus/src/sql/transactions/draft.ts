@@ -41,7 +41,7 @@ export const isSpoiled = (answer: StepAnswer): boolean => answer !== 'missing' &
 const [changeCounterAt, schemaCookieAt, validForAt] = [24, 40, 92];
 
 export class Draft {
-  readonly pages: PageStore;
+  readonly #pages: PageStore;
   readonly #engine = new Engine();
   #connection: Connection | undefined;
   #schemaCookie = 0;
@@ -50,7 +50,7 @@ export class Draft {
   #last: { turn: number; number: number; write: number; result: StepResult } | undefined;
 
   constructor(pages: PageStore) {
-    this.pages = pages;
+    this.#pages = pages;
   }
 
   /** @throws only for a fault of this node */
@@ -93,7 +93,7 @@ export class Draft {
 
   #begin({ position, timeMs, digest, level }: Seed): void {
     const engine = this.#engine;
-    const first = Buffer.from(this.pages.read(0));
+    const first = Buffer.from(this.#pages.read(0));
     engine.allow(budgets.ample);
     this.#connection?.rollBack();
     if (this.#connection?.isSpent || first.readUInt32BE(schemaCookieAt) !== this.#schemaCookie) {
@@ -112,7 +112,7 @@ export class Draft {
 
   /** A new change counter makes SQLite drop its cached pages, but keep its schema and prepared statements. */
   #view(first: Buffer): PageStore {
-    const { pages } = this;
+    const pages = this.#pages;
     return {
       pageBytes: pages.pageBytes,
       get count() {

@@ -2,6 +2,8 @@
 import type { Timer } from '@quorate/core';
 import type { SideHost } from '../../state/pages/side-host.ts';
 import { budgets } from '../engine/limits.ts';
+import type { PageStore } from '../engine/page-store.ts';
+import type { Pages } from '../pages.ts';
 import type { CursorName } from '../side/read-messages.ts';
 import type { SqlState } from '../sql-state.ts';
 import { Draft, isSpoiled, type Seed, type StepAnswer, type StepQuery } from './draft.ts';
@@ -14,6 +16,7 @@ export class Drafts {
   readonly #state: SqlState;
   /** The next transaction uses it again, with its prepared statements. */
   #near: Draft | undefined;
+  #nearPages: Pages | undefined;
   #aside: SideDraft | undefined;
   #expiry: Timer | undefined;
 
@@ -45,17 +48,40 @@ export class Drafts {
     this.endTurn();
     this.#expiry?.cancel();
     this.#near = undefined;
+    this.#nearPages = undefined;
   }
 
   #stepNear(query: StepQuery, seed: Seed): StepAnswer {
     const { pages } = this.#state;
     try {
-      if (this.#near?.pages !== pages) this.#near = new Draft(pages);
+      if (this.#near === undefined || this.#nearPages !== pages)
+        this.#near = new Draft(failingAtDamage(pages));
+      this.#nearPages = pages;
       return this.#near.step(query, seed, short);
     } catch (error) {
-      // A draft writes no pages, so only this query fails. The pages report their own damage.
+      // A draft writes no pages, so only this query fails, unless a page could not be read.
       this.#near = undefined;
       throw error;
     }
   }
+}
+
+/** A page that cannot be read stops the replica. */
+function failingAtDamage(pages: Pages): PageStore {
+  return {
+    pageBytes: pages.pageBytes,
+    get count() {
+      return pages.count;
+    },
+    read(number) {
+      try {
+        return pages.read(number);
+      } catch (error) {
+        // If V8 has refused memory or stack, the disk is not at fault.
+        if (!(error instanceof RangeError)) pages.fail(error);
+        throw error;
+      }
+    },
+    write: () => undefined,
+  };
 }
