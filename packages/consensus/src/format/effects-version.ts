@@ -2,7 +2,7 @@
 
 /** The first of them. All callers use it, and a group that an earlier release may open begins at it. */
 export const effectsVersion = 2 ** 30;
-/** From this version on, a state keeps objects without a prototype. */
+/** From this version on, a state keeps objects without a prototype, and a group records the defaults of fields. */
 export const newestEffectsVersion: number = effectsVersion + 1;
 
 export function logsEffects(version: number | undefined): boolean {

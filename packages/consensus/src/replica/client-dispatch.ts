@@ -1,7 +1,9 @@
 /** Passes each request of a client to the part of the replica that handles it, whatever orders the log. */
+
 import { type ActorRef, assertNever, type NodeId } from '@quorate/core';
 import { isLeaseCertain } from '../format/clock-bound.ts';
 import { typesQuestion } from '../format/earlier-releases.ts';
+import { callerVersionOf } from '../format/effects-version.ts';
 import { keepsTypes } from '../format/level.ts';
 import type { ClientRequest, MemberStatus } from '../format/message.ts';
 import { noQueries } from '../format/message-codec.ts';
@@ -121,11 +123,13 @@ export class ClientDispatch {
   #readVersion(asker: Asker): void {
     if (!this.#takesOrders(asker)) return;
     this.whenCertain(asker, () => {
-      const { isMachineInForce, version } = this.#options.state;
+      const { isMachineInForce, version, effects } = this.#options.state;
+      // Callers of durable actors stay at one version, and the couriers of 0.3.0 deliver to no other.
+      const ofCallers = effects === undefined ? version : callerVersionOf(version);
       answer(asker, {
         type: 'version',
         request: asker.request,
-        version: isMachineInForce ? version : undefined,
+        version: isMachineInForce ? ofCallers : undefined,
       });
     });
   }

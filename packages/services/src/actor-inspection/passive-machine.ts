@@ -16,6 +16,8 @@ const noHandlers = handlersOf(defineDurableActor({ state: null, methods: {} }));
 function createPassive(): ReturnType<typeof createEffectMachine> {
   const machine = createEffectMachine(noHandlers, packState(null), () => ({
     prepare: () => undefined,
+    mayLackDefaults: false,
+    needsWake: () => false,
     addsData: () => false,
     noteRead: () => undefined,
     noteApplied: () => undefined,

@@ -3,7 +3,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { DurableActors } from '@quorate/services';
+import { DurableActors, defineDurableActor } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Children } from '../processes/child.ts';
 import { stateMachines, versioned, words } from './word-counts.ts';
@@ -38,3 +38,17 @@ test.for([
     }
   },
 );
+
+test('the stored defaults reach a migration, from a snapshot and from the log', async ({
+  onTestFinished,
+}) => {
+  const directory = new Children(onTestFinished).folder;
+  cpSync(join(import.meta.dirname, 'stored-data', 'dictionaries'), directory, { recursive: true });
+  await using cluster = await Cluster.start({ stateMachines, storage: { directory } });
+  await using current = await DurableActors.open(cluster, 'words', words, patient);
+  await current.at('new', patient).count('ann', 'tea');
+  const migrations = [({ snapshot = 0, log = 0 }) => ({ snapshot, log })];
+  const next = defineDurableActor({ state: {}, methods: {}, migrations });
+  await using actors = await DurableActors.open(cluster, 'words', next, patient);
+  expect(await actors.get('new', patient)).toEqual({ snapshot: 5, log: 5 });
+});

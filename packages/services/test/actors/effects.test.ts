@@ -1,82 +1,20 @@
 // @module-tag slow
-/** Proposers on one log without a cluster, so that a test decides which entries are applied, and when. */
-import type { StateMachineDefinition } from '@quorate/consensus';
-import { builtInKey, type EffectUser, type Prepared, wallTimeKey } from '@quorate/consensus/internal';
-import { type Clock, seededRandom, systemClock } from '@quorate/core';
+/** The effects of handlers when entries are lost, repeated, too large or too slow. */
+import { wallTimeKey } from '@quorate/consensus/internal';
+import { systemClock } from '@quorate/core';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import {
-  type ActorCounts,
-  type ActorView,
-  decoded,
   actorCommandKind as kind,
   type OutgoingPage,
   overloaded,
   runAgain,
 } from '../../src/actors/message.ts';
-import type { createEffectMachine } from '../../src/actors/replicated/effect-machine.ts';
 import type { PackedState } from '../../src/actors/replicated/packed-state.ts';
 import { patched, patchOf } from '../../src/actors/replicated/patch.ts';
 import { defineDurableActor } from '../../src/index.ts';
 import { account } from './bank.ts';
-
-const context = { position: 1, timeMs: 0, leaseTimeMs: 0, random: () => 0, notify: () => undefined };
-const call = (id: string, method: string, ...args: unknown[]) => [kind.call, id, method, args] as const;
-type Machine = ReturnType<typeof createEffectMachine>;
-type Entry = NonNullable<Prepared>;
-
-/** A group with one replica for each definition. */
-class Log {
-  readonly machines: Machine[];
-  readonly warnings: string[] = [];
-  readonly stamp = { ms: 1_000, isAgreed: true };
-  readonly random = seededRandom(1);
-  readonly warn = (line: string) => this.warnings.push(line);
-  clock: Pick<Clock, 'nowMs'> = { nowMs: () => 0 };
-  bytesMax = 2 ** 24;
-
-  constructor(definitions: StateMachineDefinition[], name = 'left') {
-    this.machines = definitions.map((definition) => definition.create() as Machine);
-    this.run([kind.identify, name, name]);
-  }
-
-  prepare(proposer: number, ...commands: unknown[]): Entry {
-    const effects = this.machines[proposer]?.[builtInKey].effects as EffectUser;
-    return effects.prepare(commands, this) ?? ({ commands } as unknown as Entry);
-  }
-
-  /** @returns the result or the error of each command */
-  apply({ effects, commands }: Entry): unknown[] {
-    return this.machines.map((machine) => {
-      machine[wallTimeKey].advance(this.stamp, context, commands.length === 0);
-      machine[builtInKey].effects?.store(effects, context, commands.length === 0);
-      return commands.map((command) => {
-        try {
-          return machine.apply(command as never, context);
-        } catch (error) {
-          return error;
-        }
-      });
-    })[0] as unknown[];
-  }
-
-  /** Without commands, it is a wake. */
-  run(...commands: unknown[]): unknown[] {
-    return this.apply(this.prepare(0, ...commands));
-  }
-
-  ask<Answer>(...query: unknown[]): Answer {
-    return this.machines[0]?.query(query as never) as Answer;
-  }
-
-  get(id: string): unknown {
-    return decoded(this.ask<ActorView>('get', id)[1]);
-  }
-
-  get waiting(): number {
-    return this.ask<ActorCounts>('counts').waitingMessages;
-  }
-}
+import { call, Log, type Machine } from './log.ts';
 
 function spin(): void {
   for (;;);

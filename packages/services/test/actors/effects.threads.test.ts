@@ -83,7 +83,7 @@ test.for(['effects', 'effects-0.3.0'])(
   },
 );
 
-test('actors of the first format drop their version, and code without their migration still reads them', async ({
+test('actors of the first format drop their version, and code without their migration gets an error', async ({
   onTestFinished,
 }) => {
   const notebook = new URL('./notebook-edited.mjs', import.meta.url);
@@ -103,7 +103,8 @@ test('actors of the first format drop their version, and code without their migr
     defineDurableActor({ state: {}, methods: {} }),
     patient,
   );
-  await expect.poll(() => older.get('log', patient), eventually).toEqual({ notes, copies: 1 });
+  await expect.poll(() => notebooks.get('log', patient), eventually).toEqual({ notes, copies: 1 });
+  await expect(older.get('log', patient)).rejects.toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
 });
 
 test('an endless method fails with its name, and its actor lives on', async () => {

@@ -4,8 +4,9 @@ import { invalid } from '../../limits.ts';
 import { bytesOf, ownCopyOf } from '../../value.ts';
 import { type Message, runAgain } from '../message.ts';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
+import type { Defaults } from '../replicated/defaults.ts';
 import { type Change, type Traffic, tagOf, trafficAt, waitingTag } from '../replicated/effects.ts';
-import type { GroupState } from '../replicated/group-state.ts';
+import type { GroupState, ObstacleOf } from '../replicated/group-state.ts';
 import { bytesOfMessage, type Load, loadMax, rowOf } from '../replicated/message-queue.ts';
 import { patchOf, wholeBytesMax } from '../replicated/patch.ts';
 import type { Outcome } from '../replicated/turn.ts';
@@ -20,6 +21,8 @@ export interface DraftParts {
   readonly migrations: number;
   /** Whether it is another proposer's turn to change this actor. */
   readonly mustWait: (id: string) => boolean;
+  readonly obstacleOf: ObstacleOf;
+  readonly nowMs: number;
 }
 
 interface DraftActor {
@@ -27,6 +30,8 @@ interface DraftActor {
   readonly index: number;
   readonly base: Actor | undefined;
   readonly mustWait: boolean;
+  /** Why this code is too old to run the actor. */
+  readonly obstacle: string | undefined;
   actor: Actor | undefined;
   migrations: number;
   traffic: Traffic | null;
@@ -56,6 +61,10 @@ export class Draft {
     return this.#hasOverflowed || this.bytes >= Math.min(entryBytesWanted, this.#parts.bytesMax);
   }
 
+  get defaults(): Defaults {
+    return this.#parts.state.defaults;
+  }
+
   has(id: string): boolean {
     return this.#actors.has(id);
   }
@@ -64,16 +73,18 @@ export class Draft {
   at(id: string): DraftActor {
     const known = this.#actors.get(id);
     if (known !== undefined) return known;
-    const { state, inFlight, mustWait } = this.#parts;
+    const { state, inFlight, mustWait, obstacleOf, nowMs } = this.#parts;
     const expected = inFlight.get(id);
     const found = expected === undefined ? state.actors.get(id) : expected.actor;
     // The table changes its actors in place.
     const base = found && { state: found.state, timers: found.timers, mark: found.mark };
     const migrations = base === undefined ? this.#parts.migrations : migrationsOf(base);
+    const mayBeNewer = base !== undefined && (migrations > this.#parts.migrations || base.timers.length > 0);
     const added = {
       index: this.#actors.size,
       base,
       mustWait: mustWait(id),
+      obstacle: mayBeNewer ? obstacleOf(id, base, nowMs) : undefined,
       actor: base,
       migrations,
       traffic: null,

@@ -8,6 +8,7 @@ import { describeHandler, type Handler, type HandlerKind, type Handlers, type Re
 import {
   actorCommandKind,
   type CallCommand,
+  codeTooOld,
   decoded,
   errorLengthMax,
   type Message,
@@ -22,7 +23,7 @@ import type { Actor } from '../replicated/actor-table.ts';
 import type { Failure, LoggedCall } from '../replicated/effects.ts';
 import { laneOf } from '../replicated/inbox.ts';
 import { errorBody, repliesTo } from '../replicated/message-queue.ts';
-import type { PackedState } from '../replicated/packed-state.ts';
+import { type PackedState, unpackState } from '../replicated/packed-state.ts';
 import type { Outcome, Turn } from '../replicated/turn.ts';
 import { isBug, type TurnHost, TurnRunner } from '../replicated/turn-runner.ts';
 import type { Draft } from './draft.ts';
@@ -46,6 +47,8 @@ export class EntryTurns implements TurnHost {
   readonly wall: WallTime;
   readonly isTimeAgreed: boolean;
   readonly keepsDictionaries: boolean;
+  /** The work that this code is too old for. Nothing is stored about it, so newer code can do it at once. */
+  left: (readonly [id: string, message?: number])[] | undefined;
   readonly #parts: EntryParts;
   readonly #runner: TurnRunner;
   readonly #failedLanes = new Set<string>();
@@ -65,9 +68,15 @@ export class EntryTurns implements TurnHost {
 
   call({ 1: id, 2: name, 3: args }: CallCommand): LoggedCall {
     // An invalid id fails below, but its error needs a change to refer to.
-    const { index, mustWait } = this.draft.at(typeof id === 'string' && id.length <= 1_024 ? id : '');
+    const { index, mustWait, obstacle } = this.draft.at(
+      typeof id === 'string' && id.length <= 1_024 ? id : '',
+    );
     if (mustWait) return notRun;
     try {
+      if (obstacle !== undefined) {
+        this.#leave(obstacle, id);
+        throw { code: codeTooOld, message: obstacle };
+      }
       const outcome = this.#runner.run(id, 'method', name, args);
       this.requireRoomFor(outcome);
       this.commit(id, outcome);
@@ -87,8 +96,10 @@ export class EntryTurns implements TurnHost {
   }
 
   runDueTimers(id: string): void {
+    const { mustWait, obstacle } = this.draft.at(id);
+    if (obstacle !== undefined) return this.#leave(obstacle, id);
     try {
-      if (!this.draft.at(id).mustWait) this.#runner.runDueTimers(id, 'clock');
+      if (!mustWait) this.#runner.runDueTimers(id, 'clock');
     } catch (error) {
       if (error !== runAgain) throw error;
     }
@@ -97,7 +108,9 @@ export class EntryTurns implements TurnHost {
   /** The messages of a lane have to be passed in order, from its first, and only while the draft is not full. */
   deliver(number: number, message: Message): void {
     const { toId, handler } = message;
-    if (this.draft.at(toId).mustWait) return;
+    const { mustWait, obstacle } = this.draft.at(toId);
+    if (obstacle !== undefined) return this.#leave(obstacle, toId, number);
+    if (mustWait) return;
     if (this.#failedLanes.size > 0 && this.#failedLanes.has(laneOf(message))) return;
     this.#message = number;
     try {
@@ -140,6 +153,12 @@ export class EntryTurns implements TurnHost {
     }
   }
 
+  #leave(obstacle: string, ...work: [id: string, message?: number]): void {
+    this.left ??= [];
+    this.left.push(work);
+    this.#parts.warn('too old', `calls fail, and timers and messages wait for newer code: ${obstacle}`);
+  }
+
   #warnOfBug(id: string, name: string, error: unknown): void {
     if (!isBug(error)) return;
     const line = `${describeHandler({ kind: 'method', name, id })} threw, and its caller received the error`;
@@ -165,7 +184,7 @@ export class EntryTurns implements TurnHost {
     }
     watchdog.begin(run);
     try {
-      turn.state = migrations.forHandler(turn.state, id, this.draft.at(id).migrations);
+      if (!migrations.accepts(turn.state, this.draft.at(id).migrations)) turn.state = this.#converted(id);
       const outcome = this.#runHandler(turn, handler, args);
       if (outcome.losesDictionary) this.#parts.warn('dictionary', describeLostDictionary(id));
       return outcome;
@@ -173,6 +192,15 @@ export class EntryTurns implements TurnHost {
       turn.end();
       watchdog.end(run);
     }
+  }
+
+  #converted(id: string): unknown {
+    const { migrations, initialState, warn } = this.#parts;
+    const { actor, migrations: applied } = this.draft.at(id);
+    const load = (): unknown => unpackState(actor?.state ?? initialState);
+    return migrations.convert({ id, applied, load, defaults: this.draft.defaults }, (line) =>
+      warn(line, line),
+    );
   }
 
   #runHandler(turn: Turn, handler: Handler, args: readonly unknown[]): Outcome {

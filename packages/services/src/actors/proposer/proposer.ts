@@ -6,12 +6,15 @@ import type { Prepared, Proposing } from '@quorate/consensus/internal';
 import { CodedError, encodeWithin, placeOf } from '@quorate/core';
 import { typedLimits } from '@quorate/core/internal';
 import { WallTime } from '../../state/wall-time.ts';
+import { bytesOf } from '../../value.ts';
+import { describeHandler } from '../handlers.ts';
 import { actorCommandKind, type CallCommand } from '../message.ts';
 import { isRealTime } from '../real-time.ts';
-import { wakeTimeOf } from '../replicated/actor-table.ts';
+import { migrationsOf, wakeTimeOf } from '../replicated/actor-table.ts';
+import type { DefaultRow } from '../replicated/defaults.ts';
 import type { EffectSource } from '../replicated/effect-machine.ts';
 import { type Effects, encodeEffects } from '../replicated/effects.ts';
-import type { GroupState } from '../replicated/group-state.ts';
+import type { GroupState, ObstacleOf } from '../replicated/group-state.ts';
 import { Contention } from './contention.ts';
 import { Draft } from './draft.ts';
 import { type EntryParts, EntryTurns, notRun } from './entry-turns.ts';
@@ -22,10 +25,13 @@ import { entryMsMax, interruptionOf, Watchdog } from './watchdog.ts';
 const turnsPerEntry = 1_024;
 /** Bounds the framing of a `LoggedCall`. */
 const callBytes = 16;
+/** Bounds the framing of a `DefaultRow`. */
+const defaultBytes = 20;
 const warnAgainMs = 60_000;
 const warningsMax = 100;
 
 export class Proposer implements EffectSource {
+  mayLackDefaults: boolean;
   readonly #state: () => GroupState;
   readonly #parts: EntryParts;
   readonly #inFlight = new InFlight();
@@ -44,6 +50,8 @@ export class Proposer implements EffectSource {
     code: Pick<EntryParts, 'handlers' | 'migrations' | 'initialState' | 'keepsDictionaries'>,
     state: () => GroupState,
   ) {
+    // Defaults are recorded from the same version on as dictionaries.
+    this.mayLackDefaults = code.keepsDictionaries;
     this.#state = state;
     this.#parts = {
       ...code,
@@ -59,6 +67,7 @@ export class Proposer implements EffectSource {
     if (!isWake && !commands.some(isCall)) return undefined;
     this.#begin(proposing);
     const turns = new EntryTurns(this.#parts, this.#newDraft(bytesMax), stamp.isAgreed);
+    const defaults = this.mayLackDefaults ? this.#defaultsFor(turns.draft, bytesMax) : undefined;
     let logged = commands;
     const isComplete = this.#parts.watchdog.guard(() => {
       const untilMs = clock.nowMs() + entryMsMax;
@@ -66,11 +75,31 @@ export class Proposer implements EffectSource {
       if (isWake) this.#runDueWork(turns, hasRoom);
       else logged = this.#runCalls(commands, turns, hasRoom);
     });
+    // This changes indexes of the state, which an interruption must not leave half done.
+    if (turns.left) for (const [id, message] of turns.left) this.#state().leave(id, message, this.obstacleOf);
+    const changes = isComplete ? turns.draft.finish() : [];
     return {
-      effects: encodeEffects([this.#self, this.#lastTag, isComplete ? turns.draft.finish() : []]),
+      effects: encodeEffects(
+        defaults ? [this.#self, this.#lastTag, changes, defaults] : [this.#self, this.#lastTag, changes],
+      ),
       commands: isComplete ? logged : commands.map((command) => (isCall(command) ? notRun : command)),
     };
   }
+
+  /** In a group without actors, the first call brings the defaults along. */
+  needsWake(): boolean {
+    return this.#state().actors.size > 0 && this.#unrecorded().length > 0;
+  }
+
+  readonly obstacleOf: ObstacleOf = (id, actor, nowMs) => {
+    const { handlers, migrations } = this.#parts;
+    const applied = migrationsOf(actor);
+    if (applied > migrations.count) return migrations.describeLack(id, applied);
+    for (const { 0: name, 1: atMs } of actor.timers)
+      if (atMs <= nowMs && !handlers.timers.has(name))
+        return `${describeHandler({ kind: 'timer', name, id })} is due, but this code has no handler for it. Deploy code that has one`;
+    return undefined;
+  };
 
   addsData(call: CallCommand): boolean {
     const { wall, watchdog } = this.#parts;
@@ -111,6 +140,26 @@ export class Proposer implements EffectSource {
     wall.advance(stamp, true);
   }
 
+  #unrecorded(): DefaultRow[] {
+    const rows = this.#parts.migrations.unrecordedIn(this.#state().defaults);
+    if (rows.length === 0) this.mayLackDefaults = false;
+    return rows;
+  }
+
+  /** The unrecorded defaults that fit into the entry. Later entries take the rest. */
+  #defaultsFor(draft: Draft, bytesMax: number): DefaultRow[] | undefined {
+    const rows = this.#unrecorded().filter(([, field, value]) => {
+      const bytes = defaultBytes + bytesOf(field) + value.length;
+      if (draft.bytes + bytes > bytesMax) return false;
+      draft.bytes += bytes;
+      return true;
+    });
+    if (rows.length > 0) return rows;
+    // A default that fits into no entry must not cause one wake after another.
+    this.mayLackDefaults = false;
+    return undefined;
+  }
+
   #newDraft(bytesMax: number): Draft {
     return new Draft({
       state: this.#state(),
@@ -119,6 +168,8 @@ export class Proposer implements EffectSource {
       bytesMax,
       migrations: this.#parts.migrations.count,
       mustWait: (id) => (this.#nextProposerFor(id) ?? this.#self) !== this.#self,
+      obstacleOf: this.obstacleOf,
+      nowMs: this.#parts.wall.nowMs,
     });
   }
 

@@ -15,7 +15,7 @@ import {
 } from '../message.ts';
 import { noTimers } from './actor-table.ts';
 import { type Change, decodeEffects, type Effects, type LoggedCall, tagOf } from './effects.ts';
-import type { GroupState } from './group-state.ts';
+import type { GroupState, ObstacleOf } from './group-state.ts';
 import { type ActorMachine, createMachine } from './machine.ts';
 import { numberedRowsSchema, replyBodySchema } from './message-queue.ts';
 import type { PackedState } from './packed-state.ts';
@@ -23,6 +23,11 @@ import { patched } from './patch.ts';
 
 /** The part of a replica that runs the handlers. It only reads the replicated state. */
 export interface EffectSource extends Pick<EffectUser, 'prepare'> {
+  /** False once the group is known to have the defaults of this code. */
+  readonly mayLackDefaults: boolean;
+  readonly obstacleOf?: ObstacleOf;
+  /** Whether stored actors need an entry that records those defaults. */
+  needsWake(): boolean;
   addsData(call: CallCommand): boolean;
   /** A read of this actor may be waiting for its timers. */
   noteRead(id: string): void;
@@ -51,7 +56,8 @@ export function createEffectMachine(
       stored = [];
       if (bytes === undefined) return;
       const decoded = decodeEffects(bytes);
-      const { 1: tag, 2: changes } = decoded;
+      const { 1: tag, 2: changes, 3: defaults } = decoded;
+      if (defaults !== undefined) for (const row of defaults) scheduler.state.defaults.add(row);
       stored = changes.map((change) => storeChange(scheduler.state, change, tag, context));
       source.noteApplied(decoded, stored, isWake);
     },
@@ -66,11 +72,14 @@ export function createEffectMachine(
 
   return {
     ...base,
-    [builtInKey]: { ...base[builtInKey], effects },
+    [builtInKey]: { ...base[builtInKey], effects, problem: () => scheduler.state.problem },
     [wallTimeKey]: {
       // The timers of a wake have already run on its proposer.
       advance: (stamp, context) => scheduler.advance(stamp, context, false),
-      wakeAtMs: () => Math.min(scheduler.wakeAtMs(), scheduler.state.mail.inbox.wakeAtMs),
+      wakeAtMs: () =>
+        source.mayLackDefaults && source.needsWake()
+          ? 0
+          : Math.min(scheduler.wakeAtMs(), scheduler.state.mail.inbox.wakeAtMs),
       needsDate: (command) => scheduler.needsDate(command),
       isSetBackBy: (ms) => scheduler.isSetBackBy(ms),
       takeValidUntilMs: () => scheduler.takeValidUntilMs(),
@@ -109,7 +118,7 @@ export function createEffectMachine(
     addsData: (command) => command[0] === kind.call && source.addsData(command),
     query(query) {
       if (query[0] === 'get' && query[2] === undefined) source.noteRead(query[1]);
-      return base.query(query);
+      return scheduler.state.query(query, source.obstacleOf);
     },
   };
 }

@@ -4,10 +4,16 @@ import { typedLimits } from '@quorate/core/internal';
 import type { StoredValue } from '../../value.ts';
 import type { actorCommandKind, MessageRow, OutboxJob, ReplyTo } from '../message.ts';
 import type { Actor } from './actor-table.ts';
+import type { DefaultRow } from './defaults.ts';
 import type { Patch } from './patch.ts';
 
-/** `tag` identifies the entry, and `proposer` the replica that has run its handlers. */
-export type Effects = readonly [proposer: number, tag: number, changes: readonly Change[]];
+/** `tag` identifies the entry, and `proposer` the replica that has run its handlers. `defaults` needs `newestEffectsVersion`. */
+export type Effects = readonly [
+  proposer: number,
+  tag: number,
+  changes: readonly Change[],
+  defaults?: readonly DefaultRow[],
+];
 
 /** All that one entry does to one actor. It counts only if the actor still has `baseTag`, and its messages still wait. */
 export type Change = readonly [

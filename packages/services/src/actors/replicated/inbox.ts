@@ -26,6 +26,8 @@ export class Inbox extends MessageQueue {
   /** Like `#ready`, it is costly, so it is filled only from a failure until the inbox is empty. */
   readonly #lanes = new Map<string, Lane>();
   readonly #byRetryTime = new RankedSet();
+  /** By the id of their receiver. These lanes are in neither `#ready` nor `#byRetryTime`. */
+  readonly #aside = new Map<string, Set<Lane>>();
 
   get isFull(): boolean {
     return this.load.count >= loadMax.count || this.load.bytes >= loadMax.bytes;
@@ -59,10 +61,40 @@ export class Inbox extends MessageQueue {
     const lane = this.#lanes.get(key) ?? { numbers: new Set(), isStuck: false };
     this.#lanes.set(key, lane);
     lane.numbers.add(number);
-    if (!lane.isStuck) this.#ready.set(number, message);
+    if (!lane.isStuck && !this.#aside.get(message.toId)?.has(lane)) this.#ready.set(number, message);
+  }
+
+  /** Hides the lane of a message from this replica, until a message to its receiver is handled or `takeUp` is called. */
+  setAside(number: number): void {
+    const message = this.get(number) as Message;
+    const lane = this.#laneOf(message);
+    const lanes = this.#aside.get(message.toId) ?? new Set();
+    if (lanes.has(lane)) return;
+    this.#aside.set(message.toId, lanes.add(lane));
+    for (const waiting of lane.numbers) {
+      const retry = this.retries.get(waiting);
+      if (retry !== undefined) this.#byRetryTime.delete(retry[retryAt.atMs], waiting);
+      this.#ready.delete(waiting);
+    }
+  }
+
+  takeUp(toId: string): void {
+    for (const { numbers, isStuck } of this.#aside.get(toId) ?? [])
+      for (const waiting of numbers) {
+        const retry = this.retries.get(waiting);
+        if (retry !== undefined) this.#byRetryTime.add(retry[retryAt.atMs], waiting);
+        if (!isStuck) this.#ready.set(waiting, this.get(waiting) as Message);
+      }
+    this.#aside.delete(toId);
+  }
+
+  #laneOf(message: Message): Lane {
+    if (this.#lanes.size === 0) for (const waiting of this.range()) this.#index(...waiting);
+    return this.#lanes.get(laneOf(message)) as Lane;
   }
 
   override take(number: number): Message {
+    if (this.#aside.size > 0) this.takeUp((this.get(number) as Message).toId);
     const message = super.take(number);
     if (this.#lanes.size === 0) return message;
     const key = laneOf(message);
@@ -83,11 +115,12 @@ export class Inbox extends MessageQueue {
   }
 
   setRetry(number: number, retry: Retry): void {
-    if (this.#lanes.size === 0) for (const waiting of this.range()) this.#index(...waiting);
+    const message = this.get(number) as Message;
+    const lane = this.#laneOf(message);
+    this.takeUp(message.toId);
     this.#clearRetry(number);
     this.retries.set(number, retry);
     this.#byRetryTime.add(retry[retryAt.atMs], number);
-    const lane = this.#lanes.get(laneOf(this.get(number) as Message)) as Lane;
     if (!lane.isStuck) for (const waiting of lane.numbers) this.#ready.delete(waiting);
     lane.isStuck = true;
   }

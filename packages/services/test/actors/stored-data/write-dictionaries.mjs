@@ -1,21 +1,30 @@
 /**
  * Writes a folder for later versions to open: `node write-dictionaries.mjs FOLDER`. A build of 0.3.0 wrote
- * `dictionaries-0.3.0`, and one with level 5 `dictionaries`. The same calls are once in a snapshot and once in the log.
+ * `dictionaries-0.3.0`, and one with level 5 `dictionaries`. The same calls are once in a snapshot and once in the log,
+ * and so is a recorded default, which is named after its part.
  */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Cluster } from '@quorate/consensus';
 import { DurableActors } from '@quorate/services';
 
 const directory = process.argv[2];
-const stateMachines = {
-  words: new URL('../words.mjs', import.meta.url),
-  versioned: new URL('../words-versioned.mjs', import.meta.url),
-};
+const modules = mkdtempSync(join(tmpdir(), 'quorate-modules-'));
 const patient = { timeoutMs: 60_000 };
 
 async function write(part) {
+  const stateMachines = {
+    words: pathToFileURL(join(modules, `${part}.mjs`)),
+    versioned: new URL('../words-versioned.mjs', import.meta.url),
+  };
+  writeFileSync(
+    stateMachines.words,
+    `import { defineDurableActor } from '${import.meta.resolve('@quorate/services')}';
+    import { words } from '${import.meta.resolve('../words.mjs')}';
+    export default defineDurableActor({ ...words, state: { ...words.state, ${part}: 5 } });`,
+  );
   const cluster = await Cluster.start({
     nodes: 1,
     stateMachines,
@@ -36,4 +45,4 @@ cpSync(snapshots, earlier, { recursive: true });
 await write('log');
 rmSync(snapshots, { recursive: true });
 cpSync(earlier, snapshots, { recursive: true });
-rmSync(earlier, { recursive: true });
+for (const folder of [earlier, modules]) rmSync(folder, { recursive: true });

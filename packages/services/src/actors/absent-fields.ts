@@ -1,0 +1,40 @@
+/** Finds out whether a migration has computed a value from a field that the state does not have. */
+
+/** Counts what computing with `undefined` leaves behind: NaN and invalid dates, and the strings that spell it out. */
+export function countArtifacts(state: unknown): { numbers: number; texts: number } {
+  const count = { numbers: 0, texts: 0 };
+  const seen = new Set<object>();
+  const pending = [state];
+  while (pending.length > 0) {
+    const value = pending.pop();
+    if (typeof value === 'string') count.texts += Number(/undefined|NaN/.test(value));
+    else if (value instanceof Date) count.numbers += Number(Number.isNaN(value.getTime()));
+    else if (typeof value !== 'object' || value === null) count.numbers += Number(Number.isNaN(value));
+    else if (!ArrayBuffer.isView(value) && !seen.has(value)) {
+      seen.add(value);
+      const items = Symbol.iterator in value ? (value as Iterable<unknown>) : Object.values(value);
+      for (const item of items) pending.push(item);
+    }
+  }
+  return count;
+}
+
+/** @param state a copy, which is of no use afterwards @returns the top-level fields that `run` reads in vain */
+export function absentFieldsReadBy(run: (state: unknown) => unknown, state: unknown): string[] {
+  if (typeof state !== 'object' || state === null || Symbol.iterator in state) return [];
+  const absent = new Set<string>();
+  // Only the read of an absent field reaches the prototype. A proxy of the state itself could not be cloned.
+  const spy = new Proxy(Object.create(Object.getPrototypeOf(state)), {
+    get(inherited, field, receiver) {
+      if (typeof field === 'string' && field !== 'toJSON' && !(field in inherited)) absent.add(field);
+      return Reflect.get(inherited, field, receiver);
+    },
+  });
+  Reflect.setPrototypeOf(state, spy);
+  try {
+    run(state);
+  } catch {
+    // The caller has the error of the real run.
+  }
+  return [...absent];
+}
