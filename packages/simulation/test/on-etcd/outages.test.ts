@@ -230,6 +230,31 @@ test.each(['1', 'another'])(
     }),
 );
 
+test.each([
+  [
+    'stops if the log was trimmed after etcd had lost its write',
+    true,
+    /^ERR_STATE_DIVERGED.*restored from a backup/,
+  ],
+  ['continues if the log was only trimmed', false, /^it succeeded/],
+])('an instance that was cut off %s', (_, isRestored, outcome) =>
+  simulateInstances({ ...options, mayFail: true }, async (run) => {
+    const [witness, writer] = [await run.start(), await run.start()];
+    const { store = expect.unreachable() } = witness.process;
+    await write(writer, 'a', 2);
+    const backup = run.etcd.data.save();
+    await write(writer, 'b', 1);
+    await read(witness);
+    store.isCutOff = true;
+    writer.kill();
+    if (isRestored) run.etcd.restore(backup, '1');
+    await write(await run.start(), 'c', 150);
+    store.isCutOff = false;
+    await run.sleep(10_000);
+    expect(await failureOf(witness.group.query(null))).toMatch(outcome);
+  }),
+);
+
 test('closing the prefix fences a command that is on its way, and later starts', () =>
   simulateInstances(mayFail, async (run) => {
     const instance = await run.start();

@@ -9,7 +9,7 @@ export interface Keys {
   readonly instances: string;
   /** Every key of the group begins with this. */
   readonly group: string;
-  /** The keys that the instances watch begin with this: all of the group except its chunks. */
+  /** The keys that the instances watch begin with this: all of the group except `writers` and its chunks. */
   readonly live: string;
   /** Empty. Each append writes it, so its version counts the records. */
   readonly head: string;
@@ -18,8 +18,9 @@ export interface Keys {
   /** Holds the name of the writer that is saving a snapshot, or nothing. */
   readonly saving: string;
   readonly snapshot: string;
-  /** Followed by `<writer>.<number>`. The order of these keys is not the order of the log. */
+  /** Followed by `<writer>.<connection>.<number>`. The order of these keys is not the order of the log. */
   readonly log: string;
+  readonly writers: string;
   /** Followed by the claim of a snapshot and the number of a chunk. */
   readonly chunks: string;
 }
@@ -40,6 +41,7 @@ export function keysOf(prefix: string, groupNumber = 0): Keys {
     saving: `${live}saving`,
     snapshot: `${live}snapshot`,
     log: `${live}log/`,
+    writers: `${group}writers`,
     chunks: `${group}chunks/`,
   };
 }

@@ -85,6 +85,16 @@ export interface SnapshotInfo {
   readonly sha256: string;
 }
 
+/** The value of `writers`. It covers the records whose revisions lie in (`after`, `through`]. */
+export interface Writers {
+  readonly after: number;
+  readonly through: number;
+  /** The revision of the last record under each name, the newest first. */
+  readonly last: readonly (readonly [name: string, revision: number])[];
+}
+
+export const writersMax = 1_024;
+
 /** The value of `mark`: the state hash after `count` records. */
 export interface Mark {
   readonly count: number;
@@ -119,7 +129,9 @@ export interface ShownClock {
   readonly answers: readonly (readonly [writer: string, askedAtMs: number, wallMs: number])[];
 }
 
-export function encodeJson(value: Identity | Gate | readonly SnapshotInfo[] | Mark | Presence): Uint8Array {
+export function encodeJson(
+  value: Identity | Gate | readonly SnapshotInfo[] | Writers | Mark | Presence,
+): Uint8Array {
   return Buffer.from(JSON.stringify(value));
 }
 
@@ -137,6 +149,10 @@ export function decodeGate(stored: Stored): Gate {
 
 export function decodeSnapshots(stored: Stored | undefined): readonly SnapshotInfo[] {
   return stored === undefined ? [] : decodeJson(stored, snapshotsSchema);
+}
+
+export function decodeWriters(stored: Stored): Writers {
+  return decodeJson(stored, writersSchema);
 }
 
 export function decodeMark(stored: Stored): Mark {
@@ -183,6 +199,11 @@ const snapshotsSchema = list(
   }),
   2,
 );
+const writersSchema = fields<Writers>({
+  after: integer(),
+  through: integer(),
+  last: list(tuple(text(1_024), integer()), writersMax),
+});
 const markSchema = fields<Mark>({ count: integer(), hash: hashValueSchema, code: optional(text(64)) });
 const formatsSchema = fields<Formats>({
   level: integer(),

@@ -12,6 +12,7 @@ import {
 import type { Guard, Outcome, Stored, StoreRequests } from '../store.ts';
 import { readChunks } from './chunks.ts';
 import { groupRemoved } from './open-prefix.ts';
+import { wasLost } from './trimmed-records.ts';
 
 export type RecordPlace = Place & { readonly key: string };
 export type LogRecord = RecordPlace & Pick<Stored, 'value'>;
@@ -24,7 +25,7 @@ export interface LoadedSnapshot {
 
 /** What a state lacks of a log, as of one revision of the store. */
 export interface LogView {
-  /** The read of the keys `id`, `head`, `gate`, `mark`, `saving` and `snapshot`, at that revision. */
+  /** The read of the keys `id`, `head`, `gate`, `mark`, `saving`, `snapshot` and `writers`, at that revision. */
   readonly control: Outcome;
   /** If the group has no gate, it is open at revision 0. */
   readonly gate: Pick<Gate, 'state' | 'holder'> & { readonly revision: number };
@@ -49,7 +50,7 @@ export function anchorOf({ key, revision }: Place): Guard[] {
  * @param from the last record in the state; undefined for a blank state
  * @throws CodedError
  * - `ERR_FOREIGN_DATA`: the prefix was closed or replaced. `ERR_NOT_FOUND`: the group was removed.
- * - `ERR_STATE_DIVERGED`: the store no longer has the record `from`, although it was not trimmed.
+ * - `ERR_STATE_DIVERGED`: the store has lost the record `from`.
  * - `ERR_LOG_CORRUPT`: keys are missing or changed.
  * - The errors of the store.
  */
@@ -60,9 +61,9 @@ export async function readLog(
   from: Place | undefined,
 ): Promise<LogView> {
   for (;;) {
-    const gets = [keys.id, keys.head, keys.gate, keys.mark, keys.saving, keys.snapshot].map((get) => ({
-      get,
-    }));
+    const gets = [keys.id, keys.head, keys.gate, keys.mark, keys.saving, keys.snapshot, keys.writers].map(
+      (get) => ({ get }),
+    );
     const control = await store.transact(anchorOf(from ?? logStart), gets);
     const gate = gateIn(control, keys, id);
     const base = await readBase(store, keys, control, from);
@@ -127,8 +128,10 @@ async function readBase(
 ): Promise<Pick<LogView, 'snapshot' | 'damaged'> | undefined> {
   const [newest, previous] = decodeSnapshots(control.found.get(keys.snapshot));
   // Only the records before the previous snapshot are ever trimmed.
-  const isTrimmed = from === undefined || from.count < (previous?.place.count ?? 0);
-  if (!isTrimmed && !control.succeeded) {
+  const oldest = previous?.place ?? logStart;
+  const isTrimmed = from === undefined || from.count < oldest.count;
+  const isMissing = from !== undefined && !control.succeeded;
+  if (isMissing && (!isTrimmed || wasLost(keys, from, oldest, control.found.get(keys.writers)))) {
     const line = `etcd no longer has record ${from.count} of ${keys.group}, which this instance has read. If etcd was restored from a backup, stop all instances and move the data to a new prefix`;
     throw new CodedError('ERR_STATE_DIVERGED', line, { key: from.key });
   }

@@ -108,6 +108,8 @@ export class SharedLog {
     revision: 0,
   };
   #claim: Claim = { writer: '', revision: 0, seenAtMs: 0 };
+  /** Part of the name under which records are appended: see `trimmed-records.ts`. */
+  #connections = 0;
   #sent = 0;
   /** Joins since the last sign that one has worked. */
   #attempts = 0;
@@ -150,7 +152,7 @@ export class SharedLog {
   async append(value: Uint8Array, gate?: Gate): Promise<void> {
     const { keys, writer } = this.#parts;
     const connection = this.#connection;
-    const key = `${keys.log}${writer}.${++this.#sent}`;
+    const key = `${keys.log}${writer}.${this.#connections}.${++this.#sent}`;
     const puts: Operation[] = [
       { put: key, value },
       { put: keys.head, value: new Uint8Array(0) },
@@ -248,6 +250,7 @@ export class SharedLog {
   #connect(connection: OwnConnection): void {
     const { store, keys, reader } = this.#parts;
     this.#connection = connection;
+    this.#connections += 1;
     reader.add({ type: 'joined', connection });
     connection.endWatch = store.watch(
       keys.live,

@@ -15,6 +15,7 @@ import { chunksOf, type Keys } from '../format/keys.ts';
 import { chunkBytes, encodeJson, type Place, type SnapshotInfo } from '../format/values.ts';
 import { readChunks, writeChunks } from '../log/chunks.ts';
 import { anchorOf } from '../log/read-log.ts';
+import { listWriters } from '../log/trimmed-records.ts';
 import { endOf, type Guard, type Operation, operationsMax } from '../store.ts';
 import type { Marks } from './marks.ts';
 import type { Reached, RecordFeed } from './record-feed.ts';
@@ -367,8 +368,9 @@ export class SnapshotSaver {
 
   /** The mark in the same transaction shows that the state agrees with those of the other instances. */
   async #publish(saving: Guard, info: SnapshotInfo, previous: SnapshotInfo | undefined): Promise<void> {
-    const { clock, keys, log, marks, state } = this.#parts;
+    const { clock, store, keys, log, marks, state } = this.#parts;
     const operations = [
+      { put: keys.writers, value: encodeJson(await listWriters(store, keys, info.place)) },
       { put: keys.snapshot, value: encodeJson(previous === undefined ? [info] : [info, previous]) },
       { put: keys.saving, value: new Uint8Array(0) },
       { remove: keys.chunks, until: chunksOf(keys, previous?.claim ?? 0) },
