@@ -4,8 +4,9 @@ import type { SnapshotReader } from '@quorate/storage';
 import { readChunk, readPage } from '../state/pages/page-file.ts';
 import type { PageFile } from '../state/pages/page-folder.ts';
 import { isIntact, pageBytes, pagesIn, sealed, stampAt } from '../state/pages/page-format.ts';
+import type { PageCopy } from '../state/pages/page-space.ts';
 
-export interface PageImageParts {
+export interface PageImageParts extends Pick<PageCopy, 'protectsData'> {
   /** What precedes the pages. */
   readonly head: Buffer;
   readonly count: number;
@@ -17,8 +18,9 @@ export interface PageImageParts {
   closed(): void;
 }
 
-export class PageImage implements SnapshotReader {
+export class PageImage implements SnapshotReader, PageCopy {
   readonly sizeBytes: number;
+  readonly protectsData: boolean;
   readonly #parts: PageImageParts;
   /** The pages that merges have overwritten since, by their place in the scratch file. */
   readonly #slots = new Map<number, number>();
@@ -29,6 +31,7 @@ export class PageImage implements SnapshotReader {
 
   constructor(parts: PageImageParts) {
     this.#parts = parts;
+    this.protectsData = parts.protectsData;
     this.sizeBytes = parts.head.length + parts.count * pageBytes;
   }
 
@@ -70,7 +73,7 @@ export class PageImage implements SnapshotReader {
     return chunk;
   }
 
-  /** Copies pages that are about to be overwritten. If that fails, the image ends and the merge continues. */
+  /** Copies pages that are about to be overwritten. If that fails or the disk lacks room, the image ends and the merge continues. */
   async preserve(numbers: readonly number[]): Promise<void> {
     const { count, held, base, stored } = this.#parts;
     const needed = numbers.filter(
@@ -78,6 +81,8 @@ export class PageImage implements SnapshotReader {
     );
     if (base === undefined || needed.length === 0) return;
     try {
+      await base.folder.space.makeRoom(this, needed.length * pageBytes);
+      if (this.#ended !== undefined) return;
       const old = Buffer.allocUnsafeSlow(needed.length * pageBytes);
       for (const [at, number] of needed.entries()) old.set(stored(number), at * pageBytes);
       this.#scratch ??= await base.folder.create();
@@ -90,6 +95,11 @@ export class PageImage implements SnapshotReader {
     if (this.#ended !== undefined) await this.close();
   }
 
+  end(error: CodedError): Promise<void> {
+    this.#ended ??= error;
+    return this.close();
+  }
+
   async close(): Promise<void> {
     this.#ended ??= new CodedError(
       'ERR_DISK_FAILED',
@@ -98,6 +108,7 @@ export class PageImage implements SnapshotReader {
     );
     this.#notInFile?.fill(1);
     this.#parts.closed();
+    this.#parts.base?.folder.space.forget(this);
     this.#parts.held.clear();
     await this.#scratch?.folder.release(this.#scratch);
   }

@@ -142,11 +142,16 @@ export class Pages implements PageStore, StoredPages {
     };
   }
 
-  image(prefix: Uint8Array = new Uint8Array(0)): PageImage {
+  /** @param prefix what precedes the pages in a snapshot; undefined for the image of a statement */
+  image(prefix?: Uint8Array): PageImage {
     const { count } = this;
     const image: PageImage = new PageImage({
-      head: Buffer.concat([prefix, encodeHead({ format: 1, count, ...this.#savedMarks })]),
+      head: Buffer.concat([
+        prefix ?? new Uint8Array(0),
+        encodeHead({ format: 1, count, ...this.#savedMarks }),
+      ]),
       count,
+      protectsData: prefix !== undefined,
       held: this.#freeze(),
       base: this.#base,
       stored: (number) => this.#stored(number),

@@ -215,7 +215,7 @@ class VersionedState extends SqlState implements Paged {
     const { sql } = this;
     const saving = {
       digest: () => this.pages.marks.digest,
-      snapshot: () => fixed(drained(this.pages.image())),
+      snapshot: () => fixed(drained(this.pages.image(new Uint8Array(0)))),
       restore: (saved: unknown) => this.restore(saved as AsyncIterable<Uint8Array>),
     };
     // This checks the app's own methods, which the wrappers below would hide.

@@ -1,31 +1,9 @@
 // @module-tag slow
 /** Databases on disks that are nearly full. */
 import { expect, test } from 'vitest';
-import { machines, names, patient, Site } from './site.ts';
+import { limitDisk, machines, names, patient, Site } from './site.ts';
 
 const mebibyte = 2 ** 20;
-
-/** Gives the disk a size, and records the most that it has held. */
-function limit(site: Site, name: string, mebibytes: number) {
-  const { disk, drive } = site.world.machine(name);
-  const { content } = disk;
-  const usage = { totalBytes: mebibytes * mebibyte, peakBytes: 0 };
-  const freeBytes = (): number => {
-    const usedBytes = content.paths().reduce((sum, path) => sum + content.image(path).length, 0);
-    usage.peakBytes = Math.max(usage.peakBytes, usedBytes);
-    return Math.max(0, usage.totalBytes - usedBytes);
-  };
-  const mount = content.mount.bind(content);
-  content.mount = () => ({
-    ...mount(),
-    space: async () => ({ totalBytes: usage.totalBytes, freeBytes: freeBytes() }),
-  });
-  disk.plugInto((call) => {
-    if (call.kind === 'rename') freeBytes();
-    return drive.settle(call);
-  });
-  return usage;
-}
 
 /** Leaves c stopped with a database of 3 MB, and so far behind that it needs an image. */
 async function leaveBehind(site: Site): Promise<void> {
@@ -46,7 +24,7 @@ async function problemsOf(site: Site): Promise<string> {
 test('a transfer waits with the reason until there is room for one more copy', () =>
   new Site(1).play(async (site) => {
     await leaveBehind(site);
-    const usage = limit(site, 'c', 6);
+    const usage = limitDisk(site.world, 'c', 6);
     await site.start();
     const problems = await problemsOf(site);
     expect(problems).toMatch(/receiving the database needs 3\.\d MiB/);
@@ -64,7 +42,7 @@ test.each([1, 5, 9, 13, 17])(
   (calls) =>
     new Site(2).play(async (site) => {
       await leaveBehind(site);
-      limit(site, 'c', 8.5);
+      limitDisk(site.world, 'c', 8.5);
       const machine = site.world.machine('c');
       let left = calls;
       machine.disk.plugInto((call) => {
@@ -102,8 +80,8 @@ test.each(['one process', 'a shared directory', 'a follower'])(
   (way) => {
     const isLocal = way !== 'a follower';
     const [site, at] = isLocal ? [new Site(1, []), 'host'] : [new Site(1), 'a'];
-    const usage = isLocal ? limit(site, at, 9) : limit(site, 'c', 6);
-    if (!isLocal) limit(site, 'a', 10_000);
+    const usage = isLocal ? limitDisk(site.world, at, 9) : limitDisk(site.world, 'c', 6);
+    if (!isLocal) limitDisk(site.world, 'a', 10_000);
     return site.play(async () => {
       const storage = { directory: '/data', shared: way === 'a shared directory' };
       if (isLocal)
@@ -135,7 +113,7 @@ test.each(['one process', 'a shared directory', 'a follower'])(
 test('short commands that generate more than a member has room for are rejected', () =>
   new Site(1).play(async (site) => {
     await site.stop(['c']);
-    const usage = limit(site, 'c', 6);
+    const usage = limitDisk(site.world, 'c', 6);
     await site.start();
     await site.at('a').transferLeadership('c', patient);
     await site.world.sleep(1_500);
@@ -154,7 +132,7 @@ test('a member that has lost its disk copies nothing onto one that is too small'
     for (let row = 0; row < 6; row++) await site.write('a', 1, { bytes: 400_000, ballastBytes: 400_000 });
     await site.stop(['c']);
     site.world.machine('c').wipe();
-    const usage = limit(site, 'c', 2);
+    const usage = limitDisk(site.world, 'c', 2);
     await site.start();
     await site.world.sleep(2_000);
     await expect(site.at('a').replace('c')).rejects.toMatchObject({ details: { resource: 'disk' } });

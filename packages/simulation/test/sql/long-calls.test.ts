@@ -7,7 +7,7 @@ import machine from '../../../consensus/src/sql/database-machine.ts';
 import readTask from '../../../consensus/src/sql/side/read-task.ts';
 import writeTask from '../../../consensus/src/sql/side/write-task.ts';
 import { World } from '../../src/world/world.ts';
-import { patient } from './site.ts';
+import { limitDisk, patient } from './site.ts';
 
 const urlOf = (name: string) => new URL(`../../../consensus/src/sql/${name}.js`, import.meta.url);
 const write = vi.fn(writeTask);
@@ -64,8 +64,11 @@ async function open(world: World, way: string) {
   return { world, cluster, db, group, pausedStream };
 }
 
-function play(way: string, script: (parts: Awaited<ReturnType<typeof open>>) => Promise<void>) {
-  const world = new World({ seed: 1 });
+function play(
+  way: string,
+  script: (parts: Awaited<ReturnType<typeof open>>) => Promise<void>,
+  world = new World({ seed: 1 }),
+) {
   write.mockReset();
   return world.complete('the script', open(world, way).then(script), 300_000).finally(() => world.end());
 }
@@ -155,3 +158,28 @@ test('a stream stays open while its consumer needs over a minute for one piece',
     for await (const _ of db.stream(everything)) if (++count <= 7) await world.sleep(10_000);
     expect(count).toBe(300);
   }));
+
+test('the oldest streams end before their copies fill the disk, and writes continue', async () => {
+  const world = new World({ seed: 1 });
+  const usage = limitDisk(world, 'a', 10_000);
+  await play(
+    'one process',
+    async ({ db, pausedStream }) => {
+      const streams = [];
+      for (let n = 0; n < 6; n++) streams.push(await pausedStream());
+      usage.totalBytes = (usage.peakBytes + 3 * 2 ** 20) / 0.85;
+      for (let from = 0; from < 300; from += 10) {
+        await db.run('update t set mark = 2 where rowid - 1 between ? and ?', [from, from + 9], patient);
+        await db.run('select ?', [new Uint8Array(20_000)], patient);
+        await world.sleep(500);
+      }
+      expect(usage.peakBytes).toBeLessThan(0.95 * usage.totalBytes);
+      await expect(streams[0]?.()).rejects.toMatchObject({
+        ...aborted,
+        message: expect.stringContaining('no room'),
+      });
+      expect(await streams.at(-1)?.()).toBe(300);
+    },
+    world,
+  );
+});

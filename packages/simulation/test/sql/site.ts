@@ -51,6 +51,28 @@ export const machines = { stateMachine: url, stateMachines: { ledger: url } };
 export const names = ['a', 'b', 'c'];
 export const patient = { timeoutMs: 60_000 };
 
+/** Gives the disk a size, and records the most that it has held. */
+export function limitDisk(world: World, name: string, mebibytes: number) {
+  const { disk, drive } = world.machine(name);
+  const { content } = disk;
+  const usage = { totalBytes: mebibytes * 2 ** 20, peakBytes: 0 };
+  const freeBytes = (): number => {
+    const usedBytes = content.paths().reduce((sum, path) => sum + content.image(path).length, 0);
+    usage.peakBytes = Math.max(usage.peakBytes, usedBytes);
+    return Math.max(0, usage.totalBytes - usedBytes);
+  };
+  const mount = content.mount.bind(content);
+  content.mount = () => ({
+    ...mount(),
+    space: async () => ({ totalBytes: usage.totalBytes, freeBytes: freeBytes() }),
+  });
+  disk.plugInto((call) => {
+    if (call.kind === 'rename') freeBytes();
+    return drive.settle(call);
+  });
+  return usage;
+}
+
 export class Site {
   readonly world: World;
   readonly members: string[];
