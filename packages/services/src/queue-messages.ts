@@ -31,6 +31,11 @@ export const defaultQueue = 'default';
 /** In place of its hash, this marks a job that is kept until a durable actor has its outcome. No hash is so short. */
 export const awaitedMark = 'awaited';
 
+/** The id of a durable actor's job is this name, a hyphen and its number. */
+export function outboxNameOf(name: string, createdAtMs: number): string {
+  return `${name}-${createdAtMs.toString(36)}`;
+}
+
 /** What many jobs have in common. */
 export type QueueTerms = readonly [
   queue: string,
@@ -167,6 +172,8 @@ export type QueueQuery =
   /** Whether `workExcept` would find a task. */
   | readonly ['hasJobsExcept', queues: readonly string[] | null, modules: readonly string[]]
   | readonly ['queues']
+  /** Answered with an `OverduePage`. Up to 0.3.0 a replica ignores the argument, and so has no `overdue`. */
+  | readonly ['queues', overdue: readonly [afterOutbox: string, nowMs: number]]
   | readonly ['schedules', after: string | null]
   /** Waits until there is one. */
   | readonly ['unplannedTicks'];
@@ -199,6 +206,11 @@ export interface JobPage {
 export type FinishedJob =
   | readonly [id: string, result: StoredValue]
   | readonly [id: string, result: null, view: JobView | null];
+
+/** The next outbox with finished jobs that have the `awaitedMark` although their `keepMs` has passed, and some of those. */
+export interface OverduePage {
+  readonly overdue?: readonly [outbox: string, ids: readonly string[]];
+}
 
 export interface QueueView {
   readonly name: string;

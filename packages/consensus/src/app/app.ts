@@ -109,6 +109,7 @@ export class App {
       process: this.#process,
       moduleOf: (key) => this.modules.supplied.get(key),
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
+      queryActors: (...given) => this.connection.named.queryActors(...given),
       openedVersionOf: (name) => this.connection.named.openedVersionOf(name),
     });
   }
@@ -198,6 +199,7 @@ export class App {
         return host().tuning;
       },
       nonce,
+      onRemoved: (group) => this.connection.forget(group),
       optionsOf: (group) => ({
         batches,
         traffic,

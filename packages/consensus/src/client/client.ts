@@ -49,6 +49,8 @@ export interface ClientOptions extends StatusWatchOptions {
   readonly batches?: BatchCount;
   readonly traffic?: Traffic;
   readonly onStatus?: (status: ReplicaStatus) => void;
+  /** @internal Called once, when the group is known to be removed. */
+  readonly onRemoved?: () => void;
 }
 
 /** The client of one group, with any number of sessions. Apps use a `Cluster`, which has one for each group. */
@@ -283,7 +285,9 @@ export class Client {
 
   /** Like {@link stop}, but with `ERR_NOT_FOUND`. */
   removed(): void {
+    if (this.isRemoved) return;
     this.#end(new CodedError('ERR_NOT_FOUND', 'the group was removed', {}));
+    this.#options.onRemoved?.();
   }
 
   #end(error: CodedError): void {

@@ -69,3 +69,9 @@ export function reservedKeyOf(name: string): string | undefined {
 export function hasForeignName({ name, key }: { readonly name: string; readonly key: string }): boolean {
   return (reservedKeyOf(name) ?? key) !== key;
 }
+
+/** The inverse of {@link replicaActorName}; undefined for any other name. */
+export function groupOfReplicaActor(name: string): number | undefined {
+  const digits = /^replica-(\d+)$/.exec(name)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}

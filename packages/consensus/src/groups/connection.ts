@@ -56,6 +56,12 @@ export class Connection {
     return this.#group(number);
   }
 
+  /** Frees what is kept for a group that was removed. */
+  forget(number: number): void {
+    this.#groups.delete(number);
+    this.named.forget(number);
+  }
+
   /** How a backup reaches the groups and the nodes. */
   reach(thread: { ref(address: Address): ActorRef }) {
     const { clock, client, nodes } = this.#parts;
@@ -70,7 +76,7 @@ export class Connection {
 
   #group<D extends AnyDefinition>(number: number): Group<D> {
     const group = this.#groups.get(number) ?? this.#newGroup(number);
-    this.#groups.set(number, group);
+    if (!this.#parts.client(number).isRemoved) this.#groups.set(number, group);
     return group as Group<D>;
   }
 
@@ -78,6 +84,7 @@ export class Connection {
     const { named } = this;
     const { nodes, recorded, reconfigure, resolveOrder } = this.#parts;
     const client = this.#parts.client(number);
+    const isPlaced = named.placementOf(number) !== undefined;
     return new Group({
       number,
       name: named.nameOf(number),
@@ -86,9 +93,9 @@ export class Connection {
       status: () => statusOf(client, recorded(number), nodes(), named.placementOf(number)),
       reconfigure: (given, options) => {
         const order = resolveOrder?.(given) ?? given;
-        return named.placementOf(number) === undefined
-          ? reconfigure(number, order, options)
-          : named.placed.reconfigure(number, order, options);
+        return isPlaced
+          ? named.placed.reconfigure(number, order, options)
+          : reconfigure(number, order, options);
       },
     });
   }

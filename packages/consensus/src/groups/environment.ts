@@ -12,6 +12,8 @@ export interface Environment extends Capabilities {
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */
   versionInForceOf?(name: string, options: { readonly signal: AbortSignal }): Promise<number | undefined>;
+  /** Queries a group of durable actors without `version`, and does not open it. Undefined if no such group has this name. */
+  queryActors?(name: string, query: unknown, options: { readonly signal: AbortSignal }): Promise<unknown>;
   /** The version under which this process has opened a group, and which every further `openGroup` has to use. */
   openedVersionOf?(name: string): number | undefined;
   /** Whether members start and fail independently, so that a silent one may still run. Only then is the rest set. */

@@ -32,19 +32,23 @@ export interface GroupClientsParts {
   readonly optionsOf?: (group: number) => Partial<ClientOptions>;
   /** Called within the factory of each client's actor. */
   readonly onStart?: (client: Client) => void;
+  /** Called when a group is known to be removed, and its client has ended. */
+  readonly onRemoved?: (group: number) => void;
 }
 
 export class GroupClients {
   readonly #parts: GroupClientsParts;
   readonly #clients = new Map<number, Client>();
   readonly #down = new Set<NodeId>();
+  /** One ended client serves all removed groups, because it only rejects calls. */
+  #removed: { readonly client: Client; readonly groups: Set<number> } | undefined;
   #stopError: CodedError | undefined;
 
   constructor(parts: GroupClientsParts) {
     this.#parts = parts;
   }
 
-  /** The clients that were started so far, by group. */
+  /** The clients that were started so far, by group, except those of removed groups. */
   get started(): ReadonlyMap<number, Client> {
     return this.#clients;
   }
@@ -53,6 +57,7 @@ export class GroupClients {
   of(group: number): Client {
     const known = this.#clients.get(group);
     if (known !== undefined) return known;
+    if (this.#removed?.groups.has(group)) return this.#removed.client;
     if (this.#stopError !== undefined) throw this.#stopError;
     const client = this.#start(group);
     this.#clients.set(group, client);
@@ -62,7 +67,7 @@ export class GroupClients {
 
   /** The groups that have a client and are not known to be removed. */
   groups(): number[] {
-    return [...this.#clients].filter(([, client]) => !client.isRemoved).map(([group]) => group);
+    return [...this.#clients.keys()];
   }
 
   /** See `Client.callUnder`. It starts no client. */
@@ -78,7 +83,7 @@ export class GroupClients {
   failureOf(node: NodeId): ReplicaStatus['failure'] {
     for (const client of this.#clients.values()) {
       const failure = client.statuses.get(node)?.failure;
-      if (failure !== undefined && !client.isRemoved) return failure;
+      if (failure !== undefined) return failure;
     }
     return undefined;
   }
@@ -109,6 +114,13 @@ export class GroupClients {
     for (const client of this.#clients.values()) client.stop(error);
   }
 
+  #forget(group: number): void {
+    this.#removed ??= { client: this.of(group), groups: new Set() };
+    this.#removed.groups.add(group);
+    this.#clients.delete(group);
+    this.#parts.onRemoved?.(group);
+  }
+
   #start(group: number): Client {
     const { spawn, members, groups, tuning, nonce, optionsOf, onStart } = this.#parts;
     const replica = replicaActorName(group);
@@ -124,6 +136,10 @@ export class GroupClients {
         opensLate: group >= groups,
         ...(tuning.isOnEtcd === true && { limits: etcdSessionLimits }),
         ...optionsOf?.(group),
+        onRemoved: () => {
+          context.stop();
+          this.#forget(group);
+        },
       });
       onStart?.(client);
       return client.behavior();

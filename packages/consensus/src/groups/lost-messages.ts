@@ -1,10 +1,17 @@
 /** A sender forgets a message once the receiver's group has it, so only the remover of that group can report the loss. */
 import type { Client } from '../client/client.ts';
+import type { CallOptions } from '../client/waiting-call.ts';
 import { effectsVersion } from '../format/effects-version.ts';
 import type { AdminOperation } from './admin-operation.ts';
 
 /** A removal needs no quorum of the group, so it waits only briefly for the count. */
 const countMsMax = 1_000;
+
+/** Queries a group of actors without `version`, which this process need not have opened. */
+export function queryActors(client: Client, query: unknown, options: CallOptions): Promise<unknown> {
+  if (client.version === undefined) client.callUnder(effectsVersion);
+  return client.lastingSession().query(query, options);
+}
 
 /** The warning for the removal of a group of actors without `version`, or undefined if no message waits there. */
 export async function describeLostMessages(
@@ -12,12 +19,8 @@ export async function describeLostMessages(
   client: Client,
   { clock, deadlineMs, signal }: AdminOperation,
 ): Promise<string | undefined> {
-  if (client.version === undefined) client.callUnder(effectsVersion);
   const timeoutMs = Math.max(1, Math.min(countMsMax, Math.floor((deadlineMs - clock.nowMs()) / 4)));
-  const counts = await client
-    .lastingSession()
-    .query(['counts'], { timeoutMs, signal })
-    .catch(() => undefined);
+  const counts = await queryActors(client, ['counts'], { timeoutMs, signal }).catch(() => undefined);
   const count: number | undefined = Object(counts).waitingMessages;
   if (count === 0) return undefined;
   const lost =

@@ -22,7 +22,7 @@ import type { MemberStatus } from '../format/message.ts';
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
 import { type CallerVersions, checkCallerVersion, requireServed } from './caller-version.ts';
 import { checkMembers } from './epoch-order.ts';
-import { describeLostMessages } from './lost-messages.ts';
+import { describeLostMessages, queryActors } from './lost-messages.ts';
 import { PlacedGroups } from './placed-groups.ts';
 
 /** The options of `openGroup`. */
@@ -165,6 +165,25 @@ export class NamedGroups {
     if (group === undefined || logsEffects(group.version)) return group?.version;
     if (group.placement !== undefined) this.placed.note(group.number);
     return this.#parts.client(group.number).versionInForce(options);
+  }
+
+  /** See `Environment.queryActors`. */
+  async queryActors(name: string, query: unknown, options: CallOptions): Promise<unknown> {
+    if (!logsEffects(await this.versionInForceOf(name, options))) return undefined;
+    const group = this.#known(name);
+    if (group === undefined) return undefined;
+    if (group.placement !== undefined) this.placed.note(group.number);
+    return queryActors(this.#parts.client(group.number), query, options);
+  }
+
+  /** Frees what is kept for a group that was removed. */
+  forget(number: number): void {
+    const name = this.nameOf(number);
+    if (name !== undefined && this.#byName.get(name)?.number === number) this.#byName.delete(name);
+    this.#byNumber.delete(number);
+    this.#opened.delete(number);
+    this.#versions.delete(number);
+    this.placed.forget(number);
   }
 
   /** The numbers of the groups that have been seen in the catalog. */
@@ -460,7 +479,14 @@ export class NamedGroups {
   }
 
   async #list(options: CallOptions): Promise<readonly NamedGroup[]> {
+    // These existed before the read, so the catalog lacks one only if it was removed.
+    const unlisted = new Set(this.#byNumber.keys());
     const groups = await this.#parts.client(0).listGroups(options);
+    for (const { number } of groups) unlisted.delete(number);
+    for (const number of unlisted) {
+      this.#parts.client(number).removed();
+      this.forget(number);
+    }
     for (const group of groups) this.#note(group);
     this.#parts.onChange?.();
     return groups;

@@ -97,6 +97,10 @@ export class PlacedGroups {
     this.#known.add(group);
   }
 
+  forget(group: number): void {
+    this.#known.delete(group);
+  }
+
   /** See `Group.reconfigure`. */
   async reconfigure(group: number, order: EpochOrder, options: ChangeOptions): Promise<number> {
     const { named, client } = this.#parts;

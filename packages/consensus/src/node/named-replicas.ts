@@ -23,6 +23,7 @@ import { majoritySize } from '../quorum/majority.ts';
 import { replicaMailbox } from '../replica/open-replica.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { nowhere, tombstoneAt } from './placement.ts';
+import { answerForRemovedGroups } from './removed-groups.ts';
 import { ReplicaSlot, type ReplicaSlotParts, type SharedSlotParts } from './replica-slot.ts';
 
 export interface NamedReplicasParts extends SharedSlotParts {
@@ -54,6 +55,8 @@ export class NamedReplicas {
   /** The groups that the log did not have when they got their slots, oldest first. */
   readonly #new: { readonly entry: CatalogEntry; readonly untilMs: number }[] = [];
   #changesSeen = 0;
+  /** The groups below this number have a slot, or were removed. */
+  #nextNumber = 0;
   #isStopped = false;
 
   constructor(parts: NamedReplicasParts) {
@@ -62,6 +65,7 @@ export class NamedReplicas {
       parts.shared.store.log.recovered.map(({ group }) => group).filter((group) => group >= groupsMax),
     );
     for (const group of this.#removedAmong(this.#unclaimed)) void this.#erase(group);
+    answerForRemovedGroups(parts.context, (group) => group < this.#nextNumber && !this.#slots.has(group));
   }
 
   /** Of the first group that could not be opened. */
@@ -109,6 +113,7 @@ export class NamedReplicas {
       this.#slots.get(number)?.place(nowhere);
       this.#slots.delete(number);
     }
+    this.#nextNumber = catalog.nextNumber;
   }
 
   /** No further group is opened. */

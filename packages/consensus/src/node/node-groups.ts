@@ -46,6 +46,7 @@ export class NodeGroups implements GroupSource {
       groups: 1,
       tuning,
       nonce,
+      onRemoved: (group) => this.#connection.forget(group),
     });
     this.#connection = new Connection({
       clock,

@@ -1,6 +1,6 @@
 /**
  * The actor of one named group on one node. It holds the replica while the group needs this node, and otherwise tells
- * clients where the group is. It has a timer only during a move.
+ * clients where the group is. It has a timer only during a move, and ends when the data of a removed group is gone.
  */
 import {
   type ActorContext,
@@ -236,6 +236,7 @@ export class ReplicaSlot {
       const isInvited = this.#invitation.epoch > placement.number && clock.nowMs() < this.#invitation.untilMs;
       if (!isNeeded(placement, { node, epoch: this.#epoch, isInvited })) {
         if (!isVacant) void this.#drop(placement);
+        else if (this.#isRemoved) this.#context.stop();
         return;
       }
       this.#followMove();

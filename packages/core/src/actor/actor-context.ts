@@ -48,6 +48,16 @@ export interface ContextCell {
   stopSoon(): void;
 }
 
+/** @internal Gets a `tell` for a name that no actor has. Answers to `from` come from that name. Returns false for a dead letter. */
+export type StandIn = (name: string, message: unknown, from: ActorRef) => boolean;
+
+const standInKey = Symbol('standIn');
+
+/** @internal Lets the actor of `context` answer for absent actors of its node, until it ends. A node has one stand-in. */
+export function standIn(context: ActorContext, answer: StandIn): void {
+  (context as ActorContext & { [standInKey]?: (answer: StandIn) => void })[standInKey]?.(answer);
+}
+
 /** What a context needs of its node. */
 export interface ActorContextHost<Cell extends ContextCell> {
   readonly node: NodeId;
@@ -68,6 +78,8 @@ export interface ActorContextHost<Cell extends ContextCell> {
   stopChild(parent: Cell, target: Party): Promise<void>;
   /** @internal A number for a watch, higher than all before. */
   nextWatchRequest(): number;
+  /** @internal */
+  standIn?: StandIn | undefined;
   watch(watcher: string, target: Party, request?: number): void;
   unwatch(watcher: string, target: Party): void;
   incarnationOf(peer: NodeId): number | undefined;
@@ -103,7 +115,7 @@ export function contextFor<Cell extends ContextCell>(
       host.log.error(`a callback of actor ${cell.name} failed after its end: ${messageOf(error)}`);
     else cell.fail(error);
   };
-  const context: ActorContext = {
+  const context: ActorContext & { [standInKey](answer: StandIn): void } = {
     self: host.refFrom(cell.name, host.node, cell.name),
     node: host.node,
     argument: cell.options.argument,
@@ -156,6 +168,9 @@ export function contextFor<Cell extends ContextCell>(
       if (!isReleased) cell.stopSoon();
     },
     actor: ref,
+    [standInKey](answer) {
+      host.standIn = (...given) => !isReleased && answer(...given);
+    },
   };
   return {
     context,

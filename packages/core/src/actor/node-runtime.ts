@@ -24,7 +24,7 @@ import { type Envelope, kinds } from '../wire/envelope.ts';
 import { readErrorData } from '../wire/error-data.ts';
 import { plainMessages, typedMessages } from '../wire/frame.ts';
 import { Cell, type CellHost, type CellState, type Membership } from './actor-cell.ts';
-import type { Letter } from './actor-context.ts';
+import type { Letter, StandIn } from './actor-context.ts';
 import type { ActorRef, AskOptions, Courier } from './actor-ref.ts';
 import { BoundRef } from './actor-ref.ts';
 import { type Address, addressOf, checkName, nameLengthMax, nobody, parseAddress } from './address.ts';
@@ -101,6 +101,8 @@ export class NodeRuntime implements Courier, CellHost {
   readonly isStandalone: boolean;
   /** @internal */
   readonly stopTimeoutMs: number;
+  /** @internal */
+  standIn: StandIn | undefined;
   readonly #options: NodeRuntimeOptions;
   /** The actors that messages can reach. */
   readonly #cells = new Map<string, Cell>();
@@ -576,7 +578,14 @@ export class NodeRuntime implements Courier, CellHost {
       const to = { node: this.node, name };
       if (letter.ask !== 0)
         this.refuse(letter, name, errorToData(this.#nobodyAt(addressOf(this.node, name))));
-      else this.#bury({ ...letter, to, reason: 'no-actor' });
+      else if (
+        !this.standIn?.(
+          name,
+          letter.message,
+          this.refFrom(name, letter.fromNode, letter.fromName, letter.isFromGuest),
+        )
+      )
+        this.#bury({ ...letter, to, reason: 'no-actor' });
       return undefined;
     }
     const displaced = cell.offer(letter);

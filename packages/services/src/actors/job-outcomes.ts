@@ -7,8 +7,9 @@ import { messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { infoOf } from '../compute/queue/queue-client.ts';
+import { outboxNameOf } from '../queue-messages.ts';
 import { type AwaitedPage, actorCommandKind as kind, messageKind, type ReplyBody } from './message.ts';
-import { outboxNameOf, type RelayParts } from './relay.ts';
+import type { RelayParts } from './relay.ts';
 import { errorBody } from './replicated/message-queue.ts';
 import { repeat } from './retry.ts';
 

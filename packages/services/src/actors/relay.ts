@@ -8,7 +8,7 @@ import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import type { QueueClient } from '../compute/queue/queue-client.ts';
-import { awaitedMark, type JobOrder } from '../queue-messages.ts';
+import { awaitedMark, type JobOrder, outboxNameOf } from '../queue-messages.ts';
 import { lookUp } from './handlers.ts';
 import { type ActorGroup, actorCommandKind, type OutboxPage } from './message.ts';
 import { repeat } from './retry.ts';
@@ -30,11 +30,6 @@ export function keepRelaying(parts: RelayParts, signal: AbortSignal): Promise<vo
       `the jobs of the durable actors "${name}" are waiting, because this process cannot move them to their queues: ${messageOf(error)}`,
     );
   return repeat({ clock: cluster.clock, signal, report }, () => relayPage(parts, signal));
-}
-
-/** The id of a job is this name, a hyphen and its number. */
-export function outboxNameOf(name: string, createdAtMs: number): string {
-  return `${name}-${createdAtMs.toString(36)}`;
 }
 
 async function relayPage({ name, group, queues, modules }: RelayParts, signal: AbortSignal): Promise<void> {

@@ -25,6 +25,7 @@ import { OwnWorkers } from './draining.ts';
 import { type Finished, JobClient, type JobOrder } from './job-client.ts';
 import { Mapping } from './mapping.ts';
 import { ProcessWorker } from './process-worker.ts';
+import { keepReleasingAbandonedJobs } from './queue/abandoned-jobs.ts';
 import { hashOfJob, QueueClient } from './queue/queue-client.ts';
 import {
   type ChangeJobsOptions,
@@ -170,6 +171,7 @@ export class Jobs implements AsyncDisposable {
       queues === undefined
         ? await cluster.spawn<WorkerMessage>(workersName, module, { ...call.remaining(), argument })
         : await ProcessWorker.start(cluster, argument, queues);
+    void keepReleasingAbandonedJobs(root);
     return new Jobs(new Lifetime(root, 'Jobs'), workers, argument.concurrency, cluster);
   }
 

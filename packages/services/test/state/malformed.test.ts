@@ -268,6 +268,7 @@ const serviceQueries: readonly Query[] = [
   ['queues'],
   ['schedules', null],
   ['unplannedTicks'],
+  ['queues', ['', 1]],
 ];
 
 test('the services survive a malformed form of each command and query', async () => {
@@ -299,6 +300,7 @@ const actorQueries: Record<ActorQuery[0], unknown[]> = {
   get: ['a', 1, true],
   list: ['', '', true],
   outbox: [],
+  outboxCreatedAt: [],
   awaited: [0],
   name: [],
   targets: [0],

@@ -8,8 +8,6 @@ export interface EngineArgument
   readonly etcd: EtcdOptions;
   /** Undefined at the first start. */
   readonly clusterId: string | undefined;
-  /** The groups for which the app has a client. */
-  readonly usedGroups: readonly number[];
   readonly acceptReplayedState: boolean;
   /** Whether the instance leaves upgrades to the others. */
   readonly isTool: boolean;

@@ -140,7 +140,6 @@ export class EtcdHost extends ThreadHost implements Host {
     const argument: EngineArgument = {
       etcd: this.etcd,
       clusterId: this.#clusterId,
-      usedGroups: this.parts.app.clients.groups(),
       stateMachine: stateMachine?.href,
       isTool,
       tuning,

@@ -2,6 +2,7 @@
 import { type ActorContext, defineActor, hasCode, invariant, messageOf } from '@quorate/core';
 import { replicaActorName } from '../../format/names.ts';
 import { groupsMax } from '../../format/tuning.ts';
+import { answerForRemovedGroups } from '../../node/removed-groups.ts';
 import { replicaMailbox } from '../../replica/open-replica.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { StateMachineDefinition } from '../../state-machine.ts';
@@ -13,8 +14,6 @@ import { GroupSlot, type GroupSlotParts, type SharedSlotParts } from './group-sl
 
 export interface EngineGroupsParts extends SharedSlotParts {
   readonly prefix: Promise<Prefix>;
-  /** The groups for which the app had a client when the node started. */
-  readonly usedGroups: readonly number[];
   /** Of group 0. */
   readonly machine: StateMachineDefinition;
   /** The group stays closed for as long as the promise is pending. */
@@ -48,6 +47,7 @@ export class EngineGroups {
         parts.onCurrent();
       },
     });
+    answerForRemovedGroups(context, (group) => group < this.#nextNumber && !this.#named.has(group));
   }
 
   get slots(): readonly GroupSlot[] {
@@ -68,19 +68,13 @@ export class EngineGroups {
         );
     }
     for (const group of unlisted) {
-      (this.#named.get(group) ?? this.#standIn(group))?.remove();
+      this.#named.get(group)?.remove();
       this.#named.delete(group);
     }
     this.#erase([...unlisted]).catch((error: unknown) => {
       if (hasCode(error, 'ERR_STOPPED')) return;
       this.#context.log.warn('the keys of a removed group were not deleted', { error: messageOf(error) });
     });
-  }
-
-  /** A client has to learn that its group was removed while the previous thread was down. */
-  #standIn(group: number): GroupSlot | undefined {
-    if (!this.#parts.usedGroups.includes(group)) return undefined;
-    return this.#spawn({ group, entry: undefined, machine: new Promise(() => undefined) });
   }
 
   #spawn(own: Pick<GroupSlotParts, 'group' | 'entry' | 'machine' | 'onCurrent' | 'onFailure'>): GroupSlot {

@@ -42,8 +42,6 @@ export interface EngineNodeOptions
   readonly nonce: () => string;
   /** After a restart of the thread, the id that the data had before. */
   readonly clusterId: string | undefined;
-  /** The groups for which the app has a client. */
-  readonly usedGroups: readonly number[];
   readonly machine: StateMachineDefinition | undefined;
   readonly loadMachine: (key: string) => Promise<StateMachineDefinition>;
   readonly tuning: ReplicaTuning;

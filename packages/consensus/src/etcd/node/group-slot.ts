@@ -33,7 +33,7 @@ export interface SharedSlotParts extends SharedReplicaParts {
 
 export interface GroupSlotParts extends SharedSlotParts {
   readonly group: number;
-  /** Undefined for group 0, and for a group that was removed before its slot was made. */
+  /** Undefined for group 0. */
   readonly entry: CatalogEntry | undefined;
   readonly prefix: Promise<Prefix>;
   readonly machine: Promise<StateMachineDefinition>;
@@ -91,6 +91,11 @@ export class GroupSlot {
 
   /** The catalog no longer has the group. */
   remove(): void {
+    this.#endAsRemoved();
+    this.#context.stop();
+  }
+
+  #endAsRemoved(): void {
     this.#isRemoved = true;
     this.#failure = undefined;
     this.#end();
@@ -169,7 +174,7 @@ export class GroupSlot {
   #fail(error: unknown): void {
     if (this.#isEnded) return;
     const { entry, onFailure } = this.#parts;
-    if (entry !== undefined && hasCode(error, 'ERR_NOT_FOUND')) return this.remove();
+    if (entry !== undefined && hasCode(error, 'ERR_NOT_FOUND')) return this.#endAsRemoved();
     const { code, message } = errorToData(error);
     const isOpening = entry !== undefined && this.#replica?.hasJoined !== true;
     this.#failure = {

@@ -8,6 +8,7 @@ import { RankedSet } from '../../collections/ranked-set.ts';
 import { SplitMap } from '../../collections/split-map.ts';
 import { awaitedMark, haveSameTerms, type QueueTerms, termAt } from '../../queue-messages.ts';
 import { resultKeptMs } from '../job-table.ts';
+import { AwaitedJobs, keptUntilMs } from './awaited-jobs.ts';
 import { NamedQueue } from './named-queue.ts';
 import { type PackedJob, pack, unpack, unpackAll } from './packed-job.ts';
 import { bytesOfJob, isFinished, type QueuedJob } from './queued-job.ts';
@@ -52,6 +53,7 @@ export class JobIndex {
   readonly completedOrCancelled = new KeptJobs();
   /** The completed jobs whose caller chose neither an id, which prevents a duplicate, nor a longer `keepMs`. */
   readonly routine = new KeptJobs();
+  readonly awaited = new AwaitedJobs();
   unfinishedCount = 0;
   unfinishedBytes = 0;
   readonly #numbers = new SplitMap<number>();
@@ -107,11 +109,12 @@ export class JobIndex {
     queue.add(job);
     if (mayExpire(job)) {
       for (const kept of this.#budgetsOf(job)) kept.add(job);
-      this.expiring.add(job.atMs + job.terms[termAt.keepMs], job.number);
+      this.expiring.add(keptUntilMs(job), job.number);
     } else {
       this.unfinishedCount += 1;
       this.unfinishedBytes += bytesOfJob(job.id, job.value);
       if (job.state === 'delayed') this.delayed.add(job.atMs, job.number);
+      else if (job.hash === awaitedMark && isFinished(job)) this.awaited.add(job);
     }
     return queue;
   }
@@ -136,11 +139,12 @@ export class JobIndex {
     queue.delete(job);
     if (mayExpire(job)) {
       for (const kept of this.#budgetsOf(job)) kept.delete(job);
-      this.expiring.delete(job.atMs + job.terms[termAt.keepMs], job.number);
+      this.expiring.delete(keptUntilMs(job), job.number);
     } else {
       this.unfinishedCount -= 1;
       this.unfinishedBytes -= bytesOfJob(job.id, job.value);
       if (job.state === 'delayed') this.delayed.delete(job.atMs, job.number);
+      else if (job.hash === awaitedMark && isFinished(job)) this.awaited.delete(job);
     }
   }
 }

@@ -3,7 +3,7 @@
  * space of ids. Such a job moves to the queue table when it is cancelled or retried.
  */
 import { NotYet } from '@quorate/consensus';
-import { flag, integer, list, tuple } from '@quorate/core';
+import { flag, integer, list, text, tuple } from '@quorate/core';
 import { idOfKey, type Report, type Taken } from '../../job-messages.ts';
 import { type Refusal, refusal } from '../../message.ts';
 import {
@@ -16,6 +16,7 @@ import {
   type JobSpan,
   type JobState,
   type JobView,
+  type OverduePage,
   orderAt,
   type QueueCommand,
   type QueueQuery,
@@ -29,6 +30,7 @@ import { bytesOfNews, firstBatch } from '../batch.ts';
 import { type JobTable, queuedTopic, topicOf, type WritePuts } from '../job-table.ts';
 import type { LeaseTable } from '../lease-table.ts';
 import type { MachineContext } from '../machine-context.ts';
+import { keptUntilMs } from './awaited-jobs.ts';
 import {
   finishedTopicOf,
   openTopicOf,
@@ -63,9 +65,12 @@ const scannedMax = 10_000;
 /** Progress up to this size is reported even without memory, so that it does not hold up the completion. */
 const progressBytesMax = 64;
 
+const overdueJobsMax = 1_000;
+
 const namesSchema = list(nameSchema, 1_000);
 const numbersSchema = list(integer(), 10_000);
 const spanSchema = tuple(integer(), integer());
+const overdueSchema = tuple(text(1_024), integer());
 const rateLimitSchema = tuple(integer(), integer());
 
 export class JobQueues {
@@ -158,12 +163,25 @@ export class JobQueues {
       case 'hasJobsExcept':
         return this.#hasMore(query[1], query[2]);
       case 'queues':
+        if (query[1] !== undefined) return this.#overdue(...overdueSchema(query[1], 'overdue'));
         return Array.from(this.#table.index.queues, ([, queue]) => queue.view);
       case 'schedules':
         return this.#schedules.page(query[1]);
       case 'unplannedTicks':
         return this.#schedules.unplanned();
     }
+  }
+
+  #overdue(after: string, nowMs: number): OverduePage {
+    const { index } = this.#table;
+    const [outbox, numbers = []] = index.awaited.firstOverdue(after, nowMs) ?? [];
+    const ids: string[] = [];
+    for (const number of numbers) {
+      const job = index.at(number);
+      if (keptUntilMs(job) > nowMs || ids.length === overdueJobsMax) break;
+      ids.push(job.id);
+    }
+    return outbox === undefined ? {} : { overdue: [outbox, ids] };
   }
 
   // --- where the commands and queries of the first version meet enqueued jobs -------------------

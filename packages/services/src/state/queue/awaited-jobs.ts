@@ -1,0 +1,37 @@
+/** The finished jobs that are kept only because a durable actor awaits their outcome, by the outbox that they came from. */
+import { SortedMap } from '@quorate/consensus';
+import { RankedSet } from '../../collections/ranked-set.ts';
+import { termAt } from '../../queue-messages.ts';
+import type { QueuedJob } from './queued-job.ts';
+
+export class AwaitedJobs {
+  readonly #byOutbox = new SortedMap<string, RankedSet>();
+
+  add(job: QueuedJob): void {
+    const jobs = this.#byOutbox.get(outboxOf(job)) ?? new RankedSet();
+    jobs.add(keptUntilMs(job), job.number);
+    this.#byOutbox.set(outboxOf(job), jobs);
+  }
+
+  delete(job: QueuedJob): void {
+    const jobs = this.#byOutbox.get(outboxOf(job));
+    jobs?.delete(keptUntilMs(job), job.number);
+    if (jobs?.first === undefined) this.#byOutbox.delete(outboxOf(job));
+  }
+
+  /** The first outbox after `after` with a job whose `keepMs` has passed, and the numbers of its jobs, the most overdue first. */
+  firstOverdue(after: string, nowMs: number): readonly [outbox: string, jobs: Iterable<number>] | undefined {
+    for (const [outbox, jobs] of this.#byOutbox.range(after))
+      if (outbox !== after && jobs.firstRank <= nowMs) return [outbox, jobs];
+    return undefined;
+  }
+}
+
+export function keptUntilMs({ atMs, terms }: QueuedJob): number {
+  return atMs + terms[termAt.keepMs];
+}
+
+/** The id of such a job is the name of its outbox, a hyphen and a number. */
+function outboxOf({ id }: QueuedJob): string {
+  return id.slice(0, id.lastIndexOf('-'));
+}
