@@ -248,7 +248,11 @@ test.each([
     store.isCutOff = true;
     writer.kill();
     if (isRestored) run.etcd.restore(backup, '1');
-    await write(await run.start(), 'c', 150);
+    const later = await run.start();
+    // Snapshots wait for an older instance until it counts as gone.
+    await run.sleep(15_000);
+    await write(later, 'c', 150);
+    expect(run.etcd.data.under(keys.log).length).toBeLessThan(100);
     store.isCutOff = false;
     await run.sleep(10_000);
     expect(await failureOf(witness.group.query(null))).toMatch(outcome);
