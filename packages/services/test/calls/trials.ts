@@ -27,7 +27,7 @@ export interface Row<Given = unknown> {
    * - `memory`: a restart loses the state.
    */
   readonly lasts?: 'lease' | 'memory';
-  /** It has to take effect whatever the signal and the deadline are. */
+  /** It has to take effect whatever its options are. */
   readonly isCleanup?: true;
   /** Its trials would disturb each other, so they take turns. */
   readonly isExclusive?: true;
@@ -123,8 +123,7 @@ class Trial {
     if (found && !this.#isIntact(found)) return `the state has ${inspect(found)}`;
     if (isRestarted && row.lasts === 'lease')
       return Boolean(found) === Boolean(row.isCleanup) ? undefined : 'it outlasted its lease';
-    if (row.isCleanup && code !== 'ERR_OPTION_INVALID')
-      return found ? undefined : 'the cleanup did not happen';
+    if (row.isCleanup) return found ? undefined : 'the cleanup did not happen';
     if (code === undefined) return found ? undefined : 'it had no effect';
     const mayRemain = row.mayRemain !== undefined && this.disturbance.kind !== 'an aborted signal';
     const isOpen = code === 'ERR_OUTCOME_UNKNOWN' || (mayRemain && code !== 'ERR_OPTION_INVALID');
