@@ -22,7 +22,7 @@ function candidatesOf(planted: PlantedBug): number[] {
   const first = seeds[planted.bug] ?? 1;
   const length = isSearching ? seedMax : 1;
   return Array.from({ length }, (_, at) => ((first + at - 1) % seedMax) + 1).filter((seed) =>
-    (['way', 'drill', 'lastingFault'] as const).every(
+    (['way', 'drill', 'lastingFault', 'hasCatalog'] as const).every(
       (key) => planted[key] === undefined || planted[key] === scheduleOf(seed)[key],
     ),
   );

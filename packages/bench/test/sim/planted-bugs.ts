@@ -30,6 +30,27 @@ function stampsWithOwnClock(): readonly Removal[] {
   ];
 }
 
+/** A write in the form of version 1 ends the open transaction instead of waiting. Here it does neither. */
+function writesOutOfTurn(): readonly Removal[] {
+  let isPlain = false;
+  return [
+    method(
+      'consensus/src/sql/transactions/writer-queue.ts#WriterQueue#apply',
+      (apply) => (self, command, context) => {
+        const { op, ...write } = command;
+        isPlain = op === 'write';
+        return apply.call(self, isPlain ? write : command, context);
+      },
+    ),
+    rule(
+      'consensus/src/sql/transactions/tickets.ts#ticketsAfter',
+      (ticketsAfter) =>
+        (tickets, ...given) =>
+          isPlain ? tickets : ticketsAfter(tickets, ...given),
+    ),
+  ];
+}
+
 export const plantedBugs: readonly PlantedBug[] = [
   {
     bug: 'the first state machine comes into force without the log',
@@ -193,6 +214,51 @@ export const plantedBugs: readonly PlantedBug[] = [
     removals: [rule('services/src/actors/replicated/effects.ts#tagOf', () => () => 0)],
     way: 'etcd',
     red: /transfer-\d+, .* is lost|the payment .* has arrived in place of/,
+  },
+  {
+    bug: 'a message whose handler has thrown is dropped',
+    removals: [
+      method(
+        'services/src/actors/proposer/draft.ts#Draft#markFailed',
+        () => (self, id, number) => self.markHandled(id, number),
+      ),
+    ],
+    hasCatalog: true,
+    red: /the payment .* has arrived in place of|payments from .* have arrived|product-\d+ is pending/,
+  },
+  {
+    bug: 'old code adds its defaults to a migrated actor',
+    removals: [method('services/src/actors/migrations.ts#Migrations#describeLack', () => () => undefined)],
+    hasCatalog: true,
+    red: /code with 0 migrations reads product-\d+ as ".*price0,0/,
+  },
+  {
+    bug: 'old code stores a failure for the timer of a migrated actor',
+    removals: [
+      method('services/src/actors/proposer/entry-turns.ts#EntryTurns#runDueTimers', (run) => (self, id) => {
+        self.draft.at(id).obstacle = undefined;
+        run.call(self, id);
+      }),
+    ],
+    hasCatalog: true,
+    red: /the timer of product-\d+ is overdue/,
+  },
+  {
+    bug: 'a dormant actor misses the defaults of the release that it slept through',
+    removals: [
+      method(
+        'services/src/actors/migrations.ts#Migrations#convert',
+        (convert) => (self, actor, warn) =>
+          convert.call(self, { ...actor, defaults: { at: () => undefined } }, warn),
+      ),
+    ],
+    hasCatalog: true,
+    red: /migrations\[1\] failed .* "fee1"/,
+  },
+  {
+    bug: 'a plain SQL write does not wait for the open transaction',
+    removals: writesOutOfTurn(),
+    red: /the balances in SQL differ from the transfers/,
   },
   {
     bug: 'replace skips the fill',

@@ -3,6 +3,7 @@ import { CodedError, hasCode } from '@quorate/core';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { Bank } from './bank.ts';
+import { Catalog } from './catalog.ts';
 import type { Write } from './ledger.ts';
 import { ordersOf } from './releases.ts';
 import { brokenGuarantee, describeError, NotYet } from './run.ts';
@@ -17,6 +18,8 @@ const pauseMsMax = 3_000;
 
 export interface AppSettings {
   readonly release: number;
+  /** Those of the catalog. They are deployed apart from `release`, whose upgrades cannot be rolled back. */
+  readonly migrations: number;
   readonly shards: number;
   readonly lostAfterMs: number;
 }
@@ -28,7 +31,7 @@ export class App {
 
   static async open(
     base: Pick<Services, 'run' | 'process' | 'cluster'>,
-    { release, shards, lostAfterMs }: AppSettings,
+    { release, migrations, shards, lostAfterMs }: AppSettings,
   ): Promise<App> {
     const { cluster } = base;
     const kv = await Kv.open(cluster, { shards, lostAfterMs });
@@ -37,10 +40,11 @@ export class App {
     const orders = await DurableActors.open(cluster, 'orders', ordersOf(release), { jobs, version: 1 });
     const bank = base.run.hasBank ? await Bank.open(base.run, cluster, release) : undefined;
     const sqlBank = base.run.hasSqlBank ? await SqlBank.open(base.run, cluster) : undefined;
+    const catalog = base.run.hasCatalog ? await Catalog.open(base.run, cluster, migrations) : undefined;
     const files = cluster.isOnEtcd
       ? undefined
       : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs, ttlMs });
-    return new App({ ...base, kv, locks, jobs, orders, bank, sqlBank, files }, release);
+    return new App({ ...base, kv, locks, jobs, orders, bank, sqlBank, catalog, files }, release);
   }
 
   private constructor(services: Services, release: number) {
@@ -51,6 +55,7 @@ export class App {
         (kind !== 'file' || services.files !== undefined) &&
         (kind !== 'transfer' || services.bank !== undefined) &&
         (kind !== 'sqlTransfer' || services.sqlBank !== undefined) &&
+        (kind !== 'product' || services.catalog !== undefined) &&
         (kind !== 'command' || release > 0),
     );
   }
@@ -137,7 +142,7 @@ export class App {
 }
 
 /** Like `Promise.all`, but an error of the product does not hide a failed check. */
-async function all(calls: readonly Promise<void>[]): Promise<void> {
+export async function all(calls: readonly Promise<unknown>[]): Promise<void> {
   const errors = (await Promise.allSettled(calls)).flatMap((one) => ('reason' in one ? [one.reason] : []));
   if (errors.length > 0) throw errors.find((error) => !(error instanceof CodedError)) ?? errors[0];
 }

@@ -1,10 +1,10 @@
 /** Money that moves between actors of two definitions without `version`. Both ends record each payment. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '@quorate/consensus';
-import type { Random } from '@quorate/core';
 import { type DurableActorDefinition, DurableActors, defineDurableActor } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import type { Write } from './ledger.ts';
+import { isFromOutage } from './outage.ts';
 import { NotYet, type Run } from './run.ts';
 
 /** There are few accounts, so that processes compete for them. Two of them share a definition. */
@@ -28,7 +28,7 @@ type Definition = DurableActorDefinition<Account, Methods>;
 type Accounts = Record<(typeof definitionOf)[Owner], DurableActors<Account, Methods>>;
 
 /** Each run of `pay` draws another receiver and other amounts, and each release splits and sizes them differently. */
-export function accountsOf(release: number, noise: Random): Definition {
+export function accountsOf(release: number, { noise, outage }: Run): Definition {
   return defineDurableActor({
     state: { balance: 0, sent: [], received: [] } as Account,
     methods: {
@@ -37,7 +37,7 @@ export function accountsOf(release: number, noise: Random): Definition {
           noise,
           owners.filter((owner) => owner !== id),
         );
-        return Array.from({ length: 2 + (release % 2) }, (_, part) => {
+        const payments = Array.from({ length: 2 + (release % 2) }, (_, part) => {
           const amount = 100 * release + 1 + noise.below(99);
           const payment: Payment = [write, part, `${id} to ${to}`, amount];
           state.balance -= amount;
@@ -45,10 +45,13 @@ export function accountsOf(release: number, noise: Random): Definition {
           send<Definition>(definitionOf[to], to).credit(payment);
           return payment;
         });
+        outage.mayFail(write);
+        return payments;
       },
       credit({ state }, payment: Payment) {
         state.balance += amountOf(payment);
         state.received.push(payment);
+        outage.mayFail(nameOf(payment));
       },
     },
   });
@@ -59,7 +62,7 @@ export class Bank {
   readonly #accounts: Accounts;
 
   static async open(run: Run, cluster: Cluster, release: number): Promise<Bank> {
-    const open = (name: string) => DurableActors.open(cluster, name, accountsOf(release, run.noise));
+    const open = (name: string) => DurableActors.open(cluster, name, accountsOf(release, run));
     return new Bank(run, { checking: await open('checking'), savings: await open('savings') });
   }
 
@@ -70,7 +73,13 @@ export class Bank {
 
   async pay(write: Write): Promise<void> {
     const payer = payerOf(write);
-    write.result = await this.#accounts[definitionOf[payer]].at(payer).pay(write.id);
+    try {
+      write.result = await this.#accounts[definitionOf[payer]].at(payer).pay(write.id);
+    } catch (error) {
+      // A caller that gets the error of a handler is told that nothing was paid.
+      if (isFromOutage(error)) write.result = [];
+      throw error;
+    }
   }
 
   /** Exactly one run of the handler counts, and it is the one whose result the caller got. */

@@ -23,7 +23,7 @@ export class EtcdSite extends Site {
   }
 
   override backUp(folder: string): Promise<unknown> {
-    const options = { etcd: this.#etcd, ...machinesOf(this.configuration.release) };
+    const options = { etcd: this.#etcd, ...machinesOf(this.configuration.release, this.run) };
     return this.inProcess((process) =>
       this.interruptible(process, Cluster.backup(folder, process.on(options))),
     );

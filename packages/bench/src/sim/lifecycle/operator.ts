@@ -4,6 +4,7 @@
  */
 import { messageOf, type Random } from '@quorate/core';
 import { oneOf } from '@quorate/simulation/internal';
+import type { App } from './app.ts';
 import { Faults } from './faults.ts';
 import { NotYet, type Run } from './run.ts';
 import type { Server } from './server.ts';
@@ -80,19 +81,22 @@ export class Operator<AnySite extends Site = Site> {
     if (areClocksTied) for (const write of run.ledger.since(stoppedMs)) write.mayExpireLate = true;
   }
 
+  /** Repeats `work` until it succeeds, by default at any server. */
+  withApp(what: string, work: (app: App) => Promise<void>, server?: Server): Promise<void> {
+    return this.#persist(what, () => (server ?? this.anyServer).withApp(work));
+  }
+
   audit(): Promise<void> {
-    return this.#persist('reading all data', () => this.anyServer.withApp((app) => app.audit()));
+    return this.withApp('reading all data', (app) => app.audit());
   }
 
   async reconcile(): Promise<void> {
     if (!this.run.hasBank) return;
-    return this.#persist('counting the money', () =>
-      this.anyServer.withApp(async (app) => app.services.bank?.reconcile()),
-    );
+    return this.withApp('counting the money', async (app) => app.services.bank?.reconcile());
   }
 
   useUpTokens(): Promise<void> {
-    return this.#persist('taking locks', () => this.anyServer.withApp((app) => app.useUpTokens()));
+    return this.withApp('taking locks', (app) => app.useUpTokens());
   }
 
   requireWrites(server = this.anyServer): Promise<void> {

@@ -211,7 +211,8 @@ const groupsByKind: Record<string, RegExp> = {
   order: /orders|services/,
   transfer: /checking|savings/,
   sqlTransfer: /bank/,
-  command: /^(?!quorate-|bank|orders|checking|savings)/,
+  product: /catalog/,
+  command: /^(?!quorate-|bank|catalog|orders|checking|savings)/,
 };
 
 /** Two lost disks are the majority of a cluster of three, or of a shard. */

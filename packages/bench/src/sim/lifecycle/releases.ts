@@ -7,6 +7,7 @@ import { defineSqlMachine, type Sql } from '@quorate/consensus/sql';
 import { type DurableActorDefinition, defineDurableActor, defineTask } from '@quorate/services';
 import { simulatedWorkerModules } from '@quorate/services/internal';
 import { accountsOf } from './bank.ts';
+import { productsOf } from './catalog.ts';
 import type { Run } from './run.ts';
 
 const urlOf = (name: string): URL => new URL(`simulated:${name}`);
@@ -83,20 +84,29 @@ export function ordersOf(release: number): DurableActorDefinition<Order, OrderMe
 }
 
 /** The default exports of the release's files, by URL. */
-export function modulesOf(release: number, { hasSql, noise }: Run): Record<string, unknown> {
+export function modulesOf(release: number, migrations: number, run: Run): Record<string, unknown> {
   const tasks = Array.from({ length: release + 1 }, (_, at) => [taskOf(at), task] as const);
   return {
     ...simulatedWorkerModules(tasks),
     [urlOf('orders').href]: ordersOf(release),
-    [urlOf('checking').href]: accountsOf(release, noise),
-    [urlOf('savings').href]: accountsOf(release, noise),
-    [journal.href]: (hasSql ? sqlJournalOf : journalOf)(Math.max(1, release)),
+    [urlOf('checking').href]: accountsOf(release, run),
+    [urlOf('savings').href]: accountsOf(release, run),
+    [urlOf('catalog').href]: productsOf(migrations, run),
+    [journal.href]: (run.hasSql ? sqlJournalOf : journalOf)(Math.max(1, release)),
   };
 }
 
-export function machinesOf(release: number): Pick<ClusterOptions, 'stateMachine' | 'stateMachines'> {
+export function machinesOf(
+  release: number,
+  { hasCatalog }: Run,
+): Pick<ClusterOptions, 'stateMachine' | 'stateMachines'> {
   return {
-    stateMachines: { orders: urlOf('orders'), checking: urlOf('checking'), savings: urlOf('savings') },
+    stateMachines: {
+      orders: urlOf('orders'),
+      checking: urlOf('checking'),
+      savings: urlOf('savings'),
+      ...(hasCatalog && { catalog: urlOf('catalog') }),
+    },
     ...(release > 0 && { stateMachine: journal }),
   };
 }

@@ -5,6 +5,7 @@ import { type Process, World } from '@quorate/simulation/internal';
 import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
 import { Ballast } from './ballast.ts';
 import { Ledger } from './ledger.ts';
+import { Outage } from './outage.ts';
 
 /** Far longer than any fault lasts, so whatever takes this long is stuck. */
 const patienceMs = 100_000;
@@ -21,23 +22,30 @@ export class Run {
   readonly ledger = new Ledger();
   readonly ballast = new Ballast();
   readonly holders = new ExclusionMonitor();
+  readonly outage: Outage = new Outage(this);
+  /** The actors of the catalog for which code with a migration has run a handler. */
+  readonly migrated = new Set<string>();
   readonly story: string[] = [];
   /** Whether the app's own state machine keeps its state in SQLite. */
   readonly hasSql: boolean;
   readonly hasBank: boolean;
+  readonly hasCatalog: boolean;
   /** Whether the app also makes transfers in SQL transactions. */
   readonly hasSqlBank: boolean;
   /** Whether some locks are held for longer than their lease, which makes a seed take longer. */
   readonly holdsLong: boolean;
   /** Set while no call of the app may fail. */
   guarantee: { readonly when: string } | undefined;
+  /** Set while some process may lack a migration that an actor has had. */
+  isMigrating = false;
   /** When a member last crashed as a test of the health. */
   crashedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(seed: number, keepTrace: boolean, hasBank: boolean, timing: number) {
+  constructor(seed: number, keepTrace: boolean, hasBank: boolean, hasCatalog: boolean, timing: number) {
     this.hasBank = hasBank;
     this.hasSql = seed % 5 === 1;
     this.hasSqlBank = [17, 19, 20, 21].includes(seed % 23);
+    this.hasCatalog = hasCatalog;
     this.holdsLong = seed % 7 === 0;
     this.world = new World({ seed: seed + timing, keepTrace });
     this.random = seededRandom(seed).fork('lifecycle');

@@ -10,6 +10,8 @@ export type Drill = (typeof drillCycles)[Way][number];
 export type DiskFault = (typeof diskFaults)[number];
 
 export interface Schedule {
+  /** Whether the app has actors with migrations, and handlers that fail for a while. */
+  readonly hasCatalog: boolean;
   readonly way: Way;
   readonly drill: Drill;
   readonly lastingFault: keyof typeof strikes | DiskFault | undefined;
@@ -59,6 +61,7 @@ export function scheduleOf(seed: number): Schedule {
   const turn = Math.floor((seed * wayCycle.filter((one) => one === way).length) / wayCycle.length);
   const diskFault = way === 'etcd' ? undefined : diskFaultsByRemainder[seed % 13];
   return {
+    hasCatalog: [0, 13, 16, 19, 21, 23].includes(seed % 31),
     way,
     drill: inTurn<Drill>(drillCycles[way], turn),
     lastingFault: diskFault ?? inTurn(lastingFaultCycles[way], turn),

@@ -29,9 +29,9 @@ interface Life {
   hasCrashed?: boolean;
 }
 
-export function spawnRelease(run: Run, machine: Machine, release: number): Process {
+export function spawnRelease(run: Run, machine: Machine, settings: AppSettings): Process {
   return machine.spawn({
-    modules: modulesOf(release, run),
+    modules: modulesOf(settings.release, settings.migrations, run),
     services: run.hasSqlBank ? [...builtInServices, databaseService] : builtInServices,
     weigh: run.ballast.weigh,
     onOutOfMemory: (node) => run.world.violated(`node ${node} has run out of memory`),
@@ -105,7 +105,7 @@ export class Server {
   async #supervise(): Promise<void> {
     const { run, open } = this.#parts;
     const { configuration } = this;
-    const process = spawnRelease(run, this.machine, configuration.release);
+    const process = spawnRelease(run, this.machine, configuration);
     const life: Life = { process };
     this.#life = life;
     const live = async (): Promise<void> => {

@@ -15,6 +15,7 @@ import {
 import { EtcdSite } from './etcd-site.ts';
 import { endureLastingFault } from './lasting-fault.ts';
 import { MachinesSite } from './machines-site.ts';
+import { migrate } from './migration.ts';
 import { Operator } from './operator.ts';
 import {
   deploy,
@@ -65,9 +66,9 @@ export async function simulateLifecycle(options: {
   readonly timing?: number;
 }): Promise<LifecycleResult> {
   const { seed, keepTrace = false, proceduresOnly = false, hasBank = true } = options;
-  const run = new Run(seed, keepTrace, hasBank, options.timing ?? 0);
-  const { world, story, ledger } = run;
   const schedule = scheduleOf(seed);
+  const run = new Run(seed, keepTrace, hasBank, schedule.hasCatalog, options.timing ?? 0);
+  const { world, story, ledger } = run;
   const { way } = schedule;
   world.disksHaveSize = !proceduresOnly && isDiskFault(schedule.lastingFault);
   const algorithm = way === 'etcd' ? 'etcd' : oneOf(run.random, ['raft', 'multi-paxos']);
@@ -102,7 +103,9 @@ async function operate<AnySite extends Site>(
   site.install();
   if (run.random.chance(0.3)) operator.faults.strike();
   await operator.requireWrites();
-  for (let count = 0; count < proceduresPerSeed; count++) {
+  // A migration takes the place of two procedures. The third then meets actors of three releases.
+  if (run.hasCatalog) await operator.awaitHealth().then(() => migrate(operator));
+  for (let count = run.hasCatalog ? 2 : 0; count < proceduresPerSeed; count++) {
     await operator.awaitHealth();
     await drawWeighted(run.random, procedures)(operator);
   }

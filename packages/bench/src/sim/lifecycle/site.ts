@@ -27,6 +27,7 @@ export abstract class Site {
     this.terminal = run.world.machine('host');
     this.configuration = {
       release: Math.min(1, run.random.below(run.hasSql ? 4 : 2)),
+      migrations: 0,
       shards: oneOf(run.random, [1, 1, 2, 3]),
       lostAfterMs: oneOf(run.random, [4_000, 30_000, 30_000]),
       nodes: {},
@@ -77,7 +78,7 @@ export abstract class Site {
     work: (process: Process) => Promise<Result>,
     machine = this.terminal,
   ): Promise<Result> {
-    const process = spawnRelease(this.run, machine, this.configuration.release);
+    const process = spawnRelease(this.run, machine, this.configuration);
     return this.run.within(process, work(process)).finally(() => process.kill());
   }
 
@@ -112,7 +113,7 @@ export abstract class Site {
   /** The options that all ways share. Small snapshots make a short run compact its log. */
   protected optionsOf({ release }: Configuration): Omit<ClusterOptions, 'storage'> {
     const sizes = { snapshotEveryBytes: 16_384, startTimeoutMs: 10_000 };
-    return { ...machinesOf(release), ...(release > 0 && { version: 1 }), ...sizes };
+    return { ...machinesOf(release, this.run), ...(release > 0 && { version: 1 }), ...sizes };
   }
 
   /**
@@ -183,7 +184,7 @@ export abstract class MemberSite extends Site {
       accept(plan);
       this.members = [plan.member];
     };
-    const options = { ...machinesOf(this.configuration.release), others, confirm };
+    const options = { ...machinesOf(this.configuration.release, this.run), others, confirm };
     await this.offline('recover', (process) => recover(directory, out, process.on(options)), /already been/);
     await this.inspect(out);
     const again = () => this.inProcess((process) => recover(directory, `${out}-again`, process.on(options)));

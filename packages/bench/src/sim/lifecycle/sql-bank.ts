@@ -1,4 +1,7 @@
-/** Transfers in SQL transactions. The app computes each new balance, so a write outside its turn loses money. */
+/**
+ * Transfers in SQL transactions, and plain writes to the same rows. A transaction computes each new balance in the app, so
+ * any write outside its turn loses money.
+ */
 import type { Cluster, GroupSource } from '@quorate/consensus';
 import { Database, type SqlTransaction } from '@quorate/consensus/sql';
 import { CodedError } from '@quorate/core';
@@ -10,6 +13,9 @@ const schema = `create table if not exists accounts (id primary key, balance) wi
   create table if not exists transfers (id primary key, payer, amount) without rowid`;
 const audit = `select (select amount from transfers where id = ?) amount, count(*) wrong from accounts a
   where balance <> (select total(iif(payer = a.id, -amount, amount)) from transfers)`;
+const addToBalances = `insert into accounts select column1, iif(column1 = payer, -amount, amount)
+  from (values (0), (1)), transfers where transfers.id = ? on conflict do update set balance = balance + excluded.balance`;
+const randomAmount = '1 + abs(random() % 99)';
 
 export class SqlBank {
   readonly #run: Run;
@@ -30,10 +36,16 @@ export class SqlBank {
   }
 
   async pay(write: Write): Promise<void> {
-    if (this.#run.noise.chance(0.4)) await this.#stallRival(write);
-    write.result = await this.#db.transaction((tx) =>
-      transfer(tx, write.id, write.number % 2, '1 + abs(random() % 99)'),
-    );
+    const { noise } = this.#run;
+    const { id, number } = write;
+    const isPlain = noise.chance(0.4);
+    // A rival that pauses only briefly keeps its turn, so that the plain write has to wait for its commit.
+    if (noise.chance(0.4))
+      await this.#stallRival(id, noise.chance(0.3) ? undefined : 2_000 + noise.below(3_000));
+    else if (isPlain) await this.#stallRival(id, 200);
+    write.result = await (isPlain
+      ? this.#payPlainly(id, number % 2)
+      : this.#db.transaction((tx) => transfer(tx, id, number % 2, randomAmount)));
   }
 
   async hasPaid({ id, result }: Write): Promise<boolean> {
@@ -44,8 +56,16 @@ export class SqlBank {
     return amount !== null;
   }
 
+  async #payPlainly(id: string, payer: number): Promise<number> {
+    const [inserted] = await this.#db.batch([
+      [`insert into transfers values (?, ?, ${randomAmount}) returning amount`, id, payer],
+      [addToBalances, id],
+    ]);
+    return Number(inserted?.rows[0]);
+  }
+
   /** Resolves when another caller has paused or died just before its commit. Faults of processes rarely hit that moment. */
-  async #stallRival({ id }: Write): Promise<void> {
+  async #stallRival(id: string, pauseMs: number | undefined): Promise<void> {
     const { clock, stopped } = this.#cluster;
     let resumed: Promise<void> | undefined;
     const openGroup = async (...given: Parameters<Cluster['openGroup']>) => {
@@ -59,9 +79,7 @@ export class SqlBank {
       const ended = rival.transaction(async (tx) => {
         // A random amount would fail the commit even without the check of its turn.
         await transfer(tx, `rival of ${id}`, 0, '100');
-        resumed = this.#run.noise.chance(0.3)
-          ? new Promise(() => undefined)
-          : pause(clock, 2_000 + this.#run.noise.below(3_000));
+        resumed = pauseMs === undefined ? new Promise(() => undefined) : pause(clock, pauseMs);
         stalled();
       });
       this.#run.background(

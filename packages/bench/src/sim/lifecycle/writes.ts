@@ -5,6 +5,7 @@ import { hasCode } from '@quorate/core';
 import type { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import type { Process } from '@quorate/simulation/internal';
 import type { Bank } from './bank.ts';
+import type { Catalog } from './catalog.ts';
 import type { Write } from './ledger.ts';
 import { type Order, type OrderMethods, taskOf } from './releases.ts';
 import type { Run } from './run.ts';
@@ -20,6 +21,7 @@ export interface Services {
   readonly orders: DurableActors<Order, OrderMethods>;
   readonly bank: Bank | undefined;
   readonly sqlBank: SqlBank | undefined;
+  readonly catalog: Catalog | undefined;
   /** Undefined on etcd. */
   readonly files: Files | undefined;
 }
@@ -33,7 +35,7 @@ export interface WriteKind {
 }
 
 /** Clocks that differ by no more than this count as agreeing. */
-const skewMs = 3_000;
+export const skewMs = 3_000;
 
 const typedValueOf = ({ id, number }: Write) => ({
   at: new Date(number),
@@ -137,6 +139,11 @@ export const writeKinds = {
   sqlTransfer: {
     make: async ({ sqlBank }, write) => sqlBank?.pay(write),
     find: async ({ sqlBank }, write) => sqlBank?.hasPaid(write) ?? false,
+  },
+  product: {
+    make: async ({ catalog }, write) => catalog?.create(write),
+    find: async ({ catalog }, write) => catalog?.has(write) ?? false,
+    isFinished: async ({ catalog }, write) => catalog?.isFinished(write) ?? false,
   },
   command: {
     async make({ run, cluster }, { id }) {

@@ -1,0 +1,41 @@
+/** Something that the app's handlers depend on, and that is down for a quarter of the time. */
+import { hasCode, messageOf } from '@quorate/core';
+
+const periodMs = 8_000;
+const downMs = 2_000;
+/** Retries whose pauses double would otherwise keep meeting the next outage. */
+const failuresMax = 3;
+const message = 'a dependency of the handler is down';
+
+interface Circumstances {
+  readonly hasCatalog: boolean;
+  readonly guarantee: object | undefined;
+  readonly nowMs: number;
+}
+
+export class Outage {
+  readonly #run: Circumstances;
+  readonly #failures = new Map<string, number>();
+
+  constructor(run: Circumstances) {
+    this.#run = run;
+  }
+
+  /** Handlers call this last, so that they fail with changes that have to be undone. */
+  mayFail(handler: string): void {
+    const { hasCatalog, guarantee, nowMs } = this.#run;
+    if (!hasCatalog || guarantee !== undefined || nowMs % periodMs >= downMs) return;
+    const failures = this.#failures.get(handler) ?? 0;
+    if (failures === failuresMax) return;
+    this.#failures.set(handler, failures + 1);
+    throw new Error(message);
+  }
+
+  hasFailed(handler: string): boolean {
+    return this.#failures.has(handler);
+  }
+}
+
+export function isFromOutage(error: unknown): boolean {
+  return hasCode(error, 'ERR_COMMAND_FAILED') && messageOf(error).includes(message);
+}
