@@ -1,8 +1,17 @@
 /** Finds out whether a migration has computed a value from a field that the state does not have. */
 
-/** Counts what computing with `undefined` leaves behind: NaN and invalid dates, and the strings that spell it out. */
-export function countArtifacts(state: unknown): { numbers: number; texts: number } {
-  const count = { numbers: 0, texts: 0 };
+export interface Artifacts {
+  /** NaN and invalid dates. */
+  numbers: number;
+  /** Strings that spell out undefined or NaN. */
+  texts: number;
+  /** Values below the top level that are undefined. */
+  nested: number;
+}
+
+/** Counts what computing with `undefined` leaves behind. */
+export function countArtifacts(state: unknown): Artifacts {
+  const count = { numbers: 0, texts: 0, nested: 0 };
   const seen = new Set<object>();
   const pending = [state];
   while (pending.length > 0) {
@@ -13,10 +22,30 @@ export function countArtifacts(state: unknown): { numbers: number; texts: number
     else if (!ArrayBuffer.isView(value) && !seen.has(value)) {
       seen.add(value);
       const items = Symbol.iterator in value ? (value as Iterable<unknown>) : Object.values(value);
-      for (const item of items) pending.push(item);
+      for (const item of items)
+        if (item !== undefined) pending.push(item);
+        else if (value !== state) count.nested++;
     }
   }
   return count;
+}
+
+/** The paths of the fields of an initial state that have a value, at any depth. */
+export function pathsOfDefaults(state: unknown, above: readonly string[] = []): string[][] {
+  if (typeof state !== 'object' || state === null || Symbol.iterator in state) return [];
+  return Object.entries(state).flatMap(([field, value]) =>
+    value === undefined ? [] : [[...above, field], ...pathsOfDefaults(value, [...above, field])],
+  );
+}
+
+/** Whether the field exists, and holds `undefined`. */
+export function isUndefinedAt(state: unknown, path: readonly string[]): boolean {
+  let value = state;
+  for (const field of path) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, field)) return false;
+    value = Reflect.get(value, field);
+  }
+  return value === undefined;
 }
 
 /** @param state a copy, which is of no use afterwards @returns the top-level fields that `run` reads in vain */

@@ -1,7 +1,7 @@
 /** Converts the stored state of an actor without `version` to the form that the running code expects. */
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError, messageOf } from '@quorate/core';
-import { absentFieldsReadBy, countArtifacts } from './absent-fields.ts';
+import { CodedError, messageOf, systemClock } from '@quorate/core';
+import { absentFieldsReadBy, countArtifacts, isUndefinedAt, pathsOfDefaults } from './absent-fields.ts';
 import { type DictionaryPath, dictionaryPathsOf, restoreDictionaries } from './dictionaries.ts';
 import type { DefaultRow, Defaults } from './replicated/defaults.ts';
 import { type PackedState, packState, stateToBytes, unpackState } from './replicated/packed-state.ts';
@@ -20,6 +20,8 @@ export interface Unconverted {
 
 /** Two runs in the same millisecond would not show that a migration reads the clock. */
 const readsClock = /\bDate\.now\(|\bnew Date\(\)/;
+/** The runs that only look for a warning count towards the time of a handler, so none begins later than this. */
+const reviewMsMax = 50;
 
 export class Migrations {
   readonly count: number;
@@ -27,21 +29,34 @@ export class Migrations {
   readonly #initialState: PackedState;
   readonly #fields: readonly string[];
   readonly #dictionaries: readonly DictionaryPath[];
+  readonly #paths: readonly (readonly string[])[];
+  readonly #hasNanByDefault: boolean;
 
   constructor(steps: readonly Migration[], initialState: PackedState, fields: readonly string[]) {
     this.count = steps.length;
     this.#steps = steps;
     this.#initialState = initialState;
     this.#fields = fields;
-    this.#dictionaries = dictionaryPathsOf(unpackState(initialState));
+    const initial = unpackState(initialState);
+    this.#dictionaries = dictionaryPathsOf(initial);
+    this.#paths = pathsOfDefaults(initial);
+    this.#hasNanByDefault = countArtifacts(initial).numbers > 0;
   }
 
   /** The defaults of this code that the group has yet to record. */
   unrecordedIn(defaults: Defaults): DefaultRow[] {
     const initial = unpackState(this.#initialState) as Record<string, unknown>;
     return this.#fields
-      .filter((field) => !defaults.at(this.count)?.has(field))
+      .filter((field) => !defaults.at(this.count)?.get(field))
       .map((field) => [this.count, field, stateToBytes(packState(initial[field]))]);
+  }
+
+  /** The rows that withdraw the recorded defaults of fields that this code does not have. */
+  droppedIn(defaults: Defaults): DefaultRow[] {
+    const rows: DefaultRow[] = [];
+    for (const [field, value] of defaults.at(this.count) ?? [])
+      if (value !== null && !this.#fields.includes(field)) rows.push([this.count, field, null]);
+    return rows;
   }
 
   /** Why this code must neither read nor change an actor, as after a rollback. Undefined if it may. */
@@ -66,19 +81,11 @@ export class Migrations {
   convert(actor: Unconverted, warn: (line: string) => void): unknown {
     const lack = this.describeLack(actor.id, actor.applied);
     if (lack !== undefined) throw new CodedError('ERR_UPGRADE_PENDING', lack, {});
-    let [state, twin] = [actor.load(), actor.applied < this.count ? actor.load() : undefined];
-    let isRepeatable = true;
-    for (let at = actor.applied; at < this.count; at++) {
-      state = this.#checkedStep(at, state, actor);
-      if (!isRepeatable) continue;
-      twin = this.#checkedStep(at, twin, actor);
-      isRepeatable = isDeepStrictEqual(state, twin) && !readsClock.test(String(this.#steps[at]));
-      if (!isRepeatable)
-        warn(
-          `migrations[${at}] is not deterministic, so reads of an actor can differ until its next call stores one ` +
-            'result. Compute it from the state and the id alone, and set random values and times in a method',
-        );
-    }
+    const untilMs = systemClock.nowMs() + reviewMsMax;
+    const hasTime = (): boolean => systemClock.nowMs() < untilMs;
+    let state = actor.load();
+    for (let at = actor.applied; at < this.count; at++) state = this.#checkedStep(at, state, actor, warn);
+    if (actor.applied < this.count) this.#review(state, actor, warn, hasTime);
     if (!isObject(state)) return state;
     restoreDictionaries(state, this.#dictionaries);
     const recorded = actor.defaults.at(this.count);
@@ -87,34 +94,90 @@ export class Migrations {
       if (Object.hasOwn(state, field)) continue;
       initial ??= unpackState(this.#initialState) as Record<string, unknown>;
       const value = recorded?.get(field);
-      Reflect.set(state, field, value === undefined ? initial[field] : unpackState(value));
+      Reflect.set(state, field, value ? unpackState(value) : initial[field]);
     }
     return state;
   }
 
   /** @param state may be changed in place */
-  #checkedStep(at: number, state: unknown, actor: Unconverted): unknown {
-    const recorded = actor.defaults.at(at);
-    addDefaults(state, recorded);
+  #checkedStep(at: number, state: unknown, actor: Unconverted, warn: (line: string) => void): unknown {
+    addDefaults(state, actor.defaults.at(at));
     const failure = `migrations[${at}] failed for the actor ${JSON.stringify(actor.id)}`;
     const before = countArtifacts([state, actor.id]);
+    const nestedBefore = countArtifacts(state).nested;
     const undefinedBefore = this.#countUndefined(state);
     let converted: unknown;
     try {
       converted = this.#step(at, state, actor.id);
     } catch (cause) {
-      const absent = cause instanceof TypeError ? this.#describeAbsent(at, actor) : undefined;
-      throw new Error(`${failure}: ${messageOf(cause)}${absent ? `; ${absent}` : ''}`, { cause });
+      const absent = cause instanceof TypeError ? this.#absentFields(at, actor) : [];
+      const advice = absent.length > 0 ? `; it ${describeReads(absent)}` : '';
+      throw new Error(`${failure}: ${messageOf(cause)}${advice}`, { cause });
     }
+    const isKnown = hasWholeRecord(actor, at);
+    const meansNan = this.#hasNanByDefault || /\bNaN\b/.test(String(this.#steps[at]));
+    const countFlaws = (result: unknown, { numbers, texts } = countArtifacts(result)): number => {
+      const nans = meansNan ? 0 : Math.max(0, numbers - before.numbers);
+      if (isKnown) return nans;
+      // A user's own text may contain these words, and a migration may copy it.
+      return (
+        nans + (before.texts === 0 ? texts : 0) + Math.max(0, this.#countUndefined(result) - undefinedBefore)
+      );
+    };
     const after = countArtifacts(converted);
-    // A user's own text may contain these words, and a migration may copy it.
-    const hasUndefined =
-      (before.texts === 0 && after.texts > 0) || this.#countUndefined(converted) > undefinedBefore;
-    // With a record, an absent field is known to have had no default, so `undefined` is its true value.
-    const isFlawed = after.numbers > before.numbers || (recorded === undefined && hasUndefined);
-    const absent = isFlawed ? this.#describeAbsent(at, actor) : undefined;
-    if (absent !== undefined) throw new Error(`${failure}: its result has NaN or undefined; ${absent}`);
+    const flaws = countFlaws(converted, after);
+    const isSuspect = !isKnown && (after.numbers > before.numbers || after.nested > nestedBefore);
+    const absent = flaws > 0 || isSuspect ? this.#absentFields(at, actor) : [];
+    if (absent.length === 0) return converted;
+    // `??` treats null like an absent field, but arithmetic does not. A flaw that stays is intended, or has another cause.
+    const isCause = (fields: readonly string[]): boolean => {
+      try {
+        const input = Object.assign(
+          this.#inputOf(at, actor) as object,
+          ...fields.map((field) => ({ [field]: null })),
+        );
+        return countFlaws(this.#step(at, input, actor.id)) < flaws;
+      } catch {
+        return false;
+      }
+    };
+    if (flaws > 0 && [absent, ...absent.map((field) => [field])].some(isCause))
+      throw new Error(`${failure}: its result has NaN or undefined; it ${describeReads(absent)}`);
+    warn(`migrations[${at}] ${describeReads(absent)}`);
     return converted;
+  }
+
+  /** Repeats migrations that have succeeded, and warns if their result may differ from one read or actor to the next. */
+  #review(
+    converted: unknown,
+    actor: Unconverted,
+    warn: (line: string) => void,
+    hasTime: () => boolean,
+  ): void {
+    const warnOfChance = (which: string): void =>
+      warn(
+        `${which} is not deterministic, so reads of an actor can differ until its next call stores one ` +
+          'result. Compute it from the state and the id alone, and set random values and times in a method',
+      );
+    const [first, last] = [actor.applied, this.count - 1];
+    const timed = this.#steps.findIndex((step, at) => at >= first && readsClock.test(String(step)));
+    if (timed >= 0) warnOfChance(`migrations[${timed}]`);
+    else if (
+      hasTime() &&
+      !isDeepStrictEqual(converted, this.#step(last, this.#inputOf(last, actor), actor.id))
+    )
+      warnOfChance(first === last ? `migrations[${last}]` : `one of migrations[${first}] to [${last}]`);
+    for (let at = first; at <= last && hasTime(); at++) {
+      if (hasWholeRecord(actor, at)) continue;
+      const absent = this.#absentFields(at, actor).filter((field) => this.#knows(field, at, actor.defaults));
+      if (absent.length > 0) warn(`migrations[${at}] ${describeReads(absent)}`);
+    }
+  }
+
+  /** Whether this code, or a recorded release from `from` on, has a default with this name. */
+  #knows(field: string, from: number, defaults: Defaults): boolean {
+    for (let at = from; at <= this.count; at++) if (defaults.at(at)?.has(field)) return true;
+    return this.#paths.some((path) => path.at(-1) === field);
   }
 
   #step(at: number, state: unknown, id: string): unknown {
@@ -126,23 +189,21 @@ export class Migrations {
 
   /** Only a field with a default counts, because any other may be optional. */
   #countUndefined(state: unknown): number {
-    if (!isObject(state)) return 0;
-    return this.#fields.filter((field) => field in state && Reflect.get(state, field) === undefined).length;
+    return this.#paths.filter((path) => isUndefinedAt(state, path)).length;
   }
 
-  /** Repeats the migrations up to the one that has failed, to see which absent fields that one reads. */
-  #describeAbsent(failed: number, { id, applied, load, defaults }: Unconverted): string | undefined {
+  /** Repeats the earlier migrations on a new copy of the state. */
+  #inputOf(step: number, { id, applied, load, defaults }: Unconverted): unknown {
     let state = load();
-    for (let at = applied; at <= failed; at++) {
+    for (let at = applied; at <= step; at++) {
       addDefaults(state, defaults.at(at));
-      if (at < failed) state = this.#step(at, state, id);
+      if (at < step) state = this.#step(at, state, id);
     }
-    const fields = absentFieldsReadBy((input) => this.#steps[failed]?.(input, id), state);
-    if (fields.length === 0) return undefined;
-    return (
-      `it reads ${fields.map((field) => JSON.stringify(field)).join(' and ')}, which the actor lacks, and for which ` +
-      'no default is recorded. Supply the former default in the migration, for example with ??'
-    );
+    return state;
+  }
+
+  #absentFields(at: number, actor: Unconverted): string[] {
+    return absentFieldsReadBy((input) => this.#steps[at]?.(input, actor.id), this.#inputOf(at, actor));
   }
 
   /** `(state) => (state.tags = [])` returns the field, and storing that would erase the actor. */
@@ -162,10 +223,23 @@ export class Migrations {
   }
 }
 
-function addDefaults(state: unknown, defaults: ReadonlyMap<string, PackedState> | undefined): void {
+/** If so, an absent field is known to have had no default, and `undefined` is its true value. */
+function hasWholeRecord({ defaults }: Unconverted, at: number): boolean {
+  const recorded = defaults.at(at);
+  return recorded !== undefined && ![...recorded.values()].includes(null);
+}
+
+function describeReads(fields: readonly string[]): string {
+  return (
+    `reads ${fields.map((field) => JSON.stringify(field)).join(' and ')}, which the actor lacks, and for which ` +
+    'no default is recorded. If the field had a default, supply it in the migration, for example with ??'
+  );
+}
+
+function addDefaults(state: unknown, defaults: ReturnType<Defaults['at']>): void {
   if (!isObject(state) || Symbol.iterator in state) return;
   for (const [field, value] of defaults ?? [])
-    if (!Object.hasOwn(state, field)) Reflect.set(state, field, unpackState(value));
+    if (value !== null && !Object.hasOwn(state, field)) Reflect.set(state, field, unpackState(value));
 }
 
 function isObject(value: unknown): value is object {

@@ -1,7 +1,8 @@
 /** A migration has one result, and code that is too old leaves an actor to newer code. */
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { builtInKey, wallTimeKey } from '@quorate/consensus/internal';
-import { describe, expect, test } from 'vitest';
+import { systemClock } from '@quorate/core';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { codeTooOld } from '../../src/actors/message.ts';
 import { decodeEffects } from '../../src/actors/replicated/effects.ts';
 import { type DurableActor, defineDurableActor } from '../../src/index.ts';
@@ -54,9 +55,27 @@ describe('defaults', () => {
     expect(logged(new Log([definition.previous as StateMachineDefinition]))).toBeUndefined();
   });
 
+  test.for<Step[]>([[], [() => undefined]])('that of a dropped field does not return: %#', async (steps) => {
+    const log = new Log([release({ credit: 50 }), release({}), release({ credit: 0 }, ...steps)]);
+    run(log, 0, call('first', 'touch'));
+    run(log, 1, call('a', 'touch'));
+    await (log.machines[2] as Machine).restore((log.machines[0] as Machine).snapshot());
+    run(log, 2, call('a', 'touch'));
+    expect(log.get('a')).toEqual({ credit: 0 });
+  });
+
+  test('that of a new field outlasts old code that creates actors during the rollout', () => {
+    const log = new Log([release({}), release({ price: 5 }), release({ cents: 0 }, toCents)]);
+    for (const [at, id] of ['a', 'b', 'c', 'd'].entries()) run(log, at < 3 ? 1 : 0, call(id, 'touch'));
+    expect(wakeAtMs(log, 1)).toBe(0);
+    run(log, 1);
+    run(log, 2, call('d', 'touch'));
+    expect(log.get('d')).toEqual({ cents: 500 });
+  });
+
   /** Migrates an actor of a group that has recorded nothing, as under 0.3.0. */
-  function migrateUnrecorded(step: Step, name = 'tea') {
-    const definitions = [release({ name }), release({ name: '', cents: 0 }, step)];
+  function migrateUnrecorded(step: Step, name = 'tea', more = {}) {
+    const definitions = [release({ name }), release({ name: '', cents: 0, ...more }, step)];
     const log = new Log(definitions.map(({ previous }) => previous as StateMachineDefinition));
     run(log, 0, call('a', 'touch'));
     return { outcome: run(log, 1, call('a', 'touch'))[0], state: log.get('a'), warnings: log.warnings };
@@ -83,6 +102,36 @@ describe('defaults', () => {
     expect(migrateUnrecorded(step, 'BaNaNa')).toMatchObject({ outcome: null, warnings: [] });
   });
 
+  test('a nested field that would be undefined is an error too', () => {
+    const { outcome } = migrateUnrecorded(({ price }) => ({ billing: { price } }), 'tea', {
+      billing: { price: 5 },
+    });
+    expect(outcome).toMatchObject({ message: expect.stringContaining('it reads "price"') });
+  });
+
+  const unrated = Number.NaN;
+  test.for<Step>([
+    ({ stars }) => ({ rating: stars ?? Number.NaN }),
+    ({ stars = Number.NaN }) => ({ rating: stars }),
+    ({ stars }) => ({ rating: stars ?? unrated }),
+    ({ name, stars }) => ({ size: Number(name), rating: stars ?? 0 }),
+    ({ stars }) => ({ reviews: [{ stars }] }),
+    ({ score }) => ({ isGood: score > 3 }),
+  ])('a doubtful read of an absent field succeeds with a warning: %s', (step) => {
+    const warnings = [expect.stringMatching(/migrations\[0\] reads "(stars|score)"/)];
+    expect(migrateUnrecorded(step, 'tea', { last: { score: 1 } })).toMatchObject({ outcome: null, warnings });
+  });
+
+  test('a slow migration runs only once', () => {
+    let spentMs = 0;
+    const clock = vi.spyOn(systemClock, 'nowMs').mockImplementation(() => spentMs);
+    onTestFinished(() => clock.mockRestore());
+    const { outcome } = migrateUnrecorded(() => {
+      spentMs += 600;
+    });
+    expect([outcome, spentMs]).toEqual([null, 600]);
+  });
+
   let runs = 0;
   test.for<Step>([() => ({ cents: ++runs }), () => ({ cents: Date.now() * 0 })])(
     'a migration that is not deterministic causes a warning: %s',
@@ -93,9 +142,24 @@ describe('defaults', () => {
   );
 });
 
+test('a read makes the health name a migrated actor, until newer code proposes', () => {
+  const log = new Log([release({}), release({}, () => undefined)]);
+  run(log, 1, call('new', 'touch'));
+  log.get('new');
+  run(log, 0, call('old', 'touch'));
+  expect(problem(log, 0)).toMatch(/^[^(]*\(the actor "new" has had migration 1.*\)$/);
+  run(log, 1, call('other', 'touch'));
+  expect(problem(log, 0)).toBeUndefined();
+});
+
 describe.each([
   ['a migration', 'has had migration 1', { migrations: [() => undefined] }, 'ring'],
-  ['a timer', 'the timer "chime" of the actor "new" is due', {}, 'chime'],
+  [
+    'a timer',
+    'the timer "chime" of the actor "new" is due, but this code has no handler for it. Deploy code that has one. To retire a timer, keep an empty handler',
+    {},
+    'chime',
+  ],
 ])('code that lacks %s', (_, reason, addition, timer) => {
   type Actor = DurableActor<{ seen: string[] }>;
   const ring = ({ state }: Actor) => void state.seen.push('timer');
@@ -145,8 +209,8 @@ describe.each([
     const log = rolledBack();
     expect(wakeAtMs(log, 1)).toBe(0);
     run(log, 1);
-    expect(log.get('new')).toEqual({ seen: ['timer', '1', '2'] });
     expect([problem(log, 0), log.waiting]).toEqual([undefined, 0]);
+    expect(log.get('new')).toEqual({ seen: ['timer', '1', '2'] });
   });
 
   test('takes the messages up again once it can', () => {

@@ -13,7 +13,7 @@ import { isRealTime } from '../real-time.ts';
 import { migrationsOf, wakeTimeOf } from '../replicated/actor-table.ts';
 import type { DefaultRow } from '../replicated/defaults.ts';
 import type { EffectSource } from '../replicated/effect-machine.ts';
-import { type Effects, encodeEffects } from '../replicated/effects.ts';
+import { createsActor, type Effects, encodeEffects } from '../replicated/effects.ts';
 import type { GroupState, ObstacleOf } from '../replicated/group-state.ts';
 import { Contention } from './contention.ts';
 import { Draft } from './draft.ts';
@@ -67,7 +67,9 @@ export class Proposer implements EffectSource {
     if (!isWake && !commands.some(isCall)) return undefined;
     this.#begin(proposing);
     const turns = new EntryTurns(this.#parts, this.#newDraft(bytesMax), stamp.isAgreed);
-    const defaults = this.mayLackDefaults ? this.#defaultsFor(turns.draft, bytesMax) : undefined;
+    let defaults = this.mayLackDefaults ? this.#defaultsFor(turns.draft, bytesMax) : undefined;
+    const dropped = this.#parts.migrations.droppedIn(this.#state().defaults);
+    for (const row of dropped) turns.draft.bytes += bytesOfDefault(row);
     let logged = commands;
     const isComplete = this.#parts.watchdog.guard(() => {
       const untilMs = clock.nowMs() + entryMsMax;
@@ -78,6 +80,8 @@ export class Proposer implements EffectSource {
     // This changes indexes of the state, which an interruption must not leave half done.
     if (turns.left) for (const [id, message] of turns.left) this.#state().leave(id, message, this.obstacleOf);
     const changes = isComplete ? turns.draft.finish() : [];
+    // A new actor has never had the fields that this code lacks, so their former defaults must not reach it.
+    if (dropped.length > 0 && changes.some(createsActor)) defaults = [...(defaults ?? []), ...dropped];
     return {
       effects: encodeEffects(
         defaults ? [this.#self, this.#lastTag, changes, defaults] : [this.#self, this.#lastTag, changes],
@@ -97,7 +101,7 @@ export class Proposer implements EffectSource {
     if (applied > migrations.count) return migrations.describeLack(id, applied);
     for (const { 0: name, 1: atMs } of actor.timers)
       if (atMs <= nowMs && !handlers.timers.has(name))
-        return `${describeHandler({ kind: 'timer', name, id })} is due, but this code has no handler for it. Deploy code that has one`;
+        return `${describeHandler({ kind: 'timer', name, id })} is due, but this code has no handler for it. Deploy code that has one. To retire a timer, keep an empty handler until all have run`;
     return undefined;
   };
 
@@ -119,6 +123,17 @@ export class Proposer implements EffectSource {
   }
 
   noteApplied(effects: Effects, stored: readonly boolean[], isWake: boolean): void {
+    const { 2: changes, 3: defaults } = effects;
+    // During a rollout, older code withdraws the default of a field that this code has added.
+    if (defaults !== undefined) this.mayLackDefaults = this.#parts.keepsDictionaries;
+    const state = this.#state();
+    if (state.hasLeft) {
+      const isNewer = (migrations: number): boolean => migrations > this.#parts.migrations.count;
+      const hasNewerProposer =
+        changes.some((change) => change[2] !== 'same' && isNewer(change[4])) ||
+        defaults?.some((row) => isNewer(row[0]));
+      if (hasNewerProposer) state.takeUpAll();
+    }
     if (this.#proposing === undefined) return;
     if (effects[0] === this.#self) this.#inFlight.noteOwn(effects, stored);
     else this.#inFlight.noteForeign(effects, stored);
@@ -148,8 +163,8 @@ export class Proposer implements EffectSource {
 
   /** The unrecorded defaults that fit into the entry. Later entries take the rest. */
   #defaultsFor(draft: Draft, bytesMax: number): DefaultRow[] | undefined {
-    const rows = this.#unrecorded().filter(([, field, value]) => {
-      const bytes = defaultBytes + bytesOf(field) + value.length;
+    const rows = this.#unrecorded().filter((row) => {
+      const bytes = bytesOfDefault(row);
       if (draft.bytes + bytes > bytesMax) return false;
       draft.bytes += bytes;
       return true;
@@ -233,6 +248,10 @@ export class Proposer implements EffectSource {
     const place = cause instanceof CodedError ? undefined : placeOf(cause);
     warn(`durable actors "${this.#state().mail.name}": ${line}${place === undefined ? '' : ` (${place})`}`);
   }
+}
+
+function bytesOfDefault([, field, value]: DefaultRow): number {
+  return defaultBytes + bytesOf(field) + (value?.length ?? 0);
 }
 
 /** A client can send any value, and this has to agree with `apply` on what is a call. */

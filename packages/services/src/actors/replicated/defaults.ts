@@ -4,11 +4,11 @@
  */
 import { type PackedState, stateFromBytes, stateToBytes } from './packed-state.ts';
 
-/** A stored format, in effects and snapshots. */
-export type DefaultRow = readonly [migrations: number, field: string, value: Uint8Array];
+/** A stored format, in effects and snapshots. Null says that code without the field has created an actor since. */
+export type DefaultRow = readonly [migrations: number, field: string, value: Uint8Array | null];
 
 export class Defaults {
-  readonly #byMigrations = new Map<number, Map<string, PackedState>>();
+  readonly #byMigrations = new Map<number, Map<string, PackedState | null>>();
 
   constructor(rows: readonly DefaultRow[] = []) {
     for (const row of rows) this.add(row);
@@ -19,20 +19,23 @@ export class Defaults {
     return Array.from(this.#byMigrations, ([migrations, { size }]) => ` ${migrations}:${size}`).join('');
   }
 
-  at(migrations: number): ReadonlyMap<string, PackedState> | undefined {
+  at(migrations: number): ReadonlyMap<string, PackedState | null> | undefined {
     return this.#byMigrations.get(migrations);
   }
 
-  /** The first value of a field counts, because some actors may have stored it already. */
+  /** The first value of a field counts until the field is dropped, because some actors may have stored it already. */
   add([migrations, field, value]: DefaultRow): void {
-    const fields = this.#byMigrations.get(migrations) ?? new Map<string, PackedState>();
+    const fields = this.#byMigrations.get(migrations) ?? new Map<string, PackedState | null>();
     this.#byMigrations.set(migrations, fields);
-    if (!fields.has(field)) fields.set(field, stateFromBytes(value));
+    fields.set(field, value && (fields.get(field) ?? stateFromBytes(value)));
   }
 
   rows(): DefaultRow[] {
     return [...this.#byMigrations].flatMap(([migrations, fields]) =>
-      Array.from(fields, ([field, value]): DefaultRow => [migrations, field, stateToBytes(value)]),
+      Array.from(
+        fields,
+        ([field, value]): DefaultRow => [migrations, field, value === null ? null : stateToBytes(value)],
+      ),
     );
   }
 }

@@ -51,6 +51,10 @@ const absentTag = 0;
 /** The tag of an actor that has not changed since its definition had a `version`. */
 const inheritedTag = 1;
 
+export function createsActor({ 1: baseTag, 2: state }: Change): boolean {
+  return baseTag === absentTag && state !== 'same' && state !== 'removed';
+}
+
 export function tagOf(actor: Actor | undefined): number {
   return actor === undefined ? absentTag : (actor.mark?.[0] ?? inheritedTag);
 }
