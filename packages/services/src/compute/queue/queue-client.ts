@@ -168,6 +168,11 @@ export class QueueClient {
     return this.#root.propose([kind, outbox, numbers, orders], options);
   }
 
+  /** Whether the queues were opened on the `Cluster` object that has this environment. */
+  isIn({ queryActors }: Environment): boolean {
+    return queryActors === this.#environment.queryActors;
+  }
+
   /** The actor has the outcome of this job. It is safe to repeat. */
   release(id: string, options: CallOptions): Promise<void> {
     return this.#root.propose([commandKind.releaseJob, id], options);
