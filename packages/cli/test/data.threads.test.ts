@@ -135,6 +135,8 @@ test('keys, locks, jobs and files are read and changed, and still read after a s
   symlinkSync(secret, join(folder.path, 'link.txt'));
   await printed('files get /docs/a.txt link.txt');
   expect([readFileSync(secret, 'utf8'), statSync(secret).mode & 0o777]).toEqual(['content', 0o600]);
+  await printed('files get /docs/a.txt new.txt');
+  expect(statSync(join(folder.path, 'new.txt')).mode & 0o777).toBe(0o600);
   expect(await run('put key 1')).toMatchObject({ code: 1, stderr: expect.stringContaining('ERR_STOPPED') });
   expect(await run('status')).toMatchObject({ code: 1, stderr: expect.stringContaining('ERR_STOPPED') });
 

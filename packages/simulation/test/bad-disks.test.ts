@@ -1,22 +1,31 @@
 /** A member counts towards `ok` only if its disk could carry the quorum, and a short delay is no outage. */
 import { type Cluster, defineStateMachine } from '@quorate/consensus';
+import { Database } from '@quorate/consensus/sql';
 import { describe, expect, test } from 'vitest';
+import database from '../../consensus/src/sql/database-machine.ts';
 import { World } from '../src/world/world.ts';
 import { directory, ways } from './ways.ts';
 
 const url = new URL('simulated:nothing');
+const databaseUrl = new URL('../../consensus/src/sql/database-machine.js', import.meta.url);
 const nothing = defineStateMachine<number, void, void, void>({ version: 1 }, () => ({
   apply: () => undefined,
   query: () => undefined,
   snapshot: () => null,
   restore: () => undefined,
 }));
+type Sizes = { readonly snapshotEveryBytes?: number; readonly segmentBytes?: number };
 const patient = { timeoutMs: 30_000 };
 
-async function start(world: World, way: string) {
+async function start(world: World, way: string, sizes: Sizes) {
   const processes = (ways[way] ?? []).map(([name, options]) => ({
-    process: world.machine(name).spawn({ modules: { [url.href]: nothing } }),
-    options: { ...options, stateMachine: url, stateMachines: { nothing: url } },
+    process: world.machine(name).spawn({ modules: { [url.href]: nothing, [databaseUrl.href]: database } }),
+    options: {
+      ...options,
+      ...sizes,
+      stateMachine: url,
+      stateMachines: { nothing: url, 'quorate-sql': databaseUrl },
+    },
   }));
   const clusters = await Promise.all(processes.map(({ process, options }) => process.start(options)));
   const cluster = clusters[0] as Cluster;
@@ -32,10 +41,13 @@ async function start(world: World, way: string) {
 function play(
   way: string,
   script: (site: Awaited<ReturnType<typeof start>>) => Promise<void>,
+  sizes: Sizes = {},
 ): Promise<void> {
   const world = new World({ seed: 1 });
   world.disksHaveSize = true;
-  return world.complete('the script', start(world, way).then(script), 200_000).finally(() => world.end());
+  return world
+    .complete('the script', start(world, way, sizes).then(script), 200_000)
+    .finally(() => world.end());
 }
 
 function degradedBy(problem: RegExp) {
@@ -94,6 +106,50 @@ describe.each(['one process', 'a shared directory', 'several machines'])('%s', (
 
 describe('on several machines', () => {
   const way = 'several machines';
+
+  test('a member without an older segment of its log does not count, but keeps running', () =>
+    play(
+      way,
+      async ({ cluster, machine }) => {
+        for (let count = 0; count < 100; count++) await cluster.propose(count);
+        const [oldest = ''] = machine.disk.content
+          .paths()
+          .filter((path) => path.endsWith('.log'))
+          .sort();
+        await machine.disk.content.remove(oldest);
+        expect(await cluster.health()).toMatchObject(degradedBy(/^node c has lost files .*\.log\).*replace/));
+        expect(cluster.status().nodes['c']).toMatchObject({ role: 'follower' });
+      },
+      { segmentBytes: 4096 },
+    ));
+
+  test('a member does not count without its snapshot, until the next one, or without its database', () =>
+    play(
+      way,
+      async ({ world, cluster, machine }) => {
+        const db = await Database.open(cluster, 'shop', patient);
+        await db.run('create table t (v)', [], patient);
+        const write = async () => {
+          for (let count = 0; count < 4; count++)
+            await db.run('insert into t values (?)', ['x'.repeat(20_000)], patient);
+          await world.sleep(3_000);
+          expect((await cluster.health()).problems).toEqual([]);
+        };
+        for (const extension of ['.qsnap', '.db']) {
+          await write();
+          const newest = machine.disk.content
+            .paths()
+            .filter((path) => path.endsWith(extension))
+            .sort()
+            .at(-1);
+          await machine.disk.content.remove(newest ?? '');
+          expect(await cluster.health()).toMatchObject(
+            degradedBy(new RegExp(`^node c has lost files .*${newest}`)),
+          );
+        }
+      },
+      { snapshotEveryBytes: 4096, segmentBytes: 4096 },
+    ));
 
   test('one slow sync is no problem', () =>
     play(way, async ({ world, cluster, machine, folder }) => {

@@ -42,7 +42,7 @@ export type NodeDirectoryOptions = {
   | { /** Generates the disk ID for a new directory. */ readonly random: Random }
 );
 
-const superblockName = 'superblock.json';
+export const superblockName = 'superblock.json';
 const formatVersion = 1;
 
 /**

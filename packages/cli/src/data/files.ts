@@ -94,7 +94,7 @@ async function get(path: string, file: string, flags: DataFlags): Promise<void> 
 
 /**
  * A regular file is replaced only when all has been read, so a failure leaves what was there. As with `cp`, it keeps its
- * permissions, and a symbolic link is followed.
+ * permissions, and a symbolic link is followed. A new file is private.
  */
 async function save(chunks: AsyncIterable<Uint8Array>, file: string, signal: AbortSignal): Promise<void> {
   if (file === '-') return writeEach(chunks, (chunk) => chunk);
@@ -102,7 +102,7 @@ async function save(chunks: AsyncIterable<Uint8Array>, file: string, signal: Abo
   const isStream = existing?.isFile() === false;
   const target = isStream ? file : await realpath(file).catch(() => file);
   const written = isStream ? file : `${target}.${process.pid}.part`;
-  const mode = (existing?.mode ?? 0o666) & 0o777;
+  const mode = (existing?.mode ?? 0o600) & 0o777;
   try {
     await pipeline(chunks, createWriteStream(written, { mode }), { signal });
     if (isStream) return;

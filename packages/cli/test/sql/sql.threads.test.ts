@@ -1,7 +1,7 @@
 // @module-tag slow
 /** `quorate sql` against files that the program sqlite3 writes and reads. It is skipped where that is not installed. */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
@@ -249,6 +249,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     await cluster.backup(backup, callOptions());
     const options = { group: 'saved', backup, signal: cluster.stopped, onProgress() {} };
     await exportFile(`${cwd}/saved.db`, options);
+    if (process.platform !== 'win32') expect(statSync(`${cwd}/saved.db`).mode & 0o777).toBe(0o600);
     await expect(exportFile(`${cwd}/saved.db`, options)).rejects.toThrow(/exists already/);
     await expect(exportFile(`${cwd}/0.db`, { ...options, group: '0' })).rejects.toThrow(/no SQL database/);
     for (const file of readdirSync(`${backup}/data`).map((name) => `${backup}/data/${name}`))

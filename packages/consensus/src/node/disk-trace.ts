@@ -34,6 +34,6 @@ export function traceWriter(file: string): (event: DiskEvent) => void {
       ...(position === undefined ? {} : { position }),
       ...(bytes === undefined ? {} : { bytes: Buffer.from(bytes).toString('base64') }),
     };
-    appendFileSync(file, `${JSON.stringify(line)}\n`);
+    appendFileSync(file, `${JSON.stringify(line)}\n`, { mode: 0o600 });
   };
 }

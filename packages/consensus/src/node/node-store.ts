@@ -8,6 +8,7 @@ import {
   SnapshotStore,
   WriteAheadLog,
 } from '@quorate/storage';
+import { missingFiles, superblockName } from '@quorate/storage/internal';
 import { PageFolders } from '../state/pages/page-folder.ts';
 
 export interface NodeStoreOptions {
@@ -37,6 +38,8 @@ export interface NodeStore {
   readonly log: WriteAheadLog;
   readonly snapshots: SnapshotStore;
   readonly pages: PageFolders;
+  /** The deleted files that the next start would need, apart from the segment that is being written. */
+  missingFiles(): Promise<readonly string[]>;
   /** To be called when every group has its epoch record: from then on a directory without a log is one that was wiped. */
   establish(): Promise<void>;
   close(): Promise<void>;
@@ -75,6 +78,11 @@ export async function openNodeStore(options: NodeStoreOptions): Promise<NodeStor
       log,
       snapshots,
       pages,
+      missingFiles: () =>
+        missingFiles(fileSystem, () => [
+          `${directory}/${superblockName}`,
+          ...[log, snapshots, pages].flatMap((part) => part.neededPaths),
+        ]),
       establish: () => disk.establish(),
       close: () => log.close().finally(() => pages.close()),
     };

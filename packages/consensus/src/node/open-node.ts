@@ -117,7 +117,7 @@ export interface OpenNodeOptions {
 export interface OpenedNode extends Behavior<unknown, void> {
   /** Whether a backup may still copy the files of the service actors. */
   isBackingUp(): boolean;
-  readonly store: Pick<NodeStore, 'diskId' | 'log'>;
+  readonly store: Pick<NodeStore, 'diskId' | 'log' | 'missingFiles'>;
   /** The newest epoch that the replica of group 0 has entered. */
   epoch(): Epoch;
   /** See `NamedReplicas.failure`. */

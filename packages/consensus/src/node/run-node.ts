@@ -141,17 +141,18 @@ export async function runNode(context: ActorContext, options: RunNodeOptions): P
     clock: context.clock,
     log: opened.store.log,
     directory,
+    missingFiles: opened.store.missingFiles,
     syncMsMax: tuning.electionTimeoutMs[1],
     fail: opened.fail,
   });
   reporter.addCheck(() => {
-    const slowness = logWatch.slowness();
-    return slowness === undefined ? {} : { problems: [slowness], hasUnfitDisk: true };
+    const problems = logWatch.problems();
+    return problems.length === 0 ? {} : { problems, hasUnfitDisk: true };
   });
   reporter.addCheck(() => opened.newGroups());
   const answer = (message: ReportMessage): unknown => {
     if (message.type !== 'report-roles') return reporter.answer(message);
-    const checks = [logWatch.trySync(), disk?.examine(), disk && logWatch.requireFile()].filter(Boolean);
+    const checks = [logWatch.trySync(), disk?.examine(), disk && logWatch.examine()].filter(Boolean);
     if (checks.length === 0) return reporter.answer(message);
     const examined = inTime<unknown>(context.clock, examineMsMax, Promise.all(checks), () => undefined);
     return examined.then(() => reporter.answer(message));

@@ -127,6 +127,7 @@ function faultyFile(file: File, path: string, faults: Faults): File {
     datasync: () => through('datasync', () => file.datasync()),
     sizeBytes: () => through('size', () => file.sizeBytes()),
     truncate: (sizeBytes) => through('truncate', () => file.truncate(sizeBytes)),
+    isAt: file.isAt?.bind(file),
     // Never fails, because the caller could not release the file then.
     close: () => file.close(),
   };

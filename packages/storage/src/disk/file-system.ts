@@ -28,6 +28,8 @@ export interface File {
   readonly writeDurably?: (buffers: readonly Uint8Array[], position: number) => Promise<void>;
   sizeBytes(): Promise<number>;
   truncate(sizeBytes: number): Promise<void>;
+  /** Whether `path` leads to this file, and not to another one such as a copy. Rejects if `path` does not exist. */
+  readonly isAt?: ((path: string) => Promise<boolean>) | undefined;
   /**
    * Closes the file after pending calls have completed. Every later call, including another `close`, rejects with
    * `ERR_DISK_FAILED` and `EBADF` without touching the file.

@@ -94,6 +94,13 @@ class NodeFile implements File {
     return this.#call('truncate', (descriptor) => this.#calls.truncate(descriptor, sizeBytes));
   }
 
+  isAt(path: string): Promise<boolean> {
+    return this.#call(
+      'stat',
+      async (descriptor) => (await this.#calls.isSameFile?.(descriptor, path)) ?? true,
+    );
+  }
+
   async close(): Promise<void> {
     if (this.#isClosed) throw fileIsClosed('close', this.#path);
     this.#isClosed = true;

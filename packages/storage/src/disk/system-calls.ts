@@ -28,6 +28,12 @@ export interface SystemCalls {
   remove(path: string): Promise<void>;
   removeDirectory(path: string): Promise<void>;
   space(path: string): Promise<DiskSpace>;
+  isSameFile?(descriptor: number, path: string): Promise<boolean>;
+}
+
+/** Inode numbers may exceed 2^53, so they are read as `bigint`. */
+export function isSameInode(one: fs.BigIntStats, other: fs.BigIntStats): boolean {
+  return one.dev === other.dev && one.ino === other.ino;
 }
 
 export function spaceOf({ bsize, blocks, bavail }: fs.StatsFs): DiskSpace {
@@ -80,4 +86,9 @@ export const poolCalls: SystemCalls = {
   remove: (path) => run((done) => fs.unlink(path, done)),
   removeDirectory: (path) => run((done) => fs.rmdir(path, done)),
   space: async (path) => spaceOf(await call<fs.StatsFs>((done) => fs.statfs(path, done))),
+  isSameFile: async (descriptor, path) =>
+    isSameInode(
+      await call<fs.BigIntStats>((done) => fs.fstat(descriptor, { bigint: true }, done)),
+      await call<fs.BigIntStats>((done) => fs.stat(path, { bigint: true }, done)),
+    ),
 };

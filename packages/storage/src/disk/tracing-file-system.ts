@@ -78,6 +78,7 @@ export function tracingFileSystem(
     sizeBytes: () => plain('size', path, () => file.sizeBytes()),
     truncate: (sizeBytes) =>
       traced({ kind: 'truncate', path, bytes: 0 }, { position: sizeBytes }, () => file.truncate(sizeBytes)),
+    isAt: file.isAt?.bind(file),
     close: () => plain('close', path, () => file.close()),
   });
 

@@ -5,8 +5,8 @@
  * it rejects, nothing is known about the commit, and the writer must not be used again.
  */
 
-import { errnoOf } from '../disk/disk-error.ts';
 import { writeDurably } from '../disk/file-system.ts';
+import { missingFiles } from '../disk/missing-files.ts';
 import type { Catalog, Pinning } from './catalog.ts';
 import { type DiskRoom, isDiskFull } from './disk-room.ts';
 import { ForwardCopy } from './forward-copy.ts';
@@ -20,7 +20,6 @@ import {
   type SegmentHeader,
   type SegmentPlace,
   segmentHeaderBytes,
-  segmentName,
   segmentPath,
   segmentSize,
 } from './segment.ts';
@@ -68,6 +67,9 @@ export class SegmentWriter {
   /** Old segments are closed and removed in the background. */
   #cleaning: Promise<void> = Promise.resolve();
   #cleaningFailure: unknown;
+  #hasIdentity = false;
+  /** Whether another file has taken the path of a segment while that was being written. */
+  #isReplaced = false;
 
   /** Where each earlier segment ends, by sequence. */
   readonly #ends: Map<number, number>;
@@ -213,16 +215,37 @@ export class SegmentWriter {
     return true;
   }
 
+  /** See `WriteAheadLog.neededPaths`. */
+  get neededPaths(): string[] {
+    const length = (this.#active?.sequence ?? 0) - this.#oldestNeeded;
+    return Array.from({ length }, (_, at) => this.#pathOf(this.#oldestNeeded + at));
+  }
+
+  /** Some file systems give an open file another identity than its path. Comparing them there would raise false alarms. */
+  async tryIdentity(): Promise<void> {
+    const active = this.#active;
+    this.#hasIdentity =
+      (await active?.file.isAt?.(this.#pathOf(active.sequence)).catch(() => false)) === true;
+  }
+
   /** See `WriteAheadLog.isRemoved`. */
   async isRemoved(): Promise<boolean> {
-    const { fileSystem, directory } = this.#place;
     const active = this.#active;
     if (active === undefined) return false;
-    // This call needs no descriptor. Not every file system supports it, so a listing has to confirm its error.
-    const error = await fileSystem.space?.(segmentPath(directory, active.sequence)).catch(errnoOf);
-    if (error !== 'ENOENT') return false;
-    const names = await fileSystem.list(directory).catch(() => undefined);
-    return names?.includes(segmentName(active.sequence)) === false && active === this.#active;
+    await this.#compareIdentity(active);
+    if (this.#isReplaced) return true;
+    const needed = () => (active === this.#active ? [this.#pathOf(active.sequence)] : []);
+    return (await missingFiles(this.#place.fileSystem, needed)).length > 0;
+  }
+
+  /** An error proves nothing: the segment may have been closed or removed meanwhile. */
+  async #compareIdentity({ file, sequence }: Segment): Promise<void> {
+    if (this.#hasIdentity && (await file.isAt?.(this.#pathOf(sequence)).catch(() => true)) === false)
+      this.#isReplaced = true;
+  }
+
+  #pathOf(sequence: number): string {
+    return segmentPath(this.#place.directory, sequence);
   }
 
   /** Stops the background work and closes the files. Errors no longer matter, because everything is synced. */
@@ -279,6 +302,8 @@ export class SegmentWriter {
     const retired = this.#active;
     if (retired !== undefined) {
       this.#ends.set(retired.sequence, this.#position);
+      // The next segment may already be in a copy of the directory, which lacks the end of this one.
+      if (this.#hasIdentity) this.#clean(() => this.#compareIdentity(retired));
       this.#clean(() => retired.file.close());
     }
     this.#mayCopy = true;

@@ -243,6 +243,7 @@ export class WriteAheadLog {
       recovered = await recoverEntries(place, catalog, segments, { above });
       if (writer.hasObsoleteSegments && options.keptBytes) writer.keptBytes = await options.keptBytes();
       await writer.commit(newBatch());
+      await writer.tryIdentity();
     } catch (error) {
       await writer.close().catch(() => undefined);
       throw error;
@@ -364,7 +365,12 @@ export class WriteAheadLog {
     this.#afterEarlier(onDurable);
   }
 
-  /** @internal Whether the file that is being written is known to be gone from its path. Needs `FileSystem.space`. */
+  /** @internal The segments before the active one that a start needs. */
+  get neededPaths(): readonly string[] {
+    return this.#writer.neededPaths;
+  }
+
+  /** @internal Whether the file that is being written is known to be gone from its path, or replaced by a copy. */
   async isRemoved(): Promise<boolean> {
     return (await this.#writer.isRemoved()) && this.#closed === undefined;
   }

@@ -1,6 +1,6 @@
 /** Writes the database of one group as an ordinary SQLite file. It is taken from a backup, which is of one moment. */
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { CodedError, messageOf } from '@quorate/core';
 import { abortedBy } from '@quorate/core/internal';
@@ -21,18 +21,20 @@ export interface ExportOptions {
   onProgress(bytes: number): void;
 }
 
-/** The file appears only when it is complete and durable. @returns its size in bytes */
+/** The file appears only when it is complete and durable, and only its owner can read it. @returns its size in bytes */
 export async function exportFile(path: string, options: ExportOptions): Promise<number> {
   const { group, backup, signal, onProgress } = options;
   const fileSystem = nodeFileSystem();
   requireFree(path);
-  const scratch = await mkdtemp(`${path}.partial-`).catch((error: unknown) => {
+  const unwritable = (error: unknown): never => {
     throw new CodedError('ERR_DISK_FAILED', `${path} cannot be written: ${messageOf(error)}`, { path });
-  });
+  };
+  const scratch = await mkdtemp(`${path}.partial-`).catch(unwritable);
   try {
     if (typeof backup !== 'string') await backup(`${scratch}/backup`);
     const image = await imageIn(fileSystem, typeof backup === 'string' ? backup : `${scratch}/backup`, group);
-    const file = await fileSystem.open(`${scratch}/database`, 'create');
+    await writeFile(`${scratch}/database`, '', { mode: 0o600 }).catch(unwritable);
+    const file = await fileSystem.open(`${scratch}/database`, 'update');
     let bytes = 0;
     try {
       await readImage(image, async (pages) => {

@@ -36,6 +36,10 @@ export class PageFolders {
     return folder;
   }
 
+  get neededPaths(): readonly string[] {
+    return [...this.#folders.values()].flatMap((folder) => folder.neededPaths);
+  }
+
   async exist(): Promise<boolean> {
     return (await this.#fileSystem.list(`${this.#directory}/state`)).length > 0;
   }
@@ -120,6 +124,11 @@ export class PageFolder {
 
   async hasOtherThan({ number }: PageFile): Promise<boolean> {
     return (await this.#names(fileName)).some((name) => name.endsWith('.db') && name !== `${number}.db`);
+  }
+
+  /** The databases that are in use and that a snapshot refers to. */
+  get neededPaths(): readonly string[] {
+    return Array.from(this.#open, ({ path }) => path).filter((path) => path.endsWith('.db'));
   }
 
   isOpen(one: PageFile): boolean {
