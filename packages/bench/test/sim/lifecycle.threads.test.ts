@@ -91,7 +91,7 @@ describe('seeds that have found a fault', patient, () => {
   });
 
   test('an interrupted recovery may announce the loss of a recent file twice', async () => {
-    expect((await passing(560132, { timing: 3 })).story).toMatch(
+    expect((await passing(560132, { timing: 19 })).story).toMatch(
       /recover: its process has ended.*quorate files rm/s,
     );
   });
