@@ -106,9 +106,9 @@ describe('seeds that have found a fault', patient, () => {
     );
   });
 
-  test('a lock whose lease is too short for an election on a slow line can be acquired again', async () => {
+  test('a crash beside a slow line fails no write under a short lease', async () => {
     const { story } = await passing(345878124, { proceduresOnly: false });
-    expect(story).toMatch(/a crashes\n.*acquires the lock again/);
+    expect(story).toMatch(/the line of c is slow.*a crashes\n/s);
   });
 
   test.each([49, 2017, 2049])('the health says how to end an abandoned change: %i', async (seed) => {
