@@ -111,6 +111,10 @@ describe('seeds that have found a fault', patient, () => {
     expect(story).toMatch(/the line of c is slow.*a crashes\n/s);
   });
 
+  test('a plain SQL write outwaits several stalled transactions', async () => {
+    expect((await passing(770015, { proceduresOnly: false })).story).toContain('the app deletes that data');
+  });
+
   test.each([49, 2017, 2049])('the health says how to end an abandoned change: %i', async (seed) => {
     expect((await passing(seed)).story).toMatch(/quorate members \S+ as the health suggests/);
   });

@@ -16,6 +16,8 @@ const audit = `select (select amount from transfers where id = ?) amount, count(
 const addToBalances = `insert into accounts select column1, iif(column1 = payer, -amount, amount)
   from (values (0), (1)), transfers where transfers.id = ? on conflict do update set balance = balance + excluded.balance`;
 const randomAmount = '1 + abs(random() % 99)';
+/** A plain write may wait behind several stalled rivals, so it gets the default deadline of a transaction. */
+const patient = { timeoutMs: 30_000 };
 
 export class SqlBank {
   readonly #run: Run;
@@ -57,10 +59,13 @@ export class SqlBank {
   }
 
   async #payPlainly(id: string, payer: number): Promise<number> {
-    const [inserted] = await this.#db.batch([
-      [`insert into transfers values (?, ?, ${randomAmount}) returning amount`, id, payer],
-      [addToBalances, id],
-    ]);
+    const [inserted] = await this.#db.batch(
+      [
+        [`insert into transfers values (?, ?, ${randomAmount}) returning amount`, id, payer],
+        [addToBalances, id],
+      ],
+      patient,
+    );
     return Number(inserted?.rows[0]);
   }
 
