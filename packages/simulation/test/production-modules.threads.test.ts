@@ -19,6 +19,7 @@ const packages = resolve(import.meta.dirname, '../..');
 /** Modules that are not simulated, by reason. One stays listed if a run calls only a minor function of it. */
 const onlyOutsideSimulation: Readonly<Record<string, readonly string[]>> = {
   'real threads, and the loading of modules': [
+    'consensus/node/trial-task.js',
     'consensus/platform/guarded-pool.js',
     'consensus/platform/protocol-code.js',
     'consensus/platform/side-pool.js',
@@ -146,9 +147,9 @@ const scripts = `
   await meetRareCases();
 `;
 
-test('the modules that are not simulated have at most 5,250 lines', () => {
+test('the modules that are not simulated have at most 5,300 lines', () => {
   const sources = listed.map((module) => readFileSync(sourceOf(module), 'utf8'));
-  expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_250);
+  expect(sources.join('').split('\n').length - 1).toBeLessThanOrEqual(5_300);
 });
 
 test('the simulator executes every production module but those that touch the operating system', {

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { defineStateMachine } from '@quorate/consensus';
 import { defineSqlMachine } from '@quorate/consensus/sql';
-import { loopbackLink } from '@quorate/core';
-import { simulateCluster } from '@quorate/simulation';
+import { calls, defineActor, loopbackLink, methods, silentLog } from '@quorate/core';
+import { simulateActors, simulateCluster } from '@quorate/simulation';
 import { World } from '@quorate/simulation/internal';
 import { MemoryFileSystem, tracingFileSystem } from '@quorate/storage';
 import { DurableActors, defineDurableActor } from '../../services/dist/index.js';
@@ -115,6 +115,7 @@ async function fillDisk(world) {
   await assert.rejects(insert(10), { code: 'ERR_DISK_FULL' });
   assert.deepEqual(await cluster.query('select id from users', patient), [{ id: 1 }]);
   await cluster.propose('delete from users', patient);
+  assert.ok((await cluster.health()).problems.length > 0);
 }
 
 async function loseRowsInUpgrade(world) {
@@ -212,6 +213,31 @@ async function traceBackup(cluster) {
   assert.deepEqual(new Set(unsynced.values()), new Set([false]));
 }
 
+async function swapToBrokenProtocol(cluster) {
+  const algorithm = new URL('deaf-protocol.mjs', import.meta.url).href;
+  await assert.rejects(cluster.reconfigure({ algorithm }), /deaf-protocol\.mjs/);
+  assert.equal(await cluster.propose(2, patient), 2);
+}
+
+async function closeSession(world) {
+  const session = (await spawn(world, 'a').start(common)).session();
+  await session.propose(1, patient);
+  await session.close(patient);
+  await assert.rejects(session.propose(1, patient));
+}
+
+async function usePool() {
+  const lines = [];
+  const log = { ...silentLog, warn: (line, fields) => lines.push(`${line} ${fields?.error}`) };
+  const modules = { 'simulated:parser': defineActor(() => ({ receive: methods({ parse: JSON.parse }) })) };
+  await simulateActors({ seed: 1, nodes: ['a', 'b'], log, modules }, async (system) => {
+    const parsers = calls(await system.pool('parser', 'simulated:parser'));
+    await assert.rejects(parsers.parse('{'), { code: 'ERR_ACTOR_FAILED' });
+    assert.equal(await parsers.parse('1'), 1);
+  });
+  assert.match(lines.join(), /SyntaxError/);
+}
+
 export async function meetRareCases() {
   for (const script of [
     strandGroup,
@@ -221,6 +247,7 @@ export async function meetRareCases() {
     loseRowsInUpgrade,
     editActors,
     loopBack,
+    closeSession,
   ]) {
     const world = new World({ seed: 1 });
     await world.complete(script.name, script(world));
@@ -229,4 +256,6 @@ export async function meetRareCases() {
   await new MachinesRun({ algorithm: 'raft', seed: 1 }).play(startTwin);
   await sendTypesToEarlierRelease();
   await simulateCluster({ seed: 1, faults: false, stateMachine: adding(1) }, traceBackup);
+  await simulateCluster({ seed: 1, faults: false, stateMachine: adding(1) }, swapToBrokenProtocol);
+  await usePool();
 }
