@@ -77,7 +77,7 @@ describe('seeds that have found a fault', patient, () => {
   });
 
   test('the health blames the wrong clock while a crashed instance still counts on etcd', async () => {
-    const { story } = await passing(41, { proceduresOnly: false, hasBank: false });
+    const { story } = await passing(41, { proceduresOnly: false, hasBank: false, timing: 7 });
     expect(story).toMatch(/another instance whose clock is 5 s behind.*until its lease expires/);
   });
 
