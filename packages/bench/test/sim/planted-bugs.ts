@@ -76,7 +76,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'the health ignores a slow disk',
-    removals: [method('consensus/src/node/log-watch.ts#LogWatch#slowness', () => () => undefined)],
+    removals: [method('consensus/src/node/log-watch.ts#LogWatch#problems', () => () => [])],
     lastingFault: 'slowDisk',
     red: /the health .* although each sync of/,
   },

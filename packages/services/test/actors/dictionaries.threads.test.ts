@@ -45,10 +45,10 @@ test('the stored defaults reach a migration, from a snapshot and from the log', 
   const directory = new Children(onTestFinished).folder;
   cpSync(join(import.meta.dirname, 'stored-data', 'dictionaries'), directory, { recursive: true });
   await using cluster = await Cluster.start({ stateMachines, storage: { directory } });
-  await using current = await DurableActors.open(cluster, 'words', words, patient);
-  await current.at('new', patient).count('ann', 'tea');
   const migrations = [({ snapshot = 0, log = 0 }) => ({ snapshot, log })];
   const next = defineDurableActor({ state: {}, methods: {}, migrations });
   await using actors = await DurableActors.open(cluster, 'words', next, patient);
-  expect(await actors.get('new', patient)).toEqual({ snapshot: 5, log: 5 });
+  // Each actor has stored only the field that is named after it.
+  for (const id of ['snapshot', 'log'])
+    expect(await actors.get(id, patient)).toEqual({ snapshot: 5, log: 5 });
 });

@@ -45,7 +45,7 @@ test(
       await using single = await Files.open(simulated, { blockBytes, replicas: 1 });
       await single.writeFile('/single', contentOf('single', 8 * blockBytes));
       expect(await report()).toEqual([
-        [expect.stringMatching(/replicas: 1.*: "\/single"$/)],
+        [expect.stringMatching(/replicas: 1.* \("\/single"\)$/)],
         { missing: 0, fewest: 1 },
       ]);
       await files.rm('/single');
