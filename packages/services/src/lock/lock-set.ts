@@ -26,8 +26,9 @@ export async function acquireInOrder(
   const loss = new AbortController();
   const held = new Map<string, Lock>();
   const release = async (options: CallOptions = {}): Promise<void> => {
+    // Each lock checks the options after it has started its release.
+    if (held.size === 0) cleanupLimitsOf(options);
     await Promise.all(Array.from(held.values(), (lock) => lock.release(options)));
-    cleanupLimitsOf(options);
     loss.abort(new CodedError('ERR_LEASE_EXPIRED', 'the locks were released', {}));
   };
   const dispose = (): Promise<void> => release().catch(() => undefined);
