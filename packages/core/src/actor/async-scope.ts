@@ -18,7 +18,12 @@ export function currentScope(): AsyncResource {
   return new AsyncResource('QuorateActor');
 }
 
+/** A context of no request, to be entered many times. */
+export function newNeutralScope(): AsyncResource {
+  return root.runInAsyncScope(currentScope);
+}
+
 /** Calls `run` in a context of no request. The context is a new one, because `run` may change it with `enterWith`. */
 export function inNeutralScope<T>(run: () => T): T {
-  return root.runInAsyncScope(currentScope).runInAsyncScope(run);
+  return newNeutralScope().runInAsyncScope(run);
 }

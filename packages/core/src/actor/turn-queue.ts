@@ -5,7 +5,7 @@
  * one frame to each peer that was written to.
  */
 import type { Clock } from '../clock.ts';
-import { inNeutralScope } from './async-scope.ts';
+import { newNeutralScope } from './async-scope.ts';
 import { Queue } from './mailbox.ts';
 
 /** The limits of one turn, after which timers and links get to run. */
@@ -35,6 +35,8 @@ export class TurnQueue {
   readonly #limits: NodeLimits;
   readonly #flush: () => void;
   readonly #ready = new Queue<TurnTaker>();
+  /** One serves all turns, because a standalone node gives each handler a context of its own. */
+  readonly #scope = newNeutralScope();
   #isDue = false;
   #isStopped = false;
   #isYielding = false;
@@ -78,7 +80,7 @@ export class TurnQueue {
     this.#messagesLeft = messagesPerTurn;
     // A turn that only sends runs no code of an actor.
     if (this.#ready.length === 0) this.#end();
-    else inNeutralScope(this.#work);
+    else this.#scope.runInAsyncScope(this.#work);
   };
 
   readonly #resume = (): void => {
