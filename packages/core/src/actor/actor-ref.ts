@@ -81,6 +81,7 @@ export class BoundRef implements ActorRef {
   readonly isOfGuest: boolean;
   readonly #courier: Courier;
   readonly #sender: string;
+  #address: string | undefined;
 
   constructor(courier: Courier, sender: string, node: NodeId, name: string, isOfGuest: boolean) {
     this.#courier = courier;
@@ -91,7 +92,8 @@ export class BoundRef implements ActorRef {
   }
 
   get address(): string {
-    return addressOf(this.node, this.name);
+    this.#address ??= addressOf(this.node, this.name);
+    return this.#address;
   }
 
   tell(message: unknown): void {

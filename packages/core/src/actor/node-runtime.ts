@@ -304,14 +304,15 @@ export class NodeRuntime implements Courier, CellHost {
     options: Partial<AskOptions>,
     movedAtMs?: () => number,
   ): Promise<unknown> {
-    const address = addressOf(to.node, to.name);
+    const target = to instanceof BoundRef ? to : { node: to.node, address: addressOf(to.node, to.name) };
+    const { address } = target;
     if (this.#isStopped) {
       const error = new CodedError('ERR_STOPPED', `ask of ${address}: node ${this.node} has stopped`);
       return Promise.reject(asFailedAsk(error));
     }
     if (this.isStandalone) warnOfUnknown(this.#warn, 'ask', options, askOptionNames);
     return this.#asks.open(
-      { node: to.node, address },
+      target,
       options,
       (ask) => {
         if (to.node !== this.node) return void this.#post(to, [kinds.ask, to.name, from, ask, message]);

@@ -12,7 +12,7 @@ import { Queue } from './mailbox.ts';
 export interface NodeLimits {
   /** Messages handled in one turn; default 1,024. */
   readonly messagesPerTurn?: number;
-  /** Milliseconds after which a turn ends, as soon as the running handler has returned; default 10. */
+  /** Milliseconds after which a turn ends, within at most four handlers; default 10. */
   readonly turnMs?: number;
 }
 
@@ -26,6 +26,10 @@ export interface TurnTaker {
 
 /** An actor handles at most this many messages in a row, so that the others do not wait long. */
 const messagesInRowMax = 64;
+
+/** Reading the clock costs a tenth of a small message, so it is skipped a few times after handlers that were this quick. */
+const quickMs = 0.02;
+const readsSkippedMax = 3;
 
 const resolved = Promise.resolve();
 
@@ -42,6 +46,8 @@ export class TurnQueue {
   #isYielding = false;
   #untilMs = 0;
   #messagesLeft = 0;
+  #readAtMs = 0;
+  #readsToSkip = 0;
 
   constructor(clock: Clock, limits: NodeLimits, flush: () => void) {
     this.#clock = clock;
@@ -76,7 +82,9 @@ export class TurnQueue {
 
   readonly #begin = (): void => {
     const { messagesPerTurn = 1_024, turnMs = 10 } = this.#limits;
-    this.#untilMs = this.#clock.nowMs() + turnMs;
+    this.#readAtMs = this.#clock.nowMs();
+    this.#readsToSkip = 0;
+    this.#untilMs = this.#readAtMs + turnMs;
     this.#messagesLeft = messagesPerTurn;
     // A turn that only sends runs no code of an actor.
     if (this.#ready.length === 0) this.#end();
@@ -84,7 +92,7 @@ export class TurnQueue {
   };
 
   readonly #resume = (): void => {
-    if (this.#hasTimeLeft) this.#work();
+    if (this.#hasTimeLeft()) this.#work();
     else this.#end();
   };
 
@@ -110,15 +118,20 @@ export class TurnQueue {
     for (let inRow = 0; continues && inRow < messagesInRowMax && actor.work(); inRow++) {
       this.messagesHandled++;
       this.#messagesLeft--;
-      continues = !this.#isYielding && this.#hasTimeLeft;
+      continues = !this.#isYielding && this.#hasTimeLeft();
     }
     actor.isQueued = actor.hasWork;
     if (actor.isQueued) this.#ready.push(actor);
     return continues;
   }
 
-  get #hasTimeLeft(): boolean {
-    return this.#messagesLeft > 0 && this.#clock.nowMs() <= this.#untilMs;
+  #hasTimeLeft(): boolean {
+    if (this.#messagesLeft <= 0) return false;
+    if (this.#readsToSkip-- > 0) return true;
+    const nowMs = this.#clock.nowMs();
+    this.#readsToSkip = nowMs - this.#readAtMs < quickMs ? readsSkippedMax : 0;
+    this.#readAtMs = nowMs;
+    return nowMs <= this.#untilMs;
   }
 
   #end(): void {
