@@ -2,7 +2,7 @@
  * Detects a `query` that changes the state. Only one replica runs it, so the replicas would give different answers, and
  * their hashes would not show it unless a result depended on the change.
  *
- * A check takes snapshots, which block the thread and its heartbeats. So the checks end for good at the first sign that
+ * A check takes snapshots, which block the thread and its heartbeats. So the checks stop at the first sign that
  * the state is large or its snapshot slow.
  */
 import type { Clock } from '@quorate/core';

@@ -18,7 +18,7 @@ import type { DeadLetterReport, NodeReport, ReportKind } from './control.ts';
 
 /** How many reports of one kind may wait. */
 const waitingMax = 256;
-/** An actor fails for good only once, so these come in bursts no larger than the number of actors. */
+/** An actor has only one final failure, so these come in bursts no larger than the number of actors. */
 const finalFailuresWaitingMax = 16_384;
 /** An object among the fields of a log line is sent as data if it is within these limits, and otherwise as short text. */
 const fieldLimits = { depthMax: 8, elementsMax: 1_000, bytesMax: 2 ** 14 };

@@ -134,7 +134,7 @@ test('a pool that cannot start leaves nothing behind', () =>
       await expect(system.pool('worker', url, options)).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
   }));
 
-test('stopping a pool handles its queue and then stops its members for good', () =>
+test('stopping a pool handles its queue and then removes its members', () =>
   run({}, async (system, { steps, lost }) => {
     const pool = await system.pool<Job, string>('worker', url, { concurrency: 2 });
     for (const id of ids(10)) pool.tell({ id });
