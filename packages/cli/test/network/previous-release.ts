@@ -25,6 +25,14 @@ export interface Release {
 }
 
 export const previous: Release = {
+  name: '0.4.0',
+  commit: '8d153a54',
+  level: 5,
+  servicesVersion: 6,
+  hasSqlTransactions: true,
+};
+
+export const intermediate: Release = {
   name: '0.3.0',
   commit: 'a29eb0ae',
   level: 4,

@@ -8,7 +8,7 @@ import { freeAddresses } from '../command.ts';
 import { Deployment, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
 import { newest } from './newest.ts';
-import { buildRelease, oldest, previous, withoutHistory } from './previous-release.ts';
+import { buildRelease, intermediate, oldest, previous, withoutHistory } from './previous-release.ts';
 
 /** It allows for a busy machine. The summary shows how long the slowest call took. */
 const timeoutMs = 30_000;
@@ -99,6 +99,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
 
   test.for([
     ['previous', previous],
+    ['intermediate', intermediate],
     ['oldest supported', oldest],
   ] as const)(
     'no call of an old or a new client fails during rollbacks and an upgrade from the %s release',
